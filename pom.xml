@@ -35,13 +35,18 @@
     <module>sm-spring-boot-starter</module>
     <module>sample-app</module>
     <module>docs/secured</module>
+    <module>docs/carts</module>
   </modules>
 
   <properties>
     <!-- a placeholder: whoever publishes sets it once, here (CONTRIBUTING.md) -->
     <sm.project.url>https://example.org/sm</sm.project.url>
     <!-- test classes run in so many processes at once; most of their time is waiting for servers -->
-    <test.forks>2</test.forks>
+    <test.forks>4</test.forks>
+    <!-- tests with this JUnit tag run in the profile 'full' only -->
+    <excludedGroups>full</excludedGroups>
+    <!-- the profile 'full' checks the format -->
+    <spring-javaformat.validate.skip>true</spring-javaformat.validate.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -51,6 +56,7 @@
     <spring-cloud.version>2025.1.2</spring-cloud.version>
     <hash4j.version>0.31.0</hash4j.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <guava.version>33.6.0-jre</guava.version>
     <ratis.version>3.3.0</ratis.version>
     <httpclient.version>4.5.14</httpclient.version>
     <archunit.version>1.5.0</archunit.version>
@@ -90,15 +96,14 @@
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>
-        <artifactId>jetcd-grpc</artifactId>
+        <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
-        <exclusions>
-          <!-- a second client runtime that only its Vert.x stubs need -->
-          <exclusion>
-            <groupId>io.vertx</groupId>
-            <artifactId>vertx-grpc</artifactId>
-          </exclusion>
-        </exclusions>
+      </dependency>
+      <!-- jetcd brings three versions of it -->
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>
@@ -176,6 +181,34 @@
   </dependencyManagement>
 
   <profiles>
+    <!-- all tests, with more seeds, and all checks; .ci/run builds with it -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <excludedGroups/>
+        <!-- many of these work rather than wait -->
+        <test.forks>2</test.forks>
+        <spring-javaformat.validate.skip>false</spring-javaformat.validate.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <test.simulation.seeds>1000</test.simulation.seeds>
+                  <test.migration.seeds>60</test.migration.seeds>
+                  <test.replicas.seeds>100</test.replicas.seeds>
+                  <test.loads.seeds>60</test.loads.seeds>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <id>benchmarks</id>
       <modules>
@@ -292,7 +325,9 @@
               <include>**/*Tests.java</include>
             </includes>
             <forkCount>${test.forks}</forkCount>
-            <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -Xmx1g</argLine>
+            <!-- the longest classes come early, so that no process works alone at the end -->
+            <runOrder>alphabetical</runOrder>
+            <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
