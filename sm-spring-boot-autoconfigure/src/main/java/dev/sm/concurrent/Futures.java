@@ -1,30 +1,46 @@
-package dev.sm.coordination.raft;
+package dev.sm.concurrent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stages whose failures are told as they are, not wrapped.
+ * Helper for futures that fail with the original exception, not a wrapped one.
  */
-final class Stages {
+public final class Futures {
 
-	private Stages() {
+	private Futures() {
 	}
 
 	/**
-	 * Makes another value of what a stage completes with.
-	 * @param stage the stage
-	 * @param function makes it; what it throws fails the result
-	 * @param <T> what there is
-	 * @param <R> what is made
-	 * @return completes with what was made
+	 * Returns the exception that made a future fail, without the exceptions that futures
+	 * wrap around it.
+	 * @param failure the exception that a future reports
+	 * @return the original exception
 	 */
-	static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> map(CompletionStage<T> stage,
-			Function<T, R> function) {
+	public static Throwable unwrap(Throwable failure) {
+		Throwable cause = failure;
+		while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+				&& cause.getCause() != null) {
+			cause = cause.getCause();
+		}
+		return cause;
+	}
+
+	/**
+	 * Maps the result of a stage.
+	 * @param stage the stage
+	 * @param function converts the result; its exception fails the new future
+	 * @param <T> the type of the result
+	 * @param <R> the new type
+	 * @return completes with the converted result, and fails with the original exception
+	 */
+	public static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> map(
+			CompletionStage<T> stage, Function<T, R> function) {
 		CompletableFuture<R> result = new CompletableFuture<>();
 		stage.whenComplete((value, failure) -> {
 			if (failure != null) {
@@ -39,10 +55,6 @@ final class Stages {
 			}
 		});
 		return result;
-	}
-
-	static Throwable unwrap(Throwable failure) {
-		return (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause() : failure;
 	}
 
 }

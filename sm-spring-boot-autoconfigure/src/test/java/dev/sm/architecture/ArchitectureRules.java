@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -30,6 +31,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ClassesTransformer;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import dev.sm.concurrent.DaemonThreads;
 import org.jspecify.annotations.NullMarked;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -50,13 +52,18 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 record ArchitectureRules(String root) {
 
 	private static final List<Class<?>> CLOCKS_THREADS_AND_CHANCE = List.of(Thread.class, Executors.class,
-			ThreadLocalRandom.class);
+			DaemonThreads.class, ThreadLocalRandom.class);
+
+	/** More than this in one package, and a newcomer does not know which file to open. */
+	private static final int MAX_TYPES = 45;
 
 	Map<String, ArchRule> byName() {
 		Map<String, ArchRule> rules = new java.util.LinkedHashMap<>();
 		Rooms.all().forEach((room) -> rules.put("room " + room.name(), room(room)));
 		rules.put("adaptersAreLeaves", adaptersAreLeaves());
 		rules.put("adaptersShowOneType", adaptersShowOneType());
+		rules.put("innerRoomsAreEnteredByTheirDoors", innerRoomsAreEnteredByTheirDoors());
+		rules.put("roomsAreSmall", roomsAreSmall());
 		rules.put("nothingKnowsTheWiring", nothingKnowsTheWiring());
 		rules.put("onlyTheWiringKnowsAutoConfiguration", onlyTheWiringKnowsAutoConfiguration());
 		rules.put("viewsHaveNoConditions", viewsHaveNoConditions());
@@ -125,6 +132,46 @@ record ArchitectureRules(String root) {
 		}).allowEmptyShould(true);
 	}
 
+	private ArchRule innerRoomsAreEnteredByTheirDoors() {
+		Map<String, Rooms.Room> inner = Rooms.inner()
+			.stream()
+			.collect(Collectors.toMap((room) -> this.root + "." + room.name(), Function.identity()));
+		return classes().should(new ArchCondition<>("use only the entry points of another feature's rooms") {
+			@Override
+			public void check(JavaClass type, ConditionEvents events) {
+				type.getDirectDependenciesFromSelf().forEach((dependency) -> {
+					JavaClass used = outermost(dependency.getTargetClass());
+					Rooms.Room room = inner.get(used.getPackageName());
+					boolean ok = room == null || room.entryPoints().contains(used.getSimpleName())
+							|| (type.getPackageName() + ".").startsWith(root() + "." + room.feature() + ".");
+					events.add(new SimpleConditionEvent(dependency, ok, dependency.getDescription()));
+				});
+			}
+		}).allowEmptyShould(true);
+	}
+
+	private ArchRule roomsAreSmall() {
+		return all(packages()).should(new ArchCondition<>("have at most " + MAX_TYPES + " types") {
+			@Override
+			public void check(JavaPackage room, ConditionEvents events) {
+				long types = room.getClasses().stream().filter(ArchitectureRules::isFile).count();
+				events.add(new SimpleConditionEvent(room, types <= MAX_TYPES, room.getName() + " has " + types));
+			}
+		}).allowEmptyShould(true);
+	}
+
+	private static boolean isFile(JavaClass type) {
+		return type.isTopLevelClass() && !type.isArray() && !type.getName().endsWith("package-info");
+	}
+
+	private static JavaClass outermost(JavaClass type) {
+		JavaClass outermost = type;
+		while (outermost.getEnclosingClass().isPresent()) {
+			outermost = outermost.getEnclosingClass().get();
+		}
+		return outermost;
+	}
+
 	private ArchRule nothingKnowsTheWiring() {
 		return noClasses().that()
 			.resideOutsideOfPackage(this.root + ".autoconfigure..")
@@ -149,7 +196,7 @@ record ArchitectureRules(String root) {
 
 	private ArchRule viewsHaveNoConditions() {
 		return noClasses().that()
-			.resideInAnyPackage(in(List.of("endpoint", "health", "metrics", "coordination.http")))
+			.resideInAnyPackage(in(List.of("endpoint", "health", "metrics", "keyvalue")))
 			.should()
 			.dependOnClassesThat()
 			.haveNameMatching("org\\.springframework\\..*Conditional.*")
@@ -166,11 +213,7 @@ record ArchitectureRules(String root) {
 			.and(new DescribedPredicate<>("are not part of a driver") {
 				@Override
 				public boolean test(JavaClass type) {
-					JavaClass outermost = type;
-					while (outermost.getEnclosingClass().isPresent()) {
-						outermost = outermost.getEnclosingClass().get();
-					}
-					return !outermost.getSimpleName().endsWith("Driver");
+					return !outermost(type).getSimpleName().endsWith("Driver");
 				}
 			})
 			.should()
@@ -249,13 +292,13 @@ record ArchitectureRules(String root) {
 
 	private ArchRule valuesAreImmutable() {
 		return classes().that()
-			.resideInAnyPackage(in(List.of("continuum", "shard")))
+			.resideInAnyPackage(in(List.of("continuum", "shard", "shard.planner")))
 			.and()
 			.areNotInterfaces()
 			.and()
 			.areRecords()
 			.or()
-			.resideInAnyPackage(in(List.of("continuum", "shard")))
+			.resideInAnyPackage(in(List.of("continuum", "shard", "shard.planner")))
 			.and()
 			.arePublic()
 			.and()
@@ -281,7 +324,14 @@ record ArchitectureRules(String root) {
 	}
 
 	private ArchRule configurationsAreHidden() {
-		return classes().that().areAnnotatedWith(Configuration.class).should().notBePublic().allowEmptyShould(true);
+		return classes().that()
+			.areAnnotatedWith(Configuration.class)
+			.and()
+			.resideInAPackage(this.root + ".autoconfigure")
+			.should()
+			.notBePublic()
+			.as("configurations are hidden, unless they are the entry point of a feature's own package")
+			.allowEmptyShould(true);
 	}
 
 	private ArchRule beanMethods() {

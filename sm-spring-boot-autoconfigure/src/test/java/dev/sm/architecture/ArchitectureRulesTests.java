@@ -26,6 +26,8 @@ class ArchitectureRulesTests {
 			managerusesadapter,         room manager
 			adapterusessibling,         adaptersAreLeaves
 			adaptershowstwo,            adaptersShowOneType
+			backdoor,                   innerRoomsAreEnteredByTheirDoors
+			crowdedroom,                roomsAreSmall
 			coreknowswiring,            nothingKnowsTheWiring
 			healthmakesbeans,           onlyTheWiringKnowsAutoConfiguration
 			viewwithcondition,          viewsHaveNoConditions
@@ -35,6 +37,7 @@ class ArchitectureRulesTests {
 			instantinstorage,           onlyDriversReadClocks
 			unseededrandom,             onlyDriversReadClocks
 			threadincore,               onlyDriversReadClocks
+			daemonincore,               onlyDriversReadClocks
 			sleepincore,                onlyDriversReadClocks
 			implicitcharset,            charsetsAreExplicit
 			deserialises,               noObjectStreams

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Shows that the compiler, with the very arguments of the build, refuses what it is there
  * to refuse.
  */
+@Tag("full")
 class CompilerGateTests {
 
 	private static final Pattern ARGUMENT = Pattern.compile("<arg>(.*?)</arg>");
@@ -56,7 +58,7 @@ class CompilerGateTests {
 				""".formatted(statements));
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "javac").toString());
-		Stream.of(Files.readString(Path.of("../.mvn/jvm.config")).trim().split("(?= --)"))
+		Stream.of(Files.readString(Path.of("../.mvn/jvm.config")).trim().split("(?= -)"))
 			.map(String::trim)
 			.forEach((option) -> command.add("-J" + option.replace(' ', '=')));
 		command.addAll(arguments());

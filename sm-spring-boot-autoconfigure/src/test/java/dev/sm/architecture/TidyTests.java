@@ -86,8 +86,9 @@ class TidyTests {
 		}
 	}
 
+	/** Imports do not count: a type that moves must not make another file too long. */
 	private static long lines(Path file) {
-		return read(file).lines().count();
+		return read(file).lines().filter((line) -> !line.startsWith("import ")).count();
 	}
 
 	private static String read(Path file) {

@@ -36,7 +36,7 @@ record WebRules(String root) {
 	}
 
 	private ArchRule requestsAreGuarded() {
-		String room = this.root + ".coordination.http";
+		String room = this.root + ".keyvalue";
 		return classes().that().resideInAPackage(room).and(new DescribedPredicate<>("take requests") {
 			@Override
 			public boolean test(JavaClass type) {

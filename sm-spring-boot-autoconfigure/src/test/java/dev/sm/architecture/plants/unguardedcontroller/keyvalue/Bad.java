@@ -1,4 +1,4 @@
-package dev.sm.architecture.plants.unguardedcontroller.coordination.http;
+package dev.sm.architecture.plants.unguardedcontroller.keyvalue;
 
 import org.springframework.web.bind.annotation.RestController;
 

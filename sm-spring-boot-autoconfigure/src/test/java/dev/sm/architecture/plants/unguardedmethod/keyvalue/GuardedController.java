@@ -1,4 +1,4 @@
-package dev.sm.architecture.plants.unguardedmethod.coordination.http;
+package dev.sm.architecture.plants.unguardedmethod.keyvalue;
 
 abstract class GuardedController {
 

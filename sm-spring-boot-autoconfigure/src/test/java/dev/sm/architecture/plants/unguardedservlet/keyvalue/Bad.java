@@ -1,4 +1,4 @@
-package dev.sm.architecture.plants.unguardedservlet.coordination.http;
+package dev.sm.architecture.plants.unguardedservlet.keyvalue;
 
 import jakarta.servlet.http.HttpServlet;
 

@@ -1,0 +1,5 @@
+package dev.sm.architecture.plants.backdoor.cache.node;
+
+public class Hidden {
+
+}

@@ -1,0 +1,12 @@
+package dev.sm.architecture.plants.daemonincore.membership;
+
+import dev.sm.concurrent.DaemonThreads;
+
+class Bad {
+
+	void start() {
+		DaemonThreads.create("bad", () -> {
+		}).start();
+	}
+
+}
