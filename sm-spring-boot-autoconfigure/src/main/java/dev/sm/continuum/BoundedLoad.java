@@ -7,16 +7,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Places requests by key on a continuum, and lets none of its nodes have many more
- * requests in flight than the others: a request goes to the first node of its key, in
- * order of preference, that is below its bound. The bound is
- * {@code (1 + epsilon) * mean * weight}, rounded up, with the request itself counted in;
- * the mean is what a node of weight 1 would have if all requests in flight were spread by
- * weight. So while load is even, keys stay with their owners.
+ * Load balancer that uses consistent hashing with bounded loads. A request goes to the
+ * first node of its key, in order of preference, whose requests in flight are below its
+ * bound. The bound is {@code (1 + epsilon) * mean * weight}, rounded up, and includes the
+ * request itself. The mean is the load of a node with weight 1 if all requests in flight
+ * were distributed by weight. So while the load is even, keys stay with their owners.
  * <p>
- * What is in flight is remembered by name of node, across continua: one object serves a
- * set of nodes that changes. Thread-safe and lock-free. Requests that start at the same
- * instant are each judged by what they see.
+ * The requests in flight are counted by the name of the node, across continua, so one
+ * object serves a changing set of nodes. Thread-safe and lock-free. Requests that start
+ * at the same moment may not see each other.
  *
  * @see <a href="https://arxiv.org/abs/1608.01350">Mirrokni, Thorup and Zadimoghaddam,
  * Consistent Hashing with Bounded Loads</a>
@@ -32,24 +31,24 @@ public final class BoundedLoad {
 	}
 
 	/**
-	 * Nothing is in flight yet.
-	 * @param epsilon how far above the mean a node may be: 0.25 is a quarter; above 0, at
-	 * most 100
+	 * Creates a bound without requests in flight.
+	 * @param epsilon how far the load of a node may exceed the mean: 0.25 is a quarter;
+	 * above 0, at most 100
 	 * @return the bound
 	 * @throws IllegalArgumentException if epsilon is not in that range
 	 */
 	public static BoundedLoad withEpsilon(double epsilon) {
 		if (!(epsilon > 0 && epsilon <= 100)) {
-			throw new IllegalArgumentException("epsilon is " + epsilon + ", must be above 0 and at most 100");
+			throw new IllegalArgumentException("'epsilon' must be above 0 and at most 100 (was " + epsilon + ")");
 		}
 		return new BoundedLoad(epsilon);
 	}
 
 	/**
-	 * Chooses a node for a request and counts the request in.
+	 * Selects a node for a request and counts the request.
 	 * @param continuum the nodes
 	 * @param key the key of the request
-	 * @return the place of the request; close it when the request is over
+	 * @return the place of the request; close it at the end of the request
 	 */
 	public Place enter(Continuum continuum, String key) {
 		String owner = continuum.nodeFor(key);
@@ -59,12 +58,12 @@ public final class BoundedLoad {
 	}
 
 	/**
-	 * Chooses among some of the nodes. What the others have in flight does not count.
+	 * Selects one of some nodes for a request. Requests to the other nodes are ignored.
 	 * @param continuum the nodes
 	 * @param key the key of the request
-	 * @param usable which of the nodes may be chosen: one at least that can hold keys,
-	 * otherwise all may
-	 * @return the place of the request; close it when the request is over
+	 * @param usable decides which nodes may be selected; if none of them can hold keys,
+	 * all may
+	 * @return the place of the request; close it at the end of the request
 	 */
 	public Place enter(Continuum continuum, String key, Predicate<String> usable) {
 		List<String> all = continuum.nodesFor(key, ContinuumSpec.MAX_NODES);
@@ -79,14 +78,14 @@ public final class BoundedLoad {
 				return new Place(node, load(node));
 			}
 		}
-		// others were faster everywhere: the owner is no worse than any
+		// other requests were faster on every node, so the owner is as good as any
 		AtomicInteger load = load(nodes.get(0));
 		load.incrementAndGet();
 		return new Place(nodes.get(0), load);
 	}
 
 	/**
-	 * How many requests a node has in flight.
+	 * Returns the number of requests in flight to a node.
 	 * @param node the name of the node
 	 * @return the number
 	 */
@@ -99,7 +98,7 @@ public final class BoundedLoad {
 		return this.loads.computeIfAbsent(node, (name) -> new AtomicInteger());
 	}
 
-	/** What each node may have, by what is in flight at one time. */
+	/** Capacity of each node, for the total number of requests in flight at one time. */
 	private record Capacity(BoundedLoad bound, ContinuumSpec spec, double perWeight) {
 
 		static Capacity of(BoundedLoad bound, ContinuumSpec spec, Predicate<String> usable) {
@@ -115,7 +114,7 @@ public final class BoundedLoad {
 		}
 
 		boolean admits(String node) {
-			// a hair less, so that a product that is whole is not rounded up
+			// slightly less, so that a whole product is not rounded up
 			int most = (int) Math.ceil(this.perWeight * this.spec.nodes().getOrDefault(node, 0) - 1e-9);
 			AtomicInteger load = this.bound.load(node);
 			int now = load.get();
@@ -131,8 +130,8 @@ public final class BoundedLoad {
 	}
 
 	/**
-	 * A request's place on a node until it is closed. Thread-safe; closing it again does
-	 * nothing.
+	 * Place of a request on a node, until it is closed. Thread-safe; closing it again
+	 * does nothing.
 	 */
 	public static final class Place implements AutoCloseable {
 
@@ -148,7 +147,7 @@ public final class BoundedLoad {
 		}
 
 		/**
-		 * Where the request goes.
+		 * Returns the node that the request goes to.
 		 * @return the name of the node
 		 */
 		public String node() {

@@ -9,25 +9,25 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hashes by which other clients place keys, with their deviations from the published
- * functions: libmemcached and twemproxy read a byte as a signed character in all but a
- * few of them, calculate FNV-1a of 64 bits in 32, and keep 15 bits of a CRC-32.
+ * Hash function of another client, including its deviations from the published algorithm.
+ * Most functions of libmemcached and twemproxy read bytes as signed characters. Both also
+ * calculate the 64-bit FNV-1a in 32 bits, and keep 15 bits of a CRC-32.
  *
- * @param name the name by which specs choose it
+ * @param name the name in specs
  * @param function the function
- * @param values how many values it has, from 0
+ * @param values the number of its values, which start at 0
  */
 record CompatibleHash(String name, KeyHash function, long values) {
 
 	static final long VALUES_32 = 1L << 32;
 
-	/** The first four bytes of an MD5 digest, the lowest first. */
+	/** The first four bytes of an MD5 digest, in little-endian order. */
 	static final CompatibleHash MD5 = full("md5", Md5::first);
 
 	static final CompatibleHash MURMUR3_32 = full("murmur3_32",
 			(key, offset, length) -> unsigned(Hashing.murmur3_32().hashBytesToInt(key, offset, length)));
 
-	/** The functions of twemproxy, and of libmemcached under the same names. */
+	/** The functions of twemproxy, which have the same names in libmemcached. */
 	static final Map<String, CompatibleHash> TWEMPROXY = byName(MD5,
 			full("one_at_a_time", (key, from, length) -> unsigned(SignedHashes.oneAtATime(key, from, length))),
 			full("crc16", (key, from, length) -> unsigned(Crc.sixteenUnmasked(key, from, length))),
@@ -41,7 +41,8 @@ record CompatibleHash(String name, KeyHash function, long values) {
 			full("jenkins", (key, from, length) -> unsigned(WordHashes.jenkins(key, from, length))));
 
 	/**
-	 * The functions of spymemcached, those over characters by the characters of UTF-8.
+	 * The functions of spymemcached; those that hash characters use the characters of the
+	 * UTF-8 text.
 	 */
 	static final Map<String, CompatibleHash> SPYMEMCACHED = byName(MD5,
 			new CompatibleHash("crc32", Crc::upper15, 1 << 15), ofCharacters("fnv1_64", CharHashes::fnv1Of64),
@@ -66,11 +67,11 @@ record CompatibleHash(String name, KeyHash function, long values) {
 	}
 
 	/**
-	 * The hash that a spec names.
+	 * Returns the hash function that a spec names.
 	 * @param spec the spec
-	 * @param hashes what its algorithm takes
-	 * @param standard what it takes if none is named
-	 * @throws IllegalArgumentException if the algorithm does not take it
+	 * @param hashes the functions that the algorithm accepts
+	 * @param standard the default function
+	 * @throws IllegalArgumentException if the algorithm does not accept the function
 	 */
 	static CompatibleHash of(ContinuumSpec spec, Map<String, CompatibleHash> hashes, CompatibleHash standard) {
 		@Nullable String name = spec.hash();
@@ -80,7 +81,7 @@ record CompatibleHash(String name, KeyHash function, long values) {
 		CompatibleHash hash = hashes.get(name);
 		if (hash == null) {
 			throw new IllegalArgumentException("Hash '" + ContinuumSpec.printable(name)
-					+ "' does not go with continuum algorithm '" + spec.algorithm() + "', must be "
+					+ "' does not go with continuum algorithm '" + spec.algorithm() + "'; it must be "
 					+ String.join(", ", new TreeMap<>(hashes).keySet()) + ", or absent, which is " + standard.name());
 		}
 		return hash;
@@ -88,6 +89,56 @@ record CompatibleHash(String name, KeyHash function, long values) {
 
 	private static long unsigned(int hash) {
 		return Integer.toUnsignedLong(hash);
+	}
+
+	/**
+	 * FNV hashes of characters, as in spymemcached, which keeps the lower 32 of 64 bits.
+	 */
+	private static final class CharHashes {
+
+		private static final long INIT_64 = 0xcbf29ce484222325L;
+
+		private static final long PRIME_64 = 0x100000001b3L;
+
+		private static final int INIT_32 = 0x811c9dc5;
+
+		private static final int PRIME_32 = 0x1000193;
+
+		private CharHashes() {
+		}
+
+		static int fnv1Of64(String key) {
+			long hash = INIT_64;
+			for (int i = 0; i < key.length(); i++) {
+				hash = (hash * PRIME_64) ^ key.charAt(i);
+			}
+			return (int) hash;
+		}
+
+		static int fnv1aOf64(String key) {
+			long hash = INIT_64;
+			for (int i = 0; i < key.length(); i++) {
+				hash = (hash ^ key.charAt(i)) * PRIME_64;
+			}
+			return (int) hash;
+		}
+
+		static int fnv1(String key) {
+			int hash = INIT_32;
+			for (int i = 0; i < key.length(); i++) {
+				hash = (hash * PRIME_32) ^ key.charAt(i);
+			}
+			return hash;
+		}
+
+		static int fnv1a(String key) {
+			int hash = INIT_32;
+			for (int i = 0; i < key.length(); i++) {
+				hash = (hash ^ key.charAt(i)) * PRIME_32;
+			}
+			return hash;
+		}
+
 	}
 
 }

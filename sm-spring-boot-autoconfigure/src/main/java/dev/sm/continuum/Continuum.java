@@ -5,20 +5,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An immutable mapping of keys to nodes. It depends on its spec alone, so that every
- * instance with the same spec agrees, whatever it was before. Thread-safe and lock-free.
+ * Immutable mapping of keys to nodes by consistent hashing. It depends only on its spec,
+ * so all instances with the same spec agree, whatever they used before. Thread-safe and
+ * lock-free.
  */
 public interface Continuum {
 
 	/**
-	 * The node of a key.
+	 * Returns the node of a key.
 	 * @param key the key
 	 * @return the name of the node
 	 */
 	String nodeFor(byte[] key);
 
 	/**
-	 * The node of a key.
+	 * Returns the node of a key.
 	 * @param key the key, placed by its UTF-8 bytes
 	 * @return the name of the node
 	 */
@@ -27,34 +28,34 @@ public interface Continuum {
 	}
 
 	/**
-	 * Distinct nodes for a key, in order of preference; where the spec gives zones, in
-	 * different zones as far as there are enough. No node's coming, going or weight
-	 * changes the order of two others, for an algorithm that moves nothing between nodes
-	 * that stay.
+	 * Returns distinct nodes for a key, in order of preference. If the spec has zones,
+	 * the nodes are in different zones as far as possible. Adding, removing or
+	 * reweighting a node does not change the order of two others, if the algorithm moves
+	 * no keys between nodes that stay.
 	 * @param key the key, placed by its UTF-8 bytes
-	 * @param count how many nodes are wanted, 1 or more
-	 * @return the nodes, the first being {@link #nodeFor(String)}; fewer if there are
-	 * fewer that can hold keys
+	 * @param count the number of nodes, 1 or more
+	 * @return the nodes, starting with {@link #nodeFor(String)}; fewer if not enough
+	 * nodes can hold keys
 	 */
 	List<String> nodesFor(String key, int count);
 
 	/**
-	 * What this continuum was made of.
+	 * Returns the spec of this continuum.
 	 * @return the spec
 	 */
 	ContinuumSpec spec();
 
 	/**
-	 * The part of the key space that each node of the spec holds, exact where the
-	 * algorithm can tell. An algorithm that does not say is taken to follow the weights.
-	 * @return shares from 0 to 1 by name of node, in the spec's order
+	 * Returns the share of the key space of each node in the spec, exact if the algorithm
+	 * can compute it. By default, the shares follow the weights.
+	 * @return the shares from 0 to 1 by name of node, in the order of the spec
 	 */
 	default Map<String, Double> shares() {
-		return Shares.byWeight(spec());
+		return KeySpaceShares.byWeight(spec());
 	}
 
 	/**
-	 * Why a key is where it is.
+	 * Explains the placement of a key.
 	 * @param key the key, placed by its UTF-8 bytes
 	 * @return the explanation
 	 */
@@ -63,12 +64,11 @@ public interface Continuum {
 	}
 
 	/**
-	 * Makes a continuum with one of the algorithms of sm.
-	 * @param spec algorithm, nodes and weights
+	 * Creates a continuum with one of the built-in algorithms.
+	 * @param spec the algorithm, nodes and weights
 	 * @return the continuum
-	 * @throws UnknownAlgorithmException if sm has no such algorithm
-	 * @throws IllegalArgumentException if the algorithm cannot make a continuum of this
-	 * spec
+	 * @throws UnknownAlgorithmException if there is no such algorithm
+	 * @throws IllegalArgumentException if the algorithm does not accept the spec
 	 * @see ContinuumAlgorithms
 	 */
 	static Continuum of(ContinuumSpec spec) {

@@ -1,31 +1,31 @@
 package dev.sm.continuum;
 
 /**
- * Makes continua of one kind. A bean of this type adds an algorithm to those that sm
- * knows.
+ * Algorithm that creates continua. Define a bean of this type to add an algorithm to the
+ * built-in ones. Its continua receive whole keys, unless the pool has a {@code hash-tag}.
  */
 public interface ContinuumAlgorithm {
 
 	/**
-	 * The name by which specs and configuration choose this algorithm.
+	 * Returns the name of this algorithm in specs and in the configuration.
 	 * @return the name
 	 */
 	String name();
 
 	/**
-	 * Whether the order of a spec's nodes says where keys are, so that configuration,
-	 * which has no order, must number them.
-	 * @return {@code true} if order matters
+	 * Returns whether the order of a spec's nodes affects placement. If so, nodes need an
+	 * index in the configuration, which has no order.
+	 * @return {@code true} if the order is relevant
 	 */
 	default boolean ordered() {
 		return false;
 	}
 
 	/**
-	 * Makes a continuum.
-	 * @param spec nodes and weights
+	 * Creates a continuum.
+	 * @param spec the nodes and weights
 	 * @return the continuum
-	 * @throws IllegalArgumentException if the algorithm cannot make one of this spec
+	 * @throws IllegalArgumentException if the algorithm does not accept the spec
 	 */
 	Continuum create(ContinuumSpec spec);
 

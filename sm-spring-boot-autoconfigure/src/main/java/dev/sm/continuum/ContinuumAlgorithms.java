@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The algorithms by name: those of sm and any that an application adds. Immutable and
+ * Registry of the built-in algorithms and those that an application adds. Immutable and
  * thread-safe.
  */
 public final class ContinuumAlgorithms {
@@ -18,10 +18,10 @@ public final class ContinuumAlgorithms {
 	private final SortedMap<String, ContinuumAlgorithm> byName = new TreeMap<>();
 
 	/**
-	 * The algorithms of sm and more.
-	 * @param more what an application adds
-	 * @throws IllegalArgumentException if two algorithms have one name: which of them
-	 * places the keys would be chance
+	 * Creates a registry with additional algorithms.
+	 * @param more the algorithms of the application
+	 * @throws IllegalArgumentException if two algorithms have the same name, which would
+	 * make placement ambiguous
 	 */
 	public ContinuumAlgorithms(Collection<? extends ContinuumAlgorithm> more) {
 		add(new WeightedAlgorithm());
@@ -30,27 +30,30 @@ public final class ContinuumAlgorithms {
 		add(new StaticAlgorithm());
 		add(new DynamicShardingAlgorithm());
 		add(new RedisClusterAlgorithm());
+		add(new ModuloAlgorithm());
+		add(new ShardedJedisAlgorithm());
 		more.forEach(this::add);
 	}
 
 	private void add(ContinuumAlgorithm algorithm) {
 		ContinuumAlgorithm other = this.byName.putIfAbsent(algorithm.name(), algorithm);
 		if (other != null) {
-			throw new IllegalArgumentException("Continuum algorithm '" + algorithm.name() + "' is both "
-					+ other.getClass().getName() + " and " + algorithm.getClass().getName() + ", names must differ");
+			throw new IllegalArgumentException(
+					"Continuum algorithm '" + algorithm.name() + "' is both " + other.getClass().getName() + " and "
+							+ algorithm.getClass().getName() + "; their names must differ");
 		}
 	}
 
 	/**
-	 * The algorithms of sm alone.
-	 * @return the algorithms
+	 * Returns a registry with only the built-in algorithms.
+	 * @return the registry
 	 */
 	public static ContinuumAlgorithms builtIn() {
 		return BUILT_IN;
 	}
 
 	/**
-	 * The names by which specs choose an algorithm.
+	 * Returns the names of the algorithms.
 	 * @return the names, sorted
 	 */
 	public Set<String> names() {
@@ -58,9 +61,9 @@ public final class ContinuumAlgorithms {
 	}
 
 	/**
-	 * Whether the order of nodes says where keys are.
+	 * Returns whether the order of nodes affects placement.
 	 * @param algorithm the name of an algorithm
-	 * @return {@code true} if there is such an algorithm and order matters to it
+	 * @return {@code true} if the algorithm exists and the order is relevant for it
 	 * @see ContinuumAlgorithm#ordered()
 	 */
 	public boolean ordered(String algorithm) {
@@ -69,11 +72,11 @@ public final class ContinuumAlgorithms {
 	}
 
 	/**
-	 * Makes a continuum with the algorithm that its spec names.
-	 * @param spec algorithm, nodes and weights
+	 * Creates a continuum with the algorithm of its spec.
+	 * @param spec the algorithm, nodes and weights
 	 * @return the continuum
 	 * @throws UnknownAlgorithmException if there is no such algorithm
-	 * @throws IllegalArgumentException if the algorithm cannot make one of this spec
+	 * @throws IllegalArgumentException if the algorithm does not accept the spec
 	 */
 	public Continuum create(ContinuumSpec spec) {
 		ContinuumAlgorithm algorithm = this.byName.get(spec.algorithm());

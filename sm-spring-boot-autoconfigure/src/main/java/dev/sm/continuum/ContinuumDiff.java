@@ -3,27 +3,27 @@ package dev.sm.continuum;
 import java.util.List;
 
 /**
- * What part of the key space has another node on one continuum than on another.
+ * Difference between two continua: the part of the key space whose node changes.
  *
- * @param share the part of all keys that moves, 0 to 1
- * @param moves the same by pair of nodes, the largest first, then by name
+ * @param share the share of all keys that moves, 0 to 1
+ * @param moves the share for each pair of nodes, the largest first, then by name
  */
 public record ContinuumDiff(double share, List<Move> moves) {
 
 	/**
-	 * Copies.
+	 * Copies the list.
 	 */
 	public ContinuumDiff {
 		moves = List.copyOf(moves);
 	}
 
 	/**
-	 * Compares two continua. The result is exact when both have the same algorithm and
-	 * hash: slots are counted, or the algorithm's own arithmetic is used. Otherwise the
-	 * two place a key independently of each other, and the shares are the products of
-	 * those of the nodes. A hash tag counts as none: keys without one are compared.
-	 * @param from the continuum that keys leave
-	 * @param to the continuum that they go to
+	 * Compares two continua. The result is exact if both have the same algorithm and hash
+	 * function. Otherwise, the two place keys independently of each other, and each share
+	 * is the product of the nodes' shares. Hash tags are ignored: the result applies to
+	 * keys without one.
+	 * @param from the old continuum
+	 * @param to the new continuum
 	 * @return the difference
 	 */
 	public static ContinuumDiff between(Continuum from, Continuum to) {
@@ -37,11 +37,11 @@ public record ContinuumDiff(double share, List<Move> moves) {
 	}
 
 	/**
-	 * What moves from one node to another.
+	 * Share of the keys that moves from one node to another.
 	 *
 	 * @param from the node that loses keys
-	 * @param to the node that gets them
-	 * @param share what part of all keys that is, above 0 and up to 1
+	 * @param to the node that receives them
+	 * @param share the share of all keys, above 0 and up to 1
 	 */
 	public record Move(String from, String to, double share) {
 

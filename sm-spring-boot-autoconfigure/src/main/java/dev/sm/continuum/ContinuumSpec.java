@@ -11,52 +11,52 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a continuum is made of: an algorithm, nodes with weights in order, and for
- * algorithms that take them a hash and a hash tag. Immutable.
+ * Specification of a continuum: an algorithm, an ordered list of nodes with weights, and
+ * optionally a hash function and a hash tag. Immutable.
  * <p>
- * Two specs are equal when they place every key alike by their form: the order of nodes
- * counts, except for {@code weighted}, to which it means nothing.
+ * Specs are equal if all their parts are equal. The order of nodes is relevant, except
+ * for {@code weighted}, which ignores it.
  *
  * @param algorithm the name of the algorithm
- * @param nodes the weight of each node by name, ordered: at most 100,000 nodes, names of
- * 1 to 200 characters without control characters, weights from 0 (holds nothing) to
- * 1,000,000
- * @param hash the name of the hash function, or {@code null} for the algorithm's own
+ * @param nodes the weight of each node by name, in order: at most 100,000 nodes, with
+ * names of 1 to 200 characters without control characters, and weights from 0 (no keys)
+ * to 1,000,000
+ * @param hash the name of the hash function, or {@code null} for the algorithm's default
  * @param hashTag two printable ASCII characters that enclose the part of a key that is
  * hashed, or {@code null} for none
- * @param zones the zone of each node that has one, by name of the node: it decides which
- * further nodes a key has, not which is its first
+ * @param zones the zones of nodes, by name of the node: they affect the further nodes of
+ * a key, but not the first
  */
 public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nullable String hash,
 		@Nullable String hashTag, Map<String, String> zones) {
 
 	/**
-	 * The largest weight of a node.
+	 * The maximum weight of a node.
 	 */
 	public static final int MAX_WEIGHT = 1_000_000;
 
 	/**
-	 * The most nodes that a spec may name.
+	 * The maximum number of nodes.
 	 */
 	public static final int MAX_NODES = 100_000;
 
 	private static final int MAX_NAME = 200;
 
 	/**
-	 * Checks and copies.
+	 * Validates and copies the arguments.
 	 * @throws IllegalArgumentException if a name, a weight, the number of nodes, the hash
-	 * tag or a zone is not what it must be
+	 * tag or a zone is invalid
 	 */
 	public ContinuumSpec {
 		if (algorithm.isBlank()) {
-			throw new IllegalArgumentException("The algorithm of a continuum is blank, must be a name");
+			throw new IllegalArgumentException("The algorithm of a continuum must not be blank");
 		}
 		if (hash != null && hash.isBlank()) {
-			throw new IllegalArgumentException("The hash of a continuum is blank, must be a name or absent");
+			throw new IllegalArgumentException("The hash of a continuum must not be blank");
 		}
 		if (nodes.size() > MAX_NODES) {
 			throw new IllegalArgumentException(
-					"A continuum has " + nodes.size() + " nodes, must have at most " + MAX_NODES);
+					"A continuum has " + nodes.size() + " nodes; it must have at most " + MAX_NODES);
 		}
 		nodes.forEach(ContinuumSpec::check);
 		if (hashTag != null) {
@@ -66,17 +66,19 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 		zones = Map.copyOf(zones);
 		for (Map.Entry<String, String> zone : zones.entrySet()) {
 			if (!nodes.containsKey(zone.getKey()) || zone.getValue().isBlank()) {
-				throw new IllegalArgumentException("Zone '" + printable(zone.getValue()) + "' is that of node '"
-						+ printable(zone.getKey()) + "', must not be blank and be that of a node of the continuum");
+				throw new IllegalArgumentException(
+						"Zone '" + printable(zone.getValue()) + "' must not be blank, and its node '"
+								+ printable(zone.getKey()) + "' must be in the continuum");
 			}
 		}
 	}
 
 	/**
-	 * A spec without zones.
+	 * Creates a spec without zones.
 	 * @param algorithm the name of the algorithm
-	 * @param nodes the weight of each node by name, ordered
-	 * @param hash the name of the hash function, or {@code null} for the algorithm's own
+	 * @param nodes the weight of each node by name, in order
+	 * @param hash the name of the hash function, or {@code null} for the algorithm's
+	 * default
 	 * @param hashTag two characters, or {@code null} for none
 	 */
 	public ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nullable String hash,
@@ -87,23 +89,22 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 	private static void check(String node, Integer weight) {
 		if (node.isEmpty() || node.length() > MAX_NAME) {
 			throw new IllegalArgumentException("Node '" + printable(node) + "' has a name of " + node.length()
-					+ " characters, must have 1 to " + MAX_NAME);
+					+ " characters; it must have 1 to " + MAX_NAME);
 		}
 		if (node.chars().anyMatch(Character::isISOControl)) {
-			throw new IllegalArgumentException(
-					"Node '" + printable(node) + "' has a control character in its name, must have none");
+			throw new IllegalArgumentException("Node '" + printable(node) + "' has a control character in its name");
 		}
 		if (!StandardCharsets.UTF_8.newEncoder().canEncode(node)) {
 			throw new IllegalArgumentException(
-					"Node '" + printable(node) + "' has half a surrogate pair in its name, must be valid Unicode");
+					"Node '" + printable(node) + "' has half a surrogate pair in its name; it must be valid Unicode");
 		}
 		if (weight < 0 || weight > MAX_WEIGHT) {
 			throw new IllegalArgumentException(
-					"Node '" + node + "' has weight " + weight + ", must be 0 to " + MAX_WEIGHT);
+					"Node '" + node + "' has weight " + weight + "; it must be 0 to " + MAX_WEIGHT);
 		}
 	}
 
-	// input from outside ends up in logs: no line breaks, no endless names
+	// external input may end up in logs, so it must not contain line breaks or long names
 	static String printable(String text) {
 		String start = (text.length() > MAX_NAME) ? text.substring(0, MAX_NAME) + "..." : text;
 		StringBuilder printable = new StringBuilder(start.length());
@@ -119,7 +120,7 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 	}
 
 	/**
-	 * A spec without nodes.
+	 * Returns a spec without nodes.
 	 * @param algorithm the name of the algorithm
 	 * @return the spec
 	 */
@@ -128,9 +129,9 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 	}
 
 	/**
-	 * This spec with a node added, or with another weight for it.
+	 * Returns this spec with a node added or reweighted.
 	 * @param node the name of the node
-	 * @param weight its weight: 0 (holds nothing) to 1,000,000
+	 * @param weight its weight: 0 (no keys) to 1,000,000
 	 * @return the new spec
 	 */
 	public ContinuumSpec with(String node, int weight) {
@@ -140,7 +141,7 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 	}
 
 	/**
-	 * This spec without a node.
+	 * Returns this spec without a node.
 	 * @param node the name of the node
 	 * @return the new spec
 	 */
@@ -153,9 +154,8 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 	}
 
 	/**
-	 * This spec with a zone for one of its nodes: the nodes that a key has are then in
-	 * different zones as far as there are enough. A node without a zone is a zone of its
-	 * own.
+	 * Returns this spec with a zone for a node. The nodes of a key are then in different
+	 * zones as far as possible. A node without a zone counts as a zone of its own.
 	 * @param node the name of the node
 	 * @param zone the name of the zone
 	 * @return the new spec
@@ -168,8 +168,8 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 	}
 
 	/**
-	 * This spec with a hash function.
-	 * @param hash its name
+	 * Returns this spec with another hash function.
+	 * @param hash the name of the function
 	 * @return the new spec
 	 */
 	public ContinuumSpec hash(String hash) {
@@ -177,7 +177,7 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 	}
 
 	/**
-	 * This spec with a hash tag.
+	 * Returns this spec with another hash tag.
 	 * @param hashTag two characters, such as <code>{}</code>
 	 * @return the new spec
 	 */

@@ -3,7 +3,7 @@ package dev.sm.continuum;
 import java.util.zip.CRC32;
 
 /**
- * Cyclic redundancy checks.
+ * Cyclic redundancy checks, used as hash functions.
  */
 final class Crc {
 
@@ -26,14 +26,14 @@ final class Crc {
 	}
 
 	/**
-	 * CRC-16 (XMODEM), as Redis Cluster has it.
+	 * CRC-16 (XMODEM), as in Redis Cluster.
 	 */
 	static int sixteen(byte[] key, int from, int length) {
 		return sixteenUnmasked(key, from, length) & 0xffff;
 	}
 
 	/**
-	 * CRC-16 whose upper bits are left where the shifts put them, as twemproxy has it.
+	 * CRC-16 that keeps the upper bits of the shifts, as in twemproxy.
 	 */
 	static int sixteenUnmasked(byte[] key, int from, int length) {
 		int crc = 0;

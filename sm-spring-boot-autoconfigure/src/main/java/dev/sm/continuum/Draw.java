@@ -1,13 +1,13 @@
 package dev.sm.continuum;
 
 /**
- * How a node draws its times in one block of slots: the slot that has its k-th smallest
- * time is {@code (first + k * step) mod P}, and that time lies at the same place between
- * the k-th and the next of P quantiles of the exponential distribution for all k.
+ * Random draws of a node for one block of slots: a time for each slot, as in weighted
+ * rendezvous hashing. The slot with the k-th smallest time is {@code (first + k * step)
+ * mod P}. For all k, that time is at the same position between the k-th and the next of P
+ * quantiles of the exponential distribution.
  * <p>
- * Since step and first are uniform and P is prime, any two slots have every pair of
- * different intervals equally often, which is all that the variance of a share depends
- * on.
+ * Because step and first are uniform and P is prime, any two slots have every pair of
+ * different intervals equally often. The variance of a share depends on nothing else.
  */
 final class Draw {
 
@@ -43,78 +43,78 @@ final class Draw {
 	}
 
 	/**
-	 * The bits that decide a node's draws in a block: its permutation.
+	 * Returns the bits that determine a node's draws in a block: its permutation.
 	 */
 	static long permutation(long seed, int block) {
 		return mix(seed + (block + 1) * 0x9e3779b97f4a7c15L);
 	}
 
 	/**
-	 * The place between two quantiles, from 0 up to 1.
+	 * Returns the position between two quantiles, from 0 up to 1.
 	 */
 	static double phase(long permutation) {
 		return (mix(permutation ^ 0xd6e8feb86659fd93L) >>> 11) * 0x1p-53;
 	}
 
 	/**
-	 * The slot of the smallest time.
+	 * Returns the slot with the smallest time.
 	 */
 	static int first(long permutation) {
 		return (int) (((permutation & 0xffffffffL) * P) >>> 32);
 	}
 
 	/**
-	 * One over the step, modulo P.
+	 * Returns the inverse of the step, modulo P.
 	 */
 	static int inverseStep(long permutation) {
 		return 1 + (int) (((permutation >>> 32) * (P - 1)) >>> 32);
 	}
 
 	/**
-	 * From the slot of one time to that of the next.
+	 * Returns the distance from the slot of one time to that of the next.
 	 */
 	static int step(long permutation) {
 		return INVERSES[inverseStep(permutation)];
 	}
 
 	/**
-	 * Which of its times a node has in a slot, from 0 for the smallest.
+	 * Returns the rank of a node's time in a slot, from 0 for the smallest.
 	 */
 	static int rank(int slotInBlock, int first, int inverseStep) {
 		return inverseStep * (slotInBlock - first + P) % P;
 	}
 
 	/**
-	 * The time of a rank at rate 1.
+	 * Returns the time of a rank at rate 1.
 	 */
 	static double time(int rank, double phase) {
 		return TIMES[rank] + phase * (TIMES[rank + 1] - TIMES[rank]);
 	}
 
 	/**
-	 * A time with the node that it belongs to, in one number that is smaller for earlier
-	 * times. Of times that agree to 36 bits the first name is the earlier, whoever else
-	 * takes part. A number, since the least of many is found without a branch.
+	 * Combines a time and its node in one number, which is smaller for earlier times. If
+	 * times are equal in 36 bits, the first name wins, independent of other nodes. It is
+	 * a number because the minimum of many numbers is found without a branch.
 	 */
 	static long claim(double time, int node) {
 		return (Double.doubleToRawLongBits(time) & -NODES) | node;
 	}
 
 	/**
-	 * The time of a claim, in the bits of a claim of the first node.
+	 * Returns the time of a claim, in the bits of a claim of the first node.
 	 */
 	static long time(long claim) {
 		return claim & -NODES;
 	}
 
 	/**
-	 * The node of a claim.
+	 * Returns the node of a claim.
 	 */
 	static int node(long claim) {
 		return (int) (claim & (NODES - 1));
 	}
 
-	// the finaliser of SplitMix64, variant 13 of David Stafford
+	// the finalizer of SplitMix64, variant 13 by David Stafford
 	private static long mix(long bits) {
 		long mixed = (bits ^ (bits >>> 30)) * 0xbf58476d1ce4e5b9L;
 		mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

@@ -6,9 +6,9 @@ import java.util.Map;
 import dev.sm.continuum.Ring.Search;
 
 /**
- * The ring of dynamic-sharding: 500 points a node, whatever its weight, each the murmur3
- * hash of a number with the node's name behind it; of nodes that have one point, the one
- * added last has it.
+ * Algorithm compatible with dynamic-sharding: a hash ring with 500 points per node,
+ * whatever its weight. Each point is the murmur3 hash of a number followed by the node's
+ * name. If nodes share a point, the one that was added last gets it.
  */
 final class DynamicShardingAlgorithm implements ContinuumAlgorithm {
 

@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Why a key is where it is.
+ * Explanation of a key's placement.
  *
  * @param key the key
  * @param candidates the first nodes of the key in order of preference, at most
- * {@value #MAX_CANDIDATES}; the first of them holds it
- * @param why how the algorithm came to it, in its own words: the hash, and the slot or
- * bucket that it led to
+ * {@value #MAX_CANDIDATES}; the first one holds it
+ * @param why the steps of the algorithm: the hash, and the slot or bucket that it leads
+ * to
  */
 public record Explanation(String key, List<String> candidates, Map<String, String> why) {
 
 	/**
-	 * How many candidates are named.
+	 * The maximum number of candidates.
 	 */
 	public static final int MAX_CANDIDATES = 10;
 
 	/**
-	 * Copies.
+	 * Copies the arguments.
 	 */
 	public Explanation {
 		candidates = List.copyOf(candidates);
@@ -30,7 +30,7 @@ public record Explanation(String key, List<String> candidates, Map<String, Strin
 	}
 
 	/**
-	 * The node of the key.
+	 * Returns the node of the key.
 	 * @return its name
 	 */
 	public String node() {

@@ -1,12 +1,12 @@
 package dev.sm.continuum;
 
 /**
- * The part of a key that is hashed, by the rule of Redis Cluster: what stands between the
- * first opening character and the first closing one after it, or the whole key if there
- * are none or nothing is between them.
+ * Hash tag, which selects the part of a key that is hashed, as in Redis Cluster. This is
+ * the part between the first opening character and the next closing one. If there is none
+ * or it is empty, the whole key is hashed.
  *
- * @param open the opening character, a byte of ASCII
- * @param close the closing character, a byte of ASCII
+ * @param open the opening character, in ASCII
+ * @param close the closing character, in ASCII
  */
 record HashTag(byte open, byte close) {
 

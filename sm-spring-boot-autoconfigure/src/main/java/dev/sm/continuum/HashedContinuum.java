@@ -1,15 +1,20 @@
 package dev.sm.continuum;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * A continuum that places a key by a hash of 64 bits alone. Nodes are numbers inside.
+ * Base class for continua that place a key only by its 64-bit hash. Internally, nodes are
+ * numbers.
  */
 abstract class HashedContinuum implements Continuum {
 
@@ -33,23 +38,23 @@ abstract class HashedContinuum implements Continuum {
 	}
 
 	/**
-	 * The node of a hash.
+	 * Returns the node of a hash.
 	 */
 	abstract int node(long hash);
 
 	/**
-	 * Distinct nodes for a hash in order of preference, as many as there are at most.
+	 * Returns distinct nodes for a hash in order of preference, as many as available.
 	 */
 	abstract int[] nodes(long hash, int count);
 
 	/**
-	 * Says where the hash leads, in the words of the algorithm.
+	 * Explains the placement of a hash, in the terms of the algorithm.
 	 */
 	abstract void describe(long hash, Map<String, String> why);
 
 	/**
-	 * Adds up exactly what another continuum places elsewhere.
-	 * @return {@code false}, with nothing added, if the other is of another kind
+	 * Adds the exact shares that another continuum places on other nodes.
+	 * @return {@code false}, with nothing added, if the other one is of another type
 	 */
 	abstract boolean tally(Continuum to, MoveTally tally);
 
@@ -61,12 +66,28 @@ abstract class HashedContinuum implements Continuum {
 	@Override
 	public List<String> nodesFor(String key, int count) {
 		if (count < 1) {
-			throw new IllegalArgumentException(count + " nodes are wanted for a key, must be 1 or more");
+			throw new IllegalArgumentException("'count' must be 1 or more (was " + count + ")");
 		}
 		if (this.spec.zones().isEmpty()) {
 			return names(nodes(hash(key), count));
 		}
-		return ZoneSpread.choose(names(nodes(hash(key), this.names.length)), this.spec.zones(), count);
+		return spread(names(nodes(hash(key), this.names.length)), this.spec.zones(), count);
+	}
+
+	/**
+	 * Selects the best nodes of different zones; once every zone has one, the next best
+	 * of each, and so on.
+	 */
+	private static List<String> spread(List<String> ranked, Map<String, String> zones, int count) {
+		Set<String> left = new LinkedHashSet<>(ranked);
+		List<String> chosen = new ArrayList<>();
+		while (chosen.size() < count && !left.isEmpty()) {
+			Set<String> used = new HashSet<>();
+			// a node without a zone gets a name that no zone has
+			left.removeIf((node) -> chosen.size() < count && used.add(zones.getOrDefault(node, "\n" + node))
+					&& chosen.add(node));
+		}
+		return List.copyOf(chosen);
 	}
 
 	private List<String> names(int[] nodes) {

@@ -1,20 +1,18 @@
 package dev.sm.continuum;
 
 /**
- * Lamping and Veach's jump hash, for numbered nodes that only grow at the end.
+ * Algorithm with jump consistent hashing (Lamping and Veach), for numbered nodes that are
+ * only added at the end.
  * <p>
- * Each node has as many buckets as its weight says, one node after the other in the order
- * of the spec; a key's node is that of the bucket which {@link JumpHash} gives for its
- * hash, XXH3 of 64 bits, or SipHash-2-4 where the spec says {@code siphash_2_4}, which
- * agrees with ShardedKV::Continuum::Jump, or FNV-1a of 64 bits where it says
- * {@code fnv1a_64}, which agrees with carbon-c-relay. Only buckets added at the end or
- * taken from it leave all other keys where they are.
+ * Each node has as many buckets as its weight, in the order of the spec, and the hash of
+ * a key chooses its bucket. The default hash is 64-bit XXH3. With {@code siphash_2_4},
+ * the placement is that of ShardedKV::Continuum::Jump; with {@code
+ * fnv1a_64}, that of carbon-c-relay. Only changes at the end of the list of buckets leave
+ * all other keys in place.
  */
 final class JumpAlgorithm implements ContinuumAlgorithm {
 
 	static final String NAME = "jump";
-
-	static final int MAX_BUCKETS = 1_000_000;
 
 	@Override
 	public String name() {
@@ -28,11 +26,7 @@ final class JumpAlgorithm implements ContinuumAlgorithm {
 
 	@Override
 	public Continuum create(ContinuumSpec spec) {
-		long buckets = Shares.requireWeight(spec);
-		if (buckets > MAX_BUCKETS) {
-			throw new IllegalArgumentException("The weights of a continuum with algorithm 'jump' add up to " + buckets
-					+ ", must be at most " + MAX_BUCKETS + ", since each is a number of buckets");
-		}
+		KeySpaceShares.requireBuckets(spec);
 		return new JumpContinuum(spec);
 	}
 

@@ -4,10 +4,13 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Nodes by number, each with as many buckets as its weight. Immutable.
+ * Numbered nodes with their buckets, as many as the weight of each. Jump consistent
+ * hashing chooses the bucket of a hash. Immutable.
  *
- * @param owners the number of the node of each bucket
+ * @param owners the node of each bucket
  * @param weights the number of buckets of each node
+ * @see <a href="https://arxiv.org/abs/1406.2294">Lamping and Veach, A Fast, Minimal
+ * Memory, Consistent Hash Algorithm</a>
  */
 record JumpBuckets(int[] owners, int[] weights) {
 
@@ -26,7 +29,7 @@ record JumpBuckets(int[] owners, int[] weights) {
 	}
 
 	int bucket(long hash) {
-		return JumpHash.bucket(hash, this.owners.length);
+		return bucket(hash, this.owners.length);
 	}
 
 	int owner(long hash) {
@@ -34,9 +37,10 @@ record JumpBuckets(int[] owners, int[] weights) {
 	}
 
 	/**
-	 * Distinct nodes for a hash. After each choice the chosen node makes way for the last
-	 * one, all its buckets at once, and the next hash is tried among those that are left.
-	 * With one bucket a node this is the rule of carbon-c-relay and go-shardedkv.
+	 * Returns distinct nodes for a hash. After each choice, the last node replaces the
+	 * chosen one with all its buckets, and the next hash selects one of the remaining
+	 * nodes. With one bucket per node, this is the rule of carbon-c-relay and
+	 * go-shardedkv.
 	 */
 	int[] owners(long hash, int count) {
 		int[] nodes = IntStream.range(0, this.weights.length).filter((node) -> this.weights[node] > 0).toArray();
@@ -45,11 +49,11 @@ record JumpBuckets(int[] owners, int[] weights) {
 		long state = hash;
 		for (int i = 0; i < chosen.length; i++) {
 			int last = nodes.length - 1 - i;
-			int place = place(nodes, JumpHash.bucket(state, buckets));
+			int place = place(nodes, bucket(state, buckets));
 			chosen[i] = nodes[place];
 			buckets -= this.weights[chosen[i]];
 			nodes[place] = nodes[last];
-			state = JumpHash.next(state);
+			state = next(state);
 		}
 		return chosen;
 	}
@@ -62,6 +66,32 @@ record JumpBuckets(int[] owners, int[] weights) {
 			place++;
 		}
 		return place;
+	}
+
+	/**
+	 * Returns the bucket of a hash.
+	 * @param hash the hash, of which all 64 bits are used
+	 * @param buckets the number of buckets, 1 or more
+	 */
+	static int bucket(long hash, int buckets) {
+		long state = hash;
+		long bucket = -1;
+		long next = 0;
+		while (next < buckets) {
+			bucket = next;
+			state = state * 2862933555777941757L + 1;
+			next = (long) ((bucket + 1) * ((double) (1L << 31) / ((state >>> 33) + 1)));
+		}
+		return (int) bucket;
+	}
+
+	/** Returns the hash for the next replica: xorshift64*, as in carbon-c-relay. */
+	private static long next(long hash) {
+		long state = hash;
+		state ^= state >>> 12;
+		state ^= state << 25;
+		state ^= state >>> 27;
+		return state * 2685821657736338717L;
 	}
 
 }

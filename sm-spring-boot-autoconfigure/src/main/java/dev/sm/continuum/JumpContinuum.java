@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A continuum of numbered buckets.
+ * Continuum of numbered buckets, selected by jump consistent hashing.
  */
 final class JumpContinuum extends HashedContinuum {
 
@@ -35,8 +35,8 @@ final class JumpContinuum extends HashedContinuum {
 	}
 
 	/**
-	 * Of n and m buckets, n being fewer, the common ones keep 1/m of all keys each, and
-	 * each further one has 1/m of all keys, which it shares evenly with all n.
+	 * With n and m buckets, where n is smaller, each common bucket keeps 1/m of all keys.
+	 * Each additional bucket has 1/m of all keys, taken evenly from all n.
 	 */
 	@Override
 	boolean tally(Continuum to, MoveTally tally) {

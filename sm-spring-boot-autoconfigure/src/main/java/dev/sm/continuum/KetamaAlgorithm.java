@@ -8,17 +8,17 @@ import java.util.function.UnaryOperator;
 import dev.sm.continuum.Ring.Search;
 
 /**
- * Ketama as one of its clients has it. A node has about 160 points times its weight over
- * the mean weight, four from each MD5 digest of {@code label-0}, {@code label-1} and so
- * on; so a change of one node's weight, or of the number of nodes, moves keys between
- * others too, unless all weights are equal.
+ * Ketama hash ring, in the variant of one of its clients. A node has about 160 points,
+ * multiplied by its weight relative to the average: four from each MD5 digest of {@code
+ * label-0}, {@code label-1} and so on. So unless all weights are equal, changing a weight
+ * or the number of nodes also moves keys between other nodes.
  *
- * @param nodes the nodes of a spec in the order in which their points are made
- * @param label what is hashed for a node of a name
- * @param points how many points a node has
- * @param lastWins whether the later of two nodes has a point that both have
- * @param search which point a hash leads to
- * @param hashes the hashes that keys may have
+ * @param nodes returns the nodes of a spec in the order in which their points are created
+ * @param label returns the label of a node, which is hashed
+ * @param points calculates the number of points of a node
+ * @param lastWins whether the later of two nodes gets a point that both have
+ * @param search how to find the point of a hash
+ * @param hashes the hash functions that are accepted for keys
  */
 record KetamaAlgorithm(Function<ContinuumSpec, RingNodes> nodes, UnaryOperator<String> label, KetamaPoints points,
 		boolean lastWins, Search search, Map<String, CompatibleHash> hashes) {
@@ -29,7 +29,7 @@ record KetamaAlgorithm(Function<ContinuumSpec, RingNodes> nodes, UnaryOperator<S
 	static final KetamaAlgorithm LIBKETAMA = new KetamaAlgorithm(RingNodes::of, UnaryOperator.identity(),
 			KetamaPoints.LIBKETAMA, false, Search.AT_OR_AFTER, MD5_ALONE);
 
-	/** Algorithm::ConsistentHash::Ketama, whose search goes wrong for the hash 0. */
+	/** Algorithm::ConsistentHash::Ketama, whose search has a bug for the hash 0. */
 	static final KetamaAlgorithm SHARDED_KV = new KetamaAlgorithm(RingNodes::of, UnaryOperator.identity(),
 			KetamaPoints.LIBKETAMA, false, Search.AT_OR_AFTER_BUT_ZERO_IS_LAST, MD5_ALONE);
 

@@ -3,8 +3,8 @@ package dev.sm.continuum;
 import java.util.List;
 
 /**
- * Places what a client with ketama placed. Knows its name alone until it is used, since
- * most applications use none of these.
+ * Algorithm with the same placement as a given ketama client. It only loads the
+ * implementation on first use, because most applications use none of these.
  *
  * @param name the name of the algorithm
  */

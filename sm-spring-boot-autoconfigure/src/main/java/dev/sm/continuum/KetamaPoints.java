@@ -3,12 +3,12 @@ package dev.sm.continuum;
 import java.util.Arrays;
 
 /**
- * How many points a node has on a ring of ketama. What is rounded to single precision,
- * and when, decides whether a node has four points more or less.
+ * Rule for the number of points that a node has on a ketama ring. The rounding to single
+ * precision decides whether a node has four points more or less.
  */
 enum KetamaPoints {
 
-	/** libketama: the product is of double precision until the end. */
+	/** libketama: the product has double precision until the end. */
 	LIBKETAMA {
 		@Override
 		int digests(RingNodes nodes, int node) {
@@ -16,7 +16,7 @@ enum KetamaPoints {
 		}
 	},
 
-	/** libmemcached and twemproxy: the product is of single precision. */
+	/** libmemcached and twemproxy: the product has single precision. */
 	LIBMEMCACHED {
 		@Override
 		int digests(RingNodes nodes, int node) {
@@ -25,8 +25,7 @@ enum KetamaPoints {
 	},
 
 	/**
-	 * spymemcached: as libmemcached where weights differ; where they do not, it is not
-	 * told of any.
+	 * spymemcached: like libmemcached if weights differ; equal weights are ignored.
 	 */
 	SPYMEMCACHED {
 		@Override
@@ -44,16 +43,16 @@ enum KetamaPoints {
 		}
 	};
 
-	/** The points of a node of mean weight. */
+	/** The number of points of a node with average weight. */
 	static final int PER_NODE = 160;
 
 	/**
-	 * How many digests, of four points each, a node has.
+	 * Returns the number of digests of a node, with four points each.
 	 */
 	abstract int digests(RingNodes nodes, int node);
 
 	/**
-	 * Whether the hash of keys makes the points too, one each.
+	 * Whether points also use the hash function of keys, with one point per hash.
 	 */
 	boolean byKeyHash(RingNodes nodes, CompatibleHash hash) {
 		return false;

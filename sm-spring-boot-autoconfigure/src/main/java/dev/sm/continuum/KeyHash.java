@@ -4,23 +4,23 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash of 64 bits over a part of a key's bytes.
+ * Function that hashes a part of a key to 64 bits.
  */
 @FunctionalInterface
 interface KeyHash {
 
 	/**
-	 * XXH3 of 64 bits without a seed.
+	 * 64-bit XXH3 without a seed.
 	 */
 	String XXH3_64 = "xxh3_64";
 
 	/**
-	 * SipHash-2-4 with a key of zeros, as ShardedKV's jump uses it.
+	 * SipHash-2-4 with a key of zeros, as in ShardedKV's jump.
 	 */
 	String SIPHASH_2_4 = "siphash_2_4";
 
 	/**
-	 * FNV-1a of 64 bits, as carbon-c-relay's jump uses it.
+	 * 64-bit FNV-1a, as in carbon-c-relay's jump.
 	 */
 	String FNV1A_64 = "fnv1a_64";
 
@@ -37,7 +37,7 @@ interface KeyHash {
 			return KeyHash::fnv1a;
 		}
 		throw new IllegalArgumentException("Hash '" + ContinuumSpec.printable(name) + "' of continuum algorithm '"
-				+ algorithm + "' is unknown, must be " + XXH3_64 + ", " + SIPHASH_2_4 + " or " + FNV1A_64);
+				+ algorithm + "' is unknown; it must be " + XXH3_64 + ", " + SIPHASH_2_4 + " or " + FNV1A_64);
 	}
 
 	private static long fnv1a(byte[] key, int offset, int length) {

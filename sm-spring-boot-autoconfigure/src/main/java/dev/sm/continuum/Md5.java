@@ -4,11 +4,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * MD5, of which ketama takes words of four bytes, the lowest first.
+ * MD5 function, whose digest ketama splits into little-endian words of four bytes.
  */
 final class Md5 {
 
-	// one to each thread: making one takes longer than the digest of a key
+	// one per thread, because creating one takes longer than hashing a key
 	private static final ThreadLocal<MessageDigest> DIGESTS = ThreadLocal.withInitial(Md5::create);
 
 	private Md5() {
@@ -19,7 +19,7 @@ final class Md5 {
 			return MessageDigest.getInstance("MD5");
 		}
 		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("This Java has no MD5, which every Java must have", ex);
+			throw new IllegalStateException("every JVM must have MD5", ex);
 		}
 	}
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import dev.sm.continuum.ContinuumDiff.Move;
 
 /**
- * Adds up shares by pair of nodes. Not thread-safe.
+ * Accumulator of the shares that move between pairs of nodes. Not thread-safe.
  */
 final class MoveTally {
 

@@ -4,9 +4,9 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * All nodes of a slot in the order of their times: the first is who holds it, and each is
- * who would hold it if those before were gone. Costs time in proportion to the number of
- * nodes.
+ * Ranking of all nodes for a slot, by their times. The first node holds the slot, and
+ * each further one would hold it if those before it were removed. The cost is
+ * proportional to the number of nodes.
  *
  * @param nodes the nodes
  * @param slot the slot

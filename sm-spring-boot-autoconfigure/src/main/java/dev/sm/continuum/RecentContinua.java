@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The continua that were made last and are still in use. Thread-safe and lock-free; keeps
- * none of them alive.
+ * Cache of the most recently created continua that are still in use. Thread-safe and
+ * lock-free; it only has weak references.
  */
 final class RecentContinua {
 
@@ -25,7 +25,7 @@ final class RecentContinua {
 	}
 
 	/**
-	 * The one from which the fewest nodes differ, if they are few.
+	 * Returns the continuum with the fewest different nodes, if there are only a few.
 	 */
 	Optional<WeightedContinuum> find(ContinuumSpec spec) {
 		WeightedContinuum nearest = null;

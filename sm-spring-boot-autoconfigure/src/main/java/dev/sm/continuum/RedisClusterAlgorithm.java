@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.Map;
 
 /**
- * Redis Cluster's 16,384 slots: CRC-16 of the key, or of its hash tag. Nodes have slots
- * in the order of the spec and in proportion to their weights, by the arithmetic with
- * which {@code redis-cli --cluster create} gives them to its masters; weights that add up
- * to 16,384 are numbers of slots.
+ * Algorithm with the 16,384 slots of Redis Cluster: the CRC-16 of the key, or of its hash
+ * tag. Nodes get their slots in the order of the spec and in proportion to their weights,
+ * like masters from {@code redis-cli --cluster create}. Weights with a sum of 16,384 are
+ * numbers of slots.
  */
 final class RedisClusterAlgorithm implements ContinuumAlgorithm {
 

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Points on a ring of 2^32 hashes, while it is built. Not thread-safe.
+ * Builder of a hash ring with points between 0 and 2^32. Not thread-safe.
  */
 final class Ring {
 
@@ -15,8 +15,9 @@ final class Ring {
 	private final boolean lastWins;
 
 	/**
-	 * An empty ring.
-	 * @param lastWins who has a point that is put twice: who put it last, else first
+	 * Creates an empty ring.
+	 * @param lastWins whether the last node gets a point that several nodes add;
+	 * otherwise the first
 	 */
 	Ring(boolean lastWins) {
 		this.lastWins = lastWins;
@@ -32,8 +33,8 @@ final class Ring {
 	}
 
 	/**
-	 * The ranges of hashes that lead to each point.
-	 * @param search which point a hash leads to
+	 * Returns the ranges of hashes that lead to each point.
+	 * @param search how to find the point of a hash
 	 */
 	Segments segments(Search search) {
 		Map.Entry<Long, Integer> first = this.points.firstEntry();
@@ -59,16 +60,21 @@ final class Ring {
 				starts.values().stream().mapToInt(Map.Entry::getValue).toArray(), this.points.size());
 	}
 
-	/** Which point a hash leads to; beyond the last point it is the first. */
+	/**
+	 * Rule that finds the point of a hash; after the last point, the ring continues with
+	 * the first.
+	 */
 	enum Search {
 
-		/** The first point that is not less. */
+		/** The first point that is greater or equal. */
 		AT_OR_AFTER,
 
 		/** The first point that is greater. */
 		AFTER,
 
-		/** The first point that is not less, but for the hash 0 the last point. */
+		/**
+		 * The first point that is greater or equal, but the last point for the hash 0.
+		 */
 		AT_OR_AFTER_BUT_ZERO_IS_LAST
 
 	}

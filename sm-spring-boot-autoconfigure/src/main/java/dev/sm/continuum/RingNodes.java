@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The nodes of a spec that hold anything, in an order that may matter where points
- * coincide.
+ * Nodes of a spec with a weight above 0, in an order that is relevant if points coincide.
  *
  * @param names their names
  * @param weights their weights
@@ -18,7 +17,10 @@ record RingNodes(String[] names, int[] weights, long total) {
 		return of(spec, spec.nodes().entrySet().stream().filter((node) -> node.getValue() > 0).toList());
 	}
 
-	/** Ordered by length of name, then by its bytes, as twemproxy sorts its servers. */
+	/**
+	 * Returns the nodes sorted by the length of their names, then by their bytes, like
+	 * the servers of twemproxy.
+	 */
 	static RingNodes byLengthAndName(ContinuumSpec spec) {
 		return of(spec,
 				spec.nodes()
@@ -31,7 +33,7 @@ record RingNodes(String[] names, int[] weights, long total) {
 	}
 
 	private static RingNodes of(ContinuumSpec spec, List<Map.Entry<String, Integer>> nodes) {
-		long total = Shares.requireWeight(spec);
+		long total = KeySpaceShares.requireWeight(spec);
 		return new RingNodes(nodes.stream().map(Map.Entry::getKey).toArray(String[]::new),
 				nodes.stream().mapToInt(Map.Entry::getValue).toArray(), total);
 	}

@@ -6,7 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A continuum that cuts the values of a hash into ranges: the arcs of a ring, or slots.
+ * Continuum that divides the values of a hash into ranges: the arcs of a hash ring, or
+ * slots.
  */
 final class SegmentContinuum extends HashedContinuum {
 
@@ -68,7 +69,7 @@ final class SegmentContinuum extends HashedContinuum {
 			held.merge(name(this.segments.owner(segment)), (double) (end - start), Double::sum);
 			start = end;
 		}
-		return Shares.of(spec(), (name) -> held.getOrDefault(name, 0.0) / this.hash.values());
+		return KeySpaceShares.of(spec(), (name) -> held.getOrDefault(name, 0.0) / this.hash.values());
 	}
 
 	@Override

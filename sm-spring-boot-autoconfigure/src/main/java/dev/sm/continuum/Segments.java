@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Ranges that cover all values of a hash from 0, each with its owner, and a way to find
- * the range of a hash in about one step. Immutable.
+ * Lookup table of the ranges that cover all values of a hash, each with its owner.
+ * Finding the range of a hash takes about one step. Immutable.
  */
 final class Segments {
 
@@ -22,12 +22,12 @@ final class Segments {
 	private final long units;
 
 	/**
-	 * Ranges.
-	 * @param starts the first hash of each, ascending from 0
-	 * @param marks what leads to each: a point, or the first hash
-	 * @param owners the number of the node of each
-	 * @param width how many bits a hash has
-	 * @param units how many points or slots there are
+	 * Creates the ranges.
+	 * @param starts the first hash of each range, ascending from 0
+	 * @param marks the point or the first hash of each range
+	 * @param owners the node of each range
+	 * @param width the number of bits of a hash
+	 * @param units the number of points or slots
 	 */
 	private Segments(long[] starts, long[] marks, int[] owners, int width, long units) {
 		this.starts = starts;
@@ -45,21 +45,21 @@ final class Segments {
 	}
 
 	/**
-	 * The ranges of a ring.
-	 * @param starts the first hash of each, ascending from 0
-	 * @param points the point that each leads to
-	 * @param owners the number of the node of each
-	 * @param count how many points there are
+	 * Returns the ranges of a hash ring.
+	 * @param starts the first hash of each range, ascending from 0
+	 * @param points the point of each range
+	 * @param owners the node of each range
+	 * @param count the number of points
 	 */
 	static Segments ring(long[] starts, long[] points, int[] owners, int count) {
 		return new Segments(starts, points, owners, Integer.SIZE, count);
 	}
 
 	/**
-	 * Ranges of slots, one a node, in the order of the nodes. Of ranges that begin
-	 * together only the last has slots.
-	 * @param starts the first slot of each, ascending from 0
-	 * @param width how many bits a slot has
+	 * Returns ranges of slots, one per node, in the order of the nodes. If ranges start
+	 * at the same slot, only the last one contains slots.
+	 * @param starts the first slot of each range, ascending from 0
+	 * @param width the number of bits of a slot
 	 */
 	static Segments slots(long[] starts, int width) {
 		int[] owners = IntStream.range(0, starts.length)
@@ -70,7 +70,7 @@ final class Segments {
 		return new Segments(first, first, owners, width, 1L << width);
 	}
 
-	/** The range of a hash. */
+	/** Returns the range of a hash. */
 	int of(long hash) {
 		return from(this.index[(int) (hash >>> this.shift)], hash);
 	}
@@ -87,7 +87,7 @@ final class Segments {
 		return this.starts.length;
 	}
 
-	/** How many points or slots there are. */
+	/** Returns the number of points or slots. */
 	long units() {
 		return this.units;
 	}
@@ -100,12 +100,12 @@ final class Segments {
 		return this.marks[segment];
 	}
 
-	/** The first hash beyond a range, if hashes end somewhere. */
+	/** Returns the end of a range (exclusive), if the number of hashes is limited. */
 	long end(int segment, long values) {
 		return (segment + 1 < this.starts.length) ? Math.min(values, this.starts[segment + 1]) : values;
 	}
 
-	/** Distinct owners from a range on, round the whole. */
+	/** Returns distinct owners, starting at a range and wrapping around. */
 	int[] owners(int segment, int count) {
 		int[] found = new int[Math.min(count, this.owners.length)];
 		int size = 0;

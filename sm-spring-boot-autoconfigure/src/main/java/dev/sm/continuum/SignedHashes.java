@@ -1,8 +1,8 @@
 package dev.sm.continuum;
 
 /**
- * Hashes byte by byte, as libmemcached and twemproxy have them: bytes from 0x80 upwards
- * are negative numbers.
+ * Hash functions of libmemcached and twemproxy that process single bytes, and treat bytes
+ * from 0x80 upwards as negative numbers.
  */
 final class SignedHashes {
 
@@ -18,7 +18,7 @@ final class SignedHashes {
 	}
 
 	/**
-	 * Bob Jenkins' one-at-a-time.
+	 * The one-at-a-time hash by Bob Jenkins.
 	 */
 	static int oneAtATime(byte[] key, int from, int length) {
 		int hash = 0;
@@ -34,7 +34,7 @@ final class SignedHashes {
 	}
 
 	/**
-	 * FNV-1 of 64 bits, of which the lower 32 are left.
+	 * 64-bit FNV-1, reduced to the lower 32 bits.
 	 */
 	static int fnv1Of64(byte[] key, int from, int length) {
 		long hash = INIT_64;
@@ -45,7 +45,7 @@ final class SignedHashes {
 	}
 
 	/**
-	 * FNV-1a with the constants of 64 bits cut to 32.
+	 * FNV-1a with the 64-bit constants reduced to 32 bits.
 	 */
 	static int fnv1aOf64(byte[] key, int from, int length) {
 		int hash = (int) INIT_64;

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import static java.lang.invoke.MethodHandles.byteArrayViewVarHandle;
 
 /**
- * SipHash-2-4 with a key of zeros.
+ * SipHash-2-4 function with a key of zeros.
  *
  * @see <a href="https://www.aumasson.jp/siphash/siphash.pdf">Aumasson and Bernstein,
  * SipHash: a fast short-input PRF</a>

@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * The node of each slot, with as few bits as the number of nodes needs and none across
- * the border of a word. Immutable once built; safe to share after that.
+ * Compact table with the node of each slot. Each entry has only as many bits as the
+ * number of nodes requires, and does not cross the border of a word. Immutable once
+ * built; safe to share after that.
  */
 final class SlotTable {
 
@@ -23,7 +24,7 @@ final class SlotTable {
 
 	private final int[] counts;
 
-	// of each block the latest time at which a slot was won, or a later one
+	// for each block, the latest time at which a slot was won, or a later one
 	private final long[] latest;
 
 	private SlotTable(int nodes) {
@@ -63,7 +64,7 @@ final class SlotTable {
 		return table;
 	}
 
-	/** Who runs alone wins every slot, the latest of a block by its last claim. */
+	/** A single node wins every slot; the latest claim of a block is its last one. */
 	private void giveAll(WeightedRace race) {
 		this.counts[0] = Slots.COUNT;
 		for (int block = 0; block < Slots.BLOCKS; block++) {
@@ -91,9 +92,9 @@ final class SlotTable {
 	}
 
 	/**
-	 * The same slots with other numbers for the nodes.
-	 * @param numbers the new number of each node; nodes that are gone may have any
-	 * @param nodes how many nodes there are now
+	 * Returns the same slots with other numbers for the nodes.
+	 * @param numbers the new number of each node; removed nodes may have any
+	 * @param nodes the new number of nodes
 	 */
 	SlotTable renumbered(int[] numbers, int nodes) {
 		SlotTable table = new SlotTable(nodes);
@@ -113,7 +114,7 @@ final class SlotTable {
 	}
 
 	/**
-	 * This table, of which the last number holds nothing any more, with that one less.
+	 * Returns this table without the last node, which no longer has slots.
 	 */
 	SlotTable withoutLast() {
 		int nodes = this.counts.length - 1;
@@ -123,7 +124,7 @@ final class SlotTable {
 		return new SlotTable(this.words, Arrays.copyOf(this.counts, nodes), this.latest);
 	}
 
-	/** Gives a slot to another node, while the table is built. */
+	/** Assigns a slot to another node, while the table is built. */
 	void give(int slot, long claim) {
 		int node = Draw.node(claim);
 		int block = slot / Slots.PER_BLOCK;
@@ -135,7 +136,7 @@ final class SlotTable {
 		this.words[word] = (this.words[word] & ~(this.mask << shift)) | ((long) node << shift);
 	}
 
-	/** A bound that is above all claims by which slots of a block are held. */
+	/** Returns an upper bound for the claims that hold the slots of a block. */
 	long bound(int block) {
 		return this.latest[block] + Draw.NODES;
 	}
@@ -149,7 +150,7 @@ final class SlotTable {
 		return (int) ((slot * this.reciprocal) >>> SCALE);
 	}
 
-	/** How many slots a node has. */
+	/** Returns the number of slots of a node. */
 	int count(int node) {
 		return this.counts[node];
 	}

@@ -1,18 +1,19 @@
 package dev.sm.continuum;
 
 /**
- * Equal parts of the space of hashes, in blocks of a prime number.
+ * Division of the hash space into equal slots, in blocks with a prime number of them.
  */
 final class Slots {
 
 	/**
-	 * Slots in a block, a prime; the work on one block stays in a core's first cache.
+	 * The number of slots in a block, a prime; the data of one block fits into the
+	 * first-level cache of a core.
 	 */
 	static final int PER_BLOCK = 2039;
 
 	/**
-	 * Two million slots: few enough for 2.7 MB at 1,000 nodes, many enough for shares
-	 * within 3 %.
+	 * The number of blocks. Two million slots need only 2.7 MB for 1,000 nodes, and keep
+	 * shares within 3 %.
 	 */
 	static final int BLOCKS = 981;
 
@@ -22,7 +23,7 @@ final class Slots {
 	}
 
 	/**
-	 * The slot of a hash: the upper 42 bits as a fraction of the whole.
+	 * Returns the slot of a hash: its upper 42 bits as a fraction of the whole.
 	 */
 	static int of(long hash) {
 		return (int) (((hash >>> 22) * COUNT) >>> 42);

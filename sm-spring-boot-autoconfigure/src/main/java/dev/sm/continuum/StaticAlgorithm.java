@@ -5,12 +5,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ShardedKV's StaticMapping: the lowest bits of the first four bytes of a key, the lowest
- * byte first, are a number, and each node has a range of numbers. A key of less than four
- * bytes has the number 0. Nodes have their ranges in the order of the spec, from 0 on,
- * each as many numbers as its weight says: the weights add up to a power of two, which
- * says how many bits count. Where a spec names a number of bits as its hash, the ranges
- * are in proportion to the weights.
+ * Algorithm compatible with ShardedKV's StaticMapping: a key's first bytes are a number,
+ * and each node has a range of numbers. The number consists of the lowest bits of the
+ * first four bytes, in little-endian order. A key with less than four bytes has the
+ * number 0. The ranges start at 0 and follow the order of the spec. The length of each
+ * range is the weight of its node. The sum of the weights is a power of two, which
+ * determines the number of bits. If the spec has a number of bits as its hash, the ranges
+ * are proportional to the weights.
  */
 final class StaticAlgorithm implements ContinuumAlgorithm {
 
@@ -54,15 +55,15 @@ final class StaticAlgorithm implements ContinuumAlgorithm {
 		if (named != null) {
 			if (!named.matches("[1-9]|[12][0-9]|3[0-2]")) {
 				throw new IllegalArgumentException("Hash '" + ContinuumSpec.printable(named)
-						+ "' does not go with continuum algorithm 'static', must be how many bits of a key count, 1 to "
+						+ "' does not go with continuum algorithm 'static'; it must be the number of bits of a key to use, 1 to "
 						+ MAX_BITS + ", or absent");
 			}
 			return Integer.parseInt(named);
 		}
 		if (Long.bitCount(total) != 1 || total > 1L << MAX_BITS) {
 			throw new IllegalArgumentException("The weights of a continuum with algorithm 'static' add up to " + total
-					+ ", must be a power of two up to 2^32, since each is the length of a node's range,"
-					+ " or 'hash' must say how many bits of a key count");
+					+ "; they must be a power of two up to 2^32, since each is the length of a node's range,"
+					+ " or 'hash' must be the number of bits of a key to use");
 		}
 		return Long.numberOfTrailingZeros(total);
 	}

@@ -5,7 +5,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Thrown when a spec names an algorithm that nobody registered.
+ * Thrown when a spec names an unknown algorithm.
  */
 public class UnknownAlgorithmException extends IllegalArgumentException {
 
@@ -17,18 +17,18 @@ public class UnknownAlgorithmException extends IllegalArgumentException {
 
 	/**
 	 * Creates the exception.
-	 * @param algorithm the name that was asked for
-	 * @param known the names that there are
+	 * @param algorithm the unknown name
+	 * @param known the known names
 	 */
 	public UnknownAlgorithmException(String algorithm, Collection<String> known) {
-		super("Continuum algorithm '" + ContinuumSpec.printable(algorithm) + "' is unknown, must be one of "
+		super("Continuum algorithm '" + ContinuumSpec.printable(algorithm) + "' is unknown; it must be one of "
 				+ String.join(", ", new TreeSet<>(known)));
 		this.algorithm = algorithm;
 		this.known = new TreeSet<>(known);
 	}
 
 	/**
-	 * The name that was asked for.
+	 * Returns the unknown name.
 	 * @return the name
 	 */
 	public String algorithm() {
@@ -36,7 +36,7 @@ public class UnknownAlgorithmException extends IllegalArgumentException {
 	}
 
 	/**
-	 * The names that there are.
+	 * Returns the known names.
 	 * @return the names, sorted
 	 */
 	public SortedSet<String> known() {

@@ -1,26 +1,27 @@
 package dev.sm.continuum;
 
 /**
- * The default: exact weights, any node may come or go, and nothing moves between
- * survivors.
+ * Default algorithm, based on weighted rendezvous hashing. Shares follow the weights
+ * within 3 %. Any node can be added or removed, and no key moves between the others.
  * <p>
  * A key's hash (XXH3 of 64 bits over its bytes) leads to one of {@value Slots#COUNT}
- * slots of equal size. For each slot every node draws a time, exponentially distributed
- * with its weight as the rate, from its name and the slot alone; the earliest takes the
- * slot. That is weighted rendezvous hashing (Thaler and Ravishankar; the weighting after
- * Schindelhauer and Schomaker): a node's chance is its part of the weight, and no other
- * node's coming, going or weight changes which of two nodes is earlier, so keys move only
+ * slots of equal size. For each slot, every node draws an exponentially distributed time
+ * from its name and the slot alone, with its weight as the rate. The earliest node gets
+ * the slot. This is weighted rendezvous hashing (Thaler and Ravishankar; weights after
+ * Schindelhauer and Schomaker). The chance of a node is its share of the weight, and
+ * changing another node does not change which of two nodes is earlier. So keys only move
  * to or from the node that changed.
  * <p>
- * Plain rendezvous leaves the shares to chance. Here a node's draws are stratified: of
- * the {@value Slots#PER_BLOCK} slots in a block each has another one of as many equal
- * intervals, by an affine permutation modulo that prime, which halves the variance. A
- * node with 0.5 % of the weight has a standard deviation of 0.7 % of its share, so that
- * the promised 3 % are more than four of them; one of 100 equal nodes has 0.5 %.
+ * Plain rendezvous hashing leaves the shares to chance. Here, the draws of a node are
+ * stratified: each of the {@value Slots#PER_BLOCK} slots in a block has a different one
+ * of as many equal intervals, by an affine permutation modulo that prime. This halves the
+ * variance. The share of a node with 0.5 % of the weight has a relative standard
+ * deviation of 0.7 %, so the promised 3 % are more than four standard deviations. For one
+ * of 100 equal nodes, it is 0.5 %.
  * <p>
- * Nobody computes all draws: see {@link WeightedRace}. All arithmetic is on integers and
- * on doubles with {@code StrictMath}, hence the same on every machine. A change to any
- * constant here moves users' keys.
+ * Not all draws are computed: see {@link WeightedRace}. All arithmetic uses integers, and
+ * doubles with {@code StrictMath}, so the result is the same on every machine. A change
+ * to any constant here moves the keys of existing applications.
  *
  * @see <a href="https://doi.org/10.1109/90.663936">Thaler and Ravishankar, Using
  * Name-Based Mappings to Increase Hit Rates</a>
@@ -31,7 +32,7 @@ final class WeightedAlgorithm implements ContinuumAlgorithm {
 
 	static final String NAME = "weighted";
 
-	// what most continua are made for is a change of one that is in use
+	// most new continua are small changes of one that is in use
 	private static final RecentContinua RECENT = new RecentContinua();
 
 	@Override
@@ -41,10 +42,11 @@ final class WeightedAlgorithm implements ContinuumAlgorithm {
 
 	@Override
 	public Continuum create(ContinuumSpec spec) {
-		Shares.requireWeight(spec);
+		KeySpaceShares.requireWeight(spec);
 		if (spec.hash() != null && !spec.hash().equals(KeyHash.XXH3_64)) {
 			throw new IllegalArgumentException("Hash '" + ContinuumSpec.printable(spec.hash())
-					+ "' does not go with continuum algorithm 'weighted', must be " + KeyHash.XXH3_64 + " or absent");
+					+ "' does not go with continuum algorithm 'weighted'; it must be " + KeyHash.XXH3_64
+					+ " or absent");
 		}
 		WeightedContinuum continuum = RECENT.find(spec)
 			.map((similar) -> new WeightedContinuum(spec, similar))

@@ -7,17 +7,20 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Makes the table of one set of nodes out of that of another from which few nodes differ:
- * only slots of nodes that are gone or lost weight are raced for again, and nodes that
- * came or gained weight try the slots for which they may be in time. The outcome is that
- * of a build. Not thread-safe.
+ * Incremental update of a slot table after a change of few nodes. Only the slots of nodes
+ * that were removed or lost weight are raced for again. Nodes that were added or gained
+ * weight try the slots that they can win. The result is the same as that of a complete
+ * build. Not thread-safe.
  */
 final class WeightedChange {
 
-	/** With more nodes than this a build takes about as long. */
+	/**
+	 * The maximum number of changed nodes; for more, a complete build takes about as
+	 * long.
+	 */
 	static final int MAX_NODES = 4;
 
-	// a race for a whole block costs about as much as this many claims a slot
+	// a race for a whole block costs about as much as this many claims per slot
 	private static final int RACE = 16;
 
 	private static final int P = Slots.PER_BLOCK;
@@ -43,8 +46,8 @@ final class WeightedChange {
 	}
 
 	/**
-	 * How many nodes have another weight in one spec than in another; one that is not
-	 * there has weight 0.
+	 * Returns the number of nodes whose weight differs between two specs; a missing node
+	 * has weight 0.
 	 */
 	static int distance(Map<String, Integer> from, Map<String, Integer> to) {
 		Set<String> names = new HashSet<>(from.keySet());
@@ -55,13 +58,13 @@ final class WeightedChange {
 	}
 
 	/**
-	 * Makes a table.
-	 * @param from the nodes of a table
-	 * @param table the table
-	 * @param to the nodes that are wanted
+	 * Returns the updated table.
+	 * @param from the nodes of the existing table
+	 * @param table the existing table
+	 * @param to the new nodes
 	 */
 	static SlotTable apply(WeightedNodes from, SlotTable table, WeightedNodes to) {
-		// slots of who is gone have a number of their own until they are raced for
+		// the slots of removed nodes have a number of their own until they are raced for
 		int gone = to.count();
 		int[] numbers = new int[from.count()];
 		boolean[] lost = new boolean[gone + 1];

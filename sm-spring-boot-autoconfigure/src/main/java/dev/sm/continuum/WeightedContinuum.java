@@ -8,11 +8,11 @@ import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 
 /**
- * A continuum of slots, each with the node that {@link WeightedAlgorithm} gives it.
+ * Continuum of slots, whose nodes {@link WeightedAlgorithm} determines.
  */
 final class WeightedContinuum extends HashedContinuum {
 
-	// a constant, so that the compiler sees through it where it is hot
+	// a constant, so that the compiler can inline it where performance matters
 	private static final Hasher64 HASH = Hashing.xxh3_64();
 
 	private final boolean whole;
@@ -26,7 +26,7 @@ final class WeightedContinuum extends HashedContinuum {
 	}
 
 	/**
-	 * The same as without a continuum from which few nodes differ, but sooner.
+	 * Creates the same continuum as without a similar one, but faster.
 	 */
 	WeightedContinuum(ContinuumSpec spec, WeightedContinuum similar) {
 		this(spec, WeightedNodes.of(spec), (nodes) -> WeightedChange.apply(similar.nodes, similar.slots, nodes));
@@ -62,7 +62,7 @@ final class WeightedContinuum extends HashedContinuum {
 
 	@Override
 	public Map<String, Double> shares() {
-		return Shares.of(spec(), (name) -> {
+		return KeySpaceShares.of(spec(), (name) -> {
 			int node = Arrays.binarySearch(this.nodes.names(), name);
 			return (node < 0) ? 0 : this.slots.count(node) / (double) Slots.COUNT;
 		});

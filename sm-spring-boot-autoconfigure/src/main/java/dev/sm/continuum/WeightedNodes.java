@@ -6,12 +6,12 @@ import java.util.Map;
 import com.dynatrace.hash4j.hashing.Hashing;
 
 /**
- * The nodes that hold anything, in the order of their names, with what their draws depend
- * on. Immutable.
+ * Nodes with a weight above 0, sorted by name, with the parameters of their draws.
+ * Immutable.
  *
  * @param names their names
  * @param seeds a hash of each name
- * @param paces one over each weight: what a time of rate 1 is multiplied with
+ * @param paces the inverse of each weight, by which a time of rate 1 is multiplied
  * @param weight the sum of the weights
  */
 record WeightedNodes(String[] names, long[] seeds, double[] paces, double weight) {

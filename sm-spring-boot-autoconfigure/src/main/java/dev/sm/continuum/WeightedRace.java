@@ -3,12 +3,12 @@ package dev.sm.continuum;
 import java.util.Arrays;
 
 /**
- * Finds the earliest node of each slot, block by block.
+ * Race that determines the earliest node of each slot, block by block.
  * <p>
- * Every node takes its slots in the order of its times, up to a time by which nearly all
- * slots have somebody: with n nodes about ln n tries a slot instead of n. A slot that
- * anybody reached by then is decided. For the few others all nodes' times are compared.
- * So a build costs the same to a logarithm, whatever the number of nodes. Not
+ * Every node claims slots in the order of its times, up to a limit by which nearly all
+ * slots are taken. With n nodes, this takes about ln n attempts per slot instead of n. A
+ * slot that a node has reached by then is decided. For the few others, the times of all
+ * nodes are compared. So the cost of a build hardly depends on the number of nodes. Not
  * thread-safe.
  */
 final class WeightedRace {
@@ -29,7 +29,7 @@ final class WeightedRace {
 
 	WeightedRace(WeightedNodes nodes) {
 		this.nodes = nodes;
-		// about 1/n of the slots are left for the slow way, so that both cost the same
+		// about 1/n of the slots remain for the slow method, so that both cost the same
 		this.limit = (1 + Math.ceil(log2(nodes.count()) * 0.7)) / nodes.weight();
 		this.permutations = new long[nodes.count()];
 		this.phases = new double[nodes.count()];
@@ -40,7 +40,7 @@ final class WeightedRace {
 	}
 
 	/**
-	 * Draws for a block. Comes before anything else that is asked about it.
+	 * Prepares the draws for a block. Call this before all other methods for the block.
 	 * @param block the number of the block
 	 */
 	void prepare(int block) {
@@ -87,7 +87,7 @@ final class WeightedRace {
 	}
 
 	/**
-	 * The winning claim to one slot of the block.
+	 * Returns the winning claim to one slot of the block.
 	 */
 	long winner(int slot) {
 		long winner = NOBODY;
@@ -98,7 +98,7 @@ final class WeightedRace {
 	}
 
 	/**
-	 * The claim of a node to a slot of the block.
+	 * Returns the claim of a node to a slot of the block.
 	 */
 	long claim(int slot, int node) {
 		long permutation = this.permutations[node];
@@ -106,7 +106,7 @@ final class WeightedRace {
 	}
 
 	/**
-	 * The latest claim of a node in the block.
+	 * Returns the latest claim of a node in the block.
 	 */
 	long last(int node) {
 		return claimAt(P - 1, node);
@@ -117,8 +117,8 @@ final class WeightedRace {
 	}
 
 	/**
-	 * Visits the slots of the block in the order of a node's claims to them, for as long
-	 * as claims are below a bound.
+	 * Visits the slots of the block in the order of a node's claims, as long as the
+	 * claims are below a bound.
 	 */
 	void visit(int node, long bound, Visitor visitor) {
 		int step = Draw.step(this.permutations[node]);
@@ -135,7 +135,7 @@ final class WeightedRace {
 		}
 	}
 
-	/** Is told a slot and a claim to it. */
+	/** Visitor of slots and claims. */
 	interface Visitor {
 
 		void visit(int slot, long claim);

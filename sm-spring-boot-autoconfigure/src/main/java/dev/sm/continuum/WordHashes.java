@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Hashes that read several bytes at once, the lowest first, as libmemcached and twemproxy
- * have them.
+ * Hash functions of libmemcached and twemproxy that process several bytes at once, in
+ * little-endian order.
  */
 final class WordHashes {
 
@@ -20,7 +20,7 @@ final class WordHashes {
 	}
 
 	/**
-	 * Paul Hsieh's SuperFastHash.
+	 * SuperFastHash by Paul Hsieh.
 	 */
 	static int hsieh(byte[] key, int from, int length) {
 		int hash = 0;
@@ -69,7 +69,7 @@ final class WordHashes {
 	}
 
 	/**
-	 * Austin Appleby's MurmurHash2 with a seed that depends on the length.
+	 * MurmurHash2 by Austin Appleby, with a seed that depends on the length.
 	 */
 	static int murmur(byte[] key, int from, int length) {
 		int hash = (0xdeadbeef * length) ^ length;
@@ -87,7 +87,7 @@ final class WordHashes {
 	}
 
 	/**
-	 * Bob Jenkins' lookup3 (hashlittle).
+	 * lookup3 (hashlittle) by Bob Jenkins.
 	 */
 	static int jenkins(byte[] key, int from, int length) {
 		int a = 0xdeadbeef + length + JENKINS_INIT;

@@ -1,5 +1,6 @@
 /**
- * Placement of keys on nodes: pure, immutable and without a clock.
+ * Placement of keys on nodes by consistent hashing; all types are pure, immutable and
+ * independent of time.
  */
 @NullMarked
 package dev.sm.continuum;

@@ -102,4 +102,34 @@ class BuiltInAlgorithmContractTests {
 
 	}
 
+	@Nested
+	class Modulo extends ContinuumAlgorithmContractTests {
+
+		@Override
+		protected ContinuumAlgorithm algorithm() {
+			return new ModuloAlgorithm();
+		}
+
+		@Override
+		protected ContinuumSpec spec() {
+			return ContinuumSpec.of("modulo").with("a", 1).with("b", 2).with("c", 0).with("d", 1);
+		}
+
+	}
+
+	@Nested
+	class ShardedJedis extends ContinuumAlgorithmContractTests {
+
+		@Override
+		protected ContinuumAlgorithm algorithm() {
+			return new ShardedJedisAlgorithm();
+		}
+
+		@Override
+		protected ContinuumSpec spec() {
+			return ContinuumSpec.of("sharded-jedis").with("a", 1).with("b", 2).with("c", 1);
+		}
+
+	}
+
 }

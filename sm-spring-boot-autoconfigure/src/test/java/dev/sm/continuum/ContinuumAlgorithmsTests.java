@@ -15,12 +15,12 @@ class ContinuumAlgorithmsTests {
 	void unknownAlgorithmNamesTheKnownOnes() {
 		assertThatExceptionOfType(UnknownAlgorithmException.class)
 			.isThrownBy(() -> Continuum.of(ContinuumSpec.of("wieghted").with("n1", 1)))
-			.withMessage("Continuum algorithm 'wieghted' is unknown, must be one of "
+			.withMessage("Continuum algorithm 'wieghted' is unknown; it must be one of "
 					+ String.join(", ", ContinuumAlgorithms.builtIn().names()))
 			.satisfies((thrown) -> assertThat(thrown.algorithm()).isEqualTo("wieghted"))
 			.satisfies((thrown) -> assertThat(thrown.known()).containsExactly("dynamic-sharding", "jump", "libketama",
-					"libmemcached-ketama", "redis-cluster", "sharded-kv", "spymemcached-ketama", "static",
-					"twemproxy-ketama", "weighted"));
+					"libmemcached-ketama", "modulo", "redis-cluster", "sharded-jedis", "sharded-kv",
+					"spymemcached-ketama", "static", "twemproxy-ketama", "weighted"));
 	}
 
 	@Test
@@ -28,7 +28,7 @@ class ContinuumAlgorithmsTests {
 		ContinuumAlgorithms algorithms = new ContinuumAlgorithms(List.of(new FirstNode("first")));
 		Continuum continuum = algorithms.create(ContinuumSpec.of("first").with("n1", 1).with("n2", 3));
 		assertThat(continuum.nodeFor("any")).isEqualTo("n1");
-		assertThat(algorithms.names()).contains("first", "jump", "weighted").hasSize(11);
+		assertThat(algorithms.names()).contains("first", "jump", "weighted").hasSize(13);
 	}
 
 	@Test

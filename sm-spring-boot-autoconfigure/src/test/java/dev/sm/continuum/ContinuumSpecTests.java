@@ -20,7 +20,7 @@ class ContinuumSpecTests {
 		assertThat(spec.with("a", 2).hashTag("{}").without("b").zones()).isEqualTo(Map.of("a", "east"));
 		assertThat(spec).isNotEqualTo(spec.zone("a", "west"));
 		assertThatIllegalArgumentException().isThrownBy(() -> spec.zone("c", "east"))
-			.withMessage("Zone 'east' is that of node 'c', must not be blank and be that of a node of the continuum");
+			.withMessage("Zone 'east' must not be blank, and its node 'c' must be in the continuum");
 		assertThatIllegalArgumentException().isThrownBy(() -> spec.zone("a", " "))
 			.withMessageContaining("must not be blank");
 	}
@@ -29,7 +29,7 @@ class ContinuumSpecTests {
 	@ValueSource(ints = { -1, 1_000_001 })
 	void weightOutOfRangeIsRefusedByName(int weight) {
 		assertThatIllegalArgumentException().isThrownBy(() -> WEIGHTED.with("n1", weight))
-			.withMessage("Node 'n1' has weight " + weight + ", must be 0 to 1000000");
+			.withMessage("Node 'n1' has weight " + weight + "; it must be 0 to 1000000");
 	}
 
 	@Test

@@ -61,14 +61,14 @@ class JumpContinuumTests {
 	void tooManyBucketsAreRefused() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> Continuum.of(ContinuumSpec.of("jump").with("n1", 1_000_000).with("n2", 1)))
-			.withMessageContaining("add up to 1000001, must be at most 1000000");
+			.withMessageContaining("add up to 1000001; they must be at most 1000000");
 	}
 
 	@Test
 	void unknownHashIsRefused() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Continuum.of(FOUR.hash("sha1")))
 			.withMessage(
-					"Hash 'sha1' of continuum algorithm 'jump' is unknown, must be xxh3_64, siphash_2_4 or fnv1a_64");
+					"Hash 'sha1' of continuum algorithm 'jump' is unknown; it must be xxh3_64, siphash_2_4 or fnv1a_64");
 	}
 
 	@Test

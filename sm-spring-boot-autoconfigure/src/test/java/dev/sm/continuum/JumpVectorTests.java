@@ -29,10 +29,10 @@ class JumpVectorTests {
 		JsonNode golden = read("guava_golden.json");
 		golden.get("n100")
 			.properties()
-			.forEach((row) -> assertThat(JumpHash.bucket(Long.parseLong(row.getKey()), 100))
+			.forEach((row) -> assertThat(JumpBuckets.bucket(Long.parseLong(row.getKey()), 100))
 				.isEqualTo(row.getValue().asInt()));
 		golden.get("others")
-			.forEach((row) -> assertThat(JumpHash.bucket(row.get(0).asLong(), row.get(1).asInt()))
+			.forEach((row) -> assertThat(JumpBuckets.bucket(row.get(0).asLong(), row.get(1).asInt()))
 				.isEqualTo(row.get(2).asInt()));
 	}
 
@@ -71,7 +71,7 @@ class JumpVectorTests {
 		StringBuilder lines = new StringBuilder();
 		for (int i = 0; i < 10_000; i++) {
 			byte[] key = ("key" + i).getBytes(StandardCharsets.UTF_8);
-			lines.append("key" + i + "\t" + JumpHash.bucket(SipHash.hash(key, 0, key.length), buckets) + "\n");
+			lines.append("key" + i + "\t" + JumpBuckets.bucket(SipHash.hash(key, 0, key.length), buckets) + "\n");
 		}
 		byte[] sha256 = MessageDigest.getInstance("SHA-256").digest(lines.toString().getBytes(StandardCharsets.UTF_8));
 		assertThat(HexFormat.of().formatHex(sha256)).isEqualTo(digest);

@@ -110,7 +110,7 @@ class ShardedKvVectorTests {
 	@Test
 	void staticMappingNeedsAPowerOfTwo() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Continuum.of(Vectors.equal("static", "a", "b", "c")))
-			.withMessageContaining("add up to 3, must be a power of two");
+			.withMessageContaining("add up to 3; they must be a power of two");
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> Continuum.of(Vectors.equal("static", "a", "b").hash("33")))
 			.withMessageContaining("1 to 32");

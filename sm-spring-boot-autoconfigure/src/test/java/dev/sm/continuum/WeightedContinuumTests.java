@@ -33,7 +33,7 @@ class WeightedContinuumTests {
 	void nodeOfHalfAPercentOrMoreIsWithinThreePercentOfItsShare(long seed) {
 		Random random = new Random(seed);
 		ContinuumSpec spec = random(random, 2 + random.nextInt(200), 1 + random.nextInt(1000));
-		Map<String, Double> exact = Shares.byWeight(spec);
+		Map<String, Double> exact = KeySpaceShares.byWeight(spec);
 		Map<String, Double> shares = Continuum.of(spec).shares();
 		exact.forEach((node, share) -> {
 			if (share >= 0.005) {
@@ -123,7 +123,7 @@ class WeightedContinuumTests {
 	@Test
 	void anotherHashIsRefused() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Continuum.of(THREE.hash("md5")))
-			.withMessage("Hash 'md5' does not go with continuum algorithm 'weighted', must be xxh3_64 or absent");
+			.withMessage("Hash 'md5' does not go with continuum algorithm 'weighted'; it must be xxh3_64 or absent");
 	}
 
 	@Test

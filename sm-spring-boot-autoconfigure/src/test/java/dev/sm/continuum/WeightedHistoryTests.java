@@ -19,9 +19,9 @@ class WeightedHistoryTests {
 
 	private static final int[] BLOCKS = { 0, 1, 500, Slots.BLOCKS - 1 };
 
-	/** As many as {@code -Dsm.continuum.histories} says, 3 where it says nothing. */
+	/** As many as {@code -Dtest.continuum.histories} says, 3 where it says nothing. */
 	static LongStream wholeHistories() {
-		return LongStream.rangeClosed(1, Long.getLong("sm.continuum.histories", 3));
+		return LongStream.rangeClosed(1, Long.getLong("test.continuum.histories", 3));
 	}
 
 	@ParameterizedTest
