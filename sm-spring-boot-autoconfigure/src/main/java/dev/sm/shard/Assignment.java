@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Who owns what: an immutable mapping of shards to participants.
+ * Assignment of a service's shards to participants. Immutable.
  *
  * @param generation grows with every change of the assignment of a service
  * @param owners the owner of each shard that has one, by shard id

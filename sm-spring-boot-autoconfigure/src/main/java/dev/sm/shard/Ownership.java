@@ -1,7 +1,7 @@
 package dev.sm.shard;
 
 /**
- * Who owns a shard, and since which epoch.
+ * Owner of a shard, with the epoch of the ownership.
  *
  * @param participantId the owner
  * @param epoch the fencing token of this ownership

@@ -3,47 +3,48 @@ package dev.sm.shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unit of ownership as this participant was given it, at one epoch. When a shard is
- * lost and won again, a new instance with a higher epoch stands for it; the old one stays
- * not held for ever. Implementations are thread-safe.
+ * Shard that this participant owns, at one epoch. If the participant loses a shard and
+ * gets it again, it receives a new instance with a higher epoch, and the old one is never
+ * held again. Implementations are thread-safe.
  */
 public interface Shard {
 
 	/**
-	 * Identifies the shard within its service.
+	 * Returns the id of the shard within its service.
 	 * @return the id
 	 */
 	String id();
 
 	/**
-	 * The service that the shard belongs to.
+	 * Returns the service that the shard belongs to.
 	 * @return the name of the service
 	 */
 	String service();
 
 	/**
-	 * What is to be done for this shard, as its spec says.
+	 * Returns the task of the shard from its spec.
 	 * @return the opaque payload of the spec, or {@code null}
 	 */
 	@Nullable String task();
 
 	/**
-	 * The fencing token of this ownership: larger than that of every earlier owner.
+	 * Returns the fencing token of this ownership, which is larger than that of every
+	 * earlier owner.
 	 * @return the epoch; 0 while the shard is only prepared
 	 */
 	long epoch();
 
 	/**
-	 * Whether this participant holds the shard at this instant. A caller may be paused
-	 * between asking and acting; what must not happen twice needs {@link #epoch()}
-	 * checked where it takes effect.
+	 * Whether this participant currently holds the shard. The caller may be paused
+	 * between this check and its next action. If an action must not happen twice, check
+	 * {@link #epoch()} where it takes effect.
 	 * @return whether it is held
 	 */
 	boolean held();
 
 	/**
-	 * Does nothing if the shard is held.
-	 * @throws ShardNotHeldException if it is not
+	 * Throws an exception unless the shard is held.
+	 * @throws ShardNotHeldException if it is not held
 	 */
 	default void requireHeld() {
 		if (!held()) {

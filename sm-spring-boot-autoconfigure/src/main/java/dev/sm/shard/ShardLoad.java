@@ -6,20 +6,21 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * How much a shard takes at present, by one or several metrics, such as CPU and bytes. A
- * participant is balanced by each of them; their units are free, and compare within a
+ * Current load of a shard, by one or several metrics, such as CPU and bytes. The planner
+ * balances participants by each of them. Units are free, and values are compared within a
  * service only. Immutable.
  *
  * @param metrics the value of each metric, 0 or more, by name: 1 to 50 letters, digits
- * and {@code . _ -}, at most 8 of them. What is negative, infinite or not a number counts
- * as not measured and is left out. The first is what is shown where there is room for one
+ * and {@code . _ -}, at most 8 of them. A value that is negative, infinite or not a
+ * number counts as not measured and is removed. If there is room for one metric only, the
+ * first is shown
  */
 public record ShardLoad(Map<String, Double> metrics) {
 
-	/** The name of the only metric of a load that is a mere number. */
+	/** The name of the metric for a load that is a single number. */
 	public static final String DEFAULT_METRIC = "load";
 
-	/** The most metrics of a load. */
+	/** The maximum number of metrics in a load. */
 	public static final int MAX_METRICS = 8;
 
 	private static final ShardLoad NONE = new ShardLoad(Map.of());
@@ -45,7 +46,7 @@ public record ShardLoad(Map<String, Double> metrics) {
 	}
 
 	/**
-	 * A load that is not measured.
+	 * Returns a load that is not measured.
 	 * @return a load without metrics
 	 */
 	public static ShardLoad none() {
@@ -53,7 +54,7 @@ public record ShardLoad(Map<String, Double> metrics) {
 	}
 
 	/**
-	 * A load by the metric {@value #DEFAULT_METRIC}.
+	 * Creates a load with the metric {@value #DEFAULT_METRIC}.
 	 * @param value its value, 0 or more
 	 * @return the load
 	 */
@@ -62,7 +63,7 @@ public record ShardLoad(Map<String, Double> metrics) {
 	}
 
 	/**
-	 * A load by one metric.
+	 * Creates a load with one metric.
 	 * @param metric the name of the metric
 	 * @param value its value, 0 or more
 	 * @return the load
@@ -72,7 +73,7 @@ public record ShardLoad(Map<String, Double> metrics) {
 	}
 
 	/**
-	 * This load and a further metric, or another value of one that it has.
+	 * Returns this load with another metric, or another value of an existing one.
 	 * @param metric the name of the metric
 	 * @param value its value, 0 or more
 	 * @return the new load

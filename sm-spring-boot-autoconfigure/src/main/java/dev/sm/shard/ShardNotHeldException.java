@@ -1,7 +1,7 @@
 package dev.sm.shard;
 
 /**
- * This participant does not hold a shard, or holds it no longer.
+ * Thrown when this participant does not own a shard, or no longer owns it.
  */
 @SuppressWarnings("serial")
 public class ShardNotHeldException extends IllegalStateException {

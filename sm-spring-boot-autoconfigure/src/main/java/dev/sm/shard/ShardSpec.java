@@ -8,23 +8,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked for a shard. Immutable.
+ * Specification of a shard: its task, weight and placement requirements. Immutable.
  *
  * @param id identifies the shard within its service: 1 to 200 letters, digits and
  * {@code . _ - : @ + =}
  * @param task an opaque payload for the owner, at most 64 KiB, or {@code null}
- * @param weight how much of a participant it takes, in the same unit for all shards of a
- * service: more than 0, at most 1,000,000; 1 by default
+ * @param weight its share of a participant's capacity, in the same unit for all shards of
+ * a service: more than 0, at most 1,000,000; 1 by default
  * @param pin the id of the only participant that may own it, or {@code null} for any
- * @param group shards of one group are balanced apart from those of others; {@code ""} by
- * default
- * @param tags what a participant must have, all of it, to own it
- * @param standbys how many participants keep a copy beside the owner: 0 to 16
+ * @param group shards of different groups are balanced separately; {@code ""} by default
+ * @param tags the tags that a participant must have to own it
+ * @param standbys the number of participants that keep a copy besides the owner: 0 to 16
  */
 public record ShardSpec(String id, @Nullable String task, double weight, @Nullable String pin, String group,
 		Set<String> tags, int standbys) {
 
-	/** The largest task, in bytes of UTF-8. */
+	/** The maximum size of a task, in bytes of UTF-8. */
 	public static final int MAX_TASK_BYTES = 64 * 1024;
 
 	private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}._\\-:@+=]{1,200}");
@@ -54,7 +53,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 	}
 
 	/**
-	 * A shard with all defaults.
+	 * Creates a spec with all defaults.
 	 * @param id the id
 	 * @return the spec
 	 */
@@ -93,7 +92,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 	}
 
 	/**
-	 * Builds a spec. Not thread-safe.
+	 * Builder for a spec. Not thread-safe.
 	 */
 	public static final class Builder {
 
@@ -126,7 +125,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 		}
 
 		/**
-		 * Sets how much of a participant the shard takes.
+		 * Sets the share of a participant's capacity.
 		 * @param weight more than 0, at most 1,000,000
 		 * @return this
 		 */
@@ -146,7 +145,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 		}
 
 		/**
-		 * Sets the group that the shard is balanced in.
+		 * Sets the group in which the shard is balanced.
 		 * @param group the group
 		 * @return this
 		 */
@@ -156,7 +155,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 		}
 
 		/**
-		 * Sets what a participant must have.
+		 * Sets the tags that a participant must have to own the shard.
 		 * @param tags the tags
 		 * @return this
 		 */
@@ -166,7 +165,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 		}
 
 		/**
-		 * Sets what a participant must have.
+		 * Sets the tags that a participant must have to own the shard.
 		 * @param tags the tags
 		 * @return this
 		 */
@@ -175,7 +174,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 		}
 
 		/**
-		 * Sets how many participants keep a copy beside the owner.
+		 * Sets the number of participants that keep a copy besides the owner.
 		 * @param standbys 0 to 16
 		 * @return this
 		 */

@@ -3,6 +3,7 @@ package dev.sm.shard;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.shard.planner.Plan;
 import org.junit.jupiter.api.Test;
 
 import static dev.sm.shard.Requests.participant;

@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.Plan;
+import dev.sm.shard.planner.PlanOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -9,6 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.Plan;
+import dev.sm.shard.planner.PlanOptions;
 import org.junit.jupiter.api.Test;
 
 import static dev.sm.shard.Requests.counts;

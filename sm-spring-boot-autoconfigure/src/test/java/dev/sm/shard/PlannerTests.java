@@ -3,6 +3,8 @@ package dev.sm.shard;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.shard.planner.Plan;
+import dev.sm.shard.planner.Planner;
 import org.junit.jupiter.api.Test;
 
 import static dev.sm.shard.Requests.counts;
@@ -95,7 +97,7 @@ class PlannerTests {
 		this.given.shard(ShardSpec.builder("s1").pin("p9").build()).participants(participant("a"));
 		this.given.owner("s1", "a");
 		Plan plan = this.given.plan();
-		assertThat(plan.unplaced()).containsEntry("s1", "pinned to 'p9', which is not there");
+		assertThat(plan.unplaced()).containsEntry("s1", "pinned to 'p9', which is not running");
 		assertThat(plan.moves()).containsExactly(new Plan.Move("s1", "a", null, "pinned to 'p9'"));
 	}
 
@@ -349,8 +351,9 @@ class PlannerTests {
 		}
 		this.given.participants(participant("a"), participant("b"), participant("c"));
 		Plan plan = this.given.plan();
-		assertThat(plan.hot()).isEqualTo(Map.of("s1", "too hot for any participant: its weight of 30.00 takes the even "
-				+ "share of a participant of weight 2.20; split it, or ask for standbys to read"));
+		assertThat(plan.hot())
+			.isEqualTo(Map.of("s1", "too much load for any participant: its weight of 30.00 needs the even "
+					+ "share of a participant with weight 2.20; split it, or configure standbys to read from"));
 		assertThat(plan.targets()).containsEntry("s1", "a");
 		assertThat(plan.targets().values().stream().filter("a"::equals)).hasSizeLessThanOrEqualTo(4);
 	}
@@ -366,7 +369,7 @@ class PlannerTests {
 			.replaceAll((shard) -> shard.id().equals("s1") ? shard.toBuilder().standbys(2).build() : shard);
 		Plan plan = this.given.plan();
 		assertThat(plan.standbys().get("s1")).hasSize(2);
-		assertThat(plan.hot().get("s1")).startsWith("too hot for any participant: its cpu of 800.0 takes")
+		assertThat(plan.hot().get("s1")).startsWith("too much load for any participant: its cpu of 800.0 needs")
 			.endsWith("2 standbys can be read instead");
 	}
 

@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.PlanOptions;
+
 /**
  * Makes requests from a seed.
  */

@@ -10,6 +10,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.Plan;
+import dev.sm.shard.planner.PlanOptions;
+import dev.sm.shard.planner.PlanRequest;
+import dev.sm.shard.planner.Planner;
 import org.jspecify.annotations.Nullable;
 
 /**

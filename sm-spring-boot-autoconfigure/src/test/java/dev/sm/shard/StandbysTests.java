@@ -8,6 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.Plan;
+import dev.sm.shard.planner.PlanOptions;
 import org.junit.jupiter.api.Test;
 
 import static dev.sm.shard.Requests.draining;
@@ -131,9 +134,9 @@ class StandbysTests {
 		this.given.shard(copied("s1", 2)).participants(participant("a"), participant("b"));
 		this.given.shard(ShardSpec.builder("t1").tags("gpu").standbys(1).build()).participants(tagged("c", "gpu"));
 		assertThat(this.given.plan().missing())
-			.isEqualTo(Map.of("t1", "0 of 1 standbys: no other participant is there with the tags [gpu]"));
+			.isEqualTo(Map.of("t1", "0 of 1 standbys: no other participant is running with the tags [gpu]"));
 		this.given.without("c");
-		assertThat(this.given.plan().missing()).containsEntry("s1", "1 of 2 standbys: only 1 of 1 others is there");
+		assertThat(this.given.plan().missing()).containsEntry("s1", "1 of 2 standbys: only 1 of 1 others is running");
 	}
 
 	@Test

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -6,12 +6,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The shards of a cohort that each taker has been given and that may move for load,
- * largest first. Mutable.
+ * Lists of a cohort's assigned shards per participant that may move for load balancing,
+ * the largest first. Mutable.
  */
-final class Holdings {
+final class AssignedShards {
 
-	private final Takers takers;
+	private final EligibleParticipants takers;
 
 	private final double[] sizes;
 
@@ -19,7 +19,7 @@ final class Holdings {
 
 	private final Comparator<Integer> largestFirst;
 
-	Holdings(Model model, Cohort cohort, Takers takers) {
+	AssignedShards(Model model, Cohort cohort, EligibleParticipants takers) {
 		this.takers = takers;
 		this.sizes = model.sizes;
 		this.largestFirst = Comparator.<Integer>comparingDouble((shard) -> -model.sizes[shard])
@@ -45,10 +45,10 @@ final class Holdings {
 	}
 
 	/**
-	 * The first of a taker's shards that is no larger than a limit.
-	 * @param taker the taker
+	 * Returns the first of a participant's shards that is no larger than a limit.
+	 * @param taker the participant
 	 * @param limit the limit
-	 * @return its place in the list, or the length of the list
+	 * @return its position in the list, or the length of the list
 	 */
 	int atMost(int taker, double limit) {
 		int low = 0;

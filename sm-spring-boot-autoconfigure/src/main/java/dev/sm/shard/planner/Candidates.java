@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +8,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The participants that may keep copies of shards of one kind, those with the fewest
- * first, by zone. Loads may only grow while this is in use.
+ * Candidates for copies of shards of one kind, by zone, with the fewest copies first.
+ * Loads may only grow while this is in use.
  */
 final class Candidates {
 
@@ -44,10 +44,11 @@ final class Candidates {
 	}
 
 	/**
-	 * The fewest of a shard and its copies in a zone where one more could go.
+	 * Returns the smallest number of copies of a shard, including the shard itself, in a
+	 * zone with room for another.
 	 * @param shard the shard
-	 * @param copies who keeps copies of it
-	 * @return how many; the largest number if there is no such zone
+	 * @param copies the participants with copies of it
+	 * @return the number; the largest integer if there is no such zone
 	 */
 	int least(int shard, int[] copies) {
 		int least = Integer.MAX_VALUE;
@@ -60,10 +61,11 @@ final class Candidates {
 	}
 
 	/**
-	 * Who should keep one more copy.
+	 * Selects the participant for another copy.
 	 * @param shard the shard
-	 * @param copies who keeps copies of it
-	 * @param least how many of the shard may be in a zone for it to be considered
+	 * @param copies the participants with copies of it
+	 * @param least the maximum number of copies, including the shard itself, that the
+	 * zone may have
 	 * @return the participant, or {@link Model#NONE}
 	 */
 	int next(int shard, int[] copies, int least) {
@@ -77,7 +79,7 @@ final class Candidates {
 		return (best != null) ? best.participant : Model.NONE;
 	}
 
-	/** The first of a zone that has nothing of the shard yet. */
+	/** The first participant of a zone that has neither the shard nor a copy yet. */
 	private @Nullable Place top(int zone, int shard, int[] copies) {
 		PriorityQueue<Place> queue = this.places.get(zone);
 		List<Place> passed = new ArrayList<>(0);
@@ -89,7 +91,8 @@ final class Candidates {
 				queue.poll();
 				queue.add(now);
 			}
-			else if (first.participant == this.model.target[shard] || Standbys.contains(copies, first.participant)) {
+			else if (first.participant == this.model.target[shard]
+					|| StandbyPlanner.contains(copies, first.participant)) {
 				passed.add(queue.remove());
 			}
 			else {
@@ -105,6 +108,7 @@ final class Candidates {
 		return new Place(this.load[participant] / weight, this.owned[participant] / weight, participant);
 	}
 
+	/** Candidate with its copies and owned shards, relative to its weight. */
 	private record Place(double copies, double owned, int participant) implements Comparable<Place> {
 
 		@Override

@@ -1,13 +1,15 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 /**
- * Shards of one group that the same participants may own. They are placed together.
+ * Set of shards in one group that the same participants may own, and that are placed
+ * together.
  *
- * @param group what the group's shards take so far
- * @param counted whether the group's shards weigh the same, so that they are counted
+ * @param group the load of the group's shards so far
+ * @param counted whether all shards of the group have the same weight, so that counts are
+ * balanced
  * @param shards the shards, ordered
  * @param eligible the participants that may own them, ordered: not draining, with a
- * weight, tags and room
+ * weight, the required tags and room
  */
 record Cohort(GroupState group, boolean counted, int[] shards, int[] eligible) {
 

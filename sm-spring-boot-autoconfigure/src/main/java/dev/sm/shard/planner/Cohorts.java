@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Sorts shards without a target into cohorts. The cohorts with the fewest eligible
- * participants come first: the others can fill up around them.
+ * Partition of the shards without a target into cohorts. The cohorts with the fewest
+ * eligible participants come first, because the others can fill the remaining gaps.
  */
 final class Cohorts {
 
@@ -58,7 +58,7 @@ final class Cohorts {
 		}
 	}
 
-	/** Shards that failed somewhere are a cohort of their own. */
+	/** Puts shards that failed on a participant into a cohort of their own. */
 	private void split(Layout.Kind kind) {
 		Map<String, Set<String>> failed = new TreeMap<>();
 		Map<String, IntStream.Builder> members = new TreeMap<>();
@@ -96,6 +96,7 @@ final class Cohorts {
 		}).toArray();
 	}
 
+	/** Requirements that the shards of a cohort share. */
 	private record Requirement(Set<String> tags, Set<String> excluded) {
 
 	}

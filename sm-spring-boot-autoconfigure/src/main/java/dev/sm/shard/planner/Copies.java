@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 import java.util.List;
@@ -7,8 +7,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who keeps copies of shards now, and who should, by numbers. Mutable; lives for one
- * plan.
+ * Current and planned copies of all shards. Mutable; used for one plan.
  */
 final class Copies {
 
@@ -49,24 +48,24 @@ final class Copies {
 		return IntStream.range(0, wanted.length).filter((s) -> wanted[s] || current(s).length > 0).toArray();
 	}
 
-	/** The shards that ask for standbys or have some, ordered. */
+	/** The shards that request standbys or have some, ordered. */
 	int[] known() {
 		return this.known;
 	}
 
 	/**
-	 * Who keeps a copy now, of those that are there.
+	 * Returns the registered participants that currently keep a copy.
 	 * @param shard the shard
-	 * @return participants, first in line first
+	 * @return participants, the preferred next owner first
 	 */
 	int[] current(int shard) {
 		return (this.current != null && this.current[shard] != null) ? this.current[shard] : NOBODY;
 	}
 
 	/**
-	 * Who should keep a copy.
+	 * Returns the participants that should keep a copy.
 	 * @param shard the shard
-	 * @return participants, first in line first
+	 * @return participants, the preferred next owner first
 	 */
 	int[] planned(int shard) {
 		return (this.planned != null && this.planned[shard] != null) ? this.planned[shard] : NOBODY;

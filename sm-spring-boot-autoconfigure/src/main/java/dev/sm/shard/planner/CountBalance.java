@@ -1,11 +1,11 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 
 /**
- * Places a cohort of shards that all weigh the same: every participant gets floor or
- * ceiling of its even share, and only what is above leaves. Where loads were measured,
- * {@link Exchange} follows, which leaves the counts as they are.
+ * Balancing by count, for a cohort of shards with the same weight. Every participant gets
+ * its even share, rounded down or up, and only surplus shards move. If loads were
+ * measured, {@link Exchange} follows, which does not change the counts.
  */
 final class CountBalance {
 
@@ -13,14 +13,14 @@ final class CountBalance {
 
 	private final Cohort cohort;
 
-	private final Takers takers;
+	private final EligibleParticipants takers;
 
 	private final double[] base;
 
 	CountBalance(Model model, Cohort cohort) {
 		this.model = model;
 		this.cohort = cohort;
-		this.takers = new Takers(model, cohort);
+		this.takers = new EligibleParticipants(model, cohort);
 		this.base = new double[this.takers.size()];
 		Arrays.setAll(this.base, (i) -> {
 			int p = this.takers.participants[i];
@@ -40,7 +40,7 @@ final class CountBalance {
 			space += free;
 		}
 		int amount = (int) Math.min(this.cohort.shards().length, space);
-		double[] shares = Shares.of(amount, this.takers.weight, this.base, room);
+		double[] shares = EvenShares.of(amount, this.takers.weight, this.base, room);
 		int[] counts = new Rounding(shares, this.takers.current, total, this.takers.zone, this.takers.zones)
 			.round(amount);
 		int[] loose = this.takers.toStandbys(keep(counts, shares), (i) -> counts[i] > 0, (i) -> counts[i]--);

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 import java.util.HashMap;
@@ -7,10 +7,10 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /**
- * The eligible participants of a cohort as arrays, which of its shards each holds now,
- * and what each has been given. Mutable; lives for one cohort.
+ * Eligible participants of a cohort, with their current and newly assigned shards, as
+ * arrays. Mutable; used for one cohort.
  */
-final class Takers {
+final class EligibleParticipants {
 
 	final int[] participants;
 
@@ -20,13 +20,13 @@ final class Takers {
 
 	final int zones;
 
-	/** How many shards of the cohort each holds now. */
+	/** The number of the cohort's shards that each currently holds. */
 	final int[] current;
 
-	/** How much each has been given of the group. */
+	/** The load of the group that each was assigned. */
 	final double[] load;
 
-	/** The load that would be even. */
+	/** The even share of the load. */
 	final double[] even;
 
 	private final Model model;
@@ -35,7 +35,7 @@ final class Takers {
 
 	private final int[] position;
 
-	Takers(Model model, Cohort cohort) {
+	EligibleParticipants(Model model, Cohort cohort) {
 		this.model = model;
 		this.cohort = cohort;
 		this.participants = cohort.eligible();
@@ -86,7 +86,7 @@ final class Takers {
 		}
 		double[] room = new double[size()];
 		Arrays.fill(room, Double.POSITIVE_INFINITY);
-		double[] shares = Shares.of(amount, this.weight, base, room);
+		double[] shares = EvenShares.of(amount, this.weight, base, room);
 		for (int i = 0; i < shares.length; i++) {
 			shares[i] += base[i];
 		}
@@ -98,9 +98,9 @@ final class Takers {
 	}
 
 	/**
-	 * The taker that holds a shard now.
+	 * Returns the participant that currently holds a shard.
 	 * @param shard the shard
-	 * @return its position, or -1 if none of the takers holds it
+	 * @return its position, or -1 if none of them holds it
 	 */
 	int holder(int shard) {
 		int owner = this.model.owner[shard];
@@ -108,7 +108,7 @@ final class Takers {
 	}
 
 	/**
-	 * The taker that a shard has been given to.
+	 * Returns the participant to which a shard was assigned.
 	 * @param shard the shard
 	 * @return its position, or -1
 	 */
@@ -132,11 +132,11 @@ final class Takers {
 	}
 
 	/**
-	 * Gives shards to takers that keep a copy of them already.
+	 * Assigns shards to participants that already keep a copy of them.
 	 * @param shards the shards
-	 * @param fits whether one more fits a taker
-	 * @param given is told which taker has been given one
-	 * @return the shards that are left
+	 * @param fits whether a participant has room for one more
+	 * @param given receives the participant of each assigned shard
+	 * @return the remaining shards
 	 */
 	int[] toStandbys(int[] shards, IntPredicate fits, IntConsumer given) {
 		if (this.model.copies.known().length == 0) {
@@ -156,10 +156,10 @@ final class Takers {
 	}
 
 	/**
-	 * Gives a shard to another taker for the sake of the load.
+	 * Moves a shard to another participant for load balancing.
 	 * @param shard the shard
-	 * @param from who was given it
-	 * @param to who is given it instead
+	 * @param from the current participant
+	 * @param to the new participant
 	 */
 	void move(int shard, int from, int to) {
 		if (holder(shard) == from) {
@@ -173,11 +173,11 @@ final class Takers {
 	}
 
 	/**
-	 * Says why a shard moves for one of several metrics.
+	 * Records the metric that causes a move.
 	 * @param shard the shard
-	 * @param from who has it
-	 * @param had the load that it has by the metric
-	 * @param share the load that would be even
+	 * @param from the current participant
+	 * @param had its load by the metric
+	 * @param share the even share of the load
 	 * @param metric the number of the metric
 	 */
 	void because(int shard, int from, double had, double share, int metric) {
@@ -188,9 +188,9 @@ final class Takers {
 	}
 
 	/**
-	 * Says that a shard moves in exchange for another.
+	 * Records that a shard moves in exchange for another.
 	 * @param shard the shard
-	 * @param from who has it
+	 * @param from the current participant
 	 * @param other the other shard
 	 */
 	void because(int shard, int from, int other) {
@@ -204,8 +204,8 @@ final class Takers {
 	}
 
 	/**
-	 * The load at which a taker that was relieved, or that relieves another, stops.
-	 * @param i the taker
+	 * Returns the load at which balancing stops for a participant.
+	 * @param i the participant
 	 * @return the load that is within half the tolerance
 	 */
 	double goal(int i) {

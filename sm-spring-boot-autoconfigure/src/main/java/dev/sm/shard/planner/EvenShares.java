@@ -1,23 +1,23 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 
 /**
- * Even shares by water filling: each participant is filled up to one level per weight,
- * above what it has already and below what it may take.
+ * Computation of even shares by water filling. Each participant is filled up to one
+ * common level per weight, above its present load and below its limit.
  */
-final class Shares {
+final class EvenShares {
 
-	private Shares() {
+	private EvenShares() {
 	}
 
 	/**
-	 * Shares an amount out.
-	 * @param amount what there is
-	 * @param weight the weight of each taker, more than 0
-	 * @param base what each has already
-	 * @param room the most that each may take
-	 * @return what each takes; the sum is the amount, or all the room if that is less
+	 * Distributes an amount.
+	 * @param amount the amount
+	 * @param weight the weight of each participant, more than 0
+	 * @param base the present load of each
+	 * @param room the maximum that each may get
+	 * @return the share of each; the sum is the amount, or the total room if that is less
 	 */
 	static double[] of(double amount, double[] weight, double[] base, double[] room) {
 		double level = level(amount, weight, base, room);
@@ -53,6 +53,7 @@ final class Shares {
 		return Double.MAX_VALUE;
 	}
 
+	/** Level at which a participant starts or stops to fill. */
 	private record Edge(double level, double slope) implements Comparable<Edge> {
 
 		@Override

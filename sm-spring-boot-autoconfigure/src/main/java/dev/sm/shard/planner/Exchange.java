@@ -1,36 +1,36 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Exchanges heavy shards of participants that are above the tolerance for lighter ones of
- * others, two moves at a time, so that the counts stay as they are.
+ * Exchange of heavy shards on overloaded participants for lighter ones on others. Each
+ * exchange is two moves, so the counts stay the same.
  */
 final class Exchange {
 
-	/** Of how many others, from the least loaded on, shards are looked at. */
+	/** The number of least loaded participants that are considered for an exchange. */
 	private static final int OTHERS = 4;
 
 	private final Model model;
 
-	private final Takers takers;
+	private final EligibleParticipants takers;
 
-	private final Holdings holdings;
+	private final AssignedShards holdings;
 
-	Exchange(Model model, Takers takers, Holdings holdings) {
+	Exchange(Model model, EligibleParticipants takers, AssignedShards holdings) {
 		this.model = model;
 		this.takers = takers;
 		this.holdings = holdings;
 	}
 
 	/**
-	 * Whether there is anything to do.
-	 * @param takers the takers
-	 * @return whether one has too much
+	 * Whether an exchange is needed.
+	 * @param takers the participants
+	 * @return whether one is overloaded
 	 */
-	static boolean needed(Takers takers) {
+	static boolean needed(EligibleParticipants takers) {
 		return IntStream.range(0, takers.size()).anyMatch(takers::overloaded);
 	}
 
@@ -67,7 +67,10 @@ final class Exchange {
 		return false;
 	}
 
-	/** The pair with the largest difference that overshoots neither side. */
+	/**
+	 * Exchanges the pair with the largest difference that does not overload the other
+	 * side.
+	 */
 	private boolean exchange(int donor, int other) {
 		double fits = Math.min(this.takers.load[donor] - this.takers.even[donor],
 				this.takers.goal(other) - this.takers.load[other]);
@@ -96,7 +99,7 @@ final class Exchange {
 		return true;
 	}
 
-	/** The smallest of a taker's shards that is no smaller than a limit. */
+	/** The smallest of a participant's shards that is no smaller than a limit. */
 	private int lastAtLeast(int taker, double limit) {
 		int at = this.holdings.atMost(taker, limit);
 		boolean exact = at < this.holdings.of(taker).size() && this.holdings.size(taker, at) == limit;

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,12 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group's shards take of each participant so far. Mutable; lives for one plan, and
- * holds its arrays only while a cohort of the group is still to be placed.
+ * Load of a group's shards on each participant during one plan. Mutable; it holds its
+ * arrays only until all cohorts of the group are placed.
  */
 final class GroupState {
 
-	/** Enough for every cohort to answer what the others did. */
+	/** The number of rounds, enough for every cohort to react to the others. */
 	private static final int ROUNDS = 16;
 
 	private final int participants;
@@ -22,7 +22,7 @@ final class GroupState {
 
 	private final List<Cohort> cohorts = new ArrayList<>();
 
-	private @Nullable Levels levels;
+	private @Nullable WaterFilling levels;
 
 	private int placed;
 
@@ -48,7 +48,7 @@ final class GroupState {
 	}
 
 	/**
-	 * How many of the group's shards a participant has been given.
+	 * Returns how many of the group's shards a participant was assigned.
 	 * @param participant the participant
 	 * @return the count
 	 */
@@ -57,7 +57,7 @@ final class GroupState {
 	}
 
 	/**
-	 * The sum of their sizes.
+	 * Returns the total size of these shards.
 	 * @param participant the participant
 	 * @return the load
 	 */
@@ -66,10 +66,10 @@ final class GroupState {
 	}
 
 	/**
-	 * What the cohorts that are yet to be placed are going to take of a participant.
+	 * Returns the expected share of the remaining cohorts on a participant.
 	 * @param participant the participant
 	 * @return the number of shards, possibly a fraction; 0 for groups that are not
-	 * counted
+	 * balanced by count
 	 */
 	double later(int participant) {
 		return (this.levels != null) ? this.levels.later(participant) : 0;
@@ -81,7 +81,7 @@ final class GroupState {
 
 	void place(Model model, Cohort cohort) {
 		if (this.placed == 0 && cohort.counted() && this.cohorts.size() > 1) {
-			this.levels = new Levels(model, this, this.cohorts);
+			this.levels = new WaterFilling(model, this, this.cohorts);
 		}
 		if (this.levels != null) {
 			this.levels.take(cohort);
@@ -102,7 +102,7 @@ final class GroupState {
 
 	private void finish(Model model) {
 		if (this.levels != null) {
-			new Circles(model, this, this.cohorts).undo();
+			new MoveCycleElimination(model, this, this.cohorts).undo();
 		}
 		if (this.cohorts.get(0).counted() && model.sizes == model.layout.weights) {
 			return;
@@ -118,16 +118,18 @@ final class GroupState {
 	}
 
 	private static boolean even(Model model, Cohort cohort) {
-		Takers takers = new Takers(model, cohort);
+		EligibleParticipants takers = new EligibleParticipants(model, cohort);
 		if (model.sized.several()) {
-			boolean welcomed = !cohort.counted() && Relief.needed(takers)
-					&& new Relief(takers, new Holdings(model, cohort, takers)).welcome();
-			return new MetricRelief(model, cohort, takers, new Holdings(model, cohort, takers)).run() || welcomed;
+			boolean welcomed = !cohort.counted() && OverloadRebalancer.needed(takers)
+					&& new OverloadRebalancer(takers, new AssignedShards(model, cohort, takers)).welcome();
+			return new MetricRelief(model, cohort, takers, new AssignedShards(model, cohort, takers)).run() || welcomed;
 		}
 		if (cohort.counted()) {
-			return Exchange.needed(takers) && new Exchange(model, takers, new Holdings(model, cohort, takers)).run();
+			return Exchange.needed(takers)
+					&& new Exchange(model, takers, new AssignedShards(model, cohort, takers)).run();
 		}
-		return Relief.needed(takers) && new Relief(takers, new Holdings(model, cohort, takers)).run();
+		return OverloadRebalancer.needed(takers)
+				&& new OverloadRebalancer(takers, new AssignedShards(model, cohort, takers)).run();
 	}
 
 }

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a list of shards alone determines: their order, groups and requirements. A plan's
- * targets keep it, so that planning again for the same list needs no sorting. Immutable.
+ * Properties of a shard list that do not depend on participants: order, groups and
+ * requirements. A plan's targets keep the layout, so the next plan for the same list
+ * needs no sorting. Immutable.
  */
 final class Layout {
 
@@ -27,16 +29,18 @@ final class Layout {
 	/** The number of each shard's group. */
 	final int[] group;
 
-	/** Whether all shards of a group weigh the same, so that they are counted. */
+	/**
+	 * Whether all shards of a group have the same weight, so that counts are balanced.
+	 */
 	final boolean[] counted;
 
 	/** The shards that are pinned. */
 	final int[] pinned;
 
-	/** The shards that ask for standbys. */
+	/** The shards that request standbys. */
 	final int[] copied;
 
-	/** Those that are not pinned, by what they ask for. */
+	/** The shards that are not pinned, by their requirements. */
 	final List<Kind> kinds;
 
 	private Layout(List<ShardSpec> source) {
@@ -51,9 +55,9 @@ final class Layout {
 	}
 
 	/**
-	 * The layout of a request's shards.
+	 * Returns the layout of a request's shards.
 	 * @param request the request
-	 * @return the layout that its owners came with, if it is of the same list
+	 * @return the layout of the last plan if the list is the same, else a new one
 	 */
 	static Layout of(PlanRequest request) {
 		if (request.owners() instanceof Targets targets && targets.layout().source == request.shards()) {
@@ -113,16 +117,17 @@ final class Layout {
 	}
 
 	/**
-	 * Shards of one group that ask for the same.
+	 * Shards of one group with the same requirements.
 	 *
 	 * @param group the number of the group
-	 * @param tags what a participant must have
+	 * @param tags the tags that a participant must have
 	 * @param shards the shards, ordered
 	 */
 	record Kind(int group, Set<String> tags, int[] shards) {
 
 	}
 
+	/** Group and required tags of a shard. */
 	private record Asked(int group, Set<String> tags) {
 
 	}

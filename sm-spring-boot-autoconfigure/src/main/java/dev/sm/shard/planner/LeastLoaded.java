@@ -1,7 +1,8 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 /**
- * A heap of takers by load for their weight, the least loaded on top; ties by number.
+ * Heap of participants by load relative to their weight, the least loaded first; ties are
+ * resolved by number.
  */
 final class LeastLoaded {
 

@@ -1,11 +1,11 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 
 /**
- * Places a cohort of shards that weigh differently: shards without an owner go, largest
- * first, to the participant with the least load (Graham's LPT rule); shards that have one
- * stay, unless {@link Relief} moves them.
+ * Balancing by load, for a cohort of shards with different weights. Shards without an
+ * owner go to the least loaded participant, the largest first (Graham's LPT rule). Other
+ * shards stay, unless {@link OverloadRebalancer} moves them.
  */
 final class LoadBalance {
 
@@ -13,12 +13,12 @@ final class LoadBalance {
 
 	private final Cohort cohort;
 
-	private final Takers takers;
+	private final EligibleParticipants takers;
 
 	LoadBalance(Model model, Cohort cohort) {
 		this.model = model;
 		this.cohort = cohort;
-		this.takers = new Takers(model, cohort);
+		this.takers = new EligibleParticipants(model, cohort);
 	}
 
 	void place() {

@@ -1,26 +1,26 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Evens several metrics out at once: of a participant that is above the tolerance by any
- * of them, the shard goes elsewhere, or is exchanged for another, that brings the worse
- * of the two participants furthest down by its worst metric; until it is within half the
- * tolerance. Each step lowers the worse of two, so that it comes to an end.
+ * Balancing by several metrics at once, for participants that exceed the tolerance by any
+ * of them. Each step moves or exchanges the shard that most reduces the worst metric of
+ * the two participants, until it is within half the tolerance. Each step improves the
+ * worse of the two, so the steps come to an end.
  */
 final class MetricRelief {
 
-	/** Of how many others, from the least loaded on, shards are looked at. */
+	/** The number of least loaded participants that are considered for a move. */
 	private static final int OTHERS = 8;
 
-	/** What a step must gain at least: less is noise. */
+	/** The minimum improvement of a step; less is noise. */
 	private static final double GAIN = 1e-4;
 
-	private final Takers takers;
+	private final EligibleParticipants takers;
 
-	private final Holdings holdings;
+	private final AssignedShards holdings;
 
 	private final Metrics metrics;
 
@@ -36,7 +36,7 @@ final class MetricRelief {
 
 	private double best;
 
-	MetricRelief(Model model, Cohort cohort, Takers takers, Holdings holdings) {
+	MetricRelief(Model model, Cohort cohort, EligibleParticipants takers, AssignedShards holdings) {
 		this.takers = takers;
 		this.holdings = holdings;
 		this.metrics = new Metrics(model, cohort, takers);

@@ -1,22 +1,22 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 
 /**
- * What each taker has been given by each metric, and what would be even. Mutable; lives
- * for one cohort.
+ * Assigned load and even share of each participant, for every metric. Mutable; used for
+ * one cohort.
  */
 final class Metrics {
 
 	private final Model model;
 
-	private final Takers takers;
+	private final EligibleParticipants takers;
 
 	private final double[][] load;
 
 	private final double[][] even;
 
-	Metrics(Model model, Cohort cohort, Takers takers) {
+	Metrics(Model model, Cohort cohort, EligibleParticipants takers) {
 		this.model = model;
 		this.takers = takers;
 		this.load = new double[model.sized.metrics().length][takers.size()];
@@ -47,7 +47,7 @@ final class Metrics {
 		}
 		double[] room = new double[base.length];
 		Arrays.fill(room, Double.POSITIVE_INFINITY);
-		this.even[metric] = Shares.of(amount, this.takers.weight, base, room);
+		this.even[metric] = EvenShares.of(amount, this.takers.weight, base, room);
 		for (int i = 0; i < base.length; i++) {
 			this.even[metric][i] += base[i];
 		}
@@ -62,8 +62,8 @@ final class Metrics {
 	}
 
 	/**
-	 * The metric by which a taker is furthest above what is even.
-	 * @param taker the taker
+	 * Returns the metric by which a participant exceeds its even share most.
+	 * @param taker the participant
 	 * @return the number of the metric
 	 */
 	int worst(int taker) {
@@ -83,12 +83,12 @@ final class Metrics {
 	}
 
 	/**
-	 * The larger of two takers' ratios if shards were exchanged.
-	 * @param from one taker
-	 * @param shard what it gives
-	 * @param to the other taker
-	 * @param back what it gives in exchange, or {@link Model#NONE}
-	 * @return the ratio by whatever metric is worst
+	 * Returns the larger load ratio of two participants after an exchange of shards.
+	 * @param from one participant
+	 * @param shard the shard that it gives away
+	 * @param to the other participant
+	 * @param back the shard that it gets in exchange, or {@link Model#NONE}
+	 * @return the ratio by the worst metric
 	 */
 	double after(int from, int shard, int to, int back) {
 		double worst = 0;

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 import java.util.BitSet;
@@ -7,19 +7,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request by numbers: shards and participants are indexes into arrays ordered by id, so
- * that the order of the request's collections cannot matter. The phases of a plan fill in
- * the targets. Not thread-safe; lives for one plan.
+ * Numeric model of a request, in which shards and participants are indexes into arrays
+ * ordered by id. So the order of the request's collections does not matter. The phases of
+ * a plan fill in the targets. Not thread-safe; used for one plan.
  */
 final class Model {
 
 	/** No participant. */
 	static final int NONE = -1;
 
-	/** A participant that is not there any more. */
+	/** A participant that has left. */
 	static final int GONE = -2;
 
 	final PlanRequest request;
@@ -36,28 +37,28 @@ final class Model {
 
 	final int[] held;
 
-	/** Why a shard moves, where that is a choice. */
+	/** The reasons of moves for which there was a choice. */
 	final Map<Integer, String> why;
 
-	/** How much each shard takes, in all. */
+	/** The total size of each shard. */
 	final double[] sizes;
 
-	/** The same by metric. */
+	/** The size of each shard by metric. */
 	final Sizes sized;
 
-	/** The shards that take more than any participant's share. */
+	/** The shards that exceed any participant's even share alone. */
 	final BitSet hot;
 
-	/** The shards that do not move for load. */
+	/** The shards that load balancing must not move. */
 	final BitSet resting;
 
-	/** Who keeps copies. */
+	/** The copies of the shards. */
 	final Copies copies;
 
-	/** The shards that went to a standby because their owner is gone. */
+	/** The shards that were assigned to a standby because their owner has left. */
 	final BitSet promoted;
 
-	/** How many shards have a target. */
+	/** The number of shards with a target. */
 	int placed;
 
 	private final Map<String, Integer> index;
@@ -125,7 +126,7 @@ final class Model {
 	}
 
 	/**
-	 * The same request after this plan was carried out.
+	 * Returns the model of the same request after this plan was executed.
 	 * @return a model without targets
 	 */
 	Model after() {
@@ -133,8 +134,8 @@ final class Model {
 	}
 
 	/**
-	 * This model with the targets of a later one; what was said already stays said.
-	 * @param later a model that began after this one
+	 * Adopts the targets of a later model, but keeps existing reasons.
+	 * @param later a model that was created from this one
 	 */
 	void follow(Model later) {
 		System.arraycopy(later.target, 0, this.target, 0, this.target.length);
@@ -154,10 +155,9 @@ final class Model {
 	}
 
 	/**
-	 * The number of a participant.
+	 * Returns the number of a participant.
 	 * @param id its id, or {@code null}
-	 * @return its number, {@link #GONE} if it is not there, {@link #NONE} for
-	 * {@code null}
+	 * @return its number, {@link #GONE} if it has left, {@link #NONE} for {@code null}
 	 */
 	int participant(@Nullable String id) {
 		if (id == null) {
@@ -176,7 +176,7 @@ final class Model {
 	}
 
 	/**
-	 * How many more shards a participant may be given.
+	 * Returns the number of shards for which a participant has room.
 	 * @param participant the participant
 	 * @return 0 or more
 	 */

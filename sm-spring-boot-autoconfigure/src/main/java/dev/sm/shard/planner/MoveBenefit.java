@@ -1,16 +1,16 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 /**
- * How much a move for balance helps: what it takes, by how much more the participant that
- * gives has than the one that takes, each for its weight, before anything moved.
+ * Benefit of a move for balance: the size of the shard times the difference between the
+ * relative loads of both participants before any move.
  */
-final class Usefulness {
+final class MoveBenefit {
 
 	private final Model model;
 
 	private final double[] load;
 
-	Usefulness(Model model) {
+	MoveBenefit(Model model) {
 		this.model = model;
 		this.load = new double[model.participants.length];
 		for (int s = 0; s < model.owner.length; s++) {

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -7,11 +7,11 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Undoes moves that go round in a circle: a shard from one participant to another, one of
- * another cohort from there to a third, and so on back to the first. The counts stay as
- * they are, and so can the shards.
+ * Elimination of moves that form a cycle, in which shards of different cohorts move from
+ * one participant to the next and back to the first. Without these moves, the counts are
+ * the same.
  */
-final class Circles {
+final class MoveCycleElimination {
 
 	private final Model model;
 
@@ -23,7 +23,7 @@ final class Circles {
 
 	private final int[] onPath;
 
-	Circles(Model model, GroupState group, List<Cohort> cohorts) {
+	MoveCycleElimination(Model model, GroupState group, List<Cohort> cohorts) {
 		this.model = model;
 		this.group = group;
 		this.onPath = new int[model.participants.length];
@@ -32,7 +32,7 @@ final class Circles {
 			this.leaving.add(new ArrayDeque<>());
 		}
 		for (Cohort cohort : cohorts) {
-			Takers takers = new Takers(model, cohort);
+			EligibleParticipants takers = new EligibleParticipants(model, cohort);
 			for (int shard : cohort.shards()) {
 				int target = model.target[shard];
 				if (takers.holder(shard) >= 0 && target >= 0 && target != model.owner[shard]) {

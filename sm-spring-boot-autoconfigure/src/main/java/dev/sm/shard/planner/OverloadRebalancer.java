@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -6,29 +6,30 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Takes load off participants that are above the tolerance until they are within half of
- * it, and gives a participant that has nothing yet what others have above the even share.
+ * Rebalancing of overloaded participants, which moves shards away until the load is
+ * within half the tolerance. A participant without shards gets the surplus of the others
+ * above the even share.
  */
-final class Relief {
+final class OverloadRebalancer {
 
-	/** Enough for every pass to find what the one before made possible. */
+	/** The number of passes, enough for each to use the results of the one before. */
 	private static final int PASSES = 64;
 
-	private final Takers takers;
+	private final EligibleParticipants takers;
 
-	private final Holdings holdings;
+	private final AssignedShards holdings;
 
-	Relief(Takers takers, Holdings holdings) {
+	OverloadRebalancer(EligibleParticipants takers, AssignedShards holdings) {
 		this.takers = takers;
 		this.holdings = holdings;
 	}
 
 	/**
-	 * Whether there is anything to do.
-	 * @param takers the takers
-	 * @return whether one has too much, or nothing
+	 * Whether rebalancing is needed.
+	 * @param takers the participants
+	 * @return whether one is overloaded, or has no shards
 	 */
-	static boolean needed(Takers takers) {
+	static boolean needed(EligibleParticipants takers) {
 		return IntStream.range(0, takers.size()).anyMatch((i) -> takers.load[i] == 0 || takers.overloaded(i));
 	}
 
@@ -41,8 +42,8 @@ final class Relief {
 	}
 
 	/**
-	 * Gives participants that have nothing what others have above the even share.
-	 * @return whether anything moved
+	 * Gives participants without shards the surplus of the others above the even share.
+	 * @return whether a shard has moved
 	 */
 	boolean welcome() {
 		boolean moved = false;
@@ -109,7 +110,8 @@ final class Relief {
 	}
 
 	/**
-	 * The largest shard that overshoots neither side, or else the smallest that helps.
+	 * Selects the largest shard that overloads neither side, or else the smallest that
+	 * helps.
 	 */
 	private int choose(int donor, int to) {
 		int at = fitting(donor, to, this.takers.goal(to));

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Set;
 import java.util.TreeSet;
@@ -6,14 +6,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running instance as the planner sees it. Immutable.
+ * Running instance as the planner sees it. Immutable.
  *
  * @param id identifies it
- * @param zone where it runs, or {@code ""} if that is unknown
+ * @param zone the zone that it runs in, or {@code ""} if that is unknown
  * @param weight its share relative to other participants: 0 (holds nothing) or more
- * @param maxShards the most shards it may hold, or {@code null} for no limit
- * @param tags what it has, for shards that require it
- * @param draining whether it is to hand off all that it holds
+ * @param maxShards the maximum number of shards that it may hold, or {@code null} for no
+ * limit
+ * @param tags its tags, for shards that require them
+ * @param draining whether it must hand off all its shards
  */
 public record Participant(String id, String zone, double weight, @Nullable Integer maxShards, Set<String> tags,
 		boolean draining) {

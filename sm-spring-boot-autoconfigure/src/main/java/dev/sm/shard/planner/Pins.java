@@ -1,11 +1,13 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.shard.ShardSpec;
+
 /**
- * Places the shards that have no choice: those pinned to a participant, then those that a
- * person moved to one that can still own them.
+ * Placement of shards that must be on one participant. Pinned shards come first, then
+ * those that an operator has moved to a participant that can still own them.
  */
 final class Pins {
 
@@ -33,7 +35,10 @@ final class Pins {
 		placeAll(preferred);
 	}
 
-	/** Those that are where they should be come first, so that a limit moves none. */
+	/**
+	 * Places shards; those on the right participant come first, so that a limit moves
+	 * none of them.
+	 */
 	private void placeAll(List<Integer> shards) {
 		shards.stream().filter((shard) -> wanted(shard) == this.model.owner[shard]).forEach(this::place);
 		shards.stream().filter((shard) -> wanted(shard) != this.model.owner[shard]).forEach(this::place);

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -9,20 +9,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where shards should be, and why. Immutable.
+ * Planned owner of each shard, with reasons. Immutable.
  *
  * @param targets the participant that should own each shard, by shard id; a shard that
  * cannot be placed is absent
- * @param standbys the participants that should keep a copy of each shard, first in line
- * first, by shard id; a shard that has none is absent
- * @param moves what has to change, most urgent first: shards without an owner before
- * shards on draining participants before those that move for balance
- * @param copies which copies have to change: one from nowhere is made anew, one to
- * nowhere is given up
+ * @param standbys the participants that should keep a copy of each shard, the preferred
+ * next owner first, by shard id; a shard without standbys is absent
+ * @param moves the required moves, most urgent first: shards without an owner, then
+ * shards on draining participants, then those that move for balance
+ * @param copies the required changes of copies: one without a source is created, one
+ * without a target is deleted
  * @param unplaced why a shard has no target, by shard id
- * @param missing why a shard has fewer standbys than it asks for, by shard id
- * @param hot which shards take more than any participant's even share alone, with what
- * they would need, by shard id
+ * @param missing why a shard has fewer standbys than requested, by shard id
+ * @param hot the shards that exceed any participant's even share alone, with a
+ * suggestion, by shard id
  * @param notes why a shard stays on a participant that should not keep it, by shard id
  */
 public record Plan(Map<String, String> targets, Map<String, List<String>> standbys, List<Move> moves, List<Move> copies,
@@ -40,9 +40,9 @@ public record Plan(Map<String, String> targets, Map<String, List<String>> standb
 	}
 
 	/**
-	 * A plan without standbys and notes.
+	 * Creates a plan without standbys and notes.
 	 * @param targets the participant that should own each shard
-	 * @param moves what has to change
+	 * @param moves the required moves
 	 * @param unplaced why a shard has no target
 	 */
 	public Plan(Map<String, String> targets, List<Move> moves, Map<String, String> unplaced) {
@@ -50,10 +50,10 @@ public record Plan(Map<String, String> targets, Map<String, List<String>> standb
 	}
 
 	/**
-	 * The targets, but for some shards what another map says. With these as owners, the
-	 * next plan for the same list of shards takes the least time.
+	 * Returns the targets, with the values of another map for some shards. If they are
+	 * the owners of the next request for the same list of shards, planning is fastest.
 	 * @param shards the shards
-	 * @param others the other map; what it does not have is absent
+	 * @param others the other map; shards that it lacks are removed
 	 * @return the map, immutable
 	 */
 	public Map<String, String> targetsBut(Collection<String> shards, Map<String, String> others) {
@@ -71,13 +71,13 @@ public record Plan(Map<String, String> targets, Map<String, List<String>> standb
 	}
 
 	/**
-	 * One shard, or one copy of a shard, that has to go elsewhere.
+	 * Move of one shard, or of one copy of a shard.
 	 *
 	 * @param shardId the shard
-	 * @param from the participant that has it now and is still there, or {@code null}
-	 * @param to the participant that should have it, or {@code null} if there is none and
-	 * it only has to leave
-	 * @param reason why, for people
+	 * @param from the participant that has it and is still running, or {@code null}
+	 * @param to the participant that should have it, or {@code null} if it is only
+	 * removed
+	 * @param reason the reason, for messages
 	 */
 	public record Move(String shardId, @Nullable String from, @Nullable String to, String reason) {
 

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,9 +10,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the targets into a plan: what moves in which order, and what has no place.
+ * Assembler of a plan from the targets, which orders the moves and explains unplaced
+ * shards.
  */
-final class Outcome {
+final class PlanAssembler {
 
 	private static final int BALANCE = 3;
 
@@ -26,7 +27,7 @@ final class Outcome {
 
 	private final Map<String, String> notes = new HashMap<>();
 
-	Outcome(Model model) {
+	PlanAssembler(Model model) {
 		this.model = model;
 		this.reasons = new Reasons(model);
 	}
@@ -53,11 +54,11 @@ final class Outcome {
 				this.unplaced, standbys.missing, hot(), this.notes);
 	}
 
-	/** Of those that move for balance, the ones come first that help most. */
+	/** Orders the moves for balance by their benefit. */
 	private void order() {
 		Comparator<Urgent> order = Comparator.comparingInt(Urgent::rank);
 		if (this.moves.stream().anyMatch((move) -> move.rank == BALANCE)) {
-			Usefulness usefulness = new Usefulness(this.model);
+			MoveBenefit usefulness = new MoveBenefit(this.model);
 			order = order.thenComparingDouble((move) -> (move.rank == BALANCE) ? -usefulness.of(move.shard) : 0);
 		}
 		this.moves.sort(order);
@@ -101,6 +102,7 @@ final class Outcome {
 		return reason.startsWith(Reasons.BALANCE) ? BALANCE : 2;
 	}
 
+	/** Move with its urgency. */
 	private record Urgent(int rank, int shard, Plan.Move move) {
 
 	}

@@ -1,15 +1,15 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 /**
- * How to balance.
+ * Options of the planner.
  *
- * @param tolerance how far above the even share a participant's load may be before shards
- * move for it, until it is within half of that: 0.1 is 10 percent; 0 to 10. Counts are
- * not tolerated: where all shards of a group weigh the same, they go to floor or ceiling
- * of the even share, and shards move for load only in exchange for others. A participant
- * that has nothing of a group yet is given what others have above the even share,
- * whatever the tolerance
- * @param zoneSpread whether shards of a group are spread evenly over zones first
+ * @param tolerance load above the average that a participant may have before shards are
+ * moved away, until it is within half of that: 0.1 means 10 percent; 0 to 10. There is no
+ * tolerance for counts: if all shards of a group have the same weight, each participant
+ * gets its even share, rounded down or up, and shards move for load only in exchange for
+ * others. A participant without shards of a group always gets the surplus of the others
+ * above the even share
+ * @param zoneSpread whether shards of a group are first spread evenly over zones
  */
 public record PlanOptions(double tolerance, boolean zoneSpread) {
 
@@ -20,7 +20,7 @@ public record PlanOptions(double tolerance, boolean zoneSpread) {
 	}
 
 	/**
-	 * A tolerance of 10 percent, and zones are spread over.
+	 * Returns the defaults: a tolerance of 10 percent, and a spread over zones.
 	 * @return the defaults
 	 */
 	public static PlanOptions defaults() {

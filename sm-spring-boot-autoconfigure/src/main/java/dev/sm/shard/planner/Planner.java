@@ -1,29 +1,28 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * Computes where shards should be. Pure, deterministic and thread-safe: the same request
- * gives the same plan, whatever the order of its collections, and a plan's targets are
- * planned again without a move. Planning again is fastest with the same list of shards
- * and the targets of the plan before as owners.
- *
+ * Planner that assigns shards to participants. It is deterministic and thread-safe: the
+ * same request gives the same plan, whatever the order of its collections, and planning
+ * again with the targets as owners needs no move. That is fastest with the same list of
+ * shards.
  * <p>
- * The phases: shards without a choice ({@link Pins}), shards of lost owners that have
- * standbys ({@link Promotions}), then cohorts of shards that the same participants may
- * own ({@link Cohorts}), those with the fewest such participants first, each by count
- * ({@link CountBalance}) or by load ({@link LoadBalance}, {@link Relief}); at last who
- * keeps copies ({@link Standbys}).
+ * The phases are: shards that must be on one participant ({@link Pins}), shards of lost
+ * owners that have standbys ({@link Promotions}), then cohorts of shards that the same
+ * participants may own ({@link Cohorts}), those with the fewest such participants first,
+ * each by count ({@link CountBalance}) or by load ({@link LoadBalance},
+ * {@link OverloadRebalancer}); and finally the copies ({@link StandbyPlanner}).
  */
 public final class Planner {
 
-	/** Enough for cohorts that stand in each other's way. */
+	/** The maximum number of rounds, enough for cohorts that affect each other. */
 	private static final int ROUNDS = 8;
 
 	/**
-	 * Plans.
-	 * @param request all that the plan depends on
+	 * Computes a plan.
+	 * @param request the input
 	 * @return the plan
 	 */
 	public Plan plan(PlanRequest request) {
@@ -35,12 +34,13 @@ public final class Planner {
 			settled = Arrays.equals(later.target, model.target);
 			model.follow(later);
 		}
-		new Standbys(model).place();
-		return new Outcome(model).plan();
+		new StandbyPlanner(model).place();
+		return new PlanAssembler(model).plan();
 	}
 
 	/**
-	 * Whether the plan is known to settle at once: what there is depends on nothing else.
+	 * Places all shards.
+	 * @return whether the plan is certainly stable, so that no further round is needed
 	 */
 	private static boolean place(Model model) {
 		new Pins(model).place();
@@ -49,7 +49,7 @@ public final class Planner {
 		for (Cohort cohort : cohorts) {
 			cohort.group().place(model, cohort);
 		}
-		new Stays(model).place();
+		new UnmovableShards(model).place();
 		return cohorts.size() <= 1;
 	}
 

@@ -1,9 +1,10 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 /**
- * Gives the shards of owners that are gone to their standbys: the first in line that has
- * not more than its share of all shards, or else the first. A copy that is there is worth
- * more than the balance, which the shards of others restore.
+ * Promotion of standbys to owners, for shards whose owner has left. The preferred standby
+ * gets the shard unless it has more than its share of all shards; if all have, it is the
+ * preferred one again. An existing copy is worth more than the balance, which other
+ * shards restore.
  */
 final class Promotions {
 
@@ -46,7 +47,10 @@ final class Promotions {
 		}
 	}
 
-	/** Beside what it owns: nobody loses a shard for it. */
+	/**
+	 * Whether a participant has room in addition to its own shards, so that it loses none
+	 * of them.
+	 */
 	private boolean hasRoom(int participant) {
 		Integer max = this.model.participants[participant].maxShards();
 		return this.model.room(participant) > 0 && (max == null || owned()[participant] < max);

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.HashMap;
 import java.util.List;
@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
+
 /**
- * Why shards move, stay or have no place, for people.
+ * Factory for the messages that explain why shards move, stay or have no owner.
  */
 final class Reasons {
 
-	/** What every move starts with that nothing but the balance asks for. */
+	/** The start of the reason for every move that only the balance requires. */
 	static final String BALANCE = "for balance";
 
 	private final Model model;
@@ -40,7 +43,7 @@ final class Reasons {
 	}
 
 	/**
-	 * Why a shard is too hot, and what would help.
+	 * Explains why a shard has too much load, and what would help.
 	 * @param shard the shard
 	 * @return the reason
 	 */
@@ -60,9 +63,9 @@ final class Reasons {
 			.getOrDefault(name, spec.weight());
 		int standbys = this.model.copies.planned(shard).length;
 		return String.format(Locale.ROOT,
-				"too hot for any participant: its %s of %.4g takes the even share of a participant of weight %.3g; %s",
+				"too much load for any participant: its %s of %.4g needs the even share of a participant with weight %.3g; %s",
 				name, value, times, (standbys > 0) ? standbys + " standbys can be read instead" : (spec.standbys() > 0)
-						? "its standbys have no place" : "split it, or ask for standbys to read");
+						? "no participant can hold its standbys" : "split it, or configure standbys to read from");
 	}
 
 	private double needed(double[] metric, int shard) {
@@ -82,7 +85,7 @@ final class Reasons {
 	}
 
 	/**
-	 * Why a shard had to leave its owner, whatever the balance.
+	 * Explains why a shard had to leave its owner, regardless of the balance.
 	 * @param shard the shard
 	 * @return the reason
 	 */
@@ -115,7 +118,7 @@ final class Reasons {
 	}
 
 	/**
-	 * Why a shard has no place.
+	 * Explains why a shard has no owner.
 	 * @param shard the shard
 	 * @return the reason
 	 */
@@ -166,7 +169,7 @@ final class Reasons {
 
 	private String pinned(int shard, int participant) {
 		if (participant < 0) {
-			return "which is not there";
+			return "which is not running";
 		}
 		Participant pin = this.model.participants[participant];
 		ShardSpec spec = this.model.shards[shard];

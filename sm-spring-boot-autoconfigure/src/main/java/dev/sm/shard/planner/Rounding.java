@@ -1,16 +1,16 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * Rounds even shares to whole shards: each taker gets floor or ceiling of its share, and
- * each zone floor or ceiling of its takers' sum. Among the ways to do so, it takes one
- * that moves the fewest shards.
+ * Rounding of even shares to whole shards, with as few moves as possible. Each
+ * participant gets its share rounded down or up, and so does each zone for the sum of its
+ * participants.
  */
 final class Rounding {
 
-	/** What arithmetic may have lost. */
+	/** The tolerance for rounding errors. */
 	static final double EPSILON = 1e-7;
 
 	private final double[] shares;
@@ -26,12 +26,14 @@ final class Rounding {
 	private final int[] counts;
 
 	/**
-	 * Prepares.
+	 * Prepares the rounding.
 	 * @param shares the even shares
-	 * @param current how many shards of the cohort each taker holds now
-	 * @param total how many shards each taker has of all cohorts so far; fewer come first
-	 * @param zone the zone of each taker, by number
-	 * @param zones how many zones there are
+	 * @param current the number of the cohort's shards that each participant currently
+	 * holds
+	 * @param total the number of shards of all cohorts that each participant has so far;
+	 * fewer come first
+	 * @param zone the zone of each participant, by number
+	 * @param zones the number of zones
 	 */
 	Rounding(double[] shares, int[] current, int[] total, int[] zone, int zones) {
 		this.shares = shares;

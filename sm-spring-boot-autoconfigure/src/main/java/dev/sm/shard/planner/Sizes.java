@@ -1,27 +1,30 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
+
 /**
- * How much each shard takes of a participant: its weight, or its measured load.
+ * Sizes of shards: their weights, or their measured loads.
  *
  * @param mean the mean over all metrics, by shard
- * @param metrics what it takes by each metric, by metric and shard; the mean alone where
- * there is one metric or none
+ * @param metrics the size by each metric, by metric and shard; only the mean if there is
+ * one metric or none
  * @param names the names of the metrics
  */
 record Sizes(double[] mean, double[][] metrics, String[] names) {
 
-	/** A shard that did nothing of late may do something soon. */
+	/** The minimum size, because an idle shard may become busy again. */
 	private static final double SMALLEST = 0.01;
 
 	/**
-	 * Computes the sizes. Measured loads are scaled by metric so that the shards that
-	 * have one take as much in all as their weights say; so their units do not matter,
-	 * and shards without one count with their weight.
+	 * Computes the sizes. Each metric is scaled so that the total of the measured shards
+	 * equals that of their weights. So units do not matter, and shards without a load
+	 * count with their weight.
 	 * @param layout the shards
 	 * @param request the request
 	 * @return the sizes, each more than 0
@@ -76,13 +79,13 @@ record Sizes(double[] mean, double[][] metrics, String[] names) {
 		return mean;
 	}
 
-	/** Whether there are several metrics, so that the mean says too little. */
+	/** Whether there are several metrics, so that the mean is not sufficient. */
 	boolean several() {
 		return this.metrics.length > 1;
 	}
 
 	/**
-	 * Which shards take more than any participant's even share, alone.
+	 * Returns the shards that exceed any participant's even share alone.
 	 * @param model the model
 	 * @return the shards
 	 */
@@ -106,7 +109,10 @@ record Sizes(double[] mean, double[][] metrics, String[] names) {
 		return hot;
 	}
 
-	/** Where there are fewer shards than participants, none is hot for that alone. */
+	/**
+	 * Finds these shards by one metric. With fewer shards than participants, a shard does
+	 * not count for that reason alone.
+	 */
 	private static void hot(Model model, double[] metric, double part, BitSet hot) {
 		double[] total = new double[model.layout.counted.length];
 		int[] count = new int[total.length];

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,9 +8,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Evens copies out: from participants that keep far more than their share, and to those
- * that keep far less, such as new ones, until they are within half the tolerance. A copy
- * only goes where its zones are spread as well as before.
+ * Balancing of copies, from participants far above their share to those far below it,
+ * such as new ones, until they are within half the tolerance. A copy moves only if the
+ * shard stays spread over as many zones.
  */
 final class StandbyBalance {
 
@@ -52,7 +52,7 @@ final class StandbyBalance {
 			needed |= this.relieved[p] || this.filled[p];
 		}
 		while (needed && pass()) {
-			// until nothing helps any more
+			// until no move helps any more
 		}
 	}
 
@@ -112,8 +112,8 @@ final class StandbyBalance {
 
 	private boolean fits(int shard, int donor, int to) {
 		int[] others = Arrays.stream(this.model.copies.planned(shard)).filter((p) -> p != donor).toArray();
-		return to != this.model.target[shard] && !Standbys.contains(others, to)
-				&& Standbys.eligible(this.model.participants[to], this.model.shards[shard].tags(),
+		return to != this.model.target[shard] && !StandbyPlanner.contains(others, to)
+				&& StandbyPlanner.eligible(this.model.participants[to], this.model.shards[shard].tags(),
 						this.model.excluded(shard))
 				&& this.zones.copies(shard, others, to) <= this.zones.copies(shard, others, donor);
 	}

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says for people who keeps copies, which of them change, and which have no place.
+ * Description of the planned copies: who keeps them, which change, and which cannot be
+ * placed.
  */
 final class StandbyOutcome {
 
@@ -46,8 +48,10 @@ final class StandbyOutcome {
 	private void changes(int shard, int[] planned) {
 		int[] current = this.model.copies.current(shard);
 		int owner = this.model.target[shard];
-		int[] added = Arrays.stream(planned).filter((p) -> !Standbys.contains(current, p)).toArray();
-		int[] given = Arrays.stream(current).filter((p) -> p != owner && !Standbys.contains(planned, p)).toArray();
+		int[] added = Arrays.stream(planned).filter((p) -> !StandbyPlanner.contains(current, p)).toArray();
+		int[] given = Arrays.stream(current)
+			.filter((p) -> p != owner && !StandbyPlanner.contains(planned, p))
+			.toArray();
 		for (int i = 0; i < Math.max(added.length, given.length); i++) {
 			Integer from = (i < given.length) ? given[i] : null;
 			Integer to = (i < added.length) ? added[i] : null;
@@ -79,7 +83,7 @@ final class StandbyOutcome {
 		}
 		boolean spreads = this.zones.copies(shard, others(shard, to), from) > this.zones.copies(shard,
 				others(shard, to), to);
-		return spreads ? "to spread the shard over zones" : "for balance of the standbys";
+		return spreads ? "to spread the shard over zones" : "to balance the standbys";
 	}
 
 	private int[] others(int shard, int but) {
@@ -117,12 +121,12 @@ final class StandbyOutcome {
 	private String why(int shard, int planned, int others, int tagged) {
 		Set<String> excluded = this.model.excluded(shard);
 		if (others == planned) {
-			return "there";
+			return "running";
 		}
 		if (tagged == planned) {
-			return "there with the tags " + this.model.shards[shard].tags();
+			return "running with the tags " + this.model.shards[shard].tags();
 		}
-		return "active" + (excluded.isEmpty() ? "" : " without having failed it");
+		return "active" + (excluded.isEmpty() ? "" : " on which it has not failed");
 	}
 
 	private String name(int participant) {

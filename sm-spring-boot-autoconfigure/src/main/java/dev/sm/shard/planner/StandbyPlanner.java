@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 import java.util.HashMap;
@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Plans who keeps copies, once it is known who owns what. A copy that is in place stays;
- * one that is missing goes to the participant with the fewest, in a zone that has none of
- * the shard if there is one. An owner that hands a shard over keeps its copy if one is
- * wanted.
+ * Planner for the copies of shards, which runs once the owners are known. Existing copies
+ * stay. A missing one goes to the participant with the fewest copies, if possible in a
+ * zone without the shard. An owner that hands a shard over keeps its copy if one is
+ * requested.
  */
-final class Standbys {
+final class StandbyPlanner {
 
 	private final Model model;
 
@@ -21,7 +21,7 @@ final class Standbys {
 
 	private final Map<Requirement, Candidates> candidates = new HashMap<>();
 
-	Standbys(Model model) {
+	StandbyPlanner(Model model) {
 		this.model = model;
 		this.zones = new Zones(model);
 		this.load = new double[model.participants.length];
@@ -41,7 +41,7 @@ final class Standbys {
 		new StandbyBalance(this.model, this.zones, this.load).run();
 	}
 
-	/** Those that spread the shard over zones come first. */
+	/** Keeps existing copies; those that spread the shard over zones come first. */
 	private void keep(int shard) {
 		int[] current = this.model.copies.current(shard);
 		int[] kept = new int[Math.min(this.model.shards[shard].standbys(), current.length)];
@@ -62,7 +62,7 @@ final class Standbys {
 		}
 	}
 
-	/** The fewest copies that a zone has in which one more could go. */
+	/** The smallest number of copies in a zone that has room for another one. */
 	private int least(int shard, int[] kept) {
 		return this.zones.isKnown() ? candidates(shard).least(shard, kept) : Integer.MAX_VALUE;
 	}
@@ -124,6 +124,7 @@ final class Standbys {
 		return false;
 	}
 
+	/** Requirements that the copies of several shards share. */
 	private record Requirement(Set<String> tags, Set<String> excluded) {
 
 	}

@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The targets of a plan as an immutable map by shard id, ordered, over the planner's
- * numbers. A request that has them as owners is planned without looking shards up.
+ * Immutable map of a plan's targets by shard id, ordered, based on the planner's numbers.
+ * If it has the owners of the next request, planning needs no lookup of shards.
  */
 final class Targets extends AbstractMap<String, String> {
 
@@ -44,8 +44,8 @@ final class Targets extends AbstractMap<String, String> {
 	}
 
 	/**
-	 * The owners by other numbers of the participants.
-	 * @param model where participants are looked up
+	 * Returns the owners with the participants' numbers in another model.
+	 * @param model the other model
 	 * @return the owner of each shard
 	 */
 	int[] owners(Model model) {
@@ -61,9 +61,9 @@ final class Targets extends AbstractMap<String, String> {
 	}
 
 	/**
-	 * These targets, but for some shards what another map says.
+	 * Returns these targets, with the values of another map for some shards.
 	 * @param shards the shards
-	 * @param others the other map; what it does not have is absent
+	 * @param others the other map; shards that it lacks are removed
 	 * @return the new map
 	 */
 	Targets but(Collection<String> shards, Map<String, String> others) {
@@ -138,6 +138,7 @@ final class Targets extends AbstractMap<String, String> {
 		};
 	}
 
+	/** Iterator over the entries. */
 	private final class Entries implements Iterator<Map.Entry<String, String>> {
 
 		private int next = advance(0);

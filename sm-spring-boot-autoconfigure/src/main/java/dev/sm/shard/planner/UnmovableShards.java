@@ -1,14 +1,14 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 /**
- * Leaves shards that nobody else can own on the draining participants that own them:
- * better an owner that drains than none.
+ * Placement of shards whose only eligible owner is draining: they stay there, because a
+ * draining owner is better than none.
  */
-final class Stays {
+final class UnmovableShards {
 
 	private final Model model;
 
-	Stays(Model model) {
+	UnmovableShards(Model model) {
 		this.model = model;
 	}
 

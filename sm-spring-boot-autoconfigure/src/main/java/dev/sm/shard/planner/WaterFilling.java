@@ -1,4 +1,4 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.Arrays;
 import java.util.IdentityHashMap;
@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Even shares of a group whose cohorts may be owned by different participants: begins
- * with what is held now and pours each cohort anew around the others until nothing flows
- * any more (block coordinate descent on a convex sum, so that the totals become as even
- * as can be). What is even already stays where it is. Mutable; lives for one plan.
+ * Computation of even shares for a group whose cohorts have different eligible
+ * participants. It starts with the current owners, and distributes each cohort again
+ * around the others until nothing changes. This is a block coordinate descent on a convex
+ * sum, so the totals become as even as possible. Shares that are even already do not
+ * change. Mutable; used for one plan.
  */
-final class Levels {
+final class WaterFilling {
 
 	private static final int PASSES = 100;
 
@@ -31,12 +32,12 @@ final class Levels {
 	 * @param group the group
 	 * @param cohorts its cohorts
 	 */
-	Levels(Model model, GroupState group, List<Cohort> cohorts) {
+	WaterFilling(Model model, GroupState group, List<Cohort> cohorts) {
 		this.model = model;
 		this.group = group;
 		this.later = new double[model.participants.length];
 		for (Cohort cohort : cohorts) {
-			int[] current = new Takers(model, cohort).current;
+			int[] current = new EligibleParticipants(model, cohort).current;
 			put(cohort, Arrays.stream(current).asDoubleStream().toArray());
 		}
 		int passes = 0;
@@ -61,7 +62,7 @@ final class Levels {
 			base[i] = this.group.count(p) + this.later[p];
 			room[i] = (free == Integer.MAX_VALUE) ? Double.POSITIVE_INFINITY : Math.max(0, free - this.later[p]);
 		}
-		double[] after = Shares.of(cohort.shards().length, weight, base, room);
+		double[] after = EvenShares.of(cohort.shards().length, weight, base, room);
 		put(cohort, after);
 		double flow = 0;
 		for (int i = 0; i < before.length; i++) {
@@ -78,7 +79,7 @@ final class Levels {
 	}
 
 	/**
-	 * Leaves out a cohort that is about to be placed.
+	 * Removes a cohort that is about to be placed.
 	 * @param cohort the cohort
 	 * @return its shares
 	 */
@@ -94,7 +95,7 @@ final class Levels {
 	}
 
 	/**
-	 * What the cohorts that are yet to be placed are going to take of a participant.
+	 * Returns the expected share of the remaining cohorts on a participant.
 	 * @param participant the participant
 	 * @return the number of shards, possibly a fraction
 	 */

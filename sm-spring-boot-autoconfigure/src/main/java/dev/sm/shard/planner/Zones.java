@@ -1,14 +1,14 @@
-package dev.sm.shard;
+package dev.sm.shard.planner;
 
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The zones of participants by numbers, for spreading a shard and its copies.
+ * Index of the participants' zones, for spreading a shard and its copies.
  */
 final class Zones {
 
-	/** A participant of which nobody knows where it is. */
+	/** The zone of a participant without a known zone. */
 	static final int UNKNOWN = 0;
 
 	private final Model model;
@@ -30,7 +30,7 @@ final class Zones {
 		this.count = numbers.size();
 	}
 
-	/** Whether any two participants are known to be apart. */
+	/** Whether any two participants are known to be in different zones. */
 	boolean isKnown() {
 		return this.count > 1;
 	}
@@ -44,11 +44,11 @@ final class Zones {
 	}
 
 	/**
-	 * How many of the shard and its copies are in the zone of a participant.
+	 * Counts a shard and its copies in the zone of a participant.
 	 * @param shard the shard
-	 * @param copies who keeps copies of it
+	 * @param copies the participants with copies of it
 	 * @param participant the participant, which is not counted
-	 * @return how many; 0 if the zone is not known
+	 * @return the number; 0 if the zone is unknown
 	 */
 	int copies(int shard, int[] copies, int participant) {
 		return inZone(shard, copies, this.zone[participant]);
