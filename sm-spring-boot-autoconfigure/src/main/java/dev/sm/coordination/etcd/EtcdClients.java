@@ -1,15 +1,16 @@
 package dev.sm.coordination.etcd;
 
-import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLContext;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
+import com.google.common.util.concurrent.MoreExecutors;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
@@ -19,35 +20,52 @@ import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections to single members.
+ * Factory for the jetcd clients of a store.
  */
-final class EtcdChannels {
+final class EtcdClients {
 
-	/** Many of the largest values in one page or one batch of changes. */
+	/** The maximum size of a message, which fits many of the largest values. */
 	private static final int MAX_MESSAGE_BYTES = 256 * 1024 * 1024;
 
-	/** The shortest that gRPC takes; a member refuses less than 5 s. */
-	private static final int KEEP_ALIVE_SECONDS = 10;
+	/** The shortest interval that gRPC accepts; an etcd member rejects less than 5 s. */
+	private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
-	private EtcdChannels() {
+	private EtcdClients() {
 	}
 
-	static ManagedChannel open(URI uri, EtcdCoordinationStore.Settings settings) {
-		long timeoutMillis = settings.requestTimeout().toMillis();
-		NettyChannelBuilder builder = NettyChannelBuilder.forAddress(uri.getHost(), uri.getPort())
+	/**
+	 * Creates a client, which connects in the background.
+	 * @param settings the connection settings
+	 * @param anonymous whether to connect without the configured user
+	 * @return the client
+	 */
+	static Client open(EtcdCoordinationStore.Settings settings, boolean anonymous) {
+		ClientBuilder builder = Client.builder()
+			.endpoints(settings.endpoints())
 			.maxInboundMessageSize(MAX_MESSAGE_BYTES)
-			// gRPC would ask the JVM's proxy for HTTPS for any server
-			.proxyDetector((server) -> null)
-			.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-			.keepAliveTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
-			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeoutMillis);
-		if (uri.getScheme().equals("https")) {
+			.connectTimeout(settings.requestTimeout())
+			.keepaliveTime(KEEP_ALIVE)
+			.keepaliveTimeout(settings.requestTimeout())
+			.keepaliveWithoutCalls(false)
+			.interceptor(new EtcdCalls())
+			// the sending thread is never blocked: another thread would only send the
+			// request
+			// later
+			.executorService(MoreExecutors.newDirectExecutorService());
+		if (settings.username() != null && settings.password() != null && !anonymous) {
+			builder.user(bytes(settings.username())).password(bytes(settings.password()));
+		}
+		if (settings.endpoints().get(0).getScheme().equals("https")) {
 			builder.sslContext(sslContext(settings.sslContext()));
 		}
-		else {
-			builder.usePlaintext();
-		}
-		return builder.build();
+		Client client = builder.build();
+		// loads most classes, which would otherwise delay the first request
+		client.getKVClient();
+		return client;
+	}
+
+	private static ByteSequence bytes(String text) {
+		return ByteSequence.from(text, StandardCharsets.UTF_8);
 	}
 
 	private static SslContext sslContext(@Nullable SSLContext configured) {

@@ -2,6 +2,9 @@ package dev.sm.coordination.etcd;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,28 +18,27 @@ import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Session;
-import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrantResponse;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.TxnResponse;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.options.GetOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordination store on etcd 3.4 or newer. Sessions are leases, whose time to live etcd
- * counts in seconds and rounds up to about twice its election timeout at least; revisions
- * are etcd's. Connects in the background and tries on for as long as it is open: while
- * there is no connection, calls wait for one until the request timeout, and are then
- * never sent. A long list takes one request for each page. Thread-safe.
+ * Coordination store on etcd 3.4 or newer. Sessions are leases, and revisions are etcd's.
+ * etcd counts a lease's TTL in seconds and rounds it up to about twice its election
+ * timeout at least. The store connects in the background and keeps retrying while it is
+ * open. Without a connection, calls wait for one until the request timeout, and are not
+ * sent after that. A long list takes one request for each page. Thread-safe.
  */
 public final class EtcdCoordinationStore implements CoordinationStore {
 
 	private static final long MAX_ELECTION_SECONDS = 60;
+
+	private static final int PAGE_SIZE = 512;
 
 	private final Settings settings;
 
@@ -44,7 +46,7 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 
 	/**
 	 * Opens the store, without waiting for a connection.
-	 * @param settings where it is and how to ask it
+	 * @param settings the connection settings
 	 */
 	public EtcdCoordinationStore(Settings settings) {
 		this.settings = settings;
@@ -54,51 +56,76 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		long seconds = Session.checkTtl(ttl).plusNanos(999_999_999).toSeconds();
-		LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
-		// not repeatable: a lease that was granted unheard would live on beside this one
-		return this.driver.send(new EtcdRequest<LeaseGrantResponse, Session>("open session", false, null,
-				(endpoint, deadline, answer) -> endpoint.lease(deadline).leaseGrant(grant, answer),
-				(response) -> session(response, seconds)));
+		// not repeatable: if the response is lost, a second lease would exist besides
+		// this
+		return this.driver
+			.send(new EtcdRequest<>("open session", false, null, (client) -> client.getLeaseClient().grant(seconds)))
+			.thenApply((granted) -> session(granted.getID(), granted.getTTL(), seconds));
 	}
 
 	/**
-	 * etcd lengthens what is short for its election timeout, which is a minute at most.
+	 * Creates the session of a lease. etcd extends a short TTL because of its election
+	 * timeout, which is a minute at most.
 	 */
-	private EtcdSession session(LeaseGrantResponse response, long asked) {
-		long granted = response.getTTL();
-		if (response.getID() == 0 || granted < 1 || granted > asked + MAX_ELECTION_SECONDS * 3) {
-			throw new CoordinationException("etcd granted a lease that cannot be used: id " + response.getID() + " for "
-					+ granted + " s (asked for " + asked + " s)");
+	private Session session(long id, long granted, long asked) {
+		if (id == 0 || granted < 1 || granted > asked + MAX_ELECTION_SECONDS * 3) {
+			throw new CoordinationException("etcd granted a lease that cannot be used: id " + id + " for " + granted
+					+ " s (asked for " + asked + " s)");
 		}
-		return new EtcdSession(this.driver, response.getID(), Duration.ofSeconds(granted));
+		return new EtcdSession(this.driver, id, Duration.ofSeconds(granted));
 	}
 
 	@Override
 	@SuppressWarnings("NullAway") // does not follow @Nullable type arguments
 	public CompletionStage<@Nullable Entry> get(String key) {
-		Keys.check(key);
-		return this.driver.send(new EtcdRequest<RangeResponse, @Nullable Entry>("get", true, null,
-				(endpoint, deadline, answer) -> endpoint.kv(deadline).range(EtcdMessages.get(key), answer),
-				(response) -> (response.getKvsCount() > 0) ? EtcdMessages.entry(response.getKvs(0)) : null));
+		ByteSequence bytes = EtcdMessages.bytes(Keys.check(key));
+		return this.driver.send(new EtcdRequest<>("get", true, null, (client) -> client.getKVClient().get(bytes)))
+			.thenApply((found) -> found.getKvs().isEmpty() ? null : EtcdMessages.entry(found.getKvs().get(0)));
 	}
 
 	@Override
 	public CompletionStage<Snapshot> list(String prefix) {
-		return new EtcdList(this.driver, Keys.check(prefix)).read();
+		return page(Keys.check(prefix), EtcdMessages.bytes(prefix), 0, new ArrayList<>());
+	}
+
+	private CompletionStage<Snapshot> page(String prefix, ByteSequence from, long revision, List<Entry> entries) {
+		GetOption option = GetOption.builder()
+			.withRange(EtcdMessages.end(prefix))
+			.withRevision(revision)
+			.withLimit(PAGE_SIZE)
+			.build();
+		return this.driver
+			.send(new EtcdRequest<>("list", true, null, (client) -> client.getKVClient().get(from, option)))
+			.thenCompose((page) -> {
+				long at = (revision != 0) ? revision : page.getHeader().getRevision();
+				page.getKvs()
+					.stream()
+					.map(EtcdMessages::entry)
+					.filter((entry) -> Keys.covers(prefix, entry.key()))
+					.forEach(entries::add);
+				if (page.isMore()) {
+					return page(prefix, next(page.getKvs(), from), at, entries);
+				}
+				// etcd orders by bytes, the SPI by characters: not the same above U+FFFF
+				entries.sort(Comparator.comparing(Entry::key));
+				return CompletableFuture.completedFuture(new Snapshot(at, entries));
+			});
+	}
+
+	private static ByteSequence next(List<KeyValue> page, ByteSequence from) {
+		ByteSequence last = page.isEmpty() ? null : page.get(page.size() - 1).getKey();
+		if (last == null || Arrays.compareUnsigned(last.getBytes(), from.getBytes()) < 0) {
+			throw new CoordinationException("etcd returned a page of 'list' that does not continue the previous one");
+		}
+		return last.concat(ByteSequence.from(new byte[1]));
 	}
 
 	@Override
 	public CompletionStage<CommitResult> commit(Transaction transaction) {
-		TxnRequest request;
-		try {
-			request = EtcdMessages.transaction(transaction);
-		}
-		catch (SessionLostException ex) {
-			return CompletableFuture.failedStage(ex);
-		}
-		return this.driver.send(new EtcdRequest<TxnResponse, CommitResult>("commit", false, sessionOf(transaction),
-				(endpoint, deadline, answer) -> endpoint.kv(deadline).txn(request, answer),
-				(response) -> new CommitResult(response.getSucceeded(), response.getHeader().getRevision())));
+		return this.driver
+			.send(new EtcdRequest<>("commit", false, sessionOf(transaction),
+					(client) -> EtcdMessages.fill(client.getKVClient().txn(), transaction).commit()))
+			.thenApply((done) -> new CommitResult(done.isSucceeded(), done.getHeader().getRevision()));
 	}
 
 	private static @Nullable String sessionOf(Transaction transaction) {
@@ -128,15 +155,15 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * Where etcd is and how to ask it.
+	 * Connection settings for etcd.
 	 *
 	 * @param endpoints the URLs of its members, {@code http} or {@code https} with host
-	 * and port; any of them is asked
-	 * @param username the user, or {@code null} to go without
+	 * and port; requests go to any of them
+	 * @param username the user, or {@code null} for none
 	 * @param password the password of the user
 	 * @param sslContext the keys and trust for {@code https}, or {@code null} for those
 	 * of the JVM
-	 * @param requestTimeout how long one request may take, including a connection; should
+	 * @param requestTimeout the timeout of one request, including the connection; should
 	 * be shorter than the interval of session renewals
 	 */
 	public record Settings(List<URI> endpoints, @Nullable String username, @Nullable String password,

@@ -1,207 +1,219 @@
 package dev.sm.coordination.etcd;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.concurrent.DaemonThreads;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.SessionLostException;
-import io.etcd.jetcd.api.RangeResponse;
+import dev.sm.coordination.StoreAccessException;
+import io.etcd.jetcd.Client;
+import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to one member after another until one answers, each within the timeout,
- * and looks after the connections. Thread-safe; nothing here blocks.
+ * Driver of the jetcd client, which adds a timeout to every request and replaces a client
+ * whose server does not respond. By default, jetcd keeps a dead connection for 10 s and
+ * more, and waits up to two minutes before it looks for another server. Thread-safe, and
+ * never blocks.
  */
 final class EtcdDriver {
 
 	private static final Logger logger = LoggerFactory.getLogger(EtcdDriver.class);
 
-	private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
-
 	private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+	private static final Duration QUIET = Duration.ofSeconds(5);
 
 	private final EtcdCoordinationStore.Settings settings;
 
-	private final List<EtcdEndpoint> endpoints;
-
 	private final Set<EtcdWatch> watches = ConcurrentHashMap.newKeySet();
+
+	/** The requests in progress, which jetcd does not complete when it is closed. */
+	private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
 
 	private final ScheduledThreadPoolExecutor timer;
 
-	/** How many checks a request timeout lasts. */
-	private final int patience;
+	private Deadline patience;
 
-	private int checks;
+	private volatile Client client;
 
-	private volatile int preferred;
+	/** Whether etcd works without authentication, although a user is configured. */
+	private volatile boolean anonymous;
+
+	/**
+	 * Until when a missing response is not logged: the first requests during a busy start
+	 * are slow.
+	 */
+	private volatile @Nullable Deadline quiet;
+
+	private volatile boolean silent;
 
 	private volatile boolean closed;
 
 	EtcdDriver(EtcdCoordinationStore.Settings settings) {
 		this.settings = settings;
-		this.patience = (int) Math.max(4, settings.requestTimeout().toMillis() / CHECK_INTERVAL.toMillis());
-		this.endpoints = settings.endpoints()
-			.stream()
-			.map((uri) -> new EtcdEndpoint(uri, settings, this.patience))
-			.toList();
-		this.preferred = ThreadLocalRandom.current().nextInt(this.endpoints.size());
-		this.timer = new ScheduledThreadPoolExecutor(1, (task) -> {
-			Thread thread = new Thread(task, "sm-etcd");
-			thread.setDaemon(true);
-			return thread;
-		});
-		this.timer.setRemoveOnCancelPolicy(true);
-		this.timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-	}
-
-	private void check() {
-		try {
-			this.endpoints.forEach(EtcdEndpoint::check);
-			this.checks++;
-			if (this.checks % this.patience == 0) {
-				this.endpoints.stream().filter(this::isWatched).filter(EtcdEndpoint::wasSilent).forEach(this::probe);
-			}
-		}
-		catch (RuntimeException ex) {
-			// an exception would end the checks for good
-			logger.error("Checking the connections to etcd failed", ex);
-		}
-	}
-
-	private boolean isWatched(EtcdEndpoint endpoint) {
-		return this.watches.stream().anyMatch((watch) -> watch.isAt(endpoint));
-	}
-
-	/**
-	 * Asks a member anything. A watch alone would not notice that its member hangs: on a
-	 * quiet prefix silence is what it expects.
-	 */
-	private void probe(EtcdEndpoint endpoint) {
-		CompletableFuture<RangeResponse> answer = new CompletableFuture<>();
-		answer.whenComplete((response, failure) -> {
-			if (failure != null) {
-				blame(endpoint, Status.fromThrowable(failure));
-			}
-			else {
-				endpoint.heard();
-			}
-		});
-		endpoint.kv(deadline()).range(EtcdMessages.probe(), new AnswerObserver<>(answer));
+		this.client = EtcdClients.open(settings, false);
+		this.patience = deadline();
+		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-etcd"));
+		long tick = settings.requestTimeout().toMillis();
+		this.timer.scheduleWithFixedDelay(() -> this.watches.forEach(EtcdWatch::probe), tick, tick,
+				TimeUnit.MILLISECONDS);
 	}
 
 	private Deadline deadline() {
 		return Deadline.after(this.settings.requestTimeout().toNanos(), TimeUnit.NANOSECONDS);
 	}
 
-	<R, T> CompletableFuture<T> send(EtcdRequest<R, T> request) {
+	<T> CompletableFuture<T> send(EtcdRequest<T> request) {
 		CompletableFuture<T> result = new CompletableFuture<>();
+		this.pending.add(result);
+		result.whenComplete((answer, failure) -> this.pending.remove(result));
 		attempt(request, deadline(), result);
 		return result;
 	}
 
-	private <R, T> void attempt(EtcdRequest<R, T> request, Deadline deadline, CompletableFuture<T> result) {
+	private <T> void attempt(EtcdRequest<T> request, Deadline deadline, CompletableFuture<T> result) {
 		if (this.closed) {
 			result.completeExceptionally(closedException());
 			return;
 		}
-		EtcdEndpoint endpoint = choose();
-		CompletableFuture<R> answer = new CompletableFuture<>();
-		answer.whenComplete((response, failure) -> {
-			if (failure != null) {
-				failed(request, deadline, result, endpoint, Status.fromThrowable(failure));
-				return;
-			}
-			endpoint.heard();
+		Client asked = this.client;
+		Context.current().withValue(EtcdCalls.DEADLINE, deadline).run(() -> {
 			try {
-				result.complete(request.reader().apply(response));
+				request.call().apply(asked).whenComplete((answer, failure) -> {
+					if (failure == null) {
+						answered();
+						result.complete(answer);
+					}
+					else {
+						failed(request, deadline, result, asked, EtcdFailure.of(failure));
+					}
+				});
 			}
-			catch (RuntimeException ex) {
+			catch (SessionLostException ex) {
 				result.completeExceptionally(ex);
 			}
+			catch (RuntimeException ex) {
+				failed(request, deadline, result, asked, EtcdFailure.of(ex));
+			}
 		});
-		try {
-			request.call().send(endpoint, deadline, new AnswerObserver<>(answer));
-		}
-		catch (RuntimeException ex) {
-			answer.completeExceptionally(ex);
+	}
+
+	private void answered() {
+		this.quiet = null;
+		if (this.silent) {
+			this.silent = false;
+			logger.info("Connected to etcd at {} again", this.settings.endpoints());
 		}
 	}
 
-	private <R, T> void failed(EtcdRequest<R, T> request, Deadline deadline, CompletableFuture<T> result,
-			EtcdEndpoint endpoint, Status status) {
-		blame(endpoint, status);
-		boolean again = (endpoint.hasCredentials() && EtcdErrors.isTokenRefused(status))
-				|| (request.repeatable() && status.getCode() == Status.Code.UNAVAILABLE);
-		if (again && deadline.timeRemaining(TimeUnit.NANOSECONDS) > 2 * RETRY_DELAY.toNanos()
-				&& later(RETRY_DELAY, () -> attempt(request, deadline, result))) {
-			return;
+	private <T> void failed(EtcdRequest<T> request, Deadline deadline, CompletableFuture<T> result, Client asked,
+			EtcdFailure failure) {
+		boolean otherLogin = needsOtherLogin(failure);
+		if (otherLogin) {
+			replace(asked);
 		}
-		result.completeExceptionally(exception(request, endpoint, status));
+		else if (failure.isTimeout()) {
+			leave(asked, failure);
+		}
+		boolean again = otherLogin || (request.repeatable() && failure.isUnavailable());
+		if (!again || deadline.timeRemaining(TimeUnit.NANOSECONDS) < 2 * RETRY_DELAY.toNanos()
+				|| !later(RETRY_DELAY, () -> attempt(request, deadline, result))) {
+			result.completeExceptionally(exception(request, failure));
+		}
+	}
+
+	private boolean needsOtherLogin(EtcdFailure failure) {
+		if (this.settings.username() == null) {
+			return false;
+		}
+		if (failure.isAuthenticationDisabled()) {
+			this.anonymous = true;
+			return true;
+		}
+		if (failure.isTokenRefused()) {
+			this.anonymous = false;
+			return true;
+		}
+		return false;
 	}
 
 	/**
-	 * Draws the consequences of a failure for later calls.
-	 * @param endpoint who was asked
-	 * @param status the failure
+	 * Replaces a client whose server does not respond, unless it is still new.
+	 * @param unanswered the client
+	 * @param failure the failure of its request
 	 */
-	void blame(EtcdEndpoint endpoint, Status status) {
-		if (EtcdErrors.isTokenRefused(status)) {
-			endpoint.forgetToken();
+	void leave(Client unanswered, EtcdFailure failure) {
+		if (this.client != unanswered || this.closed) {
+			return;
 		}
-		if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-			endpoint.reconnect();
-			this.watches.forEach((watch) -> watch.leave(endpoint));
-		}
-		if (status.getCode() == Status.Code.DEADLINE_EXCEEDED || status.getCode() == Status.Code.UNAVAILABLE) {
-			int index = this.endpoints.indexOf(endpoint);
-			if (this.preferred == index) {
-				this.preferred = (index + 1) % this.endpoints.size();
+		synchronized (this) {
+			if (!this.patience.isExpired()) {
+				return;
 			}
+		}
+		tell(failure);
+		replace(unanswered);
+	}
+
+	private void tell(EtcdFailure failure) {
+		Deadline quiet = this.quiet;
+		if (quiet == null) {
+			this.quiet = Deadline.after(QUIET.toNanos(), TimeUnit.NANOSECONDS);
+		}
+		else if (quiet.isExpired() && !this.silent) {
+			this.silent = true;
+			logger.warn("etcd at {} does not respond. Retrying ({})", this.settings.endpoints(), failure);
 		}
 	}
 
-	private RuntimeException exception(EtcdRequest<?, ?> request, EtcdEndpoint endpoint, Status status) {
+	/** Replaces a client. Its running requests may still finish. */
+	private void replace(Client left) {
+		synchronized (this) {
+			if (this.closed || this.client != left) {
+				return;
+			}
+			this.client = EtcdClients.open(this.settings, this.anonymous);
+			this.patience = deadline();
+		}
+		this.watches.forEach(EtcdWatch::restart);
+		if (!later(this.settings.requestTimeout(), left::close)) {
+			left.close();
+		}
+	}
+
+	private RuntimeException exception(EtcdRequest<?> request, EtcdFailure failure) {
 		if (this.closed) {
 			return closedException();
 		}
-		if (request.sessionId() != null && EtcdErrors.isLeaseNotFound(status)) {
+		if (request.sessionId() != null && failure.isLeaseNotFound()) {
 			return new SessionLostException(request.sessionId());
 		}
-		String what = (status.getCode() == Status.Code.DEADLINE_EXCEEDED)
-				? "did not answer '" + request.name() + "' within " + this.settings.requestTimeout().toMillis() + " ms"
-				: "failed '" + request.name() + "'";
-		return new CoordinationException("etcd at " + endpoint + " " + what + ": " + EtcdErrors.explain(status),
-				status.asRuntimeException());
+		String what = failure.isTimeout() ? "did not respond to '" + request.name() + "' within "
+				+ this.settings.requestTimeout().toMillis() + " ms" : "failed '" + request.name() + "'";
+		String who = failure.isLoginRefused() ? "user '" + this.settings.username() + "' was refused: " : "";
+		String message = "etcd at " + this.settings.endpoints() + " " + what + ": " + who + failure;
+		RuntimeException cause = failure.status().asRuntimeException();
+		return failure.isAccessRefused() ? new StoreAccessException(message, cause)
+				: new CoordinationException(message, cause);
+	}
+
+	private CoordinationException closedException() {
+		return new CoordinationException("the etcd store of " + this.settings.endpoints() + " is closed");
 	}
 
 	/**
-	 * Chooses a member, if possible one that is connected.
-	 * @return the member
-	 */
-	EtcdEndpoint choose() {
-		int first = this.preferred;
-		for (int i = 0; i < this.endpoints.size(); i++) {
-			EtcdEndpoint endpoint = this.endpoints.get((first + i) % this.endpoints.size());
-			if (endpoint.isReady()) {
-				return endpoint;
-			}
-		}
-		return this.endpoints.get(first);
-	}
-
-	/**
-	 * Runs a task later, also if the store is closed meanwhile.
-	 * @param delay how much later
+	 * Runs a task later, even if the store is closed meanwhile.
+	 * @param delay the delay
 	 * @param task the task
 	 * @return whether it will run: not if the store is closed already
 	 */
@@ -215,8 +227,8 @@ final class EtcdDriver {
 		}
 	}
 
-	Duration requestTimeout() {
-		return this.settings.requestTimeout();
+	Client client() {
+		return this.client;
 	}
 
 	void register(EtcdWatch watch) {
@@ -230,16 +242,15 @@ final class EtcdDriver {
 		this.watches.remove(watch);
 	}
 
-	private CoordinationException closedException() {
-		return new CoordinationException("the etcd store of " + this.endpoints + " is closed");
-	}
-
 	void close() {
-		this.closed = true;
+		synchronized (this) {
+			this.closed = true;
+		}
 		this.watches.forEach(EtcdWatch::close);
-		this.endpoints.forEach(EtcdEndpoint::close);
-		// not at once: a retry that waits must still run to fail its call
+		this.client.close();
+		// not at once: a client that was left must still be closed
 		this.timer.shutdown();
+		this.pending.forEach((result) -> result.completeExceptionally(closedException()));
 	}
 
 }

@@ -7,21 +7,23 @@ import dev.sm.coordination.Keys;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.Status;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.common.exception.CompactedException;
+import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.SynchronizationContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch that outlives its connections: it begins a new stream after the last change it
- * has told, on whichever member answers, until it is closed or finds a gap.
+ * Watch on etcd that survives lost connections. After each failure it starts a new watch
+ * after the last reported change, until it is closed or finds a gap. A watch that jetcd
+ * resumes would continue at the store's revision at its start, and skip changes that were
+ * not reported by then.
  * <p>
- * Everything happens in one synchronization context, so the listener is told by one
- * thread at a time even while an old stream ends and a new one begins.
+ * Everything happens in one synchronization context. So the listener is called by one
+ * thread at a time, even while an old stream ends and a new one starts.
  */
 final class EtcdWatch implements Watch {
 
@@ -39,6 +41,8 @@ final class EtcdWatch implements Watch {
 
 	private long position;
 
+	private boolean refused;
+
 	private volatile @Nullable EtcdWatchStream stream;
 
 	private volatile boolean closed;
@@ -48,36 +52,64 @@ final class EtcdWatch implements Watch {
 		this.prefix = Keys.check(prefix);
 		this.position = afterRevision;
 		this.listener = listener;
-		this.serial = new SynchronizationContext((thread, ex) -> logger
-			.error("The watch on '{}' failed; what its listener was being told is lost to it", prefix, ex));
+		this.serial = new SynchronizationContext(
+				(thread, ex) -> logger.error("Watch listener for '{}' failed and missed this event", prefix, ex));
 	}
 
 	void start() {
 		this.driver.register(this);
-		// not here: the listener must not be told by the thread that begins the watch
+		// not here: the calling thread must not call the listener
 		this.driver.later(Duration.ZERO, () -> this.serial.execute(this::connect));
 	}
 
-	/**
-	 * Begins a new stream if the present one is with a member that no longer answers.
-	 * @param endpoint the member
-	 */
-	void leave(EtcdEndpoint endpoint) {
-		EtcdWatchStream left = this.stream;
-		if (left != null && isAt(endpoint)) {
-			run(left, () -> restart(left, Duration.ZERO));
+	private void connect() {
+		if (this.closed) {
+			return;
+		}
+		Client client = this.driver.client();
+		EtcdWatchStream next = new EtcdWatchStream(this, client);
+		this.stream = next;
+		next.begin(EtcdMessages.bytes(this.prefix),
+				WatchOption.builder()
+					.withRange(EtcdMessages.end(this.prefix))
+					.withRevision(this.position + 1)
+					.withCreateNotify(true)
+					.withProgressNotify(true)
+					// makes a member that has lost its leader end the watch instead of
+					// going silent
+					.withRequireLeader(true)
+					.build());
+		if (this.closed) {
+			next.end();
 		}
 	}
 
-	boolean isAt(EtcdEndpoint endpoint) {
-		EtcdWatchStream present = this.stream;
-		return present != null && present.endpoint() == endpoint;
+	/**
+	 * Starts a new stream on the current client.
+	 */
+	void restart() {
+		EtcdWatchStream left = this.stream;
+		if (left != null) {
+			run(left, () -> leave(left, Duration.ZERO));
+		}
 	}
 
 	/**
-	 * Does something for a stream, unless it has been given up meanwhile.
+	 * Checks that the member of this watch responds. A quiet prefix sends no events, so
+	 * the watch alone would not notice a hanging member.
+	 */
+	void probe() {
+		EtcdWatchStream present = this.stream;
+		if (present != null && !present.probe()) {
+			this.driver.leave(present.client(), EtcdFailure.SILENT_WATCH);
+			run(present, () -> leave(present, Duration.ZERO));
+		}
+	}
+
+	/**
+	 * Runs a task for a stream, unless that was replaced meanwhile.
 	 * @param source the stream
-	 * @param task what to do
+	 * @param task the task
 	 */
 	void run(EtcdWatchStream source, Runnable task) {
 		this.serial.execute(() -> {
@@ -87,80 +119,32 @@ final class EtcdWatch implements Watch {
 		});
 	}
 
-	private void connect() {
-		if (this.closed) {
-			return;
-		}
-		EtcdWatchStream next = new EtcdWatchStream(this, this.driver.choose());
-		this.stream = next;
-		next.open(EtcdMessages.watch(this.prefix, this.position + 1));
-		if (this.closed) {
-			next.cancel();
-		}
-		this.driver.later(this.driver.requestTimeout(), () -> run(next, () -> expectCreated(next)));
-	}
-
-	private void expectCreated(EtcdWatchStream source) {
-		if (!source.created()) {
-			failed(source, Status.DEADLINE_EXCEEDED.withDescription("no answer to the request to watch"));
-		}
-	}
-
-	void failed(EtcdWatchStream source, Status status) {
-		this.driver.blame(source.endpoint(), status);
-		if (EtcdErrors.isMessageTooLarge(status)) {
-			gap("the changes after revision " + this.position + " are too large for one message");
-			return;
-		}
-		logger.debug("Watch of '{}' at {} was cut: {}", this.prefix, source.endpoint(), EtcdErrors.explain(status));
-		restart(source, RETRY_DELAY);
-	}
-
-	private void restart(EtcdWatchStream source, Duration delay) {
-		if (this.stream != source) {
-			return;
-		}
+	private void leave(EtcdWatchStream left, Duration delay) {
 		this.stream = null;
-		source.cancel();
+		left.end();
 		this.driver.later(delay, () -> this.serial.execute(this::connect));
 	}
 
 	void answered(EtcdWatchStream source, WatchResponse response) {
-		if (response.getCompactRevision() > 0) {
-			gap("the changes after revision " + this.position + " were compacted up to "
-					+ response.getCompactRevision());
-		}
-		else if (response.getCanceled()) {
-			canceled(source, response.getCancelReason());
-		}
-		else if (response.getCreated()) {
+		if (response.isCreatedNotify()) {
+			this.refused = false;
 			if (response.getHeader().getRevision() < this.position) {
 				checkRevision(source);
 			}
 		}
-		else if (response.getEventsCount() > 0) {
-			changed(response.getEventsList());
-		}
-		else if (response.getWatchId() >= 0) {
-			this.position = Math.max(this.position, response.getHeader().getRevision());
+		else if (!response.getEvents().isEmpty()) {
+			changed(response.getEvents());
 		}
 	}
 
-	private void canceled(EtcdWatchStream source, String reason) {
-		logger.warn("etcd at {} refused to watch '{}': {}", source.endpoint(), this.prefix, reason);
-		// it says the same of a user without the right and of a token it has forgotten
-		source.endpoint().forgetToken();
-		restart(source, this.driver.requestTimeout());
-	}
-
-	private void changed(List<Event> changes) {
-		List<Event> unseen = changes.stream()
-			.filter((change) -> change.getKv().getModRevision() > this.position)
+	private void changed(List<io.etcd.jetcd.watch.WatchEvent> changes) {
+		List<io.etcd.jetcd.watch.WatchEvent> unseen = changes.stream()
+			.filter((change) -> change.getKeyValue().getModRevision() > this.position)
 			.toList();
 		if (unseen.isEmpty()) {
 			return;
 		}
-		this.position = unseen.get(unseen.size() - 1).getKv().getModRevision();
+		this.position = unseen.get(unseen.size() - 1).getKeyValue().getModRevision();
 		List<WatchEvent> events = EtcdMessages.events(this.prefix, unseen);
 		if (!events.isEmpty()) {
 			this.listener.onEvents(events, this.position);
@@ -168,22 +152,53 @@ final class EtcdWatch implements Watch {
 	}
 
 	/**
-	 * The member has less than was seen before. It may lag, or the store was wiped or
-	 * restored: only a linearizable read can tell.
+	 * Handles a member whose revision is lower than one seen before. It may lag, or the
+	 * store was cleared or restored: only a linearizable read can decide this.
 	 */
 	private void checkRevision(EtcdWatchStream source) {
-		EtcdRequest<RangeResponse, Long> request = new EtcdRequest<>("watch", true, null,
-				(endpoint, deadline, answer) -> endpoint.kv(deadline).range(EtcdMessages.get(this.prefix), answer),
-				(response) -> response.getHeader().getRevision());
-		this.driver.send(request).whenComplete((revision, failure) -> run(source, () -> {
-			if (failure != null) {
-				restart(source, RETRY_DELAY);
-			}
-			else if (revision < this.position) {
-				gap("the store is at revision " + revision + ", before " + this.position
-						+ " that was seen: it was restored or wiped");
-			}
-		}));
+		this.driver
+			.send(new EtcdRequest<>("watch", true, null,
+					(client) -> client.getKVClient().get(EtcdMessages.bytes(this.prefix))))
+			.whenComplete((answer, failure) -> run(source, () -> {
+				if (failure != null) {
+					leave(source, RETRY_DELAY);
+				}
+				else if (answer.getHeader().getRevision() < this.position) {
+					gap("the store is at revision " + answer.getHeader().getRevision() + ", before " + this.position
+							+ " that was seen: it was restored or wiped");
+				}
+			}));
+	}
+
+	void failed(EtcdWatchStream source, Throwable error) {
+		EtcdFailure failure = EtcdFailure.of(error);
+		if (error instanceof CompactedException compacted) {
+			gap("the changes after revision " + this.position + " were compacted up to "
+					+ compacted.getCompactedRevision());
+		}
+		else if (failure.isMessageTooLarge()) {
+			gap("the changes after revision " + this.position + " are too large for one message");
+		}
+		else {
+			report(failure);
+			leave(source, RETRY_DELAY);
+		}
+	}
+
+	/**
+	 * Logs a rejected watch, but not the first time: etcd may have lost the token, which
+	 * the client then renews.
+	 */
+	private void report(EtcdFailure failure) {
+		if (failure.isAccessRefused() && !this.refused) {
+			this.refused = true;
+		}
+		else if (failure.isAccessRefused()) {
+			logger.warn("etcd rejects the watch of '{}': {}", this.prefix, failure);
+		}
+		else {
+			logger.debug("Lost the watch of '{}'. Reconnecting: {}", this.prefix, failure);
+		}
 	}
 
 	private void gap(String reason) {
@@ -197,7 +212,7 @@ final class EtcdWatch implements Watch {
 		this.driver.forget(this);
 		EtcdWatchStream last = this.stream;
 		if (last != null) {
-			last.cancel();
+			last.end();
 		}
 	}
 

@@ -1,81 +1,88 @@
 package dev.sm.coordination.etcd;
 
-import io.etcd.jetcd.api.WatchRequest;
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.Status;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
-import io.grpc.stub.StreamObserver;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Watch;
+import io.etcd.jetcd.Watch.Watcher;
+import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.watch.WatchResponse;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * One stream of a watch, with one member.
+ * Stream of one jetcd watch, until its first failure.
  */
-final class EtcdWatchStream implements ClientResponseObserver<WatchRequest, WatchResponse> {
-
-	private static final Logger logger = LoggerFactory.getLogger(EtcdWatchStream.class);
+final class EtcdWatchStream implements Watch.Listener {
 
 	private final EtcdWatch watch;
 
-	private final EtcdEndpoint endpoint;
+	private final Client client;
 
-	private volatile @Nullable ClientCallStreamObserver<WatchRequest> requests;
+	private volatile @Nullable Watcher watcher;
 
-	private volatile boolean created;
+	private volatile boolean ended;
 
-	EtcdWatchStream(EtcdWatch watch, EtcdEndpoint endpoint) {
+	private volatile boolean heard = true;
+
+	EtcdWatchStream(EtcdWatch watch, Client client) {
 		this.watch = watch;
-		this.endpoint = endpoint;
+		this.client = client;
 	}
 
-	void open(WatchRequest request) {
-		StreamObserver<WatchRequest> stream = this.endpoint.watch().watch(this);
+	void begin(ByteSequence key, WatchOption option) {
 		try {
-			stream.onNext(request);
+			this.watcher = this.client.getWatchClient().watch(key, option, this);
 		}
-		catch (IllegalStateException ex) {
-			// closed in between, which onError tells as well
-			logger.trace("A watch was closed while it began", ex);
+		catch (RuntimeException ex) {
+			// the client was closed meanwhile
+			onError(ex);
 		}
-	}
-
-	EtcdEndpoint endpoint() {
-		return this.endpoint;
-	}
-
-	boolean created() {
-		return this.created;
-	}
-
-	void cancel() {
-		ClientCallStreamObserver<WatchRequest> open = this.requests;
-		if (open != null) {
-			open.cancel("the watch has left this stream", null);
+		if (this.ended) {
+			end();
 		}
 	}
 
-	@Override
-	public void beforeStart(ClientCallStreamObserver<WatchRequest> requestStream) {
-		this.requests = requestStream;
+	Client client() {
+		return this.client;
+	}
+
+	void end() {
+		this.ended = true;
+		Watcher begun = this.watcher;
+		if (begun != null) {
+			begun.close();
+		}
+	}
+
+	/**
+	 * Requests a progress notification from the member.
+	 * @return whether there was one since the last call
+	 */
+	boolean probe() {
+		boolean alive = this.heard;
+		this.heard = false;
+		Watcher begun = this.watcher;
+		if (alive && begun != null) {
+			begun.requestProgress();
+		}
+		return alive;
 	}
 
 	@Override
 	public void onNext(WatchResponse response) {
-		this.created = true;
-		this.endpoint.heard();
+		this.heard = true;
 		this.watch.run(this, () -> this.watch.answered(this, response));
 	}
 
 	@Override
 	public void onError(Throwable failure) {
-		this.watch.run(this, () -> this.watch.failed(this, Status.fromThrowable(failure)));
+		this.watch.run(this, () -> this.watch.failed(this, failure));
 	}
 
 	@Override
 	public void onCompleted() {
-		onError(Status.UNAVAILABLE.withDescription("the member ended the watch").asRuntimeException());
+		if (!this.ended) {
+			onError(new IllegalStateException("the member ended the watch"));
+		}
 	}
 
 }

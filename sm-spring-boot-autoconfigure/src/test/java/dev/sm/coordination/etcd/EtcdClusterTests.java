@@ -11,6 +11,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static dev.sm.coordination.etcd.EtcdFaultTests.answer;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Three members, each of which is lost once, so the leader is too.
  */
+@Tag("full")
 class EtcdClusterTests {
 
 	private final List<EtcdServer> servers = EtcdServer.cluster(3);

@@ -6,7 +6,9 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.testkit.CoordinationStoreContractTests;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class EtcdCoordinationStoreContractTests extends CoordinationStoreContractTests {
 
 	private static EtcdServer server;

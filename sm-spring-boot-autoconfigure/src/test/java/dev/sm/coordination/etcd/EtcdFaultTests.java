@@ -17,6 +17,7 @@ import dev.sm.testkit.StoreMirror;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * What the store does while etcd is away, and after.
  */
+@Tag("full")
 class EtcdFaultTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -41,6 +43,8 @@ class EtcdFaultTests {
 
 	@Test
 	void callsFailInTimeAndSayWhereWhileTheServerIsAbsent() {
+		// the first call of a JVM may lose its time to the loading of classes
+		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> get("/k"));
 		long start = System.nanoTime();
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> put("/k", "v"))
 			.withMessageContaining(this.server.endpoint().toString())

@@ -12,13 +12,14 @@ import java.util.stream.Collectors;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
-import dev.sm.manager.OwnershipDriver;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.ShardCallback;
+import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * More shards on two participants than fit into documents of one key, on a real etcd.
  * With {@code -Dsm.etcd.shards=20000} keys have their full size.
  */
+@Tag("full")
 @Timeout(300)
 class EtcdLargeDocumentTests {
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import dev.sm.coordination.Transaction;
 import dev.sm.proxy.PlantedProxy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * A proxy of the JVM sees nothing of what is said to etcd.
  */
+@Tag("full")
 @Timeout(60)
 class EtcdProxyTests {
 

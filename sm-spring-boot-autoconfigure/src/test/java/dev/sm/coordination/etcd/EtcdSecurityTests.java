@@ -15,9 +15,11 @@ import javax.net.ssl.TrustManagerFactory;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Entry;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Transaction;
 import dev.sm.testkit.StoreMirror;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,7 @@ import static dev.sm.coordination.etcd.EtcdFaultTests.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class EtcdSecurityTests {
 
@@ -61,13 +64,13 @@ class EtcdSecurityTests {
 			try (var wrong = new EtcdCoordinationStore(settings(server, "sm-user", "wrong-pass"));
 					var nobody = new EtcdCoordinationStore(server.settings(TIMEOUT));
 					var right = new EtcdCoordinationStore(settings(server, "sm-user", "sm-pass"))) {
-				assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(wrong.get("/sm/k")))
+				assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> answer(wrong.get("/sm/k")))
 					.withMessageContaining("user 'sm-user' was refused")
 					.withMessageContaining("invalid user ID or password")
 					.withMessageNotContaining("wrong-pass");
-				assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(nobody.get("/sm/k")))
+				assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> answer(nobody.get("/sm/k")))
 					.withMessageContaining("user name is empty");
-				assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(right.get("/elsewhere")))
+				assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> answer(right.get("/elsewhere")))
 					.withMessageContaining("permission denied");
 			}
 		}

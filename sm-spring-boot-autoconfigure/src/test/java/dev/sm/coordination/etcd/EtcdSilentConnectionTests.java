@@ -12,6 +12,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static dev.sm.coordination.etcd.EtcdFaultTests.answer;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Connections that die without anybody being told: without care they would last for the
  * quarter of an hour in which TCP gives up.
  */
+@Tag("full")
 class EtcdSilentConnectionTests {
 
 	private final EtcdServer server = EtcdServer.started();

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.sm.coordination.CoordinationException;
-import dev.sm.coordination.Entry;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
@@ -55,7 +54,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @Timeout(60)
 class HostileEtcdTests {
 
-	private static final long SEED = Long.getLong("sm.test.fuzz.seed", 1);
+	private static final long SEED = Long.getLong("test.fuzz.seed", 1);
 
 	private final Random random = new Random(SEED);
 
@@ -92,10 +91,10 @@ class HostileEtcdTests {
 		this.page = RangeResponse.newBuilder().setMore(true).build();
 		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> answer(this.store.list("/k")))
 			.withCauseInstanceOf(CoordinationException.class)
-			.withMessageContaining("does not go on");
+			.withMessageContaining("does not continue");
 		this.page = RangeResponse.newBuilder().setMore(true).addKvs(kv("/k/a")).build();
 		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> answer(this.store.list("/k")))
-			.withMessageContaining("does not go on");
+			.withMessageContaining("does not continue");
 	}
 
 	@Test
