@@ -3,7 +3,7 @@ package dev.sm.coordination;
 import java.util.List;
 
 /**
- * What one revision changed.
+ * Set of all changes at one revision of the store.
  *
  * @param revision the revision
  * @param events the changes, one for each key
@@ -18,7 +18,7 @@ public record Change(long revision, List<WatchEvent> events) {
 	}
 
 	/**
-	 * What of it concerns a watch.
+	 * Returns the changes that concern a watch.
 	 * @param prefix the prefix of the keys, without trailing slash
 	 * @return the events at and below it
 	 */
@@ -27,7 +27,7 @@ public record Change(long revision, List<WatchEvent> events) {
 	}
 
 	/**
-	 * How much memory this change holds on to, roughly.
+	 * Estimates the memory that this change takes.
 	 * @return the number of characters
 	 */
 	int weight() {

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest changes of a store, so that watches can begin in the past and fall behind.
- * Not thread-safe.
+ * Buffer of the latest changes of a store, so that watches can start in the past and fall
+ * behind. Not thread-safe.
  */
 public final class ChangeHistory {
 
@@ -20,13 +20,13 @@ public final class ChangeHistory {
 
 	private int weight;
 
-	/** All changes with larger revisions are remembered. */
+	/** All changes with larger revisions are in the buffer. */
 	private long floor;
 
 	/**
-	 * Begins a history.
-	 * @param capacity how many characters of changes are remembered
-	 * @param floor the revision of the store now
+	 * Creates an empty history.
+	 * @param capacity the maximum size of the changes, in characters
+	 * @param floor the current revision of the store
 	 */
 	public ChangeHistory(int capacity, long floor) {
 		this.capacity = capacity;
@@ -34,7 +34,7 @@ public final class ChangeHistory {
 	}
 
 	/**
-	 * Adds a change, and forgets the oldest ones if there are too many.
+	 * Adds a change, and discards the oldest ones if there are too many.
 	 * @param change the change, of a larger revision than the last one
 	 */
 	public void add(Change change) {
@@ -48,9 +48,9 @@ public final class ChangeHistory {
 	}
 
 	/**
-	 * What happened after a revision.
+	 * Returns the changes after a revision.
 	 * @param revision the revision
-	 * @return the changes in order, or {@code null} if some of them are forgotten
+	 * @return the changes in order, or {@code null} if some of them were discarded
 	 */
 	public @Nullable List<Change> after(long revision) {
 		if (revision < this.floor) {

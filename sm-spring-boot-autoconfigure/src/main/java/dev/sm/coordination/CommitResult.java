@@ -1,7 +1,7 @@
 package dev.sm.coordination;
 
 /**
- * What became of a transaction.
+ * Result of a transaction.
  *
  * @param applied whether all compares held, so that all operations were applied
  * @param revision the revision of the keys that it wrote; if it was not applied or

@@ -1,10 +1,10 @@
 package dev.sm.coordination;
 
 /**
- * A condition of a transaction: a key must be at a revision.
+ * Condition of a transaction that a key is at a revision.
  *
  * @param key the key
- * @param revision the revision of the key's last change; 0 demands that it is absent
+ * @param revision the revision of the key's last change; 0 requires that it is absent
  */
 public record Compare(String key, long revision) {
 
@@ -17,7 +17,7 @@ public record Compare(String key, long revision) {
 	}
 
 	/**
-	 * Demands that a key is absent.
+	 * Requires that a key is absent.
 	 * @param key the key
 	 * @return the condition
 	 */
@@ -26,9 +26,9 @@ public record Compare(String key, long revision) {
 	}
 
 	/**
-	 * Demands that a key was last changed at a revision.
+	 * Requires that a key was last changed at a revision.
 	 * @param key the key
-	 * @param revision the revision; 0 demands that the key is absent
+	 * @param revision the revision; 0 requires that the key is absent
 	 * @return the condition
 	 */
 	public static Compare unchanged(String key, long revision) {

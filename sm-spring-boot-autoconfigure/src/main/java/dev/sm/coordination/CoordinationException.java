@@ -3,7 +3,7 @@ package dev.sm.coordination;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordination store refused a request or did not answer it.
+ * Thrown when the coordination store rejected a request or did not respond.
  */
 @SuppressWarnings("serial")
 public class CoordinationException extends RuntimeException {

@@ -6,30 +6,30 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared store that instances coordinate through: linearizable keys with revisions,
+ * Shared store through which instances coordinate, with linearizable keys and revisions,
  * sessions that keys can be bound to, and watches.
  * <p>
  * Keys are paths such as {@code /sm/orders/participants/p1}; a <em>prefix</em> is a path
  * whose last segment is complete, so {@code /a/s1} covers {@code /a/s1/x} and never
  * {@code /a/s10}. Revisions are positive, grow with every change anywhere in the store,
- * and are never used again for another state of a key; 0 stands for "absent".
+ * and are never reused for another state of a key; 0 stands for "absent".
  * <p>
  * Every stage completes, at the latest after the adapter's own request timeout, with a
- * {@link CoordinationException} if there is no answer. A failed {@link #commit} leaves
+ * {@link CoordinationException} if there is no response. A failed {@link #commit} leaves
  * the outcome unknown: it may have been applied. An adapter sends nothing once the
  * timeout has passed; only a store that was itself stopped with the request in hand may
- * apply it later. So a transaction must name, in its compares, the revisions that it
- * stands on, or a session: then a late one is refused. Stages may complete on any thread,
- * which must not be blocked. Implementations are thread-safe.
+ * apply it later. So a transaction must compare the revisions that it is based on, or use
+ * a session: then the store rejects a late one. Stages may complete on any thread, which
+ * must not be blocked. Implementations are thread-safe.
  * <p>
- * Once closed, a store fails every call and its watches tell nothing more.
+ * After it is closed, all calls fail and watches end.
  */
 public interface CoordinationStore extends AutoCloseable {
 
 	/**
-	 * Opens a session: a time-bound right to count as alive.
-	 * @param ttl how long the session lives after its last renewal, more than nothing and
-	 * at most {@link Session#MAX_TTL}; the store may round it up, never down
+	 * Opens a session, which shows that its holder is alive.
+	 * @param ttl the TTL after each renewal, more than 0 and at most
+	 * {@link Session#MAX_TTL}; the store may round it up, never down
 	 * @return the session, with an id that no other session of this store ever has
 	 */
 	CompletionStage<Session> openSession(Duration ttl);
@@ -58,21 +58,22 @@ public interface CoordinationStore extends AutoCloseable {
 	CompletionStage<CommitResult> commit(Transaction transaction);
 
 	/**
-	 * Tells of the changes below a prefix, in order and without gaps. A store may leave
-	 * out a change that a later one of the same key has overtaken: what was told is at
-	 * every time enough to know the present state, not every state there has been.
-	 * @param prefix the prefix, without trailing slash; the key that equals it counts too
-	 * @param afterRevision the revision of what the caller has already seen, as a
-	 * {@link Snapshot} had it; one that the store no longer remembers, or has never
-	 * reached (it was restored or wiped), is told as a gap
-	 * @param listener is told, by one thread at a time
+	 * Watches the changes below a prefix, in order and without gaps. A store may skip a
+	 * change if a later one of the same key follows. So the reported changes always lead
+	 * to the current state, but may not contain every state in between.
+	 * @param prefix the prefix, without trailing slash; the key that equals it is
+	 * included
+	 * @param afterRevision the revision of the caller's data, from a {@link Snapshot}; if
+	 * the store no longer has the changes since then, or was restored or cleared, the
+	 * watch reports a gap
+	 * @param listener receives the changes, from one thread at a time
 	 * @return the watch, to be closed
 	 */
 	Watch watch(String prefix, long afterRevision, WatchListener listener);
 
 	/**
 	 * Releases connections and threads. Sessions are left to expire. Returns within
-	 * seconds even if the store is away.
+	 * seconds even if the store is unavailable.
 	 */
 	@Override
 	void close();

@@ -3,30 +3,29 @@ package dev.sm.coordination;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance's part in the election of one among many, over one key of the store.
- * Passive: it is told which session this instance has and what the key is, and answers
- * whether this instance is elected and how to become so. Keeps no clock; not thread-safe.
+ * Leader election over one key of the store, as one instance sees it. It is passive: it
+ * receives the session of this instance and the state of the key, and returns whether
+ * this instance is the leader, and how to become it. It has no clock and is not
+ * thread-safe.
  * <p>
- * The elected is who created the key, which must have been absent, and whose session the
- * key is bound to. The key is never rewritten, so its revision stands for one election:
- * the <em>term</em>. A transaction that compares it is refused once anybody else can have
- * been elected, however late it arrives. A key that no session stands behind was written
- * by a stranger and would stay for ever: it counts as vacant and is replaced.
+ * The leader is the instance that created the key while it was absent, and whose session
+ * the key is bound to. The key is never rewritten, so its revision stands for one
+ * election: the <em>term</em>. A transaction that compares it fails as soon as another
+ * instance may have been elected, however late it arrives. A key without a session was
+ * written by a foreign client and would stay forever, so it counts as vacant and is
+ * replaced.
  * <p>
  * How to use it:
  * <ol>
- * <li>{@link #begin} and {@link #end} follow the session; {@link #see} is called with the
- * key whenever a watch or a list has told of it.
+ * <li>{@link #begin} and {@link #end} follow the session; {@link #see} receives the key
+ * from each watch and list.
  * <li>While {@link #isVacant()}, a candidate commits {@link #claim}, with compares of its
- * own if it has any. Whatever the answer, what counts is what the key then is: if the
- * claim was applied, {@link #see} is given the entry that it wrote; if it was refused or
- * its outcome is unknown, the key is read again.
- * <li>When {@link #term()} has become another one than 0, everything that is to be acted
- * on is read anew: a read counts if it {@linkplain #isReadInTerm(long) was made in the
- * term}. What was known before may be older than what an earlier term's late writes made
- * of it.
- * <li>Every write of the elected has the condition of {@link #compare}.
- * <li>An orderly end is {@link #resign}: others need not wait for the session's.
+ * own if it has any. If the claim was applied, pass the entry that it wrote to
+ * {@link #see}. If it was rejected or its outcome is unknown, read the key again.
+ * <li>When {@link #term()} has changed to another one than 0, read all relevant data
+ * again: a read is valid if it {@linkplain #isReadInTerm(long) was made in the term}.
+ * Earlier data may lack late writes of an earlier term.
+ * <li>Add the condition of {@link #compare} to every write of the leader.
  * </ol>
  */
 public final class Election {
@@ -40,7 +39,7 @@ public final class Election {
 	private long term;
 
 	/**
-	 * Creates an election that this instance has no session for yet.
+	 * Creates an election without a session.
 	 * @param key the key
 	 */
 	public Election(String key) {
@@ -48,7 +47,7 @@ public final class Election {
 	}
 
 	/**
-	 * This instance has a new session; with an earlier one its term has ended.
+	 * Starts a new session; a term with an earlier one has ended.
 	 * @param sessionId the session
 	 */
 	public void begin(String sessionId) {
@@ -56,17 +55,17 @@ public final class Election {
 		this.term = 0;
 	}
 
-	/** The session is over, and with it the term, if there was one. */
+	/** Ends the session, and with it the term, if there was one. */
 	public void end() {
 		this.session = null;
 		this.term = 0;
 	}
 
 	/**
-	 * Takes what the key is now.
+	 * Processes the current state of the key.
 	 * @param entry the key, or {@code null} if it is absent
-	 * @return whether the term has changed: this instance was elected, or is elected no
-	 * longer, or both
+	 * @return whether the term has changed: this instance was elected, or is no longer
+	 * elected, or both
 	 */
 	public boolean see(@Nullable Entry entry) {
 		this.entry = entry;
@@ -77,8 +76,7 @@ public final class Election {
 	}
 
 	/**
-	 * Whether nobody is elected, as far as is known, and this instance could be: it has a
-	 * session.
+	 * Whether the key is vacant, as far as is known, and this instance has a session.
 	 * @return whether to commit {@link #claim}
 	 */
 	public boolean isVacant() {
@@ -86,15 +84,15 @@ public final class Election {
 	}
 
 	/**
-	 * Starts the transaction that elects this instance if the key still is as it was
-	 * seen.
-	 * @param value what the key is to say, for others to read
+	 * Starts the transaction that elects this instance if the key is unchanged.
+	 * @param value the value of the key, for others to read
 	 * @return the transaction, to which conditions can be added
 	 * @throws IllegalStateException if the key is not {@linkplain #isVacant() vacant}
 	 */
 	public Transaction.Builder claim(String value) {
 		if (!isVacant()) {
-			throw new IllegalStateException("key '" + this.key + "' must be vacant to be claimed");
+			throw new IllegalStateException(
+					"key '" + this.key + "' must have no leader, and this instance must have a session");
 		}
 		return Transaction.builder()
 			.ifUnchanged(this.key, (this.entry != null) ? this.entry.revision() : 0)
@@ -119,9 +117,9 @@ public final class Election {
 	}
 
 	/**
-	 * Whether something was read late enough to be acted on.
+	 * Whether data was read late enough to base decisions on it.
 	 * @param revision the revision of the store at which it was read, linearizably
-	 * @return whether this instance is elected and had been when the read was made
+	 * @return whether this instance is elected and was so when the read was made
 	 */
 	public boolean isReadInTerm(long revision) {
 		return isElected() && revision >= this.term;
@@ -135,19 +133,10 @@ public final class Election {
 	 */
 	public Transaction.Builder compare(Transaction.Builder transaction) {
 		if (!isElected()) {
-			throw new IllegalStateException("this instance must be elected over key '" + this.key + "'");
+			throw new IllegalStateException(
+					"this instance must be the leader of the election for key '" + this.key + "'");
 		}
 		return transaction.ifUnchanged(this.key, this.term);
-	}
-
-	/**
-	 * Adds the end of the term: the key is removed, if it still is of this term.
-	 * @param transaction a transaction
-	 * @return the transaction
-	 * @throws IllegalStateException if this instance is not elected
-	 */
-	public Transaction.Builder resign(Transaction.Builder transaction) {
-		return compare(transaction).delete(this.key);
 	}
 
 }

@@ -3,7 +3,7 @@ package dev.sm.coordination;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key of the store as it was at some revision.
+ * Key of the store with its state at some revision.
  *
  * @param key the key
  * @param value the value

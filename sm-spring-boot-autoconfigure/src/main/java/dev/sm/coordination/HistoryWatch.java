@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch for stores that have the latest changes in this process: it fetches what is new
- * each time it is woken. A slow listener therefore costs no memory: it falls behind, and
- * is told of a gap once the history has moved on. Thread-safe.
+ * Watch for stores that keep the latest changes in this process; it fetches new ones each
+ * time it is woken. So a slow listener uses no memory: it falls behind, and gets a gap
+ * when the history no longer has its position. Thread-safe.
  */
 public final class HistoryWatch implements Watch {
 
@@ -32,11 +32,11 @@ public final class HistoryWatch implements Watch {
 	private volatile boolean lost;
 
 	/**
-	 * Begins a watch, which does nothing until it is woken.
-	 * @param source what is watched
+	 * Creates a watch, which does nothing until it is woken.
+	 * @param source the source of the changes
 	 * @param prefix the prefix of the keys, without trailing slash
-	 * @param afterRevision the watch begins after this revision
-	 * @param listener who is told, by one thread at a time
+	 * @param afterRevision the revision after which the watch starts
+	 * @param listener receives the changes, from one thread at a time
 	 */
 	public HistoryWatch(Source source, String prefix, long afterRevision, WatchListener listener) {
 		this.source = source;
@@ -46,7 +46,8 @@ public final class HistoryWatch implements Watch {
 	}
 
 	/**
-	 * Says that something may be new. Returns at once; nobody is called by this thread.
+	 * Signals that there may be new changes. Returns at once, without calling the
+	 * listener on this thread.
 	 */
 	public void signal() {
 		if (!this.closed && this.signals.getAndIncrement() == 0) {
@@ -55,7 +56,7 @@ public final class HistoryWatch implements Watch {
 	}
 
 	/**
-	 * Says that what follows can never be had: the listener is told of a gap.
+	 * Reports that later changes are lost: the listener gets a gap.
 	 */
 	public void lose() {
 		this.lost = true;
@@ -70,8 +71,7 @@ public final class HistoryWatch implements Watch {
 				deliver();
 			}
 			catch (RuntimeException ex) {
-				logger.error("The listener of the watch on '{}' threw; what it was told is lost to it", this.prefix,
-						ex);
+				logger.error("Watch listener for '{}' failed and missed this event", this.prefix, ex);
 			}
 		}
 		while (this.signals.addAndGet(-seen) != 0);
@@ -84,7 +84,8 @@ public final class HistoryWatch implements Watch {
 		List<Change> changes = this.lost ? null : this.source.changesAfter(this.position);
 		if (changes == null) {
 			close();
-			this.listener.onGap(this.source + " no longer has, or never had, what followed revision " + this.position);
+			this.listener
+				.onGap(this.source + " no longer has, or never had, the changes after revision " + this.position);
 			return;
 		}
 		if (changes.isEmpty()) {
@@ -98,8 +99,8 @@ public final class HistoryWatch implements Watch {
 	}
 
 	/**
-	 * How far this watch is.
-	 * @return the revision of the last change that it fetched, or where it began
+	 * Returns the position of this watch.
+	 * @return the revision of the last change that it fetched, or its start
 	 */
 	public long position() {
 		return this.position;
@@ -120,27 +121,27 @@ public final class HistoryWatch implements Watch {
 	}
 
 	/**
-	 * What is watched; its {@code toString} names it to people.
+	 * Source of the changes; its {@code toString} is its name in messages.
 	 */
 	public interface Source {
 
 		/**
-		 * What happened after a revision.
+		 * Returns the changes after a revision.
 		 * @param revision the revision
-		 * @return the changes in order, or {@code null} if some of them are forgotten or
-		 * the revision never was
+		 * @return the changes in order, or {@code null} if some of them were discarded or
+		 * the store never had the revision
 		 */
 		@Nullable List<Change> changesAfter(long revision);
 
 		/**
-		 * Runs a delivery soon, by a thread that may wait for a listener; drops it if the
-		 * store has ended.
+		 * Runs a delivery soon, on a thread that may block on a listener; discards it if
+		 * the store was closed.
 		 * @param delivery the delivery
 		 */
 		void deliver(Runnable delivery);
 
 		/**
-		 * Signals a watch no more.
+		 * Stops signalling a watch.
 		 * @param watch the watch
 		 */
 		void forget(HistoryWatch watch);

@@ -1,16 +1,15 @@
 package dev.sm.coordination;
 
-import java.nio.charset.StandardCharsets;
-
 /**
- * What keys and values may look like in every store, and which keys a prefix covers.
+ * Rules for keys and values that apply to every store, and for the keys that a prefix
+ * covers.
  */
 public final class Keys {
 
-	/** The longest key, in bytes of UTF-8. */
+	/** The maximum length of a key, in bytes of UTF-8. */
 	public static final int MAX_KEY_BYTES = 1024;
 
-	/** The largest value of one key, in bytes of UTF-8. */
+	/** The maximum size of the value of one key, in bytes of UTF-8. */
 	public static final int MAX_VALUE_BYTES = 256 * 1024;
 
 	private Keys() {
@@ -80,8 +79,20 @@ public final class Keys {
 		}
 	}
 
-	static int bytes(String text) {
-		return text.getBytes(StandardCharsets.UTF_8).length;
+	/**
+	 * Counts the bytes of a text in UTF-8, without encoding it.
+	 * @param text the text
+	 * @return their number
+	 */
+	public static int bytes(String text) {
+		int bytes = text.length();
+		for (int i = 0; i < text.length(); i++) {
+			char ch = text.charAt(i);
+			if (ch >= 0x80) {
+				bytes += (ch < 0x800 || Character.isSurrogate(ch)) ? 1 : 2;
+			}
+		}
+		return bytes;
 	}
 
 	private static boolean hasControlCharacter(String key) {

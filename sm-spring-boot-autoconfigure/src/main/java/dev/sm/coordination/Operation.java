@@ -3,7 +3,7 @@ package dev.sm.coordination;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write of a transaction.
+ * Write operation of a transaction.
  */
 public sealed interface Operation {
 
@@ -14,12 +14,12 @@ public sealed interface Operation {
 	String key();
 
 	/**
-	 * Sets a key.
+	 * Operation that sets a key.
 	 *
 	 * @param key the key
 	 * @param value the value
-	 * @param sessionId the session whose end removes the key, or {@code null}; a key that
-	 * was bound is bound no longer when it is put without
+	 * @param sessionId the session whose end removes the key, or {@code null}, which also
+	 * unbinds a bound key
 	 */
 	record Put(String key, String value, @Nullable String sessionId) implements Operation {
 
@@ -31,7 +31,7 @@ public sealed interface Operation {
 	}
 
 	/**
-	 * Removes a key; nothing happens if it is absent.
+	 * Operation that removes a key, without effect if it is absent.
 	 *
 	 * @param key the key
 	 */

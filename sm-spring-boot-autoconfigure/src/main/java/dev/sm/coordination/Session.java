@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A time-bound right to count as alive. Keys that were put with a session's id vanish
- * when it ends. Implementations are thread-safe and keep no clock: whoever holds the
- * session decides when to renew it and when to stop believing in it.
+ * Session of an instance, which shows that it is alive. The store removes the keys that
+ * are bound to a session when it ends. Implementations are thread-safe and have no clock:
+ * the holder of the session decides when to renew it, and when to consider it expired.
  */
 public interface Session {
 
-	/** The longest time to live that every store takes. */
+	/** The maximum TTL that every store accepts. */
 	Duration MAX_TTL = Duration.ofDays(1);
 
 	/**
-	 * Checks a time to live.
-	 * @param ttl the time to live
-	 * @return the time to live
+	 * Checks a TTL.
+	 * @param ttl the TTL
+	 * @return the TTL
 	 * @throws IllegalArgumentException if it is not positive or above {@link #MAX_TTL}
 	 */
 	static Duration checkTtl(Duration ttl) {
@@ -34,22 +34,22 @@ public interface Session {
 	String id();
 
 	/**
-	 * How long the session lives after a renewal was processed.
-	 * @return the granted time to live
+	 * Returns the TTL of the session after each renewal.
+	 * @return the granted TTL
 	 */
 	Duration ttl();
 
 	/**
-	 * Starts the time to live anew.
-	 * @return completes when the store has answered; completes exceptionally with
+	 * Renews the session for another TTL.
+	 * @return completes when the store has responded; completes exceptionally with
 	 * {@link SessionLostException} if the session has ended, and with another exception
-	 * if no answer came
+	 * if there was no response
 	 */
 	CompletionStage<Void> renew();
 
 	/**
 	 * Ends the session and removes the keys that are bound to it, at once.
-	 * @return completes when the store has answered; also if it had ended already
+	 * @return completes when the store has responded; also if it had ended already
 	 */
 	CompletionStage<Void> close();
 

@@ -1,13 +1,14 @@
 package dev.sm.coordination;
 
 /**
- * A session has ended: it was closed, or was not renewed in time. Final for that session.
+ * Thrown when a session has ended, because it was closed or not renewed in time. The
+ * holder needs a new session.
  */
 @SuppressWarnings("serial")
 public class SessionLostException extends CoordinationException {
 
 	public SessionLostException(String sessionId) {
-		super("session '" + sessionId + "' has ended; it must be opened anew");
+		super("session '" + sessionId + "' has expired; open a new one");
 	}
 
 }

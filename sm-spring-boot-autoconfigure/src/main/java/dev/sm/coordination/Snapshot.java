@@ -3,7 +3,7 @@ package dev.sm.coordination;
 import java.util.List;
 
 /**
- * All keys below a prefix at one revision.
+ * Snapshot of all keys below a prefix at one revision.
  *
  * @param revision the revision of the store at which the entries were read
  * @param entries the entries, ordered by key

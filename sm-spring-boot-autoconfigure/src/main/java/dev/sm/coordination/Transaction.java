@@ -8,23 +8,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares and writes that are applied together or not at all. Immutable.
+ * Atomic transaction of compares and writes: if all compares hold, all operations are
+ * applied, otherwise none. Immutable.
  *
- * @param compares what must hold
- * @param operations what is then written; no key twice
+ * @param compares the conditions
+ * @param operations the writes; each key at most once
  */
 public record Transaction(List<Compare> compares, List<Operation> operations) {
 
 	/**
-	 * The most compares and operations together that every store takes in one
-	 * transaction.
+	 * The maximum number of compares and operations together that every store accepts in
+	 * one transaction.
 	 */
 	public static final int MAX_SIZE = 60;
 
 	/**
-	 * The most bytes, as UTF-8, that the keys and values of one transaction have
-	 * together: several values of the largest size, and less than etcd takes as it comes.
-	 * A store that takes less as it comes must be set to take this.
+	 * The maximum size of all keys and values of one transaction, in bytes of UTF-8. It
+	 * allows several values of the maximum size, and is below etcd's default limit. A
+	 * store with a lower default must be configured to accept it.
 	 */
 	public static final int MAX_BYTES = 1024 * 1024;
 
@@ -72,7 +73,7 @@ public record Transaction(List<Compare> compares, List<Operation> operations) {
 	}
 
 	/**
-	 * Collects compares and operations. Not thread-safe.
+	 * Builder for a transaction. Not thread-safe.
 	 */
 	public static final class Builder {
 
@@ -84,7 +85,7 @@ public record Transaction(List<Compare> compares, List<Operation> operations) {
 		}
 
 		/**
-		 * Demands that a key is absent.
+		 * Requires that a key is absent.
 		 * @param key the key
 		 * @return this
 		 */
@@ -94,9 +95,9 @@ public record Transaction(List<Compare> compares, List<Operation> operations) {
 		}
 
 		/**
-		 * Demands that a key was last changed at a revision.
+		 * Requires that a key was last changed at a revision.
 		 * @param key the key
-		 * @param revision the revision; 0 demands that the key is absent
+		 * @param revision the revision; 0 requires that the key is absent
 		 * @return this
 		 */
 		public Builder ifUnchanged(String key, long revision) {
@@ -137,7 +138,7 @@ public record Transaction(List<Compare> compares, List<Operation> operations) {
 		}
 
 		/**
-		 * How many compares and operations there are so far.
+		 * Returns the current number of compares and operations.
 		 * @return their number
 		 */
 		public int size() {
@@ -145,8 +146,8 @@ public record Transaction(List<Compare> compares, List<Operation> operations) {
 		}
 
 		/**
-		 * How many bytes the keys and values have so far.
-		 * @return their number, as UTF-8
+		 * Returns the current size of the keys and values.
+		 * @return the number of bytes in UTF-8
 		 */
 		public int bytes() {
 			return Transaction.bytes(this.compares, this.operations);

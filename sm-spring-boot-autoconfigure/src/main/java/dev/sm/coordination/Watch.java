@@ -1,13 +1,13 @@
 package dev.sm.coordination;
 
 /**
- * A watch that is under way.
+ * Handle of a watch, which ends it.
  */
 public interface Watch extends AutoCloseable {
 
 	/**
-	 * Ends the watch; the listener is told nothing more once this has returned, except by
-	 * a call that was already under way.
+	 * Ends the watch. Afterwards the listener is not called again, except by a call that
+	 * was already in progress.
 	 */
 	@Override
 	void close();

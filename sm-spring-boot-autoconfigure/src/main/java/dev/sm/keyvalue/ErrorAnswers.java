@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -18,7 +18,8 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 
 /**
- * Says what went wrong as {@code {"error": ...}}, with a status that fits.
+ * Base class for controllers that return errors as {@code {"error": ...}}, with a
+ * suitable status.
  */
 abstract class ErrorAnswers {
 
@@ -39,7 +40,7 @@ abstract class ErrorAnswers {
 
 	@ExceptionHandler
 	ResponseEntity<Map<String, String>> badRequest(MethodArgumentTypeMismatchException failure) {
-		return answer(HttpStatus.BAD_REQUEST, "'" + failure.getName() + "' must be another kind of value");
+		return answer(HttpStatus.BAD_REQUEST, "'" + failure.getName() + "' has a value of the wrong type");
 	}
 
 	@ExceptionHandler
@@ -62,10 +63,10 @@ abstract class ErrorAnswers {
 	}
 
 	/**
-	 * Waits for an answer, which comes within the store's request timeout.
-	 * @param stage the answer
+	 * Waits for a response, which arrives within the store's request timeout.
+	 * @param stage the response
 	 * @param <T> its type
-	 * @return what it completed with
+	 * @return the result of the stage
 	 */
 	static <T extends @Nullable Object> T answer(CompletionStage<T> stage) {
 		try {

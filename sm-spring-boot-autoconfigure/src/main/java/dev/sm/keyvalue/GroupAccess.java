@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.time.Duration;
 import java.util.List;
@@ -9,61 +9,61 @@ import dev.sm.coordination.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the HTTP interface needs of the group beside what every coordination store has.
- * Implementations are thread-safe.
+ * Operations of the Raft group that the HTTP API needs in addition to those of every
+ * coordination store. Implementations are thread-safe.
  */
 public interface GroupAccess {
 
 	/**
-	 * Reads what this member knows, without asking the others.
+	 * Reads the local state of this member, which may be stale.
 	 * @param prefix the prefix
-	 * @return the keys at or below it, possibly old
+	 * @return the keys at or below the prefix
 	 */
 	Snapshot listStale(String prefix);
 
 	/**
-	 * A session that was opened anywhere in the group.
+	 * Returns a session that was opened on any member of the group.
 	 * @param id its id
-	 * @param ttl its time to live
+	 * @param ttl its TTL
 	 * @return the session, which may have ended
 	 */
 	Session session(String id, Duration ttl);
 
 	/**
-	 * How long a session lives if it is not renewed.
+	 * Returns the TTL of a session.
 	 * @param id its id
-	 * @return the time; {@code null} if it has ended
+	 * @return the TTL; {@code null} if the session has ended
 	 */
 	CompletionStage<@Nullable Duration> timeToLive(String id);
 
 	/**
 	 * Adds a member to the group.
 	 * @param member {@code host:port} or {@code id@host:port}
-	 * @return completes when it counts
+	 * @return a stage that completes when the member has joined
 	 */
 	CompletionStage<Void> add(String member);
 
 	/**
 	 * Removes a member from the group.
 	 * @param id its id
-	 * @return completes when it does not count any more
+	 * @return a stage that completes when the member has left
 	 */
 	CompletionStage<Void> remove(String id);
 
 	/**
-	 * This member.
+	 * Returns the id of this member.
 	 * @return its id
 	 */
 	String memberId();
 
 	/**
-	 * Who leads, as far as this member knows.
+	 * Returns the leader, as far as this member knows.
 	 * @return its id, or {@code null}
 	 */
 	@Nullable String leader();
 
 	/**
-	 * The members, as far as this one knows.
+	 * Returns the members, as far as this one knows.
 	 * @return their addresses
 	 */
 	List<String> members();

@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +19,8 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * The members of the group. Whoever changes them is kept.
+ * HTTP API for the members of the Raft group. Changes are logged with the user who
+ * requested them.
  */
 @RestController
 @RequestMapping("/sm/raft")
@@ -32,8 +33,8 @@ public final class GroupController extends GuardedController {
 	/**
 	 * Creates the controller.
 	 * @param group the group
-	 * @param log keeps who changed the members
-	 * @param access who may ask
+	 * @param log the audit log for changes of members
+	 * @param access the access check
 	 */
 	public GroupController(GroupAccess group, OperatorLog log, RequestAccess access) {
 		super(access);

@@ -1,14 +1,14 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import jakarta.servlet.http.HttpServletRequest;
 
 import org.springframework.web.bind.annotation.ModelAttribute;
 
 /**
- * Asks who it is before anything of a request is read, of every method of a controller
- * that extends it. Interceptors would be asked only where the application's set-up of
- * Spring MVC has them: one that extends {@code WebMvcConfigurationSupport}, or has a
- * further mapping of its own, goes past them.
+ * Base class for controllers that check access before anything else of a request is read.
+ * Interceptors would only be called if the application's configuration of Spring MVC
+ * includes them: one that extends {@code WebMvcConfigurationSupport}, or has another
+ * mapping, bypasses them.
  */
 abstract class GuardedController extends ErrorAnswers {
 

@@ -1,9 +1,9 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import org.springframework.http.HttpStatus;
 
 /**
- * A request cannot be answered as it was meant.
+ * Thrown when a request cannot succeed; it contains the status of the response.
  */
 @SuppressWarnings("serial")
 final class HttpFailure extends RuntimeException {

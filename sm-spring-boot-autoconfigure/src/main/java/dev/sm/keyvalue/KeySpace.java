@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -10,16 +10,17 @@ import dev.sm.coordination.Keys;
 import org.springframework.http.HttpStatus;
 
 /**
- * Where the keys of HTTP clients are in the store, and how their bytes are: as text if
- * they are UTF-8, else as Base64.
+ * Mapping between the keys and values of HTTP clients and those in the store. Values are
+ * stored as text if they are valid UTF-8, otherwise as Base64.
  */
 public final class KeySpace {
 
-	/** Everything that HTTP clients can see is below. */
+	/** The prefix of all keys that HTTP clients can see. */
 	public static final String ROOT = "/sm-http";
 
 	/**
-	 * The most bytes of one value: as Base64 they still fit into a value of the store.
+	 * The maximum size of a value in bytes, which fits into a value of the store even as
+	 * Base64.
 	 */
 	static final int MAX_BYTES = 190 * 1024;
 
@@ -37,11 +38,11 @@ public final class KeySpace {
 	}
 
 	/**
-	 * The key in the store of a path in a URL.
-	 * @param parent where it is
-	 * @param path the path, with or without a slash at its beginning
+	 * Returns the key in the store for a path in a URL.
+	 * @param parent the prefix in the store
+	 * @param path the path, with or without a leading slash
 	 * @return the key
-	 * @throws IllegalArgumentException if it is not well-formed
+	 * @throws IllegalArgumentException if it is malformed
 	 */
 	static String key(String parent, String path) {
 		return Keys.check(parent + (path.startsWith("/") ? path : "/" + path));
@@ -68,7 +69,7 @@ public final class KeySpace {
 		return value.isEmpty() || value.charAt(0) == TEXT;
 	}
 
-	/** The text of a text value, the Base64 of any other. */
+	/** Returns a text value as it is, and any other as Base64. */
 	static String text(String value) {
 		return value.isEmpty() ? value : value.substring(1);
 	}

@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * Reads, writes and watches keys. Any member answers.
+ * HTTP API to read, write and watch keys. Every member serves it.
  */
 @RestController
 public final class KeyValueController extends GuardedController {
@@ -39,9 +39,9 @@ public final class KeyValueController extends GuardedController {
 
 	/**
 	 * Creates the controller.
-	 * @param store the store
-	 * @param group the group that the store is
-	 * @param access who may ask
+	 * @param store the coordination store
+	 * @param group the Raft group of the store
+	 * @param access the access check
 	 */
 	public KeyValueController(CoordinationStore store, GroupAccess group, RequestAccess access) {
 		super(access);
@@ -55,7 +55,8 @@ public final class KeyValueController extends GuardedController {
 		String path = KeySpace.key(KeySpace.VALUES, key);
 		Entry entry = switch (level.toLowerCase(Locale.ROOT)) {
 			case "stale" -> stale(path);
-			// what the leader alone believes may be old: both ask a majority
+			// the state of the leader alone may be outdated, so both levels ask a
+			// majority
 			case "default", "consistent" -> answer(this.store.get(path));
 			default -> throw new IllegalArgumentException(
 					"'level' must be stale, default or consistent (was '" + level + "')");
@@ -111,7 +112,7 @@ public final class KeyValueController extends GuardedController {
 		}
 		if (ifMatch != null) {
 			if (!ifMatch.matches("\"[1-9]\\d{0,17}\"")) {
-				throw new IllegalArgumentException("If-Match must be one ETag as a GET answers it");
+				throw new IllegalArgumentException("If-Match must be a single ETag from a GET response");
 			}
 			transaction.ifUnchanged(path, Long.parseLong(ifMatch.substring(1, ifMatch.length() - 1)));
 		}
@@ -122,7 +123,7 @@ public final class KeyValueController extends GuardedController {
 		var result = answer(this.store.commit(transaction.build()));
 		if (!result.applied()) {
 			throw new HttpFailure(HttpStatus.PRECONDITION_FAILED,
-					"the key '" + key + "' is not as the request demands");
+					"the key '" + key + "' does not match the condition of the request");
 		}
 		return ResponseEntity.ok().eTag("\"" + result.revision() + "\"").build();
 	}

@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -20,14 +20,14 @@ import org.springframework.http.MediaType;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * Tells one HTTP client of changes: {@code put} and {@code delete}, each with the key,
- * the value and the revision as its id; {@code current} once all keys have been told as
- * they are; {@code gap} as the last one if changes may be missing. A client that reads
- * too slowly gets a gap. Thread-safe.
+ * Watch that sends changes to one HTTP client as server-sent events. {@code put} and
+ * {@code delete} contain the key, the value, and the revision as their id. {@code
+ * current} follows all existing keys, and {@code gap} is the last event if changes may be
+ * missing. A client that reads too slowly gets a gap. Thread-safe.
  */
 final class KeyWatch implements WatchListener {
 
-	/** How many events wait for a client. */
+	/** The maximum number of events that are queued for a client. */
 	private static final int MAX_WAITING = 10_000;
 
 	private final SseEmitter emitter = new SseEmitter(0L);
@@ -73,7 +73,7 @@ final class KeyWatch implements WatchListener {
 	@Override
 	public void onEvents(List<WatchEvent> events, long revision) {
 		if (this.count.addAndGet(events.size()) > MAX_WAITING) {
-			onGap("the client reads too slowly");
+			onGap("the client is too slow");
 			return;
 		}
 		events.forEach((event) -> this.waiting.add(event(event.key(), event.revision(), event.entry())));
@@ -111,7 +111,7 @@ final class KeyWatch implements WatchListener {
 				write();
 			}
 			catch (IOException | IllegalStateException ex) {
-				// the client is gone
+				// the client has disconnected
 				end();
 				return;
 			}
@@ -150,11 +150,11 @@ final class KeyWatch implements WatchListener {
 	}
 
 	/**
-	 * Something to tell.
+	 * Event for the client.
 	 *
-	 * @param name what kind of event it is
+	 * @param name the name of the event
 	 * @param revision its id, or -1
-	 * @param data the rest
+	 * @param data the content
 	 */
 	private record Event(String name, long revision, Map<String, Object> data) {
 

@@ -1,9 +1,10 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.concurrent.DaemonThreads;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Snapshot;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * The watches of HTTP clients. Thread-safe.
+ * Registry of the watches of HTTP clients. Thread-safe.
  */
 final class KeyWatches {
 
@@ -22,23 +23,19 @@ final class KeyWatches {
 
 	private final AtomicInteger open = new AtomicInteger();
 
-	/** One thread at most for each client that is being written to. */
-	private final ExecutorService writers = Executors.newCachedThreadPool((task) -> {
-		Thread thread = new Thread(task, "sm-raft-http-watch");
-		thread.setDaemon(true);
-		return thread;
-	});
+	/** Threads that write to clients, at most one for each. */
+	private final ExecutorService writers = Executors.newCachedThreadPool(DaemonThreads.named("sm-raft-http-watch"));
 
 	KeyWatches(CoordinationStore store) {
 		this.store = store;
 	}
 
 	/**
-	 * Begins a watch: first all keys as they are, unless the client has seen them, then
-	 * what changes.
+	 * Starts a watch. It first sends all existing keys, unless the client has seen them,
+	 * and then all changes.
 	 * @param prefix the prefix in the store
 	 * @param seen the revision that the client has seen, or {@code null}
-	 * @return what is told
+	 * @return the stream of changes
 	 */
 	SseEmitter open(String prefix, @Nullable Long seen) {
 		if (this.open.incrementAndGet() > MAX) {

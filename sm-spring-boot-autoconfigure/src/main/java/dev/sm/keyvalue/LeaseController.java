@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.util.List;
 import java.util.Map;
@@ -19,8 +19,8 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Leases, with which services tell that they are there and find each other. Any member
- * answers.
+ * HTTP API for leases, with which services register and discover each other. Every member
+ * serves it.
  */
 @RestController
 @RequestMapping("/sm/lease")
@@ -32,9 +32,9 @@ public final class LeaseController extends GuardedController {
 
 	/**
 	 * Creates the controller.
-	 * @param store the store
-	 * @param group the group that the store is
-	 * @param access who may ask
+	 * @param store the coordination store
+	 * @param group the Raft group of the store
+	 * @param access the access check
 	 */
 	public LeaseController(CoordinationStore store, GroupAccess group, RequestAccess access) {
 		super(access);
@@ -75,8 +75,8 @@ public final class LeaseController extends GuardedController {
 	}
 
 	/**
-	 * JSON as it is, also where a shell has left a backslash before each quote; else a
-	 * text.
+	 * Parses JSON, also if a shell has left a backslash before each quote; all other data
+	 * is a text.
 	 */
 	private JsonNode json(String data) {
 		for (String candidate : List.of(data, data.replace("\\\"", "\""))) {
@@ -84,7 +84,7 @@ public final class LeaseController extends GuardedController {
 				return this.mapper.readTree(candidate);
 			}
 			catch (JacksonException ex) {
-				// then it is something else
+				// then it is not JSON
 			}
 		}
 		return StringNode.valueOf(data);

@@ -1,19 +1,20 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.time.Duration;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease as the store has it, one part a line; the name is last and may be any text.
+ * Lease as it is stored: one field per line, with the name last, because it may be any
+ * text.
  *
- * @param ttlSeconds its time to live
- * @param sessionId the session that it lives as long as
- * @param name what its holder calls it
+ * @param ttlSeconds its TTL in seconds
+ * @param sessionId the id of the session that keeps it alive
+ * @param name the name that its holder has given it
  */
 record LeaseRecord(long ttlSeconds, String sessionId, String name) {
 
-	/** Reads a record; one that cannot be read is none. */
+	/** Parses a record; returns {@code null} if it is invalid. */
 	static @Nullable LeaseRecord parse(String value) {
 		String[] parts = value.split("\n", 3);
 		boolean readable = parts.length == 3 && parts[0].matches("[1-9][0-9]{0,8}") && !parts[1].isEmpty();

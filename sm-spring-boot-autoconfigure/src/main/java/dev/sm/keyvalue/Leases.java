@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 
 /**
- * Leases: each lives as long as it is kept alive, and so does each key under it, for
- * itself. A lease is a session of the store with a record that is bound to it, and each
- * key has a session of its own, so that whichever member is asked can renew them, and the
- * group ends them whoever leads it. Thread-safe.
+ * Registry of leases, which exist as long as they are renewed. Each key of a lease is
+ * renewed separately. A lease is a session of the store with a record that is bound to
+ * it, and each key has a session of its own. So any member can renew them, and they
+ * expire under any leader. Thread-safe.
  */
 final class Leases {
 
@@ -54,7 +54,7 @@ final class Leases {
 		Session session = ErrorAnswers.answer(this.store.openSession(Duration.ofSeconds(ttlSeconds)));
 		String value = new LeaseRecord(ttlSeconds, session.id(), name).encode();
 		while (true) {
-			// every JSON parser takes 53 bits as they are
+			// 53 bits, which every JSON parser reads exactly
 			long id = 1 + (this.random.nextLong() >>> 11);
 			String key = Keys.child(KeySpace.LEASES, Long.toString(id));
 			Transaction transaction = Transaction.builder().ifAbsent(key).put(key, value, session.id()).build();
@@ -82,7 +82,7 @@ final class Leases {
 			checkRoom(id, path);
 			session = ErrorAnswers.answer(this.store.openSession(record.ttl())).id();
 		}
-		// the lease may have ended meanwhile: its keys must not outlive it
+		// the lease may have ended in the meantime, and its keys must not outlive it
 		Transaction transaction = Transaction.builder()
 			.ifUnchanged(lease.key(), lease.revision())
 			.put(path, value, session)
@@ -143,9 +143,9 @@ final class Leases {
 	}
 
 	/**
-	 * Finds what services have told.
-	 * @param key what the keys must begin with
-	 * @param prefix what the names of the leases must begin with
+	 * Finds the data of services.
+	 * @param key the prefix of the keys
+	 * @param prefix the prefix of the names of leases
 	 * @return the data, ordered by the name of the lease and the key
 	 */
 	List<String> find(String key, String prefix) {

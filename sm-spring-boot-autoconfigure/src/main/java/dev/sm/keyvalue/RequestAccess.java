@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -6,36 +6,44 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 
 /**
- * Who may see and change keys, leases and members: whoever shows the token. Without a
- * token only this host is let in, and only as itself: not through a proxy, and not from a
- * page in a browser. Thread-safe.
+ * Access check for the HTTP API of keys, leases and members. A request needs the token.
+ * Without a configured token, only processes on this host have access, but no proxies and
+ * no pages in a browser. Thread-safe.
  */
 public final class RequestAccess {
 
 	private static final String SCHEME = "Bearer ";
 
-	/** What pages and proxies say; some say nothing, but speak HTTP/1.0. */
+	/** Headers that browsers and proxies send; proxies without them use HTTP/1.0. */
 	private static final List<String> OTHERS = List.of(HttpHeaders.ORIGIN, "Forwarded", "X-Forwarded-For",
 			"X-Forwarded-Host", "X-Real-IP", HttpHeaders.VIA);
+
+	/**
+	 * The attribute that Tomcat sets when it has taken the client's address from a
+	 * header.
+	 */
+	private static final String FORWARDED = "org.apache.tomcat.request.forwarded";
 
 	private final byte @Nullable [] token;
 
 	private final boolean trustsLoopback;
 
 	/**
-	 * Creates it.
-	 * @param token what requests must carry as {@code Authorization: Bearer}, or
+	 * Creates an access check.
+	 * @param token the token that requests must send as {@code Authorization: Bearer}, or
 	 * {@code null}
-	 * @param trustsLoopback whether the address of who asks is the one of its connection,
-	 * so that loopback means this host
+	 * @param trustsLoopback whether the client's address is that of the connection, so
+	 * that a loopback address means this host
 	 */
 	public RequestAccess(@Nullable String token, boolean trustsLoopback) {
 		this.token = (token != null) ? token.getBytes(StandardCharsets.UTF_8) : null;
@@ -43,20 +51,20 @@ public final class RequestAccess {
 	}
 
 	/**
-	 * Refuses whoever may not.
-	 * @param request what is asked
-	 * @throws HttpFailure with the status to answer
+	 * Rejects requests without permission.
+	 * @param request the request
+	 * @throws HttpFailure with the status of the response
 	 */
 	void check(HttpServletRequest request) {
 		if (this.token != null) {
 			if (!carriesToken(request, this.token)) {
 				throw new HttpFailure(HttpStatus.UNAUTHORIZED,
-						"the request must carry 'Authorization: Bearer' and the token");
+						"the request must have the header 'Authorization: Bearer TOKEN'");
 			}
 		}
 		else if (!this.trustsLoopback || !isThisHost(request)) {
 			throw new HttpFailure(HttpStatus.FORBIDDEN,
-					"without a token, which 'sm.coordination.raft.http.token' sets, only requests from this host pass");
+					"without 'sm.coordination.raft.http.token', only requests from this host are accepted");
 		}
 	}
 
@@ -66,17 +74,29 @@ public final class RequestAccess {
 			.isEqual(header.substring(SCHEME.length()).trim().getBytes(StandardCharsets.UTF_8), token);
 	}
 
-	private static boolean isThisHost(HttpServletRequest request) {
+	/**
+	 * Checks the request as the server received it, because filters and valves may
+	 * rewrite the client's address.
+	 */
+	private static boolean isThisHost(HttpServletRequest rewritten) {
+		HttpServletRequest request = rewritten;
+		while (request instanceof HttpServletRequestWrapper wrapper
+				&& wrapper.getRequest() instanceof HttpServletRequest inner) {
+			request = inner;
+		}
+		if (request.getAttribute(FORWARDED) != null) {
+			return false;
+		}
 		String host = request.getServerName().toLowerCase(Locale.ROOT);
 		boolean named = host.equals("localhost") || host.equals("[::1]") || host.equals("::1")
 				|| host.matches("127(\\.\\d{1,3}){3}");
 		return named && isLoopback(request.getRemoteAddr()) && !request.getProtocol().equals("HTTP/1.0")
-				&& OTHERS.stream().allMatch((header) -> request.getHeader(header) == null);
+				&& OTHERS.stream().map(request::getHeader).allMatch(Objects::isNull);
 	}
 
 	private static boolean isLoopback(String address) {
 		try {
-			// an address, which is not looked up
+			// a literal address, for which no DNS lookup is needed
 			return InetAddress.getByName(address).isLoopbackAddress();
 		}
 		catch (UnknownHostException ex) {

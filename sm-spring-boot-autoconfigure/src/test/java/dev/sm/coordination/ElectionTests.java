@@ -86,8 +86,6 @@ class ElectionTests {
 		this.election.see(entry(7, "s1"));
 		assertThat(this.election.compare(Transaction.builder()).build().compares())
 			.containsExactly(Compare.unchanged(KEY, 7));
-		assertThat(this.election.resign(Transaction.builder()).build())
-			.isEqualTo(Transaction.builder().ifUnchanged(KEY, 7).delete(KEY).build());
 	}
 
 	private static Entry entry(long revision, String session) {

@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import java.net.URI;
 import java.net.URLEncoder;

@@ -1,4 +1,4 @@
-package dev.sm.coordination.http;
+package dev.sm.keyvalue;
 
 import dev.sm.coordination.local.LocalCoordinationStore;
 import org.junit.jupiter.api.Test;

@@ -4,13 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.http.ResponseEntity;
 
 /**
- * What an agent has answered.
+ * Response of a Consul agent.
  *
- * @param status the status
- * @param index the index that goes with it; 0 if there is none
+ * @param status the HTTP status
+ * @param index the index in its header; 0 if there is none
  * @param body the body
  */
 record ConsulAnswer(int status, long index, byte[] body) {
@@ -44,13 +45,17 @@ record ConsulAnswer(int status, long index, byte[] body) {
 		return this.status == 409;
 	}
 
-	/** Whether asking again may help: no leader, overload, or a proxy without agent. */
+	/**
+	 * Whether a retry may help, because there is no leader, the agent is overloaded, or a
+	 * proxy cannot reach it.
+	 */
 	boolean isPassing() {
 		return (this.status >= 500 || this.status == 429) && !isUnknown() && !isDenied();
 	}
 
 	/**
-	 * Whether there is no such session or check; some versions say so with status 500.
+	 * Whether the session or check does not exist; some versions report that with status
+	 * 500.
 	 */
 	boolean isUnknown() {
 		return isAbsent() || (this.status >= 500
@@ -65,7 +70,7 @@ record ConsulAnswer(int status, long index, byte[] body) {
 		return text().toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
 	}
 
-	/** The body in one line for people. */
+	/** The body in one line, for messages. */
 	String text() {
 		String text = new String(this.body, 0, Math.min(this.body.length, MAX_TEXT), StandardCharsets.UTF_8);
 		return text.strip().replaceAll("\\p{Cntrl}+", " ");

@@ -9,8 +9,8 @@ import org.springframework.web.service.annotation.HttpExchange;
 import org.springframework.web.service.annotation.PutExchange;
 
 /**
- * What is asked of a Consul agent. Answers come as they are, whatever their status. Path
- * variables are put in as they are: they must need no encoding.
+ * HTTP client for the API of a Consul agent. It returns responses of any status. Path
+ * variables are inserted unchanged, so they must not need encoding.
  */
 @HttpExchange(accept = MediaType.APPLICATION_JSON_VALUE, contentType = MediaType.APPLICATION_JSON_VALUE)
 interface ConsulApi {

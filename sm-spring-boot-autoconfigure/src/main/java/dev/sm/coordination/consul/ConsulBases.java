@@ -8,9 +8,8 @@ import dev.sm.coordination.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the latest lists have read, until a watch goes on from there: Consul tells the
- * present state only, so what was removed since can only be told by what was there.
- * Thread-safe.
+ * Cache of the latest lists, until a watch continues from there. Consul returns the
+ * current state only, so a watch finds deletions by comparison. Thread-safe.
  */
 final class ConsulBases {
 
@@ -33,6 +32,7 @@ final class ConsulBases {
 		return this.bases.remove(new Position(prefix, revision));
 	}
 
+	/** Prefix and revision of a list. */
 	private record Position(String prefix, long revision) {
 
 	}

@@ -5,32 +5,32 @@ import java.util.function.Function;
 import org.springframework.http.ResponseEntity;
 
 /**
- * Asks the agent within one time limit.
+ * Sender of requests to the agent within one time limit.
  */
 interface ConsulCalls {
 
 	/**
-	 * Asks, and asks again while there is time if nothing can have been done: there was
-	 * no connection, or the request may be repeated and was not really answered.
-	 * @param name what it is, for people
+	 * Sends a request, and retries it while there is time if that is safe: there was no
+	 * connection, or the request is repeatable and failed temporarily.
+	 * @param name the name of the request, for messages
 	 * @param repeatable whether it may be sent again when its outcome is unknown
 	 * @param request sends it
-	 * @return the answer
+	 * @return the response
 	 * @throws dev.sm.coordination.CoordinationException if there is none in time
 	 */
 	ConsulAnswer ask(String name, boolean repeatable, Function<ConsulApi, ResponseEntity<byte[]>> request);
 
 	/**
-	 * Waits a little before something is tried again.
+	 * Waits briefly before a retry.
 	 * @return whether there is time for it
 	 */
 	boolean pause();
 
 	/**
-	 * An answer that is no result.
-	 * @param name what was asked
-	 * @param answer the answer
-	 * @return what to throw
+	 * Creates the exception for an error response.
+	 * @param name the name of the request
+	 * @param answer the response
+	 * @return the exception
 	 */
 	RuntimeException refused(String name, ConsulAnswer answer);
 

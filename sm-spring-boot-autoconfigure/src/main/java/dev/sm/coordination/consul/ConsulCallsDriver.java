@@ -8,12 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import dev.sm.coordination.CoordinationException;
+
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClientException;
 
 /**
- * Asks on the calling thread, which an interrupt frees.
+ * Sender that blocks the calling thread until the agent responds, or an interrupt ends
+ * the request.
  */
 final class ConsulCallsDriver implements ConsulCalls {
 
@@ -42,7 +44,7 @@ final class ConsulCallsDriver implements ConsulCalls {
 				throw this.driver.closedException();
 			}
 			if (left() <= 0) {
-				throw new CoordinationException("Consul at " + this.driver.name() + " did not answer '" + name
+				throw new CoordinationException("Consul at " + this.driver.name() + " did not respond to '" + name
 						+ "' within " + this.timeout + this.lastFailure);
 			}
 			try {
@@ -70,7 +72,7 @@ final class ConsulCallsDriver implements ConsulCalls {
 		this.lastFailure = ": " + explain(cause);
 		boolean again = repeatable || cause instanceof ConnectException;
 		if (late || !again || Thread.currentThread().isInterrupted() || !pause()) {
-			String what = late ? "did not answer '" + name + "' within " + this.timeout : "failed '" + name + "'";
+			String what = late ? "did not respond to '" + name + "' within " + this.timeout : "failed '" + name + "'";
 			throw new CoordinationException("Consul at " + this.driver.name() + " " + what + ": " + explain(cause),
 					failure);
 		}

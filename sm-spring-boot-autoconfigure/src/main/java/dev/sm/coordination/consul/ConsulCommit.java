@@ -16,7 +16,7 @@ import dev.sm.coordination.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits one transaction. It is sent again only after Consul has refused it, and not if
+ * Commit of one transaction. It is retried only after Consul has rejected it, and not if
  * its outcome is unknown.
  */
 final class ConsulCommit {
@@ -64,9 +64,9 @@ final class ConsulCommit {
 			return plan();
 		}
 		if (operations.size() > ConsulPlan.MAX_OPERATIONS) {
-			throw new CoordinationException("the transaction takes " + operations.size()
-					+ " operations of Consul, which takes " + ConsulPlan.MAX_OPERATIONS
-					+ ": it frees or binds anew too many keys that are bound to sessions");
+			throw new CoordinationException(
+					"the transaction needs " + operations.size() + " operations, but Consul accepts only "
+							+ ConsulPlan.MAX_OPERATIONS + ": it changes the sessions of too many keys");
 		}
 		return operations;
 	}
@@ -93,8 +93,8 @@ final class ConsulCommit {
 
 	private RuntimeException refused(ConsulAnswer answer) {
 		if (answer.status() == 413) {
-			return new CoordinationException("Consul takes no transaction of this size: 'limits.txn_max_req_len' of"
-					+ " its agents must be at least 2097152 (" + answer.text() + ")");
+			return new CoordinationException("The transaction is too large for Consul: set 'limits.txn_max_req_len' of"
+					+ " its agents to at least 2097152 (" + answer.text() + ")");
 		}
 		return this.calls.refused("commit", answer);
 	}
@@ -105,8 +105,8 @@ final class ConsulCommit {
 	}
 
 	/**
-	 * Finds out why Consul has refused.
-	 * @return whether a compare of the caller has failed; if not, it is worth another try
+	 * Finds out why Consul has rejected the transaction.
+	 * @return whether a compare of the caller has failed; if not, a retry may help
 	 */
 	private boolean isCompareRefused(List<ConsulOp> operations, List<ConsulJson.Failure> failures) {
 		boolean compareFailed = false;
@@ -114,8 +114,7 @@ final class ConsulCommit {
 		for (ConsulJson.Failure failure : failures) {
 			ConsulOp operation = operation(operations, failure);
 			if (failure.says("ermission denied") || failure.says("ACL not found")) {
-				throw new CoordinationException(
-						"Consul denied 'commit' to the token that is configured: " + failure.reason());
+				throw new CoordinationException("Consul denied 'commit' for the configured token: " + failure.reason());
 			}
 			compareFailed |= operation.role() == ConsulOp.Role.COMPARE;
 			looked |= operation.role() == ConsulOp.Role.GUARD;
@@ -127,7 +126,7 @@ final class ConsulCommit {
 		if (looked) {
 			this.present = look();
 			if (!this.calls.pause()) {
-				throw new CoordinationException("Consul refused 'commit': the keys change all the time");
+				throw new CoordinationException("Consul rejected 'commit': the keys keep changing");
 			}
 		}
 		return false;

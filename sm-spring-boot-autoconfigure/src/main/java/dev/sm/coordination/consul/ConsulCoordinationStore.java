@@ -21,14 +21,13 @@ import dev.sm.coordination.WatchListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordination store on Consul 1.8 or newer, by way of one agent. Revisions are
- * Consul's {@code ModifyIndex}; reads are consistent ones.
+ * Coordination store on Consul 1.8 or newer, accessed through one agent. Revisions are
+ * Consul's {@code ModifyIndex}, and all reads are consistent.
  * <p>
- * A session of Consul has a time to live of at least 10 seconds and ends up to twice that
- * after its last renewal. So it is bound to a check of the agent, which is passed at each
- * renewal and ends the session a second after the time to live that was asked for; what
- * Consul's own time to live is for is the loss of the agent. Where the token may not
- * register the service that has the check, a session has Consul's time to live only.
+ * A Consul session has a TTL of at least 10 seconds and expires up to twice that after
+ * its last renewal. So each session is also bound to a TTL check of the agent, which ends
+ * it a second after the requested TTL. Consul's own TTL covers the loss of the agent. If
+ * the token may not register the service of the check, only Consul's own TTL applies.
  * <p>
  * A watch from a revision that was not just listed reads the prefix first, on the calling
  * thread. Thread-safe.
@@ -43,7 +42,7 @@ public final class ConsulCoordinationStore implements CoordinationStore {
 
 	/**
 	 * Opens the store, without waiting for a connection.
-	 * @param settings where it is and how to ask it
+	 * @param settings the connection settings
 	 */
 	public ConsulCoordinationStore(Settings settings) {
 		this.settings = settings;
@@ -103,14 +102,15 @@ public final class ConsulCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * Where Consul is and how to ask it.
+	 * Connection settings for Consul.
 	 *
 	 * @param agent the URL of the agent, {@code http} or {@code https} with host, port
-	 * and perhaps a path: one agent and no balancer, since it keeps the checks
-	 * @param token the token, or {@code null} to go without
+	 * and an optional path. It must be one agent, not a load balancer, because the agent
+	 * has the checks.
+	 * @param token the token, or {@code null} for none
 	 * @param sslContext the keys and trust for {@code https}, or {@code null} for those
 	 * of the JVM
-	 * @param requestTimeout how long one request may take, including a connection; should
+	 * @param requestTimeout the timeout of one request, including the connection; should
 	 * be shorter than the interval of session renewals
 	 */
 	public record Settings(URI agent, @Nullable String token, @Nullable SSLContext sslContext,

@@ -12,7 +12,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
+import dev.sm.concurrent.DaemonThreads;
 import dev.sm.coordination.CoordinationException;
+
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
@@ -21,12 +23,12 @@ import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 import org.springframework.web.util.DefaultUriBuilderFactory;
 
 /**
- * Owns the threads and connections of a store. A request is answered on a thread that
- * waits for it; a watch has one for as long as it lasts. Thread-safe.
+ * Driver of the Consul store, which has its threads and connections. Each request uses a
+ * thread while it waits for the response; each watch has one until it ends. Thread-safe.
  */
 final class ConsulDriver {
 
-	/** How long the agent may hold back the answer to a watch. */
+	/** The maximum time that the agent delays the response to a watch. */
 	static final Duration WAIT = Duration.ofSeconds(20);
 
 	private final ConsulCoordinationStore.Settings settings;
@@ -47,8 +49,8 @@ final class ConsulDriver {
 
 	ConsulDriver(ConsulCoordinationStore.Settings settings) {
 		this.settings = settings;
-		this.threads = Executors.newCachedThreadPool((task) -> daemon(task, "sm-consul"));
-		this.io = Executors.newCachedThreadPool((task) -> daemon(task, "sm-consul-io"));
+		this.threads = Executors.newCachedThreadPool(DaemonThreads.named("sm-consul"));
+		this.io = Executors.newCachedThreadPool(DaemonThreads.named("sm-consul-io"));
 		HttpClient.Builder http = HttpClient.newBuilder()
 			.version(HttpClient.Version.HTTP_1_1)
 			// it would see the token, and end requests that wait for a change
@@ -62,12 +64,6 @@ final class ConsulDriver {
 		this.requests = api(client, settings.requestTimeout());
 		// Consul adds up to a sixteenth, so that not all clients ask at once
 		this.waits = api(client, WAIT.plus(WAIT.dividedBy(16)).plus(settings.requestTimeout()));
-	}
-
-	private static Thread daemon(Runnable task, String name) {
-		Thread thread = new Thread(task, name);
-		thread.setDaemon(true);
-		return thread;
 	}
 
 	private ConsulApi api(HttpClient client, Duration timeout) {
@@ -89,10 +85,10 @@ final class ConsulDriver {
 	}
 
 	/**
-	 * Does something that asks the agent, on a thread of its own.
-	 * @param <T> what comes of it
-	 * @param task what to do; what it throws becomes the answer
-	 * @return the answer
+	 * Runs a task that sends requests to the agent, on another thread.
+	 * @param <T> the type of the result
+	 * @param task the task
+	 * @return completes with the result, or the exception of the task
 	 */
 	<T> CompletableFuture<T> submit(Task<T> task) {
 		CompletableFuture<T> result = new CompletableFuture<>();
@@ -116,7 +112,7 @@ final class ConsulDriver {
 	}
 
 	/**
-	 * Starts what a watch does; nothing happens if the store is closed.
+	 * Starts the thread of a watch; has no effect if the store is closed.
 	 * @param watch the watch
 	 */
 	void start(ConsulWatchDriver watch) {
@@ -134,8 +130,8 @@ final class ConsulDriver {
 	}
 
 	/**
-	 * The agent has not answered in time: what waits on a connection to it may wait in
-	 * vain.
+	 * Notes that the agent has not responded in time, so that waiting requests on its
+	 * connections are sent again.
 	 */
 	void silent() {
 		this.watches.forEach(ConsulWatchDriver::askAgain);
@@ -149,7 +145,10 @@ final class ConsulDriver {
 		return new ConsulCallsDriver(this, this.waits, WAIT);
 	}
 
-	/** A number that no other write of this store has, so that each is a change. */
+	/**
+	 * Returns a number that no other write of this store uses, so that Consul treats each
+	 * write as a change.
+	 */
 	long nextFlag() {
 		return this.flags.incrementAndGet();
 	}
@@ -179,9 +178,9 @@ final class ConsulDriver {
 	}
 
 	/**
-	 * Something that asks the agent.
+	 * Task that sends requests to the agent.
 	 *
-	 * @param <T> what comes of it
+	 * @param <T> the type of the result
 	 */
 	interface Task<T> {
 

@@ -8,9 +8,9 @@ import dev.sm.coordination.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key as Consul tells it.
+ * Key-value entry of Consul.
  *
- * @param key the key as Consul has it, or {@code null} if it says none
+ * @param key the key in Consul's encoding, or {@code null} if it is missing
  * @param value the value, in Base64, or {@code null} if it is empty
  * @param modifyIndex the index of the last change
  * @param session the session that has locked it, or {@code null}
@@ -19,7 +19,7 @@ record ConsulEntry(@JsonProperty("Key") @Nullable String key, @JsonProperty("Val
 		@JsonProperty("ModifyIndex") long modifyIndex, @JsonProperty("Session") @Nullable String session) {
 
 	/**
-	 * The entry of the SPI.
+	 * Converts it to an entry of the SPI.
 	 * @return the entry
 	 * @throws IllegalArgumentException if it was not written by this store
 	 */

@@ -16,7 +16,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads what Consul answers; what is not as it must be is told as such.
+ * Parser for Consul's responses, which rejects invalid ones.
  */
 final class ConsulJson {
 
@@ -31,8 +31,8 @@ final class ConsulJson {
 
 	/**
 	 * Reads a list of keys.
-	 * @param answer the answer
-	 * @param prefix what the keys must lie below
+	 * @param answer the response
+	 * @param prefix the prefix of the keys
 	 * @return the entries in the natural order of their keys, without foreign ones
 	 */
 	static List<Entry> entries(ConsulAnswer answer, String prefix) {
@@ -59,7 +59,7 @@ final class ConsulJson {
 			return found.toEntry();
 		}
 		catch (IllegalArgumentException ex) {
-			logger.debug("Key '{}' in Consul was not written by this store and is passed over", found.key());
+			logger.debug("Ignoring key '{}' in Consul: sm did not write it", found.key());
 			return null;
 		}
 	}
@@ -88,23 +88,23 @@ final class ConsulJson {
 			}
 		}
 		catch (JacksonException ex) {
-			throw new CoordinationException("Consul answered what cannot be read: " + answer.text(), ex);
+			throw new CoordinationException("Consul returned an unreadable response: " + answer.text(), ex);
 		}
-		throw new CoordinationException("Consul answered nothing where something was due");
+		throw new CoordinationException("Consul returned an empty response");
 	}
 
 	/**
-	 * What became of a transaction.
+	 * Result of a transaction.
 	 *
-	 * @param results what it read and wrote, if it was applied
-	 * @param errors why it was not
+	 * @param results the entries that it read and wrote, if it was applied
+	 * @param errors the errors, if it was not
 	 */
 	record Outcome(@JsonProperty("Results") @Nullable List<@Nullable Result> results,
 			@JsonProperty("Errors") @Nullable List<@Nullable Failure> errors) {
 
 		/**
-		 * The index at which it was applied.
-		 * @return the largest index of all keys that it tells of; 0 if it tells of none
+		 * Returns the index of the transaction.
+		 * @return the largest index of all returned keys; 0 if there are none
 		 */
 		long revision() {
 			long revision = 0;
@@ -131,19 +131,19 @@ final class ConsulJson {
 	}
 
 	/**
-	 * One part of what a transaction answers.
+	 * Result of one operation of a transaction.
 	 *
-	 * @param kv a key
+	 * @param kv the entry
 	 */
 	record Result(@JsonProperty("KV") @Nullable ConsulEntry kv) {
 
 	}
 
 	/**
-	 * Why a transaction was not applied.
+	 * Error of one operation of a transaction.
 	 *
-	 * @param operation the place of the operation that failed
-	 * @param reason why
+	 * @param operation the position of the operation
+	 * @param reason the reason
 	 */
 	record Failure(@JsonProperty("OpIndex") int operation, @JsonProperty("What") @Nullable String reason) {
 
@@ -153,6 +153,7 @@ final class ConsulJson {
 
 	}
 
+	/** Response to the creation of a session. */
 	private record Created(@JsonProperty("ID") @Nullable String id) {
 
 	}

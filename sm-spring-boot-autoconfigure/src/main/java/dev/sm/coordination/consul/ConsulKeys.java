@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Keys as Consul has them: without the leading slash, and with every byte of UTF-8 that
- * is not a letter, a digit, {@code -}, {@code _} or the slash written as a comma and two
- * hexadecimal digits. Newer versions of Consul refuse all other characters, and endings
- * that look like those of files; a slash stays what it is, so prefixes do.
+ * Encoder for keys in Consul. It removes the leading slash, and writes every byte of
+ * UTF-8 that is not a letter, a digit, {@code -}, {@code _} or the slash as a comma and
+ * two hexadecimal digits. Newer versions of Consul reject all other characters, and
+ * endings that look like those of files. Slashes stay, so prefixes still match.
  */
 final class ConsulKeys {
 
@@ -40,8 +40,8 @@ final class ConsulKeys {
 	}
 
 	/**
-	 * Reads a key.
-	 * @param encoded the key as Consul has it
+	 * Decodes a key.
+	 * @param encoded the key in Consul's encoding
 	 * @return the key
 	 * @throws IllegalArgumentException if it was not written by {@link #encode}
 	 */
@@ -59,17 +59,17 @@ final class ConsulKeys {
 				bytes[length++] = (byte) unit;
 			}
 			else {
-				throw new IllegalArgumentException("'" + encoded + "' is no key of this store");
+				throw new IllegalArgumentException("'" + encoded + "' is not a key of sm");
 			}
 		}
 		return new String(bytes, 0, length, StandardCharsets.UTF_8);
 	}
 
 	/**
-	 * A key that never exists, below another: reading it tells the revision of the whole
-	 * store, and needs no other right.
+	 * Returns a key below another one that never exists. Reading it returns the revision
+	 * of the whole store and needs no other permission.
 	 * @param key the key
-	 * @return what to read
+	 * @return the key to read
 	 */
 	static String absentBelow(String key) {
 		return encode(key) + NOBODYS;

@@ -8,21 +8,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a transaction of Consul, and what it means if it fails.
+ * Operation of a Consul transaction, together with its role, which decides how to treat a
+ * failure.
  *
- * @param key the key that it is about
- * @param role what it is for
- * @param body the operation as Consul takes it
+ * @param key the key
+ * @param role the role
+ * @param body the operation in Consul's format
  */
 record ConsulOp(String key, Role role, Map<String, Object> body) {
 
-	/** What an operation is for. */
+	/** Role of an operation. */
 	enum Role {
 
-		/** A compare of the caller: if it fails, the transaction is refused. */
+		/** A compare of the caller: if it fails, the transaction is rejected. */
 		COMPARE,
 
-		/** A compare of this store's own: if it fails, the store looks again. */
+		/**
+		 * A compare of this store itself: if it fails, the store reads the keys again.
+		 */
 		GUARD,
 
 		/** A write bound to a session. */
@@ -43,12 +46,12 @@ record ConsulOp(String key, Role role, Map<String, Object> body) {
 		return new ConsulOp(key, role, body);
 	}
 
-	/** Writes a key and leaves it bound to what it is bound to. */
+	/** Writes a key and keeps its session. */
 	static ConsulOp set(String key, String value, long flag) {
 		return new ConsulOp(key, Role.WRITE, written("set", key, value, flag));
 	}
 
-	/** Writes a key if it is at a revision, 0 standing for absent. */
+	/** Writes a key if it is at a revision; 0 means absent. */
 	static ConsulOp setIf(String key, Role role, String value, long flag, long revision) {
 		Map<String, Object> body = written("cas", key, value, flag);
 		body.put("Index", revision);
@@ -81,10 +84,10 @@ record ConsulOp(String key, Role role, Map<String, Object> body) {
 	}
 
 	/**
-	 * A session that a key is bound to.
+	 * Current state of a key.
 	 *
 	 * @param revision the revision of the key; 0 if it is absent
-	 * @param session the session, or {@code null}
+	 * @param session the session that it is bound to, or {@code null}
 	 */
 	record Present(long revision, @Nullable String session) {
 

@@ -12,25 +12,25 @@ import dev.sm.coordination.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says a transaction in the operations that Consul has.
+ * Translator of a transaction into Consul's operations.
  * <p>
- * What differs: {@code set} leaves a key bound to its session, so a key that is to be
- * free is removed first, in the same transaction; a write of what is there already is no
- * change, so each carries a flag that none had before; a removal does not tell its index,
- * so where nothing is written the key is written before it is removed. This takes more
- * operations than the transaction has. If they are more than Consul takes, the state of
- * the keys is read first, and each write takes one operation that compares it.
+ * Differences: {@code set} leaves a key bound to its session, so a key that becomes free
+ * is removed first, in the same transaction. Writing an unchanged value is no change, so
+ * each write has a unique flag. A removal returns no index, so if nothing else is
+ * written, the key is written before it is removed. So there are more operations than in
+ * the original transaction. If they exceed Consul's limit, the store reads the keys
+ * first, and uses one operation per write that compares the state.
  */
 final class ConsulPlan {
 
-	/** The most operations that Consul takes. */
+	/** The maximum number of operations in Consul. */
 	static final int MAX_OPERATIONS = 64;
 
 	private final Transaction transaction;
 
 	private final long flag;
 
-	/** Bound keys that are bound to another session now. */
+	/** Keys that are bound to a session and move to another one. */
 	private final Set<String> rebound;
 
 	/** The state of the keys, if it was read. */

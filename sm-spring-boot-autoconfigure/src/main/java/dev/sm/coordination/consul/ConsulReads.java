@@ -7,7 +7,7 @@ import dev.sm.coordination.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consistent reads.
+ * Reader of keys in Consul's consistent mode.
  */
 final class ConsulReads {
 
@@ -27,9 +27,9 @@ final class ConsulReads {
 	}
 
 	/**
-	 * Reads all keys below a prefix. The index that Consul gives with them is that of the
-	 * last change below the prefix; that of the store is asked for before, so that
-	 * nothing up to it can be missing.
+	 * Reads all keys below a prefix. Consul returns the index of the last change below
+	 * the prefix, not that of the store. So the index of the store is read first, and no
+	 * change up to it can be missing.
 	 * @param prefix the prefix
 	 * @return the keys
 	 */
@@ -43,7 +43,7 @@ final class ConsulReads {
 	}
 
 	/**
-	 * The revision of the store: Consul gives it with a key that is absent.
+	 * Reads the revision of the store, which Consul returns for an absent key.
 	 * @param key a key that may be read
 	 * @return the revision
 	 */

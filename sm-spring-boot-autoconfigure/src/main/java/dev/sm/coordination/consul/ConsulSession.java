@@ -7,38 +7,14 @@ import dev.sm.coordination.Session;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session and the check that it is bound to. Thread-safe.
+ * Consul session with the check that it is bound to. Thread-safe.
+ *
+ * @param driver sends its requests
+ * @param id its id
+ * @param check the check, or {@code null} for none
+ * @param ttl its TTL
  */
-final class ConsulSession implements Session {
-
-	private final ConsulDriver driver;
-
-	private final String id;
-
-	private final @Nullable String check;
-
-	private final Duration ttl;
-
-	ConsulSession(ConsulDriver driver, String id, @Nullable String check, Duration ttl) {
-		this.driver = driver;
-		this.id = id;
-		this.check = check;
-		this.ttl = ttl;
-	}
-
-	@Override
-	public String id() {
-		return this.id;
-	}
-
-	@Override
-	public Duration ttl() {
-		return this.ttl;
-	}
-
-	@Nullable String check() {
-		return this.check;
-	}
+record ConsulSession(ConsulDriver driver, String id, @Nullable String check, Duration ttl) implements Session {
 
 	@Override
 	public CompletionStage<Void> renew() {

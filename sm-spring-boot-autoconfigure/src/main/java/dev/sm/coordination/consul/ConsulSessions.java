@@ -12,19 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, renews and ends sessions, and the checks that they are bound to.
+ * Manager of Consul sessions and their checks: it opens, renews and closes them.
  */
 final class ConsulSessions {
 
-	/** The service whose checks they are: it takes no other right to have them. */
+	/**
+	 * The service of the checks, so that the token needs no other permission for them.
+	 */
 	static final String SERVICE = "sm-session";
 
-	/** Consul's floor. */
+	/** Consul's minimum session TTL. */
 	static final Duration MIN_TTL = Duration.ofSeconds(10);
 
 	/**
-	 * What the check lasts longer. An agent that is restarted counts in whole seconds,
-	 * and must not end a session too early either.
+	 * Additional time of the check. A restarted agent counts in whole seconds, and must
+	 * not end a session too early either.
 	 */
 	static final Duration SLACK = Duration.ofSeconds(1);
 
@@ -64,9 +66,8 @@ final class ConsulSessions {
 					"TTL", millis(ttl.plus(SLACK)), "Status", "passing", "DeregisterCriticalServiceAfter", "1m")));
 		ConsulAnswer answer = calls.ask("register check", true, (api) -> api.registerService(service));
 		if (answer.isDenied()) {
-			logger
-				.warn("Consul denies the token 'service:write' for '{}': sessions have no check and end up to {} after"
-						+ " their last renewal", SERVICE, MIN_TTL.multipliedBy(2));
+			logger.warn("The Consul token lacks 'service:write' for '{}'. Without this, failover takes up to {} after"
+					+ " an instance's last renewal", SERVICE, MIN_TTL.multipliedBy(2));
 			return null;
 		}
 		if (!answer.isOk()) {
@@ -80,11 +81,12 @@ final class ConsulSessions {
 				"0s", "NodeChecks", (check != null) ? List.of(check) : List.of()));
 		ConsulAnswer answer;
 		do {
-			// not repeatable: a session that was opened unheard would live on beside this
-			// one
+			// not repeatable: if the response is lost, a second session would exist
+			// besides
+			// this one
 			answer = calls.ask("open session", false, (api) -> api.createSession(session));
 		}
-		// the agent tells the servers of the check after it has answered
+		// the agent informs the servers about the check after its response
 		while (!answer.isOk() && answer.says("Missing check") && calls.pause());
 		if (!answer.isOk()) {
 			throw calls.refused("open session", answer);
@@ -97,16 +99,16 @@ final class ConsulSessions {
 	}
 
 	/**
-	 * Starts the time to live anew: that of the check first, so that a session whose
-	 * renewal is answered had a check that passed.
-	 * @param calls asks
+	 * Renews a session. The check comes first, so that a confirmed renewal implies a
+	 * passing check.
+	 * @param calls sends the requests
 	 * @param session the session
 	 */
 	@SuppressWarnings("NullAway") // the only value of Void
 	Void renew(ConsulCalls calls, ConsulSession session) {
 		String check = session.check();
 		if (check != null && !pass(calls, check)) {
-			// its end is under way; made certain, so that nobody waits for it
+			// it is ending already; delete it, so that others need not wait for that
 			destroy(calls, session.id());
 			throw lost(session);
 		}
@@ -152,12 +154,14 @@ final class ConsulSessions {
 		}
 	}
 
-	/** Tidies up; the agent does so itself a minute after the check has failed. */
+	/**
+	 * Deregisters a check. The agent does so itself a minute after the check has failed.
+	 */
 	@SuppressWarnings("NullAway") // the only value of Void
 	private Void deregister(ConsulCalls calls, String check) {
 		ConsulAnswer answer = calls.ask("deregister check", false, (api) -> api.deregisterService(check));
 		if (!answer.isOk()) {
-			logger.debug("Service '{}' of Consul was not deregistered: {}", check, answer.text());
+			logger.debug("Could not deregister service '{}' in Consul: {}", check, answer.text());
 		}
 		return null;
 	}

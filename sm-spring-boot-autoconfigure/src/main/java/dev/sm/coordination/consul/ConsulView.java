@@ -11,8 +11,8 @@ import dev.sm.coordination.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watch has told, and what it is to tell of a newer state: Consul answers with all
- * keys below a prefix, not with changes. Passive; not thread-safe.
+ * Difference between the state that a watch has reported and a newer one, because Consul
+ * returns all keys below a prefix, not changes. Passive; not thread-safe.
  */
 final class ConsulView {
 
@@ -20,15 +20,15 @@ final class ConsulView {
 
 	private @Nullable Map<String, Long> known;
 
-	/** Up to where everything was told. */
+	/** The revision up to which everything was reported. */
 	private long revision;
 
 	/**
 	 * Creates a view.
 	 * @param prefix the prefix
-	 * @param revision what the listener has seen
-	 * @param known the keys that were there, with their revisions, or {@code null} if
-	 * nobody remembers
+	 * @param revision the revision that the listener has seen
+	 * @param known the keys at that revision, with their own revisions, or {@code null}
+	 * if unknown
 	 */
 	ConsulView(String prefix, long revision, @Nullable Map<String, Long> known) {
 		this.prefix = prefix;
@@ -45,11 +45,11 @@ final class ConsulView {
 	}
 
 	/**
-	 * Takes the first state, where nobody remembers what the listener has seen.
+	 * Processes the first state, if the listener's last state is unknown.
 	 * @param entries all keys
 	 * @param index the index of the last change below the prefix
 	 * @param storeRevision the revision of the store
-	 * @return why something may be missing, or {@code null}
+	 * @return why changes may be missing, or {@code null}
 	 */
 	@Nullable String begin(List<Entry> entries, long index, long storeRevision) {
 		if (this.revision > Math.max(index, storeRevision)) {
@@ -57,17 +57,17 @@ final class ConsulView {
 					+ " that was seen: it was restored or wiped";
 		}
 		if (index > this.revision) {
-			return "Consul does not tell what was changed after revision " + this.revision;
+			return "Consul does not return the changes after revision " + this.revision;
 		}
 		this.known = revisions(entries);
 		return null;
 	}
 
 	/**
-	 * Takes a newer state.
+	 * Processes a newer state.
 	 * @param entries all keys
 	 * @param index the index of the last change below the prefix
-	 * @return what to tell
+	 * @return the changes to report
 	 */
 	Step take(List<Entry> entries, long index) {
 		Map<String, Long> before = (this.known != null) ? this.known : Map.of();
@@ -90,7 +90,7 @@ final class ConsulView {
 		long oldest = events.stream().mapToLong(WatchEvent::revision).min().orElse(0);
 		if (oldest <= this.revision) {
 			return new Step(List.of(), this.revision, "the index of Consul went back to " + oldest + ", before "
-					+ this.revision + " that was told: the store was restored or wiped");
+					+ this.revision + " that was reported: the store was restored or wiped");
 		}
 		events.sort(Comparator.comparingLong(WatchEvent::revision).thenComparing(WatchEvent::key));
 		this.revision = Math.max(index, events.get(events.size() - 1).revision());
@@ -104,11 +104,11 @@ final class ConsulView {
 	}
 
 	/**
-	 * What to tell.
+	 * Result of a comparison.
 	 *
-	 * @param events the changes; none if there is a gap or nothing has changed
-	 * @param revision up to where nothing is missing then
-	 * @param gap why something may be missing, or {@code null}
+	 * @param events the changes to report; none if there is a gap or nothing has changed
+	 * @param revision the revision up to which no change is missing then
+	 * @param gap why changes may be missing, or {@code null}
 	 */
 	record Step(List<WatchEvent> events, long revision, @Nullable String gap) {
 

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch: asks for the state below a prefix as soon as it changes, over and over, until
- * it is closed or finds a gap. Runs on one thread.
+ * Watch on Consul, which sends one blocking query after the other until it is closed or
+ * finds a gap. Runs on one thread.
  */
 final class ConsulWatchDriver implements Watch, Runnable {
 
@@ -31,15 +31,15 @@ final class ConsulWatchDriver implements Watch, Runnable {
 
 	private final Object monitor = new Object();
 
-	/** The thread while it waits for an answer; guarded by the monitor. */
+	/** The thread while it waits for a response; guarded by the monitor. */
 	private @Nullable Thread waiting;
 
 	private boolean askAgain;
 
-	/** From where Consul is to wait; 0 to be answered at once. */
+	/** The index for the next blocking query; 0 for an immediate response. */
 	private long index;
 
-	/** Why the watch cannot begin; not told by the thread that begins it. */
+	/** Why the watch cannot start; reported on another thread. */
 	private @Nullable String beginning;
 
 	private boolean denied;
@@ -93,15 +93,15 @@ final class ConsulWatchDriver implements Watch, Runnable {
 			ConsulCalls calls = this.driver.waits();
 			ConsulAnswer answer = await(calls);
 			if (answer != null && !this.closed) {
-				// also when it goes back: what is above it has not been seen
+				// also if it goes back: later changes were not reported yet
 				this.index = Math.max(1, answer.index());
 				tell(this.view.take(entries(calls, answer), answer.index()));
 			}
 		}
 		catch (RuntimeException ex) {
-			// whatever was answered, the watch goes on
+			// whatever the response was, the watch continues
 			if (!this.closed) {
-				logger.debug("Watch of '{}' was cut", this.view.prefix(), ex);
+				logger.debug("Lost the watch of '{}'. Reconnecting", this.view.prefix(), ex);
 				this.index = 0;
 				rest();
 			}
@@ -142,7 +142,7 @@ final class ConsulWatchDriver implements Watch, Runnable {
 		if (!answer.isOk() && !answer.isAbsent()) {
 			if (answer.isDenied() && !this.denied) {
 				this.denied = true;
-				logger.warn("Consul denies the token to watch '{}': {}", this.view.prefix(), answer.text());
+				logger.warn("The Consul token may not watch '{}': {}", this.view.prefix(), answer.text());
 			}
 			throw calls.refused("watch", answer);
 		}
@@ -158,8 +158,7 @@ final class ConsulWatchDriver implements Watch, Runnable {
 				this.listener.onEvents(step.events(), step.revision());
 			}
 			catch (RuntimeException ex) {
-				logger.error("The watch on '{}' failed; what its listener was being told is lost to it",
-						this.view.prefix(), ex);
+				logger.error("Watch listener for '{}' failed and missed this event", this.view.prefix(), ex);
 			}
 		}
 	}
@@ -173,12 +172,13 @@ final class ConsulWatchDriver implements Watch, Runnable {
 			this.listener.onGap(reason);
 		}
 		catch (RuntimeException ex) {
-			logger.error("The listener of the watch on '{}' threw", this.view.prefix(), ex);
+			logger.error("Watch listener for '{}' failed", this.view.prefix(), ex);
 		}
 	}
 
 	/**
-	 * Until the next try; not shortened by {@link #askAgain()}, which asks for it anyway.
+	 * Waits until the next retry. {@link #askAgain()} does not shorten this, because the
+	 * retry follows anyway.
 	 */
 	private void rest() {
 		synchronized (this.monitor) {
@@ -196,7 +196,7 @@ final class ConsulWatchDriver implements Watch, Runnable {
 		}
 	}
 
-	/** Leaves the present request: its answer may never come. */
+	/** Cancels the current request, because its response may never arrive. */
 	void askAgain() {
 		synchronized (this.monitor) {
 			this.askAgain = true;

@@ -18,11 +18,10 @@ import dev.sm.coordination.WatchListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordination store in the memory of this JVM. All that ask for the same name share
- * one store, and close it each for themselves; it vanishes when all have closed it and no
- * session is left. A store of the same name may then be made anew: it is empty, and
- * repeats neither revisions nor session ids. Every stage is complete when it is returned.
- * Thread-safe.
+ * Coordination store in the memory of this JVM. All callers that use the same name share
+ * one store, and each closes its own view. The store disappears when all views are closed
+ * and no session is left. A new store of the same name is empty, and reuses neither
+ * revisions nor session ids. Every stage is complete when it is returned. Thread-safe.
  */
 public final class LocalCoordinationStore implements CoordinationStore {
 
@@ -38,7 +37,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * Opens a view of the store of a name, which is created if there is none.
+	 * Opens a view of the store with a name, which is created if there is none.
 	 * @param name the name
 	 * @return the view, to be closed
 	 */
@@ -52,7 +51,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 		return call((state, now) -> {
 			String id = this.driver.newSessionId();
 			state.openSession(id, ttl.toNanos(), now);
-			return new View(id, ttl);
+			return new View(this, id, ttl);
 		});
 	}
 
@@ -109,32 +108,17 @@ public final class LocalCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * A session as its opener sees it.
+	 * View of a session for the caller that opened it.
+	 *
+	 * @param store the store
+	 * @param id its id
+	 * @param ttl its TTL
 	 */
-	private final class View implements Session {
-
-		private final String id;
-
-		private final Duration ttl;
-
-		View(String id, Duration ttl) {
-			this.id = id;
-			this.ttl = ttl;
-		}
-
-		@Override
-		public String id() {
-			return this.id;
-		}
-
-		@Override
-		public Duration ttl() {
-			return this.ttl;
-		}
+	private record View(LocalCoordinationStore store, String id, Duration ttl) implements Session {
 
 		@Override
 		public CompletionStage<Void> renew() {
-			return call((state, now) -> {
+			return this.store.call((state, now) -> {
 				state.renewSession(this.id, now);
 				return null;
 			});
@@ -142,7 +126,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 
 		@Override
 		public CompletionStage<Void> close() {
-			return call((state, now) -> {
+			return this.store.call((state, now) -> {
 				state.closeSession(this.id, now);
 				return null;
 			});

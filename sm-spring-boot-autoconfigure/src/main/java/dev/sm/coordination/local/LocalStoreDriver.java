@@ -11,11 +11,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
+import dev.sm.concurrent.DaemonThreads;
 import dev.sm.coordination.Change;
 import dev.sm.coordination.HistoryWatch;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives one {@link LocalState} its lock, clock and threads, and shares it by name. It
- * lives as long as a view of it is open or a session of it is left to expire.
+ * Driver of one {@link LocalState}, which has its lock, clock and threads, and is shared
+ * by name. It exists while a view of it is open or a session has not expired yet.
  * Thread-safe; no callback ever runs under the lock.
  */
 final class LocalStoreDriver implements HistoryWatch.Source {
 
 	private static final Logger logger = LoggerFactory.getLogger(LocalStoreDriver.class);
 
-	/** A store that is dropped and made anew must not repeat revisions. */
+	/**
+	 * The revisions of all stores, so that a store that is created again does not reuse
+	 * any.
+	 */
 	private static final AtomicLong REVISIONS = new AtomicLong();
 
 	private static final int HISTORY_CAPACITY = 8 * 1024 * 1024;
@@ -44,7 +47,7 @@ final class LocalStoreDriver implements HistoryWatch.Source {
 
 	private final LocalState state = new LocalState(REVISIONS::incrementAndGet, HISTORY_CAPACITY);
 
-	/** Each with the view that began it. */
+	/** The watches, each with the view that started it. */
 	private final Map<HistoryWatch, Object> watches = new ConcurrentHashMap<>();
 
 	private final ScheduledThreadPoolExecutor timer;
@@ -59,17 +62,9 @@ final class LocalStoreDriver implements HistoryWatch.Source {
 
 	private LocalStoreDriver(String name) {
 		this.name = name;
-		this.timer = new ScheduledThreadPoolExecutor(1, daemons("sm-local-timer-" + name));
+		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-local-timer-" + name));
 		this.timer.setRemoveOnCancelPolicy(true);
-		this.deliveries = Executors.newCachedThreadPool(daemons("sm-local-watch-" + name));
-	}
-
-	private static ThreadFactory daemons(String name) {
-		return (task) -> {
-			Thread thread = new Thread(task, name);
-			thread.setDaemon(true);
-			return thread;
-		};
+		this.deliveries = Executors.newCachedThreadPool(DaemonThreads.named("sm-local-watch-" + name));
 	}
 
 	static LocalStoreDriver acquire(String name) {
@@ -113,10 +108,11 @@ final class LocalStoreDriver implements HistoryWatch.Source {
 	}
 
 	/**
-	 * Uses the state at the present time and wakes the watches if that changed it.
-	 * @param action what to do, quickly and without calling back
-	 * @param <T> what the action returns
-	 * @return what the action returned
+	 * Runs an action on the state at the current time, and wakes the watches if that
+	 * changed it.
+	 * @param action a quick action that calls no listener
+	 * @param <T> the type of the result
+	 * @return the result of the action
 	 */
 	<T> @Nullable T locked(Action<T> action) {
 		this.lock.lock();
@@ -191,9 +187,9 @@ final class LocalStoreDriver implements HistoryWatch.Source {
 	}
 
 	/**
-	 * Something done with the state.
+	 * Action on the state.
 	 *
-	 * @param <T> what it returns
+	 * @param <T> the type of the result
 	 */
 	interface Action<T> {
 

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends what can be ended only once, and need not be if it cannot.
+ * Helper that closes resources and only logs failures.
  */
 final class Closing {
 

@@ -13,8 +13,9 @@ import dev.sm.coordination.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands and outcomes as bytes. The first number is the version of the encoding: what a
- * replica does not know it must not guess, or replicas would differ.
+ * Binary codec for commands and their results. The first number is the version of the
+ * encoding. A replica must reject unknown data instead of guessing, or replicas would
+ * differ.
  */
 final class Codec {
 
@@ -85,10 +86,10 @@ final class Codec {
 	}
 
 	/**
-	 * Reads a command.
-	 * @param bytes what {@link #encode(Command)} made
+	 * Decodes a command.
+	 * @param bytes the result of {@link #encode(Command)}
 	 * @return the command
-	 * @throws IOException if it is nothing that this version knows
+	 * @throws IOException if this version does not know it
 	 */
 	static Command command(byte[] bytes) throws IOException {
 		Decoder in = new Decoder(new ByteArrayInputStream(bytes));
@@ -135,23 +136,23 @@ final class Codec {
 		}
 	}
 
-	static byte[] encode(Outcome outcome) {
+	static byte[] encode(CommandResult outcome) {
 		return bytes((out) -> write(out.number(VERSION), outcome));
 	}
 
-	static void write(Encoder out, Outcome outcome) throws IOException {
+	static void write(Encoder out, CommandResult outcome) throws IOException {
 		out.number(outcome.kind().ordinal()).number(outcome.revision()).text(outcome.text());
 	}
 
-	static Outcome outcome(byte[] bytes) throws IOException {
+	static CommandResult outcome(byte[] bytes) throws IOException {
 		Decoder in = new Decoder(new ByteArrayInputStream(bytes));
 		checkVersion(in.number());
 		return readOutcome(in);
 	}
 
-	static Outcome readOutcome(Decoder in) throws IOException {
-		Outcome.Kind kind = Outcome.Kind.values()[in.count(Outcome.Kind.values().length - 1)];
-		return new Outcome(kind, in.number(), in.text());
+	static CommandResult readOutcome(Decoder in) throws IOException {
+		CommandResult.Kind kind = CommandResult.Kind.values()[in.count(CommandResult.Kind.values().length - 1)];
+		return new CommandResult(kind, in.number(), in.text());
 	}
 
 	private static byte[] bytes(Content content) {
@@ -165,7 +166,7 @@ final class Codec {
 		return bytes.toByteArray();
 	}
 
-	/** Writes something. */
+	/** Callback that writes the content of a message. */
 	private interface Content {
 
 		void writeTo(Encoder out) throws IOException;

@@ -3,22 +3,22 @@ package dev.sm.coordination.raft;
 import dev.sm.coordination.Transaction;
 
 /**
- * What the log carries.
+ * Command in the replicated log.
  */
 sealed interface Command {
 
 	/**
-	 * Opens a session, or does nothing if it is open already.
+	 * Command that opens a session, without effect if it is open already.
 	 *
-	 * @param id the id that the opener drew for it
-	 * @param ttlNanos how long it lives after a renewal
+	 * @param id the id that the client has generated
+	 * @param ttlNanos its TTL
 	 */
 	record Open(String id, long ttlNanos) implements Command {
 
 	}
 
 	/**
-	 * Starts the time of a session anew.
+	 * Command that renews a session.
 	 *
 	 * @param id the session
 	 */
@@ -27,7 +27,7 @@ sealed interface Command {
 	}
 
 	/**
-	 * Ends a session.
+	 * Command that ends a session.
 	 *
 	 * @param id the session
 	 */
@@ -36,18 +36,18 @@ sealed interface Command {
 	}
 
 	/**
-	 * Applies a transaction, once however often it is sent.
+	 * Command that applies a transaction, only once even if it is sent several times.
 	 *
-	 * @param client who sends it, a number that no other run of a program has
-	 * @param number the request's number among those of the client
-	 * @param floor the client waits for no request below this number any more
-	 * @param transaction what to apply
+	 * @param client identifies one run of the client
+	 * @param number the number of the request in this run
+	 * @param floor the client no longer waits for requests below this number
+	 * @param transaction the transaction
 	 */
 	record Commit(long client, long number, long floor, Transaction transaction) implements Command {
 
 	}
 
-	/** Lets time pass, and is answered with its own place in the log. */
+	/** Command that advances the time, and returns its own log index. */
 	record Tick() implements Command {
 
 	}

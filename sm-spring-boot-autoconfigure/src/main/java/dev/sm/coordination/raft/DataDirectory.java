@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of one member: locked while it is in use, and marked with whose it is, so
- * that it is never used for another member, group or format. Not thread-safe.
+ * Data directory of one member. It is locked while it is in use, and has the identity of
+ * its member, so that no other member, group or format can use it. Not thread-safe.
  */
 final class DataDirectory implements AutoCloseable {
 
@@ -41,11 +41,11 @@ final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Takes a folder, which is created if there is none.
-	 * @param folder the folder
+	 * Opens and locks a data directory, and creates it if there is none.
+	 * @param folder the directory
 	 * @param self the member that it must belong to
-	 * @param configured the members that the configuration names
-	 * @return the folder, to be closed
+	 * @param configured the members in the configuration
+	 * @return the directory, to be closed
 	 */
 	static DataDirectory open(Path folder, MemberAddress self, List<MemberAddress> configured) {
 		FileChannel lockFile = lock(folder);
@@ -74,7 +74,7 @@ final class DataDirectory implements AutoCloseable {
 			lock = file.tryLock();
 		}
 		catch (OverlappingFileLockException ex) {
-			throw refusal(folder, "is in use by this program already", ex);
+			throw refusal(folder, "is already in use by this process", ex);
 		}
 		catch (IOException ex) {
 			throw refusal(folder, "cannot be locked: " + ex, ex);
@@ -147,7 +147,7 @@ final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Which group this member belongs to.
+	 * Returns the group of this member.
 	 * @return the group, or {@code null} if it belongs to none yet
 	 */
 	@Nullable Membership membership() {
@@ -155,10 +155,10 @@ final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Keeps which group this member belongs to.
+	 * Saves the group of this member.
 	 * @param membership the group
 	 * @param self the member
-	 * @throws IOException if it cannot be kept
+	 * @throws IOException if it cannot be saved
 	 */
 	void join(Membership membership, MemberAddress self) throws IOException {
 		Properties properties = new Properties();
@@ -181,8 +181,8 @@ final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Whether the file is unreadable that says in which term this member has voted for
-	 * whom. It is written anew at each vote, which a full disk can spoil.
+	 * Whether the file with this member's last vote and term is unreadable. It is written
+	 * at each vote, which may fail if the disk is full.
 	 */
 	boolean hasLostItsVote() {
 		Membership present = this.membership;
@@ -199,8 +199,8 @@ final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Forgets everything, as if the disk were lost.
-	 * @throws IOException if something cannot be deleted
+	 * Deletes all data, as if the disk were lost.
+	 * @throws IOException if a file cannot be deleted
 	 */
 	void forget() throws IOException {
 		Files.deleteIfExists(this.folder.resolve(MARKER));
@@ -212,12 +212,12 @@ final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	/** The other members, as far as this folder tells. */
+	/** The other members, according to this directory. */
 	List<MemberAddress> peers() {
 		return (this.membership != null) ? this.membership.peers() : List.of();
 	}
 
-	/** Where Ratis keeps its log. */
+	/** The directory of Ratis' log. */
 	Path log() {
 		return this.folder.resolve("log");
 	}
@@ -243,12 +243,12 @@ final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * A group that a member belongs to.
+	 * Group that a member belongs to.
 	 *
 	 * @param group the id of the group
-	 * @param founder whether the group began with this member; if not, the log tells it
-	 * who the members are, and until then it takes part in nothing
-	 * @param peers the members when it came
+	 * @param founder whether the group was bootstrapped with this member; if not, it
+	 * reads the members from the log, and does not vote until then
+	 * @param peers the members when it joined
 	 */
 	record Membership(UUID group, boolean founder, List<MemberAddress> peers) {
 

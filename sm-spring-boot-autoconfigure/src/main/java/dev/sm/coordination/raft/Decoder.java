@@ -6,11 +6,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads what an {@link Encoder} wrote, and refuses everything else. Not thread-safe.
+ * Binary decoder for the output of an {@link Encoder}, which rejects all other input. Not
+ * thread-safe.
  */
 final class Decoder {
 
-	/** The longest text: no value and no key may be longer. */
+	/** The maximum size of a text: no value and no key may be longer. */
 	private static final int MAX_TEXT_BYTES = 1024 * 1024;
 
 	private final InputStream in;
@@ -36,7 +37,7 @@ final class Decoder {
 
 	/**
 	 * Reads a count.
-	 * @param max the largest that can be meant
+	 * @param max the largest valid count
 	 * @return the count
 	 * @throws IOException if it is negative or above the largest
 	 */
@@ -59,7 +60,7 @@ final class Decoder {
 
 	void end() throws IOException {
 		if (this.in.read() >= 0) {
-			throw new IOException("something follows where nothing should");
+			throw new IOException("the input continues after its end");
 		}
 	}
 

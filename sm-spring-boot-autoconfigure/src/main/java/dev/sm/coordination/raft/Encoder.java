@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes numbers and texts in the fewest bytes: numbers seven bits at a time, small ones
- * first; texts as UTF-8 after their length. Not thread-safe.
+ * Compact binary encoder: numbers take seven bits per byte, and texts are UTF-8 after
+ * their length. Not thread-safe.
  */
 final class Encoder {
 

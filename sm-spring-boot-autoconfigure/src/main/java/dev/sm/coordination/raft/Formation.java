@@ -11,15 +11,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a member whose folder is empty does, from what the others say of
- * themselves.
+ * Decision of a member with an empty data directory to found the group or to join it,
+ * based on the responses of the other members.
  * <p>
- * It may be new, or it may have lost its disk, and then it must not vote: it may have
- * promised what it no longer knows. So it founds the group only if a majority of the
- * configured members, itself included, has nothing in its log. If a group has ever
- * decided anything, and fewer than a majority have lost their disks, no such majority
- * exists. In all other cases it joins as a stranger: it is first removed from the group,
- * if it is in there, and then added, which lets it count only once it has caught up.
+ * The member may be new, or it may have lost its disk. Then it must not vote, because it
+ * may have forgotten an earlier vote. So it founds the group only if a majority of the
+ * configured members, itself included, has an empty log. If a group has ever decided
+ * anything, and fewer than a majority have lost their disks, no such majority exists. In
+ * all other cases it joins as a new member: it is first removed from the group, if it is
+ * a member, and then added, so that it votes only once it has caught up.
  */
 final class Formation {
 
@@ -29,9 +29,9 @@ final class Formation {
 	/**
 	 * Decides.
 	 * @param self this member
-	 * @param configured the members that the configuration names
-	 * @param answers what each that answered said, by id
-	 * @return what to do
+	 * @param configured the members in the configuration
+	 * @param answers the responses of the members, by id
+	 * @return the decision
 	 */
 	static Decision decide(MemberAddress self, List<MemberAddress> configured, Map<String, Answer> answers) {
 		UUID founded = groupOf(configured);
@@ -49,7 +49,7 @@ final class Formation {
 			return new Decision(Action.JOIN, running.iterator().next(), "");
 		}
 		if (configured.stream().noneMatch((member) -> member.id().equals(self.id()))) {
-			return Decision.waitFor("no member of the group has answered yet");
+			return Decision.waitFor("no member of the group has responded yet");
 		}
 		beginning.remove(founded);
 		if (!beginning.isEmpty()) {
@@ -64,7 +64,7 @@ final class Formation {
 	}
 
 	/**
-	 * The id of the group that these members found.
+	 * Returns the id of the group that these members found.
 	 * @param members the members, in any order
 	 * @return the id
 	 */
@@ -73,22 +73,22 @@ final class Formation {
 		return UUID.nameUUIDFromBytes(("sm raft group of " + names).getBytes(StandardCharsets.UTF_8));
 	}
 
-	/** What to do. */
+	/** Next step of the member. */
 	enum Action {
 
-		/** Ask again later. */
+		/** Try again later. */
 		WAIT,
 
-		/** Begin a new group with the configured members. */
+		/** Found a new group with the configured members. */
 		FOUND,
 
-		/** Join a group that has begun. */
+		/** Join an existing group. */
 		JOIN
 
 	}
 
 	/**
-	 * What another member says of itself.
+	 * Response of another member.
 	 *
 	 * @param group its group, or {@code null} if it has none
 	 * @param hasLog whether the group has ever had a leader, as far as it knows
@@ -98,11 +98,11 @@ final class Formation {
 	}
 
 	/**
-	 * What was decided.
+	 * Decision of the member.
 	 *
-	 * @param action what to do
+	 * @param action the next step
 	 * @param group the group to found or to join
-	 * @param reason what it waits for
+	 * @param reason why it has to wait
 	 */
 	record Decision(Action action, @Nullable UUID group, String reason) {
 

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Questions and requests about the group itself. Each blocks until it is answered, for
- * seconds at most. Used by one thread at a time.
+ * Client for requests about the membership of the group. Each call blocks until the
+ * response, for seconds at most. Used by one thread at a time.
  */
 final class GroupCalls implements Closeable {
 
@@ -55,9 +55,9 @@ final class GroupCalls implements Closeable {
 	}
 
 	/**
-	 * Asks a member which group it belongs to.
+	 * Asks a member for its group.
 	 * @param member the member
-	 * @return what it says; {@code null} if it does not answer
+	 * @return its response; {@code null} if it does not respond
 	 */
 	Formation.@Nullable Answer ask(RaftPeer member) {
 		RaftPeerId id = member.getId();
@@ -71,7 +71,7 @@ final class GroupCalls implements Closeable {
 			return new Formation.Answer(group.getUuid(), hasLog(info(id, group)));
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("Member {} does not answer", member, ex);
+			logger.debug("Raft member {} does not respond", member, ex);
 			return null;
 		}
 	}
@@ -85,7 +85,7 @@ final class GroupCalls implements Closeable {
 	}
 
 	/**
-	 * Adds a member; nothing happens if it is one already.
+	 * Adds a member; has no effect if it is a member already.
 	 * @param group the group
 	 * @param known members that may know the leader
 	 * @param added the member
@@ -102,7 +102,7 @@ final class GroupCalls implements Closeable {
 	}
 
 	/**
-	 * Removes a member; nothing happens if it is none.
+	 * Removes a member; has no effect if it is not a member.
 	 * @param group the group
 	 * @param known members that may know the leader
 	 * @param removed the id of the member
@@ -140,19 +140,19 @@ final class GroupCalls implements Closeable {
 				if (info.getRoleInfoProto().hasLeaderInfo()) {
 					return List.copyOf(info.getGroup().getPeers());
 				}
-				last = new IOException("there is no leader at present");
+				last = new IOException("the group currently has no leader");
 			}
 			catch (IOException | RuntimeException ex) {
-				last = new IOException("'" + peer.getId() + "' answered: " + RaftCall.explain(ex), ex);
+				last = new IOException("'" + peer.getId() + "' returned: " + RaftCall.explain(ex), ex);
 			}
 		}
 		throw last;
 	}
 
 	/**
-	 * Asks one after the other until the leader has answered. Who cannot be reached, is
-	 * not the leader or belongs to no group (a member that has lost its disk, this one
-	 * perhaps) says nothing about the next.
+	 * Sends a request to one member after the other until the leader has responded. If a
+	 * member cannot be reached, is not the leader or belongs to no group, the next one is
+	 * tried.
 	 */
 	private RaftClientReply byLeader(List<RaftPeer> known, Request request) throws IOException {
 		LinkedHashSet<RaftPeerId> targets = new LinkedHashSet<>();
@@ -170,7 +170,7 @@ final class GroupCalls implements Closeable {
 			catch (IOException | RuntimeException ex) {
 				problem = ex;
 			}
-			last = new IOException("'" + target + "' answered: " + RaftCall.explain(problem), problem);
+			last = new IOException("'" + target + "' returned: " + RaftCall.explain(problem), problem);
 			if (isLeadersRefusal(problem)) {
 				throw last;
 			}
@@ -198,7 +198,7 @@ final class GroupCalls implements Closeable {
 		this.rpc.close();
 	}
 
-	/** Sends a request to one member. */
+	/** Request to one member. */
 	private interface Request {
 
 		RaftClientReply sendTo(RaftPeerId id) throws IOException;

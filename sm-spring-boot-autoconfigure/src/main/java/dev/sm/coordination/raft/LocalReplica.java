@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This instance's copy of the state, as far as the log has been applied here: gives the
- * state its lock, and tells those who wait for an entry or watch. Thread-safe; nobody is
- * called under the lock.
+ * Replica of the state on this instance, up to the last log entry that was applied here.
+ * It locks the state, and notifies watches and callers that wait for an entry.
+ * Thread-safe; no listener is called under the lock.
  */
-final class Replica implements HistoryWatch.Source {
+final class LocalReplica implements HistoryWatch.Source {
 
-	private static final Logger logger = LoggerFactory.getLogger(Replica.class);
+	private static final Logger logger = LoggerFactory.getLogger(LocalReplica.class);
 
 	private final Executor deliveries;
 
@@ -38,20 +38,20 @@ final class Replica implements HistoryWatch.Source {
 
 	private long applied = -1;
 
-	/** How many bytes of commands were applied since the last snapshot. */
+	/** The size of all commands since the last snapshot, in bytes. */
 	private long bytesSinceSnapshot;
 
 	/**
-	 * Makes a copy of nothing.
-	 * @param deliveries tells watches, and may wait for them
+	 * Creates an empty replica.
+	 * @param deliveries notifies watches, and may block on them
 	 */
-	Replica(Executor deliveries) {
+	LocalReplica(Executor deliveries) {
 		this.deliveries = deliveries;
 	}
 
-	Outcome apply(long term, long index, @Nullable Long stamp, Command command, int bytes) {
+	CommandResult apply(long term, long index, @Nullable Long stamp, Command command, int bytes) {
 		List<CompletableFuture<Void>> reached;
-		Outcome outcome;
+		CommandResult outcome;
 		boolean changed;
 		synchronized (this) {
 			long before = this.state.revision();
@@ -65,9 +65,9 @@ final class Replica implements HistoryWatch.Source {
 	}
 
 	/**
-	 * Begins anew from a snapshot, or from nothing.
+	 * Restores the state from a snapshot, or an empty one.
 	 * @param restored the state
-	 * @param index the last entry of the log that is in it, or -1
+	 * @param index the last log entry that it includes, or -1
 	 */
 	void restore(RaftState restored, long index) {
 		List<CompletableFuture<Void>> reached;
@@ -97,7 +97,7 @@ final class Replica implements HistoryWatch.Source {
 	}
 
 	/**
-	 * Waits until an entry of the log has been applied here.
+	 * Returns a stage that completes once a log entry has been applied here.
 	 * @param index the entry
 	 * @return completes then
 	 */
@@ -111,7 +111,7 @@ final class Replica implements HistoryWatch.Source {
 		return reached;
 	}
 
-	/** Forgets those who wait no longer. */
+	/** Removes the callers that no longer wait. */
 	synchronized void forgetDone() {
 		this.waiting.values().forEach((futures) -> futures.removeIf(CompletableFuture::isDone));
 		this.waiting.values().removeIf(List::isEmpty);
@@ -122,12 +122,12 @@ final class Replica implements HistoryWatch.Source {
 	}
 
 	/**
-	 * Reads if an entry of the log has been applied here. It may have been once and not
-	 * be any more, while a copy is made anew.
-	 * @param <T> what is read
+	 * Reads the state if a log entry has been applied here. While the replica is rebuilt,
+	 * an entry may be missing that was applied before.
+	 * @param <T> the type of the result
 	 * @param index the entry
-	 * @param reader reads
-	 * @return gives what was read; {@code null} if the entry has not been applied
+	 * @param reader reads the state
+	 * @return supplies the result; {@code null} if the entry has not been applied
 	 */
 	synchronized <T extends @Nullable Object> @Nullable Supplier<T> readAt(long index, Function<RaftState, T> reader) {
 		if (index > this.applied) {
@@ -143,9 +143,9 @@ final class Replica implements HistoryWatch.Source {
 	}
 
 	/**
-	 * Whether so much has been applied that the log should give way to a snapshot.
-	 * @param bytes how much that is
-	 * @return whether it has; once only
+	 * Whether a new snapshot is due, so that the log can be truncated.
+	 * @param bytes the size of the commands after which one is due
+	 * @return whether it is due; {@code true} once only
 	 */
 	synchronized boolean isDueForSnapshot(long bytes) {
 		boolean due = this.bytesSinceSnapshot >= bytes;
@@ -180,7 +180,10 @@ final class Replica implements HistoryWatch.Source {
 		}
 	}
 
-	/** What this copy has told may not be what the group decided. */
+	/**
+	 * Ends all watches with a gap, because this replica may have reported changes that
+	 * the group did not commit.
+	 */
 	void loseWatches() {
 		this.watches.forEach(HistoryWatch::lose);
 	}

@@ -6,32 +6,31 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time of the log: the sum of what the leaders' clocks measured between entries of
- * their own term. No clock is ever compared with another, so only the rate of clocks
- * matters, and this time runs at most as fast as the fastest leader's. It stands still
- * over a change of leader, and passes by {@link #MAX_STEP} at most from one entry to the
- * next: a leader that was stopped and goes on has not let anybody renew meanwhile. Not
- * thread-safe.
+ * Clock of the log, which sums the time that each leader measured between the entries of
+ * its own term. It never compares clocks of different instances, so only their rate
+ * matters, and it runs at most as fast as that of the fastest leader. It stands still
+ * during a change of leader, and advances by {@link #MAX_STEP} at most per entry: because
+ * no session can be renewed while a leader is paused. Not thread-safe.
  */
 final class LogClock {
 
-	/** By how much time passes at most from one entry to the next, in nanoseconds. */
+	/** The maximum time between two entries, in nanoseconds. */
 	static final long MAX_STEP = Duration.ofSeconds(1).toNanos();
 
 	/** The term of the last entry. */
 	private long term = -1;
 
-	/** The leader's clock at the last entry of this term that has a reading of it. */
+	/** The leader's clock at the last entry of this term that has a timestamp. */
 	private @Nullable Long stamp;
 
 	private long time;
 
 	/**
-	 * Lets the time pass that lies between the last entry and this one.
+	 * Adds the time between the last entry and this one.
 	 * @param term the term of the entry
-	 * @param stamp what its leader's clock showed in this term, in nanoseconds, or
-	 * {@code null} if the entry does not tell
-	 * @return whether the term is another one
+	 * @param stamp the leader's clock in this term, in nanoseconds, or {@code null} if
+	 * the entry has none
+	 * @return whether the term has changed
 	 */
 	boolean pass(long term, @Nullable Long stamp) {
 		boolean changed = term != this.term;
@@ -52,7 +51,7 @@ final class LogClock {
 	}
 
 	/**
-	 * The time of the log.
+	 * Returns the time of the log.
 	 * @return nanoseconds since its first entry
 	 */
 	long now() {
@@ -60,10 +59,10 @@ final class LogClock {
 	}
 
 	/**
-	 * Whether a leader must write an entry so that time passes as it should.
+	 * Whether a leader must write an entry to advance the time.
 	 * @param term the term of the leader
 	 * @param stamp its clock
-	 * @param deadline a time of the log at which something is due
+	 * @param deadline a time of the log at which an event is due
 	 * @return whether it must
 	 */
 	boolean isDue(long term, long stamp, long deadline) {

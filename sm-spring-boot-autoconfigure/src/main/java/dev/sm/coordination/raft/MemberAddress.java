@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * A member of the group, written as {@code host:port}, or as {@code id@host:port} if its
- * id is another one.
+ * Address of a group member, written as {@code host:port}, or as {@code id@host:port} if
+ * its id is different.
  *
  * @param id identifies it in the group
  * @param host its host, an IPv6 address in brackets
@@ -25,8 +25,8 @@ record MemberAddress(String id, String host, int port) {
 		.compile("(?:([\\p{Alnum}._\\-]{1,100})@)?([\\p{Alnum}.\\-_]{1,253}|\\[[\\p{XDigit}:.%]+]):(\\d{1,5})");
 
 	/**
-	 * Reads an address.
-	 * @param name what the setting is called, for people
+	 * Parses an address.
+	 * @param name the name of the setting, for messages
 	 * @param text the address
 	 * @return the address
 	 * @throws IllegalArgumentException if it has another form
@@ -44,8 +44,8 @@ record MemberAddress(String id, String host, int port) {
 	}
 
 	/**
-	 * Reads several addresses.
-	 * @param name what the setting is called, for people
+	 * Parses several addresses.
+	 * @param name the name of the setting, for messages
 	 * @param texts the addresses
 	 * @return the addresses, each with an id of its own
 	 * @throws IllegalArgumentException if one has another form, or two have one id
@@ -81,8 +81,8 @@ record MemberAddress(String id, String host, int port) {
 	}
 
 	/**
-	 * Whether only this host can reach the address. A host that is not known is taken for
-	 * another one.
+	 * Whether only this host can reach the address. An unknown host counts as a remote
+	 * one.
 	 */
 	boolean isLoopback() {
 		try {

@@ -13,14 +13,14 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * Lets one message of another member at a time into Ratis' server. Ratis looks at its
- * term and at what the entries follow under a lock, and adds them to the log outside it:
- * between the two, a vote could be given to a candidate that lacks them, or a later
- * leader's entries be taken back. Thread-safe.
+ * Interceptor that lets one message at a time from other members into Ratis' server.
+ * Ratis checks the term and the previous entry under a lock, but appends the new entries
+ * outside it. Without the interceptor, it could vote for a candidate that lacks them in
+ * between, or remove a later leader's entries. Thread-safe.
  */
 final class MemberMessages implements GrpcServices.Customizer, ServerInterceptor {
 
-	/** The others change nothing. */
+	/** The methods that change the state of the server. */
 	private static final Set<String> ORDERED = Set.of("appendEntries", "installSnapshot", "requestVote",
 			"startLeaderElection");
 
@@ -40,10 +40,10 @@ final class MemberMessages implements GrpcServices.Customizer, ServerInterceptor
 	}
 
 	/**
-	 * Takes the lock for what may call the server: streams do with each message, other
-	 * calls once all of the request is there.
+	 * Listener that takes the lock before it calls the server: for each message of a
+	 * stream, otherwise once the request is complete.
 	 *
-	 * @param <A> the message
+	 * @param <A> the type of the message
 	 */
 	private final class OneAtATime<A> extends SimpleForwardingServerCallListener<A> {
 

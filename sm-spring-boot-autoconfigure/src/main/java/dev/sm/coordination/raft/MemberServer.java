@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' server of this member, which may fail and be opened anew. Thread-safe, but for
- * {@link #open} and {@link #close}, which one thread at a time may call.
+ * Ratis server of this member, which can be opened again after a failure. Thread-safe,
+ * except for {@link #open} and {@link #close}, which only one thread at a time may call.
  */
 final class MemberServer {
 
@@ -26,7 +26,7 @@ final class MemberServer {
 
 	private final MemberAddress self;
 
-	private final Replica replica;
+	private final LocalReplica replica;
 
 	private final LongSupplier clock;
 
@@ -36,7 +36,7 @@ final class MemberServer {
 
 	private volatile @Nullable String failure;
 
-	MemberServer(RaftCoordinationStore.Settings settings, Replica replica, LongSupplier clock) {
+	MemberServer(RaftCoordinationStore.Settings settings, LocalReplica replica, LongSupplier clock) {
 		this.settings = settings;
 		this.self = settings.member();
 		this.replica = replica;
@@ -63,9 +63,9 @@ final class MemberServer {
 	}
 
 	/**
-	 * The group as a member begins in it: who came later has to learn from the log who
-	 * the members are.
-	 * @param membership what the folder says
+	 * Returns the initial group of a member. A member that joined later reads the members
+	 * from the log.
+	 * @param membership the group in the data directory
 	 * @return the group
 	 */
 	static RaftGroup group(DataDirectory.Membership membership) {
@@ -81,7 +81,7 @@ final class MemberServer {
 	void failed(Throwable cause) {
 		if (this.failure == null) {
 			this.failure = "its log failed: " + RaftCall.explain(cause);
-			logger.error("Raft member {} cannot go on, and will be opened anew: {}", this.self, this.failure);
+			logger.error("Raft member {} failed. Restarting it: {}", this.self, this.failure);
 		}
 	}
 
@@ -89,7 +89,7 @@ final class MemberServer {
 		this.failure = "it cannot be opened: " + RaftCall.explain(cause);
 	}
 
-	/** Whether it has failed; looks at it first. */
+	/** Whether it has failed; checks the server first. */
 	boolean hasFailed() {
 		RaftServer.Division division = division();
 		if (this.failure == null && division != null) {
@@ -124,7 +124,7 @@ final class MemberServer {
 			return (present != null && id != null) ? present.getDivision(id) : null;
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("Raft member {} has no group at present", this.self, ex);
+			logger.debug("Raft member {} currently has no group", this.self, ex);
 			return null;
 		}
 	}

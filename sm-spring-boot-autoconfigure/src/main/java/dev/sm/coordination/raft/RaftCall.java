@@ -3,8 +3,8 @@ package dev.sm.coordination.raft;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.coordination.CoordinationException;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -12,9 +12,9 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request, sent to whoever this member takes for the leader, and again, until there
- * is an answer or the time is up. It may arrive more than once: the state recognises a
- * commit, and the others do no more the second time. Thread-safe.
+ * Request to the presumed leader, repeated until there is a response or a timeout. It may
+ * arrive more than once: the state recognizes repeated commits, and other requests have
+ * no effect the second time. Thread-safe.
  */
 final class RaftCall {
 
@@ -30,7 +30,7 @@ final class RaftCall {
 
 	private final long deadline;
 
-	private final CompletableFuture<Outcome> result = new CompletableFuture<>();
+	private final CompletableFuture<CommandResult> result = new CompletableFuture<>();
 
 	private int attempts;
 
@@ -43,7 +43,7 @@ final class RaftCall {
 		this.deadline = driver.nanoTime() + driver.requestTimeout().toNanos();
 	}
 
-	CompletableFuture<Outcome> start() {
+	CompletableFuture<CommandResult> start() {
 		if (!this.driver.later(this.driver.requestTimeout(), this::expire)) {
 			this.result.completeExceptionally(this.driver.closedException());
 			return this.result;
@@ -53,11 +53,11 @@ final class RaftCall {
 	}
 
 	private void expire() {
-		this.result.completeExceptionally(new CoordinationException(this.driver + " did not answer '" + this.name
+		this.result.completeExceptionally(new CoordinationException(this.driver + " did not respond to '" + this.name
 				+ "' within " + this.driver.requestTimeout() + ": " + this.problem));
 	}
 
-	/** Fails if it is not done. */
+	/** Fails the request if it is not complete. */
 	void abandon() {
 		this.result.completeExceptionally(this.driver.closedException());
 	}
@@ -69,7 +69,7 @@ final class RaftCall {
 		String obstacle = this.driver.obstacle();
 		RaftPeerId leader = (obstacle == null) ? this.driver.leader() : null;
 		if (leader == null) {
-			retry(this.attempts, (obstacle != null) ? obstacle : "there is no leader at present");
+			retry(this.attempts, (obstacle != null) ? obstacle : "the group currently has no leader");
 			return;
 		}
 		this.attempts++;
@@ -80,8 +80,8 @@ final class RaftCall {
 	}
 
 	/**
-	 * A leader that is slow is waited for: asked twice, it would only be slower. But it
-	 * may have stopped, and then another one takes the same request.
+	 * Checks whether a slow leader is still running. A second request would only make it
+	 * slower. But it may have stopped, and then the new leader gets the same request.
 	 */
 	private synchronized void watchLeader(int attempt, RaftPeerId leader) {
 		if (attempt != this.attempts || this.result.isDone()) {
@@ -92,7 +92,7 @@ final class RaftCall {
 			attempt();
 			return;
 		}
-		this.problem = "'" + leader + "' has not answered";
+		this.problem = "'" + leader + "' has not responded";
 		this.driver.later(CHECK, () -> watchLeader(attempt, leader));
 	}
 
@@ -107,8 +107,7 @@ final class RaftCall {
 
 	private void answered(int attempt, RaftPeerId leader, @Nullable RaftClientReply reply,
 			@Nullable Throwable failure) {
-		Throwable problem = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
-				: failure;
+		Throwable problem = (failure != null) ? Futures.unwrap(failure) : null;
 		if (reply != null && reply.isSuccess()) {
 			succeed(reply);
 			return;
@@ -121,7 +120,7 @@ final class RaftCall {
 					new CoordinationException(this.driver + " refused '" + this.name + "': " + explain(refusal)));
 			return;
 		}
-		retry(attempt, "'" + leader + "' answered: " + explain(problem));
+		retry(attempt, "'" + leader + "' returned: " + explain(problem));
 	}
 
 	private void succeed(RaftClientReply reply) {
@@ -130,7 +129,7 @@ final class RaftCall {
 		}
 		catch (IOException | RuntimeException ex) {
 			this.result.completeExceptionally(
-					new CoordinationException("the answer to '" + this.name + "' cannot be read", ex));
+					new CoordinationException("the response to '" + this.name + "' cannot be read", ex));
 		}
 	}
 

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
@@ -26,16 +27,16 @@ import dev.sm.coordination.WatchListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordination store that the instances form among themselves: this instance is a
- * member of a Raft group, and has the whole state in memory and its log on disk. Writes
- * and reads need a majority of the members. Sessions end by a time that the log carries;
- * a new leader gives each its full time to live again.
+ * Coordination store embedded in the instances, which form a Raft group. Each member has
+ * the whole state in memory and its log on disk. Writes and reads need a majority of the
+ * members. Sessions expire by the clock of the log; after a change of leader, each gets
+ * its full TTL again.
  * <p>
- * A member that finds an empty folder founds the group together with a majority of the
- * configured members if none of them knows of one, and joins it otherwise. It does so in
- * the background and tries on for as long as it is open; until then, calls wait for it up
- * to the request timeout. While this member's own log cannot be written, its calls fail,
- * so that whatever it holds goes to others. Thread-safe.
+ * A member with an empty data directory founds the group together with a majority of the
+ * configured members if none of them belongs to one, and joins the group otherwise. It
+ * does so in the background and keeps retrying while it is open; until then, calls wait
+ * up to the request timeout. While this member cannot write its log, its calls fail, so
+ * that other instances take over its shards. Thread-safe.
  */
 public final class RaftCoordinationStore implements CoordinationStore {
 
@@ -44,9 +45,10 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	private volatile boolean closed;
 
 	/**
-	 * Opens the store: takes the folder and the address, and goes on in the background.
-	 * @param settings which member of which group this is
-	 * @throws RefusedException if the folder or the address cannot be used
+	 * Opens the store: locks the data directory, binds the address, and continues in the
+	 * background.
+	 * @param settings the settings of this member
+	 * @throws RefusedException if the directory or the address cannot be used
 	 */
 	public RaftCoordinationStore(Settings settings) {
 		this(RaftDriver.open(settings));
@@ -57,7 +59,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * Opens another view of this member, which lives until all are closed.
+	 * Opens another view of this member, which runs until all are closed.
 	 * @return the view, to be closed
 	 */
 	RaftCoordinationStore share() {
@@ -68,13 +70,13 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
 		String id = this.driver.newSessionId();
-		return Stages.map(write("open session", new Command.Open(id, ttl.toNanos())), (outcome) -> session(id, ttl));
+		return Futures.map(write("open session", new Command.Open(id, ttl.toNanos())), (outcome) -> session(id, ttl));
 	}
 
 	/**
-	 * A session that was opened elsewhere.
+	 * Returns a session that another instance has opened.
 	 * @param id its id
-	 * @param ttl its time to live
+	 * @param ttl its TTL
 	 * @return the session, which may have ended
 	 */
 	public Session session(String id, Duration ttl) {
@@ -82,7 +84,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * How long a session lives if it is not renewed.
+	 * Returns the remaining time of a session unless it is renewed.
 	 * @param id its id
 	 * @return the time; {@code null} if it has ended
 	 */
@@ -107,10 +109,10 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * Reads all keys below a prefix as far as this member knows them, without asking the
-	 * others: at once, also without a majority, and possibly old.
+	 * Reads all keys below a prefix from this member's replica, without a request to the
+	 * others. This never blocks and needs no majority, but the result may be stale.
 	 * @param prefix the prefix, without trailing slash
-	 * @return the entries and the revision of this member's copy
+	 * @return the entries and the revision of this replica
 	 */
 	public Snapshot listStale(String prefix) {
 		Keys.check(prefix);
@@ -122,8 +124,9 @@ public final class RaftCoordinationStore implements CoordinationStore {
 		if (this.closed) {
 			return CompletableFuture.failedStage(this.driver.closedException());
 		}
-		return Stages.map(this.driver.commit(transaction),
-				(outcome) -> new CommitResult(accepted(outcome).kind() == Outcome.Kind.APPLIED, outcome.revision()));
+		return Futures.map(this.driver.commit(transaction),
+				(outcome) -> new CommitResult(accepted(outcome).kind() == CommandResult.Kind.APPLIED,
+						outcome.revision()));
 	}
 
 	@Override
@@ -133,26 +136,26 @@ public final class RaftCoordinationStore implements CoordinationStore {
 
 	/**
 	 * Adds a member to the group, which must be running and waiting for it. A member that
-	 * starts with the address of another one among its peers does so by itself.
+	 * starts with another member's address in its peers does so itself.
 	 * @param member the new member, as {@code host:port} or {@code id@host:port}
-	 * @return completes when it counts
+	 * @return completes when it can vote
 	 */
 	public CompletionStage<Void> add(String member) {
 		return this.driver.group().add(MemberAddress.of("member", member));
 	}
 
 	/**
-	 * Removes a member from the group, or nothing if it is none. It can come back by
-	 * starting again.
+	 * Removes a member from the group; has no effect if it is not a member. It can join
+	 * again after a restart.
 	 * @param id its id
-	 * @return completes when it does not count any more
+	 * @return completes when it can no longer vote
 	 */
 	public CompletionStage<Void> remove(String id) {
 		return this.driver.group().remove(id);
 	}
 
 	/**
-	 * This member.
+	 * Returns the id of this member.
 	 * @return its id
 	 */
 	public String memberId() {
@@ -160,16 +163,16 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * The group as this member sees it.
-	 * @return its members, as {@code host:port} or {@code id@host:port}; empty until it
-	 * belongs to one
+	 * Returns the members of the group as this member sees it.
+	 * @return its members, as {@code host:port} or {@code id@host:port}; empty until this
+	 * member belongs to a group
 	 */
 	public List<String> members() {
 		return this.driver.members();
 	}
 
 	/**
-	 * Who leads the group, as far as this member knows.
+	 * Returns the leader of the group, as far as this member knows.
 	 * @return its id, or {@code null}
 	 */
 	public @Nullable String leader() {
@@ -185,18 +188,18 @@ public final class RaftCoordinationStore implements CoordinationStore {
 		this.driver.group().snapshot();
 	}
 
-	CompletionStage<Outcome> write(String name, Command command) {
+	CompletionStage<CommandResult> write(String name, Command command) {
 		if (this.closed) {
 			return CompletableFuture.failedStage(this.driver.closedException());
 		}
-		return Stages.map(this.driver.write(name, command), this::accepted);
+		return Futures.map(this.driver.write(name, command), this::accepted);
 	}
 
-	private Outcome accepted(Outcome outcome) {
-		if (outcome.kind() == Outcome.Kind.SESSION_LOST) {
+	private CommandResult accepted(CommandResult outcome) {
+		if (outcome.kind() == CommandResult.Kind.SESSION_LOST) {
 			throw new SessionLostException(outcome.text());
 		}
-		if (outcome.kind() == Outcome.Kind.REFUSED) {
+		if (outcome.kind() == CommandResult.Kind.REFUSED) {
 			throw new CoordinationException(this.driver + " refused a request: " + outcome.text());
 		}
 		return outcome;
@@ -206,7 +209,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 		if (this.closed) {
 			return CompletableFuture.failedStage(this.driver.closedException());
 		}
-		return Stages.map(this.driver.read(reader), (value) -> value);
+		return Futures.map(this.driver.read(reader), (value) -> value);
 	}
 
 	@Override
@@ -226,7 +229,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * The folder or the address of a member cannot be used.
+	 * Thrown when the data directory or the address of a member cannot be used.
 	 */
 	@SuppressWarnings("serial")
 	public static final class RefusedException extends CoordinationException {
@@ -238,29 +241,29 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	}
 
 	/**
-	 * Keys and trust for TLS between members, in both directions.
+	 * Keys and trust for mutual TLS between members.
 	 *
-	 * @param keyManager what this member shows
-	 * @param trustManager whom it believes
+	 * @param keyManager the certificate of this member
+	 * @param trustManager the trusted certificates
 	 */
 	public record Tls(KeyManager keyManager, TrustManager trustManager) {
 
 	}
 
 	/**
-	 * Which member of which group this is.
+	 * Settings of a group member.
 	 *
-	 * @param self this member: {@code host:port} that it listens on and that the others
-	 * reach it at, or {@code id@host:port}
-	 * @param peers the members that the group is founded with, in the same form, this one
-	 * among them; or, to join a group that exists, some of its members
-	 * @param dataDir the folder of this member's log, for it alone
-	 * @param tls keys and trust, or {@code null} to talk without TLS
-	 * @param insecure whether members on other hosts may talk without TLS
-	 * @param requestTimeout how long one request may take; should be shorter than the
+	 * @param self this member: {@code host:port} on which it listens and others reach it,
+	 * or {@code id@host:port}
+	 * @param peers the members that found the group, in the same form, including this
+	 * one; or, to join an existing group, some of its members
+	 * @param dataDir the data directory of this member, for it alone
+	 * @param tls keys and trust, or {@code null} for no TLS
+	 * @param insecure whether members on other hosts may connect without TLS
+	 * @param requestTimeout the timeout of one request; should be shorter than the
 	 * interval of session renewals
-	 * @param electionTimeout after how long without a leader a member asks to be elected,
-	 * at the earliest; at the latest after twice that time
+	 * @param electionTimeout the minimum time without a leader after which a member
+	 * starts an election; the maximum is twice that
 	 */
 	public record Settings(String self, List<String> peers, Path dataDir, @Nullable Tls tls, boolean insecure,
 			Duration requestTimeout, Duration electionTimeout) {
@@ -277,7 +280,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 			for (MemberAddress member : all) {
 				if (tls == null && !insecure && !member.isLoopback()) {
 					throw new IllegalArgumentException("member '" + member
-							+ "' of raft is on another host, and members there must talk by TLS: name an SSL bundle, "
+							+ "' of raft is on another host, which requires TLS: set an SSL bundle, "
 							+ "or set 'insecure' to true if the network is trusted");
 				}
 			}

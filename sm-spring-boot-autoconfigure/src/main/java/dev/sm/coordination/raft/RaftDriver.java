@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.concurrent.DaemonThreads;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.HistoryWatch;
 import dev.sm.coordination.Transaction;
@@ -35,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives one member its clock and threads: sends requests to the leader, and while it is
- * the leader itself, lets time pass for sessions that are due. Thread-safe; nothing that
- * callers call blocks, except the end.
+ * Driver of one member, which has its clock and threads. It sends requests to the leader,
+ * and advances the time for sessions while this member is the leader. Thread-safe, and
+ * never blocks its callers except on close.
  */
 final class RaftDriver {
 
@@ -51,7 +52,7 @@ final class RaftDriver {
 
 	private final MemberAddress self;
 
-	private final Replica replica;
+	private final LocalReplica replica;
 
 	private final ScheduledThreadPoolExecutor timer;
 
@@ -86,7 +87,7 @@ final class RaftDriver {
 		this.timer.setRemoveOnCancelPolicy(true);
 		this.senders = pool("sender");
 		this.deliveries = pool("watch");
-		this.replica = new Replica(this.deliveries);
+		this.replica = new LocalReplica(this.deliveries);
 		this.group = new RaftGroupDriver(settings, this.replica, daemons("group"));
 	}
 
@@ -104,11 +105,7 @@ final class RaftDriver {
 	}
 
 	private ThreadFactory daemons(String what) {
-		return (task) -> {
-			Thread thread = new Thread(task, "sm-raft-" + what + "-" + this.settings.member().port());
-			thread.setDaemon(true);
-			return thread;
-		};
+		return DaemonThreads.named("sm-raft-" + what + "-" + this.settings.member().port());
 	}
 
 	private ThreadPoolExecutor pool(String what) {
@@ -135,15 +132,15 @@ final class RaftDriver {
 		}
 		catch (RuntimeException ex) {
 			// an exception would end the ticks for good
-			logger.error("Ending sessions that are due failed", ex);
+			logger.error("Could not expire sessions", ex);
 		}
 	}
 
-	CompletableFuture<Outcome> write(String name, Command command) {
+	CompletableFuture<CommandResult> write(String name, Command command) {
 		return call(name, Codec.encode(command));
 	}
 
-	CompletableFuture<Outcome> commit(Transaction transaction) {
+	CompletableFuture<CommandResult> commit(Transaction transaction) {
 		long number;
 		byte[] command;
 		synchronized (this.outstanding) {
@@ -151,15 +148,15 @@ final class RaftDriver {
 			this.outstanding.add(number);
 			command = Codec.encode(new Command.Commit(this.client, number, this.outstanding.first(), transaction));
 		}
-		CompletableFuture<Outcome> outcome = call("commit", command);
+		CompletableFuture<CommandResult> outcome = call("commit", command);
 		outcome.whenComplete((result, failure) -> this.outstanding.remove(number));
 		return outcome;
 	}
 
-	private CompletableFuture<Outcome> call(String name, byte[] message) {
+	private CompletableFuture<CommandResult> call(String name, byte[] message) {
 		RaftCall call = new RaftCall(this, name, message);
 		this.calls.add(call);
-		CompletableFuture<Outcome> outcome = call.start();
+		CompletableFuture<CommandResult> outcome = call.start();
 		outcome.whenComplete((result, failure) -> this.calls.remove(call));
 		if (this.closed) {
 			call.abandon();
@@ -168,11 +165,11 @@ final class RaftDriver {
 	}
 
 	/**
-	 * Reads once this member's copy has all that the group had decided when this was
-	 * asked.
-	 * @param <T> what is read
-	 * @param reader reads
-	 * @return what was read
+	 * Reads the state once this replica has everything that the group had committed at
+	 * the time of the call.
+	 * @param <T> the type of the result
+	 * @param reader reads the state
+	 * @return the result
 	 */
 	<T extends @Nullable Object> CompletableFuture<T> read(Function<RaftState, T> reader) {
 		CompletableFuture<T> result = new CompletableFuture<>();
@@ -184,10 +181,10 @@ final class RaftDriver {
 				readAt(index, reader, result);
 			}
 		});
-		// after that of the entry, which can tell more
-		boolean waits = result.isDone()
-				|| later(requestTimeout(), () -> result.completeExceptionally(new CoordinationException(
-						this + " did not answer 'read' within " + requestTimeout() + ": " + this.barrier.obstacle())));
+		// after that of the entry, which has more details
+		boolean waits = result.isDone() || later(requestTimeout(), () -> result
+			.completeExceptionally(new CoordinationException(
+					this + " did not respond to 'read' within " + requestTimeout() + ": " + this.barrier.obstacle())));
 		if (!waits) {
 			result.completeExceptionally(closedException());
 		}
@@ -211,10 +208,10 @@ final class RaftDriver {
 
 	/**
 	 * Sends a request once.
-	 * @param target whom to ask
+	 * @param target the member
 	 * @param message the request
-	 * @param deadline after which it is not sent any more
-	 * @return the answer
+	 * @param deadline the time after which it is no longer sent
+	 * @return the response
 	 */
 	CompletableFuture<RaftClientReply> submit(RaftPeerId target, byte[] message, long deadline) {
 		Message content = Message.valueOf(ByteString.copyFrom(message));
@@ -242,7 +239,7 @@ final class RaftDriver {
 	}
 
 	/**
-	 * Why this member cannot do anything at present.
+	 * Returns why this member currently cannot serve requests.
 	 * @return the reason, or {@code null}
 	 */
 	@Nullable String obstacle() {
@@ -274,7 +271,10 @@ final class RaftDriver {
 		return watch;
 	}
 
-	/** This copy may lag, or the store never was where the watch begins. */
+	/**
+	 * Checks the start revision of a watch: this replica may lag, or the store never had
+	 * the revision.
+	 */
 	private void check(HistoryWatch watch) {
 		read(RaftState::revision).whenComplete((revision, failure) -> {
 			if (failure == null) {
@@ -310,7 +310,7 @@ final class RaftDriver {
 		return this.settings.requestTimeout();
 	}
 
-	Replica replica() {
+	LocalReplica replica() {
 		return this.replica;
 	}
 
@@ -355,9 +355,9 @@ final class RaftDriver {
 	}
 
 	/**
-	 * A watch and who began it.
+	 * Watch with its owner.
 	 *
-	 * @param owner who began it
+	 * @param owner the caller that started it
 	 * @param watch the watch
 	 */
 	private record View(Object owner, HistoryWatch watch) {

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs Ratis' server: founds or joins the group, opens the server anew when it has
- * failed, and lets snapshots be taken. One thread does all that takes time. Thread-safe.
+ * Driver of the Ratis server: it founds or joins the group, restarts a failed server, and
+ * takes snapshots. One thread runs all blocking operations. Thread-safe.
  */
 final class RaftGroupDriver {
 
@@ -44,14 +44,14 @@ final class RaftGroupDriver {
 
 	private static final Duration ROUND = Duration.ofMillis(200);
 
-	/** How much log makes a snapshot worth its while. */
+	/** The size of the log after which a snapshot is taken. */
 	private static final long BYTES_PER_SNAPSHOT = 64L * 1024 * 1024;
 
 	private final RaftCoordinationStore.Settings settings;
 
 	private final MemberAddress self;
 
-	private final Replica replica;
+	private final LocalReplica replica;
 
 	private final ScheduledThreadPoolExecutor worker;
 
@@ -67,7 +67,7 @@ final class RaftGroupDriver {
 
 	private volatile @Nullable GroupCalls groupCalls;
 
-	private volatile String formation = "it has not asked the other members yet";
+	private volatile String formation = "it has not contacted the other members yet";
 
 	private volatile boolean member;
 
@@ -77,7 +77,7 @@ final class RaftGroupDriver {
 
 	private volatile boolean closed;
 
-	RaftGroupDriver(RaftCoordinationStore.Settings settings, Replica replica, ThreadFactory threads) {
+	RaftGroupDriver(RaftCoordinationStore.Settings settings, LocalReplica replica, ThreadFactory threads) {
 		this.settings = settings;
 		this.self = settings.member();
 		this.replica = replica;
@@ -86,7 +86,7 @@ final class RaftGroupDriver {
 	}
 
 	/**
-	 * Takes the folder and the address, and begins.
+	 * Locks the data directory, binds the address, and starts.
 	 */
 	void start() {
 		keepTheProcess();
@@ -110,8 +110,8 @@ final class RaftGroupDriver {
 	}
 
 	/**
-	 * Keeps Ratis from ending the process when an address is in use or any thread of the
-	 * application throws, which is what it does as a server of its own.
+	 * Prevents Ratis from ending the process when an address is in use or any thread of
+	 * the application throws. As a standalone server, it does that.
 	 */
 	private static void keepTheProcess() {
 		Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
@@ -121,7 +121,7 @@ final class RaftGroupDriver {
 		Thread.setDefaultUncaughtExceptionHandler(before);
 	}
 
-	/** Ratis would end the process if the address is in use. */
+	/** Checks that the address is free, because Ratis would end the process otherwise. */
 	private void checkAddress() {
 		InetAddress host = this.self.isLoopback() ? InetAddress.getLoopbackAddress() : null;
 		try (ServerSocket socket = new ServerSocket()) {
@@ -153,7 +153,7 @@ final class RaftGroupDriver {
 		}
 		catch (IOException | RuntimeException ex) {
 			this.formation = RaftCall.explain(ex);
-			logger.debug("Raft member {} will try again", this.self, ex);
+			logger.debug("Raft member {} could not join its group. Retrying", this.self, ex);
 		}
 	}
 
@@ -169,20 +169,21 @@ final class RaftGroupDriver {
 		}
 		try {
 			openServer();
-			logger.info("Raft member {} is open again", this.self);
+			logger.info("Raft member {} has recovered", this.self);
 		}
 		catch (IOException | RuntimeException ex) {
 			this.server.cannotBeOpened(ex);
-			logger.debug("Raft member {} cannot be opened", this.self, ex);
+			logger.debug("Could not start Raft member {}", this.self, ex);
 		}
 	}
 
 	/**
-	 * Who cannot tell whom it voted for must not vote, like one that has lost its disk.
+	 * Opens the server. A member that has lost its vote record must not vote, like one
+	 * that has lost its disk.
 	 */
 	private void openServer() throws IOException {
 		if (this.settings.members().size() > 1 && directory().hasLostItsVote()) {
-			logger.warn("Raft member {} does not know any more whom it voted for: it begins anew", this.self);
+			logger.warn("Raft member {} lost its vote record. It is rejoining the group", this.self);
 			directory().forget();
 			this.member = false;
 			this.askAt = 0;
@@ -221,7 +222,7 @@ final class RaftGroupDriver {
 			.groupManagement(GroupManagementRequest.newAdd(this.clientId, this.self.peer().getId(),
 					this.callIds.incrementAndGet(), group, false));
 		if (!reply.isSuccess()) {
-			IOException problem = new IOException("the group cannot be begun", reply.getException());
+			IOException problem = new IOException("the group cannot be bootstrapped", reply.getException());
 			this.server.failed(problem);
 			throw problem;
 		}
@@ -230,7 +231,10 @@ final class RaftGroupDriver {
 				membership.group());
 	}
 
-	/** Until the others count this member, and a leader talks to it. */
+	/**
+	 * Joins the group, which is done when the others have added this member and a leader
+	 * has contacted it.
+	 */
 	private void join() throws IOException {
 		RaftServer.Division division = division();
 		RaftGroupId id = this.server.group();
@@ -243,10 +247,10 @@ final class RaftGroupDriver {
 			logger.info("Raft member {} is in group {} of {}", this.self, id.getUuid(), members());
 			return;
 		}
-		this.formation = "no leader of its group has answered yet";
+		this.formation = "no leader of its group has responded yet";
 		long now = System.nanoTime();
 		if (this.askAt == 0) {
-			// a founder need not ask, and nobody must while a leader is being elected
+			// a founder need not ask, and no member may ask during an election
 			this.askAt = now + (listed ? Duration.ofSeconds(10).toNanos() : 0);
 		}
 		if (now - this.askAt >= 0) {
@@ -375,9 +379,9 @@ final class RaftGroupDriver {
 		Closing.close(this.requests);
 		Closing.close(this.groupCalls);
 		try {
-			// what it waits for ends with the connections
+			// its pending operations end with the connections
 			if (!this.worker.awaitTermination(5, TimeUnit.SECONDS)) {
-				logger.warn("Raft member {} does not stop what it does for its group", this.self);
+				logger.warn("Raft member {} did not stop in time", this.self);
 			}
 		}
 		catch (InterruptedException ex) {
@@ -390,7 +394,7 @@ final class RaftGroupDriver {
 		}
 	}
 
-	/** Changes the group. */
+	/** Change of the group. */
 	private interface Change {
 
 		void make(RaftGroupId id) throws IOException;

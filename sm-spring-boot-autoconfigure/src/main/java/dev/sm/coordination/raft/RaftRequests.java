@@ -15,8 +15,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Requests to the state, and the connections to other members that they go over.
- * Thread-safe.
+ * Client for requests to other members, with its connections. Thread-safe.
  */
 final class RaftRequests implements Closeable {
 
@@ -44,12 +43,12 @@ final class RaftRequests implements Closeable {
 	}
 
 	/**
-	 * Sends a request and waits for its answer, for the request timeout at most.
+	 * Sends a request and waits for its response, for the request timeout at most.
 	 * @param group the group
-	 * @param target whom to ask
+	 * @param target the member
 	 * @param type the kind of request
 	 * @param content the request
-	 * @return the answer
+	 * @return the response
 	 * @throws IOException if there is none
 	 */
 	RaftClientReply send(RaftGroupId group, RaftPeer target, RaftClientRequest.Type type, Message content)
@@ -59,7 +58,7 @@ final class RaftRequests implements Closeable {
 			return this.rpc.sendRequest(of(group, target.getId(), type, content));
 		}
 		catch (IOException | RuntimeException ex) {
-			// a connection that failed would go on failing for as long as it backs off
+			// a failed connection would fail further requests until its backoff ends
 			this.rpc.handleException(target.getId(), ex, true);
 			throw ex;
 		}

@@ -3,27 +3,28 @@ package dev.sm.coordination.raft;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.coordination.Session;
 
 /**
- * A session as whoever renews it sees it.
+ * Handle of a session for its holder.
  *
- * @param store where it is
+ * @param store the store
  * @param id its id
- * @param ttl its time to live
+ * @param ttl its TTL
  */
 record RaftSessionHandle(RaftCoordinationStore store, String id, Duration ttl) implements Session {
 
 	@Override
 	@SuppressWarnings("NullAway") // the only value of Void
 	public CompletionStage<Void> renew() {
-		return Stages.map(this.store.write("renew", new Command.Renew(this.id)), (outcome) -> null);
+		return Futures.map(this.store.write("renew", new Command.Renew(this.id)), (outcome) -> null);
 	}
 
 	@Override
 	@SuppressWarnings("NullAway") // the only value of Void
 	public CompletionStage<Void> close() {
-		return Stages.map(this.store.write("close", new Command.Close(this.id)), (outcome) -> null);
+		return Futures.map(this.store.write("close", new Command.Close(this.id)), (outcome) -> null);
 	}
 
 	@Override

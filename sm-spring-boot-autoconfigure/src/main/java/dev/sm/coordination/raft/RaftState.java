@@ -1,77 +1,73 @@
 package dev.sm.coordination.raft;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 import dev.sm.coordination.Change;
-import dev.sm.coordination.ChangeHistory;
-import dev.sm.coordination.Compare;
 import dev.sm.coordination.Entry;
-import dev.sm.coordination.Keys;
+import dev.sm.coordination.EntryTable;
 import dev.sm.coordination.Operation;
+import dev.sm.coordination.SessionLease;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
-import dev.sm.coordination.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: keys, sessions and the time. Passive: the same entries of the log
- * lead to the same state on every replica, whatever clocks show and whenever they are
- * applied.
+ * Replicated state of the store: keys, sessions and the time. It is deterministic: the
+ * same log entries lead to the same state on every replica, whenever they are applied.
  * <p>
- * Time passes by what the log says alone ({@link LogClock}). After a change of leader
- * every session has its full time to live again. Each entry first ends the sessions that
- * are due. Not thread-safe.
+ * Only log entries advance the time ({@link LogClock}). After a change of leader every
+ * session gets its full TTL again. Each entry first ends the expired sessions. Not
+ * thread-safe.
  */
 final class RaftState {
 
-	/** The most characters of keys and values that fit; all are in memory. */
+	/**
+	 * The maximum size of all keys and values, in characters, because all are in memory.
+	 */
 	static final long MAX_CHARACTERS = 256L * 1024 * 1024;
 
 	static final int MAX_SESSIONS = 100_000;
 
 	private static final int HISTORY_CAPACITY = 8 * 1024 * 1024;
 
-	private final TreeMap<String, Entry> entries = new TreeMap<>();
+	private final TreeMap<String, SessionLease> sessions = new TreeMap<>();
 
-	private final TreeMap<String, RaftSession> sessions = new TreeMap<>();
+	private final EntryTable entries;
 
 	private RecentCommits recent = new RecentCommits();
 
-	private ChangeHistory history;
-
-	private long revision = 1;
-
 	private LogClock clock = new LogClock();
 
-	/** No session ends before. */
+	/** The time before which no session expires. */
 	private long quietUntil = Long.MAX_VALUE;
 
-	private long characters;
-
 	RaftState() {
-		this.history = new ChangeHistory(HISTORY_CAPACITY, this.revision);
+		this(1);
+	}
+
+	private RaftState(long revision) {
+		this.entries = new EntryTable(HISTORY_CAPACITY, revision, (last) -> last + 1);
 	}
 
 	/**
 	 * Applies one entry of the log.
 	 * @param term the term of its leader
-	 * @param stamp a reading of its leader's clock, in nanoseconds, taken in this term
-	 * after the leader got the command; {@code null} if there is none
-	 * @param command what to do
-	 * @return what became of it
+	 * @param stamp the leader's clock, in nanoseconds, read in this term after the leader
+	 * received the command; {@code null} if there is none
+	 * @param command the command
+	 * @return its result
 	 */
-	Outcome apply(long term, @Nullable Long stamp, Command command) {
+	CommandResult apply(long term, @Nullable Long stamp, Command command) {
 		pass(term, stamp);
 		if (command instanceof Command.Open open) {
 			return open(open);
 		}
 		if (command instanceof Command.Renew renew) {
-			RaftSession session = this.sessions.get(renew.id());
-			return (session != null) ? renew(session) : Outcome.sessionLost(renew.id(), this.revision);
+			SessionLease lease = this.sessions.get(renew.id());
+			return (lease != null) ? renew(renew.id(), lease) : CommandResult.sessionLost(renew.id(), revision());
 		}
 		if (command instanceof Command.Close close) {
 			end(close.id());
@@ -79,12 +75,12 @@ final class RaftState {
 		else if (command instanceof Command.Commit commit) {
 			return commit(commit);
 		}
-		return Outcome.of(true, this.revision);
+		return CommandResult.of(true, revision());
 	}
 
 	private void pass(long term, @Nullable Long stamp) {
 		if (this.clock.pass(term, stamp)) {
-			this.sessions.values().forEach((session) -> session.renew(this.clock.now()));
+			this.sessions.replaceAll((id, lease) -> lease.renewed(this.clock.now()));
 		}
 		if (this.clock.now() >= this.quietUntil) {
 			due().forEach(this::end);
@@ -100,28 +96,27 @@ final class RaftState {
 			.toList();
 	}
 
-	private Outcome open(Command.Open open) {
+	private CommandResult open(Command.Open open) {
 		if (this.sessions.size() >= MAX_SESSIONS && !this.sessions.containsKey(open.id())) {
-			return Outcome.refused("there are " + MAX_SESSIONS + " sessions already", this.revision);
+			return CommandResult.refused("there are " + MAX_SESSIONS + " sessions already", revision());
 		}
-		return renew(this.sessions.computeIfAbsent(open.id(), (id) -> new RaftSession(open.ttlNanos(), 0)));
+		return renew(open.id(), this.sessions.getOrDefault(open.id(), new SessionLease(open.ttlNanos(), 0)));
 	}
 
-	private Outcome renew(RaftSession session) {
-		session.renew(this.clock.now());
-		this.quietUntil = Math.min(this.quietUntil, session.deadline());
-		return Outcome.of(true, this.revision);
+	private CommandResult renew(String id, SessionLease lease) {
+		SessionLease renewed = lease.renewed(this.clock.now());
+		this.sessions.put(id, renewed);
+		this.quietUntil = Math.min(this.quietUntil, renewed.deadline());
+		return CommandResult.of(true, revision());
 	}
 
 	private void end(String id) {
-		RaftSession session = this.sessions.remove(id);
-		if (session != null) {
-			write(List.copyOf(session.keys()).stream().<Operation>map(Operation.Delete::new).toList());
-		}
+		this.sessions.remove(id);
+		this.entries.removeKeysOf(id);
 	}
 
-	private Outcome commit(Command.Commit commit) {
-		Outcome outcome = this.recent.known(commit, this.revision);
+	private CommandResult commit(Command.Commit commit) {
+		CommandResult outcome = this.recent.known(commit, revision());
 		if (outcome == null) {
 			outcome = commit(commit.transaction());
 			this.recent.remember(commit, outcome, this.clock.now());
@@ -129,71 +124,25 @@ final class RaftState {
 		return outcome;
 	}
 
-	private Outcome commit(Transaction transaction) {
-		if (!transaction.compares().stream().allMatch(this::holds)) {
-			return Outcome.of(false, this.revision);
+	private CommandResult commit(Transaction transaction) {
+		if (!this.entries.allows(transaction)) {
+			return CommandResult.of(false, revision());
 		}
 		long added = 0;
 		for (Operation operation : transaction.operations()) {
 			if (operation instanceof Operation.Put put) {
 				added += put.key().length() + put.value().length();
 				if (put.sessionId() != null && !this.sessions.containsKey(put.sessionId())) {
-					return Outcome.sessionLost(put.sessionId(), this.revision);
+					return CommandResult.sessionLost(put.sessionId(), revision());
 				}
 			}
 		}
-		if (added > 0 && this.characters + added > MAX_CHARACTERS) {
-			return Outcome.refused("the store is full: keys and values have " + this.characters + " of at most "
-					+ MAX_CHARACTERS + " characters", this.revision);
+		if (added > 0 && this.entries.characters() + added > MAX_CHARACTERS) {
+			return CommandResult.refused("the store is full: keys and values have " + this.entries.characters()
+					+ " of at most " + MAX_CHARACTERS + " characters", revision());
 		}
-		write(transaction.operations());
-		return Outcome.of(true, this.revision);
-	}
-
-	private boolean holds(Compare compare) {
-		Entry entry = this.entries.get(compare.key());
-		return ((entry != null) ? entry.revision() : 0) == compare.revision();
-	}
-
-	private void write(List<Operation> operations) {
-		List<Operation> effective = operations.stream()
-			.filter((operation) -> operation instanceof Operation.Put || this.entries.containsKey(operation.key()))
-			.toList();
-		if (effective.isEmpty()) {
-			return;
-		}
-		this.revision++;
-		List<WatchEvent> events = new ArrayList<>();
-		for (Operation operation : effective) {
-			remove(operation.key());
-			Entry entry = null;
-			if (operation instanceof Operation.Put put) {
-				entry = new Entry(put.key(), put.value(), this.revision, put.sessionId());
-				add(entry);
-			}
-			events.add(new WatchEvent(operation.key(), this.revision, entry));
-		}
-		this.history.add(new Change(this.revision, events));
-	}
-
-	private void add(Entry entry) {
-		this.entries.put(entry.key(), entry);
-		this.characters += entry.key().length() + entry.value().length();
-		RaftSession session = (entry.sessionId() != null) ? this.sessions.get(entry.sessionId()) : null;
-		if (session != null) {
-			session.keys().add(entry.key());
-		}
-	}
-
-	private void remove(String key) {
-		Entry entry = this.entries.remove(key);
-		if (entry != null) {
-			this.characters -= entry.key().length() + entry.value().length();
-			RaftSession session = (entry.sessionId() != null) ? this.sessions.get(entry.sessionId()) : null;
-			if (session != null) {
-				session.keys().remove(key);
-			}
-		}
+		this.entries.write(transaction.operations());
+		return CommandResult.of(true, revision());
 	}
 
 	@Nullable Entry get(String key) {
@@ -201,47 +150,38 @@ final class RaftState {
 	}
 
 	Snapshot list(String prefix) {
-		List<Entry> found = new ArrayList<>();
-		for (Entry entry : this.entries.tailMap(prefix).values()) {
-			if (!entry.key().startsWith(prefix)) {
-				break;
-			}
-			if (Keys.covers(prefix, entry.key())) {
-				found.add(entry);
-			}
-		}
-		return new Snapshot(this.revision, found);
+		return this.entries.list(prefix);
 	}
 
 	long revision() {
-		return this.revision;
+		return this.entries.revision();
 	}
 
 	@Nullable List<Change> changesAfter(long revision) {
-		return this.history.after(revision);
+		return this.entries.changesAfter(revision);
 	}
 
 	/**
-	 * How long a session lives if it is not renewed, from the last entry on.
+	 * Returns the remaining time of a session after the last entry, unless it is renewed.
 	 * @param id the session
 	 * @return the time in nanoseconds; {@code null} if it has ended
 	 */
 	@Nullable Long remaining(String id) {
-		RaftSession session = this.sessions.get(id);
+		SessionLease session = this.sessions.get(id);
 		return (session != null) ? session.deadline() - this.clock.now() : null;
 	}
 
 	private long nextDeadline() {
 		long earliest = Long.MAX_VALUE;
-		for (RaftSession session : this.sessions.values()) {
+		for (SessionLease session : this.sessions.values()) {
 			earliest = Math.min(earliest, session.deadline());
 		}
 		return earliest;
 	}
 
 	/**
-	 * Whether a leader must let time pass: there are sessions, and one is due, or they do
-	 * not know this leader yet, or have heard nothing of it for long.
+	 * Whether a leader must write an entry to advance the time, because a session is due,
+	 * or there was no entry in this leader's term or for long.
 	 * @param term the term of the leader
 	 * @param stamp its clock
 	 * @return whether it must
@@ -251,14 +191,14 @@ final class RaftState {
 	}
 
 	void write(Encoder out) throws IOException {
-		out.number(this.revision);
+		out.number(revision());
 		this.clock.write(out);
 		out.number(this.sessions.size());
-		for (Map.Entry<String, RaftSession> session : this.sessions.entrySet()) {
+		for (Map.Entry<String, SessionLease> session : this.sessions.entrySet()) {
 			out.text(session.getKey()).number(session.getValue().ttlNanos()).number(session.getValue().deadline());
 		}
-		out.number(this.entries.size());
-		for (Entry entry : this.entries.values()) {
+		out.number(this.entries.all().size());
+		for (Entry entry : this.entries.all()) {
 			out.text(entry.key()).text(entry.value()).number(entry.revision());
 			Codec.writeOptional(out, entry.sessionId());
 		}
@@ -266,18 +206,16 @@ final class RaftState {
 	}
 
 	static RaftState read(Decoder in) throws IOException {
-		RaftState state = new RaftState();
-		state.revision = in.number();
+		RaftState state = new RaftState(in.number());
 		state.clock = LogClock.read(in);
 		for (int i = in.count(Integer.MAX_VALUE); i > 0; i--) {
-			state.sessions.put(in.text(), new RaftSession(in.number(), in.number()));
+			state.sessions.put(in.text(), new SessionLease(in.number(), in.number()));
 		}
 		for (int i = in.count(Integer.MAX_VALUE); i > 0; i--) {
-			state.add(new Entry(in.text(), in.text(), in.number(), Codec.readOptional(in)));
+			state.entries.add(new Entry(in.text(), in.text(), in.number(), Codec.readOptional(in)));
 		}
 		state.recent = RecentCommits.read(in);
 		state.quietUntil = state.nextDeadline();
-		state.history = new ChangeHistory(HISTORY_CAPACITY, state.revision);
 		return state;
 	}
 

@@ -2,7 +2,6 @@ package dev.sm.coordination.raft;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -36,23 +35,23 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
- * What Ratis sees of the state. The leader puts a reading of its clock, and the term it
- * was taken in, before each command; all else is decided by the log alone.
+ * Adapter between Ratis and the replicated state. The leader adds its clock and term to
+ * each command; everything else depends on the log alone.
  */
 final class RaftStateMachine extends BaseStateMachine {
 
-	/** What a snapshot begins with. */
+	/** The version at the start of a snapshot. */
 	private static final int SNAPSHOT_VERSION = 2;
 
 	private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
-	private final Replica replica;
+	private final LocalReplica replica;
 
 	private final LongSupplier clock;
 
 	private final Consumer<Throwable> failures;
 
-	RaftStateMachine(Replica replica, LongSupplier clock, Consumer<Throwable> failures) {
+	RaftStateMachine(LocalReplica replica, LongSupplier clock, Consumer<Throwable> failures) {
 		this.replica = replica;
 		this.clock = clock;
 		this.failures = failures;
@@ -67,7 +66,7 @@ final class RaftStateMachine extends BaseStateMachine {
 		}, IOException.class);
 	}
 
-	/** A snapshot is about to come from the leader. */
+	/** Prepares for a snapshot from the leader. */
 	@Override
 	public void pause() {
 		if (getLifeCycleState() == LifeCycle.State.RUNNING) {
@@ -143,7 +142,7 @@ final class RaftStateMachine extends BaseStateMachine {
 	@Override
 	public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
 		ByteString command = request.getMessage().getContent();
-		// what cannot be read must not reach the log
+		// unreadable commands must not reach the log
 		Codec.command(command.toByteArray());
 		// in this order: a reading taken before this term began must not count for it
 		long term = getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
@@ -171,27 +170,28 @@ final class RaftStateMachine extends BaseStateMachine {
 			command = Codec.command(bytes);
 		}
 		catch (IOException ex) {
-			// going on without it would make this replica another one
+			// without it, this replica would differ from the others
 			throw new IllegalStateException("entry " + entry.getIndex() + " of the log cannot be read", ex);
 		}
-		Outcome outcome = this.replica.apply(entry.getTerm(), entry.getIndex(), stamp, command, bytes.length);
+		CommandResult outcome = this.replica.apply(entry.getTerm(), entry.getIndex(), stamp, command, bytes.length);
 		if (command instanceof Command.Tick) {
-			outcome = Outcome.of(true, entry.getIndex());
+			outcome = CommandResult.of(true, entry.getIndex());
 		}
 		updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
 		return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(Codec.encode(outcome))));
 	}
 
 	/**
-	 * What was applied must never be taken back. If it is, this copy has what the group
-	 * never decided: it is made anew from the log before it answers anything else.
+	 * Handles the removal of log entries. If an applied entry is removed, this replica
+	 * has data that the group never committed. So it is rebuilt from the log before it
+	 * serves further requests.
 	 */
 	@Override
 	public CompletableFuture<Void> truncate(long index) {
 		if (index <= getLastAppliedTermIndex().getIndex()) {
 			this.replica.loseWatches();
-			this.failures.accept(new IllegalStateException(
-					"entry " + index + " is taken back after it was applied, up to " + getLastAppliedTermIndex()));
+			this.failures.accept(new IllegalStateException("log entry " + index
+					+ " was removed after it was applied (last applied: " + getLastAppliedTermIndex() + ")"));
 		}
 		return CompletableFuture.completedFuture(null);
 	}

@@ -19,25 +19,28 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * How Ratis is set up.
+ * Factory for the configuration of Ratis.
  */
 final class RatisSettings {
 
-	/** How many entries make a snapshot worth its while. */
+	/** The number of entries after which a snapshot is taken. */
 	private static final long ENTRIES_PER_SNAPSHOT = 20_000;
 
 	/**
-	 * How many entries before the snapshot are kept for members that are a little late.
+	 * The number of entries before the snapshot that are kept for slow members.
 	 */
 	private static final long ENTRIES_KEPT = 5_000;
 
-	/** Larger than what is sent at once, which is larger than any entry. */
+	/**
+	 * The size of the write buffer: larger than one batch, which is larger than any
+	 * entry.
+	 */
 	private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("4MB");
 
 	/**
-	 * How long a leader waits before it turns to a member again that did not answer: at
-	 * most as long as that member does without one. Beyond the last number it would not
-	 * wait at all.
+	 * The delays before a leader contacts a member again that did not respond, at most as
+	 * long as that member waits for a leader. After the last number there would be no
+	 * delay.
 	 */
 	private static final String APPEND_RETRIES = "1ms,10, 200ms," + Integer.MAX_VALUE;
 
@@ -58,7 +61,7 @@ final class RatisSettings {
 		// a pause of any length must not end an application
 		RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
 		RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(30, TimeUnit.SECONDS));
-		// commits that are sent twice are recognised by the state itself
+		// the state itself recognizes repeated commits
 		RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
 		return properties;
 	}
@@ -67,7 +70,7 @@ final class RatisSettings {
 		long millis = settings.electionTimeout().toMillis();
 		RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(millis));
 		RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2 * millis));
-		// who is alone has nobody to wait for
+		// a single member need not wait for others
 		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : millis / 4));
 		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 20 : millis));
 		RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(Math.max(1000, millis)));
@@ -75,7 +78,8 @@ final class RatisSettings {
 	}
 
 	private static void log(RaftProperties properties) {
-		// what is on its way to the log must not count as written: a heartbeat could have
+		// entries that are not in the log yet must not count as written: a heartbeat
+		// could have
 		// entries of an earlier leader applied that are about to be taken back
 		RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
 		RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
@@ -98,11 +102,11 @@ final class RatisSettings {
 	}
 
 	/**
-	 * Opens what sends requests to other members.
+	 * Creates the client for requests to other members.
 	 * @param settings may have keys and trust
-	 * @param clientId who sends
-	 * @param requestTimeout how long one request may take
-	 * @return the sender, to be closed
+	 * @param clientId the id of the client
+	 * @param requestTimeout the timeout of one request
+	 * @return the client, to be closed
 	 */
 	static RaftClientRpc rpc(RaftCoordinationStore.Settings settings, ClientId clientId, Duration requestTimeout) {
 		return new GrpcFactory(tls(settings)).newRaftClientRpc(clientId, client(requestTimeout));
@@ -117,7 +121,7 @@ final class RatisSettings {
 	}
 
 	/**
-	 * What a server takes beside its properties.
+	 * Creates the parameters of a server, in addition to its properties.
 	 * @param settings may have keys and trust
 	 * @return the parameters, for one server
 	 */
@@ -128,8 +132,8 @@ final class RatisSettings {
 	}
 
 	/**
-	 * TLS in both directions with one context: who listens and who calls show the same
-	 * certificate, and trust the same authorities.
+	 * Configures mutual TLS with one context: servers and clients use the same
+	 * certificate and trust the same authorities.
 	 */
 	private static Parameters tls(RaftCoordinationStore.Settings settings) {
 		Parameters parameters = new Parameters();

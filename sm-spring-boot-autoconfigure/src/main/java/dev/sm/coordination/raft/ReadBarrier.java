@@ -6,37 +6,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out up to which entry of the log a copy must have got to have all that the group
- * has decided by now: by letting the group decide one more entry. All who ask while one
- * is under way share the next one, so that however many read, one entry is under way.
- * Thread-safe.
+ * Barrier for linearizable reads. It commits one more log entry: a replica that has
+ * applied it has everything that was committed before. Callers that arrive while an entry
+ * is in progress share the next one. Thread-safe.
  * <p>
- * Asking the leader costs no entry, but Ratis' leader answers out of hand if nothing was
- * committed since a majority last confirmed it. So one that was cut off, and does not
- * know of its successor, tells what has long been overwritten; and as long as requests
- * reach it, it does not even notice that nobody answers it.
+ * A read request to the leader would need no entry. But Ratis' leader responds without
+ * contacting a majority if nothing was committed since the last confirmation. So a
+ * partitioned leader that does not know its successor returns stale values.
  */
 final class ReadBarrier {
 
-	private final Supplier<CompletableFuture<Outcome>> decide;
+	private final Supplier<CompletableFuture<CommandResult>> decide;
 
 	private @Nullable CompletableFuture<Long> next;
 
 	private boolean underWay;
 
-	private volatile String obstacle = "an earlier read has not been answered";
+	private volatile String obstacle = "an earlier read got no response";
 
 	/**
-	 * Makes a barrier.
-	 * @param decide lets the group decide an entry, and answers with its place in the log
+	 * Creates a barrier.
+	 * @param decide commits an entry and returns its log index
 	 */
-	ReadBarrier(Supplier<CompletableFuture<Outcome>> decide) {
+	ReadBarrier(Supplier<CompletableFuture<CommandResult>> decide) {
 		this.decide = decide;
 	}
 
 	/**
-	 * Asks.
-	 * @return the entry, which was decided after this call began
+	 * Commits an entry.
+	 * @return the index of the entry, which was committed after the start of this call
 	 */
 	CompletableFuture<Long> pass() {
 		CompletableFuture<Long> passing;
@@ -75,7 +73,7 @@ final class ReadBarrier {
 		}
 	}
 
-	/** What came of it when it last failed. */
+	/** Why the last attempt failed. */
 	String obstacle() {
 		return this.obstacle;
 	}

@@ -8,36 +8,39 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcomes of commits that their senders may still ask for, so that a commit that is
- * sent twice, to one leader and to the next, takes effect once. A sender says with each
- * commit which answers it no longer waits for; a sender that is silent for long is
- * forgotten. Ongaro's dissertation, 6.3. Not thread-safe.
+ * Results of recent commits, so that a commit takes effect only once even if it is sent
+ * to several leaders. Each commit also says which results its sender no longer needs. A
+ * sender without requests for long is removed. See Ongaro's dissertation, 6.3. Not
+ * thread-safe.
  */
 final class RecentCommits {
 
-	/** Far longer than any request may take. */
+	/**
+	 * The time after which a silent sender is removed, far longer than any request may
+	 * take.
+	 */
 	private static final long SILENCE_NANOS = Duration.ofMinutes(10).toNanos();
 
 	private final TreeMap<Long, Client> clients = new TreeMap<>();
 
 	/**
-	 * Finds out whether a commit must not take effect.
+	 * Returns the known result of a repeated commit.
 	 * @param commit the commit
 	 * @param revision the revision of the store
-	 * @return what to answer instead, or {@code null} if it is new
+	 * @return the result, or {@code null} if the commit is new and must take effect
 	 */
-	@Nullable Outcome known(Command.Commit commit, long revision) {
+	@Nullable CommandResult known(Command.Commit commit, long revision) {
 		Client client = this.clients.get(commit.client());
 		if (client == null) {
 			return null;
 		}
 		if (commit.number() < client.floor) {
-			return Outcome.refused("its sender has given it up", revision);
+			return CommandResult.refused("its sender no longer waits for it", revision);
 		}
 		return client.outcomes.get(commit.number());
 	}
 
-	void remember(Command.Commit commit, Outcome outcome, long now) {
+	void remember(Command.Commit commit, CommandResult outcome, long now) {
 		Client client = this.clients.get(commit.client());
 		if (client == null) {
 			this.clients.values().removeIf((other) -> now - other.lastSeen > SILENCE_NANOS);
@@ -55,7 +58,7 @@ final class RecentCommits {
 		for (Map.Entry<Long, Client> entry : this.clients.entrySet()) {
 			Client client = entry.getValue();
 			out.number(entry.getKey()).number(client.floor).number(client.lastSeen).number(client.outcomes.size());
-			for (Map.Entry<Long, Outcome> outcome : client.outcomes.entrySet()) {
+			for (Map.Entry<Long, CommandResult> outcome : client.outcomes.entrySet()) {
 				Codec.write(out.number(outcome.getKey()), outcome.getValue());
 			}
 		}
@@ -75,10 +78,10 @@ final class RecentCommits {
 		return recent;
 	}
 
-	/** One sender. */
+	/** Results for one sender. */
 	private static final class Client {
 
-		private final TreeMap<Long, Outcome> outcomes = new TreeMap<>();
+		private final TreeMap<Long, CommandResult> outcomes = new TreeMap<>();
 
 		private long floor;
 

@@ -7,10 +7,12 @@ import dev.sm.testkit.CoordinationStoreContractTests;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The contract on a real agent, wherever there is one: no Debian package has it.
  */
+@Tag("full")
 class ConsulAgentContractTests extends CoordinationStoreContractTests {
 
 	private static ConsulAgent agent;

@@ -142,7 +142,7 @@ class ConsulFaultTests {
 	void garbageIsToldAsSuch() {
 		this.server.faults().answer("GET /v1/kv", 1, 200, "<html>a proxy</html>");
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> get("/k"))
-			.withMessageContaining("cannot be read")
+			.withMessageContaining("unreadable response")
 			.withMessageContaining("<html>");
 	}
 
@@ -306,7 +306,7 @@ class ConsulFaultTests {
 		}
 		assertThat(answer(patient.commit(bind.build())).applied()).isTrue();
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(patient.commit(free.build())))
-			.withMessageContaining("takes 180 operations");
+			.withMessageContaining("needs 180 operations");
 		assertThat(list("/many")).extracting(Entry::sessionId).containsOnly(session.id());
 	}
 

@@ -43,8 +43,8 @@ public class CommandFuzzTests {
 		}, Codec.encode(commit), Codec.encode(new Command.Open("s1", 1_000_000_000L)),
 				Codec.encode(new Command.Renew("s1")), Codec.encode(new Command.Close("s1")),
 				Codec.encode(new Command.Tick())),
-				FuzzTarget.bytes("outcome", REFUSED, (bytes) -> Codec.outcome(bytes), Codec.encode(Outcome.of(true, 8)),
-						Codec.encode(Outcome.sessionLost("s1", 9))),
+				FuzzTarget.bytes("outcome", REFUSED, (bytes) -> Codec.outcome(bytes),
+						Codec.encode(CommandResult.of(true, 8)), Codec.encode(CommandResult.sessionLost("s1", 9))),
 				FuzzTarget.bytes("snapshot", REFUSED, (bytes) -> {
 					RaftState state = RaftState.read(new Decoder(new ByteArrayInputStream(bytes)));
 					state.apply(9, 5_000_000_000L, new Command.Tick());

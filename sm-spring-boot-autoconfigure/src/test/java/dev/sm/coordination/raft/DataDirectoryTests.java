@@ -62,7 +62,7 @@ class DataDirectoryTests {
 	void refusesAFolderInUse() {
 		try (DataDirectory inUse = DataDirectory.open(this.folder, SELF, PEERS)) {
 			assertThat(inUse.membership()).isNull();
-			refuses(SELF, PEERS, "is in use by this program already");
+			refuses(SELF, PEERS, "is already in use by this process");
 		}
 		DataDirectory.open(this.folder, SELF, PEERS).close();
 	}

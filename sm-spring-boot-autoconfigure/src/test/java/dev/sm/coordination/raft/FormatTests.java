@@ -49,9 +49,9 @@ class FormatTests {
 
 	@Test
 	void answersAreWhatTheyWere() {
-		assertThat(hex(Codec.encode(Outcome.of(true, 8)))).isEqualTo("02001000");
-		assertThat(hex(Codec.encode(Outcome.sessionLost("s1", 9)))).isEqualTo("020412047331");
-		assertThat(hex(Codec.encode(Outcome.refused("full", 9)))).isEqualTo("0206120866756c6c");
+		assertThat(hex(Codec.encode(CommandResult.of(true, 8)))).isEqualTo("02001000");
+		assertThat(hex(Codec.encode(CommandResult.sessionLost("s1", 9)))).isEqualTo("020412047331");
+		assertThat(hex(Codec.encode(CommandResult.refused("full", 9)))).isEqualTo("0206120866756c6c");
 	}
 
 	@Test

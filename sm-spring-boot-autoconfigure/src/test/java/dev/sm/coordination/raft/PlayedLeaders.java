@@ -30,7 +30,7 @@ final class PlayedLeaders implements AutoCloseable {
 
 	private final ClientId client = ClientId.randomId();
 
-	private final Replica replica = new Replica(Runnable::run);
+	private final LocalReplica replica = new LocalReplica(Runnable::run);
 
 	private final RaftCoordinationStore.Settings settings;
 
@@ -60,7 +60,7 @@ final class PlayedLeaders implements AutoCloseable {
 	}
 
 	/** The member's copy. */
-	Replica replica() {
+	LocalReplica replica() {
 		return this.replica;
 	}
 

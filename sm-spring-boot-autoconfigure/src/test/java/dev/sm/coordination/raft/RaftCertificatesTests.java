@@ -9,6 +9,7 @@ import dev.sm.testkit.TestAuthority;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Who would like to join a group whose members show certificates of one authority.
  */
+@Tag("full")
 @Timeout(120)
 class RaftCertificatesTests {
 
@@ -72,7 +74,7 @@ class RaftCertificatesTests {
 		try (RaftCoordinationStore stranger = new RaftCoordinationStore(joining(shown))) {
 			assertThatExceptionOfType(CompletionException.class)
 				.isThrownBy(() -> stranger.get("/k").toCompletableFuture().join())
-				.withMessageMatching("(?s).*(it belongs to no group yet|there is no leader at present).*");
+				.withMessageMatching("(?s).*(it belongs to no group yet|the group currently has no leader).*");
 		}
 		assertThat(members.get(0).members()).hasSize(1);
 		assertThat(members.get(0).get("/k").toCompletableFuture().join()).isNull();

@@ -20,6 +20,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Members that come, go, fail and come back.
  */
+@Tag("full")
 @Timeout(120)
 class RaftGroupTests {
 
@@ -220,7 +222,7 @@ class RaftGroupTests {
 		assertThatExceptionOfType(CompletionException.class)
 			.isThrownBy(() -> this.members.get(0).get("/k").toCompletableFuture().join())
 			.withCauseInstanceOf(CoordinationException.class)
-			.withMessageContaining("did not answer 'read' within PT0.3S");
+			.withMessageContaining("did not respond to 'read' within PT0.3S");
 	}
 
 	/**
@@ -245,7 +247,7 @@ class RaftGroupTests {
 		CompletionStage<?> write = alone.commit(Transaction.builder().put("/k", "w", null).build());
 		assertThatExceptionOfType(CompletionException.class)
 			.isThrownBy(() -> alone.get("/k").toCompletableFuture().join())
-			.withMessageContaining("did not answer 'read'");
+			.withMessageContaining("did not respond to 'read'");
 		assertThat(succeeds(write)).isFalse();
 	}
 

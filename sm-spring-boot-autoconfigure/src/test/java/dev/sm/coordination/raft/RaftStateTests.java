@@ -35,7 +35,7 @@ class RaftStateTests {
 		assertThat(this.state.isDue(1, CLOCK + 1000)).isTrue();
 		apply(1, CLOCK + 1000, new Command.Tick());
 		assertThat(this.state.get("/k")).isNull();
-		assertThat(apply(1, CLOCK + 1000, new Command.Renew("s")).kind()).isEqualTo(Outcome.Kind.SESSION_LOST);
+		assertThat(apply(1, CLOCK + 1000, new Command.Renew("s")).kind()).isEqualTo(CommandResult.Kind.SESSION_LOST);
 	}
 
 	@Test
@@ -95,29 +95,30 @@ class RaftStateTests {
 	void commitThatIsSentTwiceTakesEffectOnce() {
 		Transaction transaction = Transaction.builder().ifAbsent("/k").put("/k", "v").build();
 		Command.Commit commit = new Command.Commit(7, 1, 1, transaction);
-		Outcome first = apply(1, 0, commit);
-		assertThat(first.kind()).isEqualTo(Outcome.Kind.APPLIED);
+		CommandResult first = apply(1, 0, commit);
+		assertThat(first.kind()).isEqualTo(CommandResult.Kind.APPLIED);
 		assertThat(apply(2, 0, commit)).isEqualTo(first);
-		assertThat(apply(2, 0, new Command.Commit(8, 1, 1, transaction)).kind()).isEqualTo(Outcome.Kind.NOT_APPLIED);
+		assertThat(apply(2, 0, new Command.Commit(8, 1, 1, transaction)).kind())
+			.isEqualTo(CommandResult.Kind.NOT_APPLIED);
 	}
 
 	@Test
 	void commitThatWasGivenUpNeverTakesEffect() {
 		apply(1, 0, new Command.Commit(7, 5, 5, Transaction.builder().put("/a", "v").build()));
-		Outcome late = apply(1, 0, new Command.Commit(7, 4, 4, Transaction.builder().put("/b", "v").build()));
-		assertThat(late.kind()).isEqualTo(Outcome.Kind.REFUSED);
+		CommandResult late = apply(1, 0, new Command.Commit(7, 4, 4, Transaction.builder().put("/b", "v").build()));
+		assertThat(late.kind()).isEqualTo(CommandResult.Kind.REFUSED);
 		assertThat(this.state.get("/b")).isNull();
 	}
 
 	@Test
 	void soManySessionsAndNoMore() {
 		for (int i = 0; i < RaftState.MAX_SESSIONS; i++) {
-			assertThat(apply(1, 0, new Command.Open("s" + i, 1000)).kind()).isNotEqualTo(Outcome.Kind.REFUSED);
+			assertThat(apply(1, 0, new Command.Open("s" + i, 1000)).kind()).isNotEqualTo(CommandResult.Kind.REFUSED);
 		}
-		Outcome refused = apply(1, 0, new Command.Open("one-too-many", 1000));
-		assertThat(refused.kind()).isEqualTo(Outcome.Kind.REFUSED);
+		CommandResult refused = apply(1, 0, new Command.Open("one-too-many", 1000));
+		assertThat(refused.kind()).isEqualTo(CommandResult.Kind.REFUSED);
 		assertThat(refused.text()).isEqualTo("there are 100000 sessions already");
-		assertThat(apply(1, 0, new Command.Open("s7", 1000)).kind()).isNotEqualTo(Outcome.Kind.REFUSED);
+		assertThat(apply(1, 0, new Command.Open("s7", 1000)).kind()).isNotEqualTo(CommandResult.Kind.REFUSED);
 	}
 
 	@Test
@@ -125,15 +126,15 @@ class RaftStateTests {
 		String value = "x".repeat(200_000);
 		int fits = (int) (RaftState.MAX_CHARACTERS / (value.length() + 20));
 		for (int i = 0; i < fits; i++) {
-			assertThat(put(1, 0, "/large/" + i, value, null).kind()).isEqualTo(Outcome.Kind.APPLIED);
+			assertThat(put(1, 0, "/large/" + i, value, null).kind()).isEqualTo(CommandResult.Kind.APPLIED);
 		}
-		assertThat(put(1, 0, "/large/one-too-many", value.repeat(1), null).kind()).isIn(Outcome.Kind.APPLIED,
-				Outcome.Kind.REFUSED);
-		Outcome refused = put(1, 0, "/large/two-too-many", value, null);
-		assertThat(refused.kind()).isEqualTo(Outcome.Kind.REFUSED);
+		assertThat(put(1, 0, "/large/one-too-many", value.repeat(1), null).kind()).isIn(CommandResult.Kind.APPLIED,
+				CommandResult.Kind.REFUSED);
+		CommandResult refused = put(1, 0, "/large/two-too-many", value, null);
+		assertThat(refused.kind()).isEqualTo(CommandResult.Kind.REFUSED);
 		assertThat(refused.text()).contains("full");
 		apply(1, 0, commit(Transaction.builder().delete("/large/0").delete("/large/1").build()));
-		assertThat(put(1, 0, "/large/again", value, null).kind()).isEqualTo(Outcome.Kind.APPLIED);
+		assertThat(put(1, 0, "/large/again", value, null).kind()).isEqualTo(CommandResult.Kind.APPLIED);
 	}
 
 	/**
@@ -150,7 +151,7 @@ class RaftStateTests {
 		}
 	}
 
-	private Outcome apply(long term, long stamp, Command command) {
+	private CommandResult apply(long term, long stamp, Command command) {
 		return this.state.apply(term, stamp, command);
 	}
 
@@ -160,10 +161,10 @@ class RaftStateTests {
 	}
 
 	private void put(long term, long stamp, String key, String session) {
-		assertThat(put(term, stamp, key, "v", session).kind()).isEqualTo(Outcome.Kind.APPLIED);
+		assertThat(put(term, stamp, key, "v", session).kind()).isEqualTo(CommandResult.Kind.APPLIED);
 	}
 
-	private Outcome put(long term, long stamp, String key, String value, String session) {
+	private CommandResult put(long term, long stamp, String key, String value, String session) {
 		return apply(term, stamp, commit(Transaction.builder().put(key, value, session).build()));
 	}
 
@@ -236,7 +237,7 @@ class RaftStateTests {
 				.filter((id) -> this.deadlines.get(id) <= this.time)
 				.forEach(this::end);
 			Command command = Codec.command(Codec.encode(command()));
-			Outcome outcome = this.steady.apply(this.term, reading, command);
+			CommandResult outcome = this.steady.apply(this.term, reading, command);
 			assertThat(this.restarting.apply(this.term, reading, command)).as("seed %d", this.seed).isEqualTo(outcome);
 			expect(command, outcome);
 			assertThat(this.steady.list("/k").entries()).as("seed %d", this.seed)
@@ -291,14 +292,15 @@ class RaftStateTests {
 			return commit;
 		}
 
-		private void expect(Command command, Outcome outcome) {
+		private void expect(Command command, CommandResult outcome) {
 			if (command instanceof Command.Open open) {
 				this.ttls.putIfAbsent(open.id(), open.ttlNanos());
 				this.deadlines.put(open.id(), this.time + this.ttls.get(open.id()));
 			}
 			else if (command instanceof Command.Renew renew) {
 				boolean alive = this.deadlines.containsKey(renew.id());
-				assertThat(outcome.kind()).isEqualTo(alive ? Outcome.Kind.APPLIED : Outcome.Kind.SESSION_LOST);
+				assertThat(outcome.kind())
+					.isEqualTo(alive ? CommandResult.Kind.APPLIED : CommandResult.Kind.SESSION_LOST);
 				this.deadlines.replace(renew.id(), this.time + this.ttls.getOrDefault(renew.id(), 0L));
 			}
 			else if (command instanceof Command.Close close) {
@@ -311,17 +313,17 @@ class RaftStateTests {
 
 		private final TreeSet<Long> applied = new TreeSet<>();
 
-		private void apply(Command.Commit commit, Outcome outcome) {
+		private void apply(Command.Commit commit, CommandResult outcome) {
 			var operation = commit.transaction().operations().get(0);
 			String key = operation.key();
 			boolean holds = commit.transaction().compares().isEmpty() || !this.values.containsKey(key);
 			var put = (operation instanceof dev.sm.coordination.Operation.Put some) ? some : null;
 			String owner = (put != null) ? put.sessionId() : null;
 			boolean alive = owner == null || this.deadlines.containsKey(owner);
-			Outcome.Kind expected = (!holds) ? Outcome.Kind.NOT_APPLIED
-					: (alive ? Outcome.Kind.APPLIED : Outcome.Kind.SESSION_LOST);
+			CommandResult.Kind expected = (!holds) ? CommandResult.Kind.NOT_APPLIED
+					: (alive ? CommandResult.Kind.APPLIED : CommandResult.Kind.SESSION_LOST);
 			assertThat(outcome.kind()).as("seed %d", this.seed).isEqualTo(expected);
-			if (expected != Outcome.Kind.APPLIED) {
+			if (expected != CommandResult.Kind.APPLIED) {
 				return;
 			}
 			this.values.remove(key);

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import dev.sm.testkit.SelfSignedCertificate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /**
  * Members that show each other certificates.
  */
+@Tag("full")
 @Timeout(120)
 class RaftTlsTests {
 

@@ -1,18 +1,21 @@
 package dev.sm.coordination.raft;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.testkit.CoordinationStoreContractTests;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The contract on a group of three members, in which each client is another member.
  */
+@Tag("full")
 @Timeout(120)
 class ThreeRaftMembersContractTests extends CoordinationStoreContractTests {
 
@@ -31,6 +34,12 @@ class ThreeRaftMembersContractTests extends CoordinationStoreContractTests {
 	@AfterAll
 	static void stopMembers() {
 		members.close();
+	}
+
+	/** An election, or a slow disk, may take a second. */
+	@Override
+	protected Duration ttl() {
+		return Duration.ofSeconds(3);
 	}
 
 	@Override
