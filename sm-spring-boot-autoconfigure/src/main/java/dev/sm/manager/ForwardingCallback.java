@@ -1,17 +1,32 @@
-package dev.sm.routing;
+package dev.sm.manager;
 
-import dev.sm.manager.ShardCallback;
+import java.util.Collection;
+
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes what another callback has added and is to drop.
- *
- * @param delegate the other callback
- * @param served is told
+ * Base class for callbacks that forward every call to another callback.
  */
-record FollowedCallback(ShardCallback delegate, ServedShards served) implements ShardCallback {
+public abstract class ForwardingCallback implements ShardCallback {
+
+	/** The callback that receives the calls. */
+	protected final ShardCallback delegate;
+
+	/**
+	 * Creates a callback.
+	 * @param delegate receives every call
+	 */
+	protected ForwardingCallback(ShardCallback delegate) {
+		this.delegate = delegate;
+	}
+
+	@Override
+	public @Nullable Collection<ShardSpec> shards() throws Exception {
+		return this.delegate.shards();
+	}
 
 	@Override
 	public void prepare(Shard shard) throws Exception {
@@ -21,35 +36,26 @@ record FollowedCallback(ShardCallback delegate, ServedShards served) implements 
 	@Override
 	public void add(Shard shard) throws Exception {
 		this.delegate.add(shard);
-		this.served.added(shard);
-	}
-
-	@Override
-	public void drop(Shard shard) throws Exception {
-		try {
-			this.served.dropping(shard);
-		}
-		finally {
-			this.delegate.drop(shard);
-		}
 	}
 
 	@Override
 	public void add(Shard shard, byte[] state) throws Exception {
 		this.delegate.add(shard, state);
-		this.served.added(shard);
 	}
 
 	@Override
 	public byte @Nullable [] release(Shard shard) throws Exception {
-		try {
-			this.served.dropping(shard);
-		}
-		catch (RuntimeException ex) {
-			this.delegate.release(shard);
-			throw ex;
-		}
 		return this.delegate.release(shard);
+	}
+
+	@Override
+	public boolean keep(Shard shard, byte[] state) throws Exception {
+		return this.delegate.keep(shard, state);
+	}
+
+	@Override
+	public void drop(Shard shard) throws Exception {
+		this.delegate.drop(shard);
 	}
 
 	@Override

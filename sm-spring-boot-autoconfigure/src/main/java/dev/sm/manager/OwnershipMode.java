@@ -1,16 +1,19 @@
 package dev.sm.manager;
 
 /**
- * What a participant does with its shards while it cannot reach the coordination store.
+ * Behavior of a participant while the coordination store is unavailable.
  */
 public enum OwnershipMode {
 
-	/** No session, no shard: never two owners, no work while the store is away. */
+	/**
+	 * Releases all shards when the session expires: a shard never has two owners, but
+	 * work stops while the store is unavailable.
+	 */
 	EXCLUSIVE,
 
 	/**
-	 * Keeps serving what it held while the store is away: work goes on, two owners are
-	 * possible for a while.
+	 * Keeps serving its shards while the store is unavailable: work continues, but a
+	 * shard may have two owners for a while.
 	 */
 	AFFINITY
 

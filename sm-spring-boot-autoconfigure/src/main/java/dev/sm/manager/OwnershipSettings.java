@@ -10,22 +10,24 @@ import dev.sm.coordination.Keys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who this instance is to others, for all services that it takes part in. Immutable.
+ * Settings of this instance as a participant, for all its services. Immutable.
  *
- * @param prefix the path in the coordination store below which everything is, such as
- * {@code /sm}
+ * @param prefix the key prefix for all data in the coordination store, such as {@code
+ * /sm}
  * @param participantId identifies this instance: one path segment of at most 200
  * characters, different on every instance
- * @param address where requests for its shards go, or {@code null} if it serves none
- * @param zone where it runs, or {@code ""}
+ * @param address the address for requests to its shards, or {@code null} if it serves
+ * none
+ * @param zone the zone that it runs in, or {@code ""}
  * @param weight its share relative to other participants: 0 (holds nothing) to 1,000,000
- * @param maxShards the most shards of one service that it may hold, 0 or more, or
- * {@code null} for no limit
- * @param tags what it has, for shards that require it
+ * @param maxShards the maximum number of shards of one service that it may hold, 0 or
+ * more, or {@code null} for no limit
+ * @param tags its tags, for shards that require them
  * @param participates whether it can hold shards and compute the assignment; otherwise it
- * only looks on, routes, and takes wishes
- * @param sessionTtl how long it counts as alive after its last renewal: 100 ms to 1 h
- * @param requestTimeout how long a wish about shards may wait for the store, more than 0
+ * only observes, routes, and accepts requests of operators
+ * @param sessionTtl the session TTL: 100 ms to 1 h
+ * @param requestTimeout how long a request about shards may wait for the store, more than
+ * 0
  */
 public record OwnershipSettings(String prefix, String participantId, @Nullable URI address, String zone, double weight,
 		@Nullable Integer maxShards, Set<String> tags, boolean participates, Duration sessionTtl,
@@ -52,8 +54,8 @@ public record OwnershipSettings(String prefix, String participantId, @Nullable U
 	}
 
 	/**
-	 * The defaults for a participant.
-	 * @param prefix the path in the coordination store below which everything is
+	 * Creates settings with the defaults for a participant.
+	 * @param prefix the key prefix for all data in the coordination store
 	 * @param participantId identifies this instance
 	 * @return the settings
 	 */
@@ -63,8 +65,9 @@ public record OwnershipSettings(String prefix, String participantId, @Nullable U
 	}
 
 	/**
-	 * These settings with another address.
-	 * @param address where requests for its shards go, or {@code null} if it serves none
+	 * Returns these settings with another address.
+	 * @param address the address for requests to its shards, or {@code null} if it serves
+	 * none
 	 * @return the new settings
 	 */
 	public OwnershipSettings withAddress(@Nullable URI address) {

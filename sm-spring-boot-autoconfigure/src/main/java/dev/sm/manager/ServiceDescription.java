@@ -5,17 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is to see of a service, as last known to one instance. Immutable.
+ * Description of a service, as last known to one instance. Immutable.
  *
  * @param service the name of the service
  * @param generation the generation of the assignment
- * @param controller the participant that computes the assignment at present, or
- * {@code null} if there is none
+ * @param controller the participant that currently computes the assignment, or {@code
+ * null} if there is none
  * @param participants the participants, ordered by id
  * @param shards the shards, ordered by id (numbers by value)
+ * @param fixedShards the number of fixed shards, or {@code null} while it is unknown
  */
 public record ServiceDescription(String service, long generation, @Nullable String controller,
-		List<ParticipantInfo> participants, List<ShardInfo> shards) {
+		List<ParticipantInfo> participants, List<ShardInfo> shards, @Nullable FixedShards fixedShards) {
 
 	public ServiceDescription {
 		participants = List.copyOf(participants);
@@ -23,15 +24,40 @@ public record ServiceDescription(String service, long generation, @Nullable Stri
 	}
 
 	/**
-	 * A participant.
+	 * Creates a description without the number of fixed shards.
+	 * @param service the name of the service
+	 * @param generation the generation of the assignment
+	 * @param controller the participant that computes the assignment, or {@code null}
+	 * @param participants the participants
+	 * @param shards the shards
+	 */
+	public ServiceDescription(String service, long generation, @Nullable String controller,
+			List<ParticipantInfo> participants, List<ShardInfo> shards) {
+		this(service, generation, controller, participants, shards, null);
+	}
+
+	/**
+	 * Number of fixed shards, which keys are mapped to.
+	 *
+	 * @param count the number in force for all instances, whatever they are configured
+	 * with
+	 * @param waitsFor why the number differs from what some instances are configured
+	 * with; {@code ""} if all agree
+	 */
+	public record FixedShards(int count, String waitsFor) {
+
+	}
+
+	/**
+	 * Description of a participant.
 	 *
 	 * @param id identifies it
-	 * @param address where requests for its shards go, as a URI, or {@code null}
-	 * @param zone where it runs, or {@code ""}
+	 * @param address the address for requests to its shards, as a URI, or {@code null}
+	 * @param zone the zone that it runs in, or {@code ""}
 	 * @param weight its share relative to others
 	 * @param state {@code ACTIVE} or {@code DRAINING}
 	 * @param load the sum of the loads that it reported, each by its first metric
-	 * @param shards how many shards it owns
+	 * @param shards the number of shards that it owns
 	 */
 	public record ParticipantInfo(String id, @Nullable String address, String zone, double weight, String state,
 			double load, int shards) {
@@ -39,17 +65,17 @@ public record ServiceDescription(String service, long generation, @Nullable Stri
 	}
 
 	/**
-	 * A shard.
+	 * Description of a shard.
 	 *
 	 * @param id identifies it
 	 * @param owner the participant that owns it, or {@code null}
 	 * @param epoch the fencing token of its ownership; 0 without an owner
-	 * @param state {@code HELD}, {@code ADDING} (owned, its handler is not done),
-	 * {@code DROPPING}, {@code UNPLACED}, {@code QUARANTINED}
+	 * @param state {@code HELD}, {@code ADDING} (owned, but its handler has not added it
+	 * yet), {@code DROPPING}, {@code UNPLACED}, {@code QUARANTINED}
 	 * @param load the load that its owner reported, by its first metric
 	 * @param standbys the participants that keep a copy
-	 * @param reason why it is where it is, or nowhere; {@code ""} if there is nothing to
-	 * say
+	 * @param reason why it has this owner, or none; {@code ""} if there is no reason to
+	 * show
 	 */
 	public record ShardInfo(String id, @Nullable String owner, long epoch, String state, double load,
 			List<String> standbys, String reason) {

@@ -3,36 +3,38 @@ package dev.sm.manager;
 import java.time.Duration;
 
 import dev.sm.coordination.Keys;
-import dev.sm.shard.PlanOptions;
+import dev.sm.shard.planner.PlanOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the shards of one service are owned. Immutable. All participants of a service
- * should agree on them; the controller's count to.
+ * Settings for the ownership of one service's shards. Immutable. All participants of a
+ * service should use the same settings; those of the controller apply.
  *
  * @param service the name of the service: one path segment of at most 200 characters
- * @param count how many fixed shards there are, {@code "0"} to {@code count - 1}: 0 to
- * 100,000
- * @param ownership what happens while the store is away
- * @param handlerTimeout how long one call of a handler may take, more than 0
- * @param hungDrop what becomes of a shard whose drop takes longer
- * @param maxMovesInFlight the most planned handoffs at once, 1 or more, or {@code null}
- * for a default that grows with the number of shards
- * @param tolerance how far above the even share a participant's load may be before shards
- * move for it: 0.1 is 10 percent; 0 to 10
- * @param recoveryGrace how long a lost participant may take to come back before its
- * shards go elsewhere, 0 or more
- * @param zoneSpread whether shards of a group are spread evenly over zones first, and a
- * shard and its standbys over zones
- * @param loads how measured loads are smoothed and acted on
- * @param documentBytes what a document may take in one key, in bytes of UTF-8; one that
- * takes more is kept in several keys: 64 to {@link Keys#MAX_VALUE_BYTES}
+ * @param count the number of fixed shards, {@code "0"} to {@code count - 1}: 0 to 100,000
+ * @param ownership what happens while the store is unavailable
+ * @param handlerTimeout the timeout of one call of a handler, more than 0
+ * @param hungDrop the policy for a drop that exceeds this timeout
+ * @param maxMovesInFlight the maximum number of planned handoffs in flight, 1 or more, or
+ * {@code null} for a default that grows with the number of shards
+ * @param tolerance load above the average that a participant may have before shards are
+ * moved away: 0.1 means 10 percent; 0 to 10
+ * @param recoveryGrace how long shards stay reserved for a lost participant, 0 or more
+ * @param zoneSpread whether the shards of a group, and a shard and its standbys, are
+ * first spread evenly over zones
+ * @param loads how measured loads are smoothed and used
+ * @param documentBytes the maximum size of a document in one key, in bytes of UTF-8;
+ * larger documents are split over several keys: 32 to {@link Keys#MAX_VALUE_BYTES}
+ * @param maxRemoval the largest part of the shards that one refresh may remove: 0 to 1,
+ * which is all
  */
 public record ServiceSettings(String service, int count, OwnershipMode ownership, Duration handlerTimeout,
-		HungDrop hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
-		boolean zoneSpread, LoadSettings loads, int documentBytes) {
+		DropTimeoutPolicy hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
+		boolean zoneSpread, LoadTrackingSettings loads, int documentBytes, double maxRemoval) {
 
-	/** The most fixed shards of a service. */
+	private static final double MAX_REMOVAL = 0.5;
+
+	/** The maximum number of fixed shards of a service. */
 	public static final int MAX_COUNT = 100_000;
 
 	public ServiceSettings {
@@ -47,72 +49,89 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 				maxMovesInFlight);
 		check(service, tolerance >= 0 && tolerance <= 10, "tolerance", "between 0 and 10", tolerance);
 		check(service, !recoveryGrace.isNegative(), "recovery-grace", "0 or more", recoveryGrace);
-		check(service, documentBytes >= 64 && documentBytes <= Keys.MAX_VALUE_BYTES, "document-bytes",
-				"between 64 and " + Keys.MAX_VALUE_BYTES, documentBytes);
+		check(service, documentBytes >= 32 && documentBytes <= Keys.MAX_VALUE_BYTES, "document-bytes",
+				"between 32 and " + Keys.MAX_VALUE_BYTES, documentBytes);
+		check(service, maxRemoval >= 0 && maxRemoval <= 1, "max-removal", "between 0 and 1", maxRemoval);
 	}
 
 	/**
-	 * Settings with the largest documents that one key can have.
+	 * Creates settings with the largest documents that fit into one key.
 	 * @param service the name of the service
-	 * @param count how many fixed shards there are
-	 * @param ownership what happens while the store is away
-	 * @param handlerTimeout how long one call of a handler may take
-	 * @param hungDrop what becomes of a shard whose drop takes longer
-	 * @param maxMovesInFlight the most planned handoffs at once, or {@code null}
-	 * @param tolerance how far above the even share a participant's load may be
-	 * @param recoveryGrace how long a lost participant may take to come back
-	 * @param zoneSpread whether shards of a group are spread evenly over zones first
-	 * @param loads how measured loads are smoothed and acted on
+	 * @param count the number of fixed shards
+	 * @param ownership what happens while the store is unavailable
+	 * @param handlerTimeout the timeout of one call of a handler
+	 * @param hungDrop the policy for a drop that exceeds this timeout
+	 * @param maxMovesInFlight the maximum number of planned handoffs in flight, or {@code
+	 * null}
+	 * @param tolerance load above the average that a participant may have before shards
+	 * are moved away
+	 * @param recoveryGrace how long shards stay reserved for a lost participant
+	 * @param zoneSpread whether the shards of a group are first spread evenly over zones
+	 * @param loads how measured loads are smoothed and used
 	 */
 	public ServiceSettings(String service, int count, OwnershipMode ownership, Duration handlerTimeout,
-			HungDrop hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
-			boolean zoneSpread, LoadSettings loads) {
+			DropTimeoutPolicy hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
+			boolean zoneSpread, LoadTrackingSettings loads) {
 		this(service, count, ownership, handlerTimeout, hungDrop, maxMovesInFlight, tolerance, recoveryGrace,
-				zoneSpread, loads, Keys.MAX_VALUE_BYTES);
+				zoneSpread, loads, Keys.MAX_VALUE_BYTES, MAX_REMOVAL);
 	}
 
 	/**
-	 * Settings with the defaults for loads.
+	 * Creates settings with the defaults for loads.
 	 * @param service the name of the service
-	 * @param count how many fixed shards there are
-	 * @param ownership what happens while the store is away
-	 * @param handlerTimeout how long one call of a handler may take
-	 * @param hungDrop what becomes of a shard whose drop takes longer
-	 * @param maxMovesInFlight the most planned handoffs at once, or {@code null}
-	 * @param tolerance how far above the even share a participant's load may be
-	 * @param recoveryGrace how long a lost participant may take to come back
-	 * @param zoneSpread whether shards of a group are spread evenly over zones first
+	 * @param count the number of fixed shards
+	 * @param ownership what happens while the store is unavailable
+	 * @param handlerTimeout the timeout of one call of a handler
+	 * @param hungDrop the policy for a drop that exceeds this timeout
+	 * @param maxMovesInFlight the maximum number of planned handoffs in flight, or {@code
+	 * null}
+	 * @param tolerance load above the average that a participant may have before shards
+	 * are moved away
+	 * @param recoveryGrace how long shards stay reserved for a lost participant
+	 * @param zoneSpread whether the shards of a group are first spread evenly over zones
 	 */
 	public ServiceSettings(String service, int count, OwnershipMode ownership, Duration handlerTimeout,
-			HungDrop hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
+			DropTimeoutPolicy hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
 			boolean zoneSpread) {
 		this(service, count, ownership, handlerTimeout, hungDrop, maxMovesInFlight, tolerance, recoveryGrace,
-				zoneSpread, LoadSettings.defaults());
+				zoneSpread, LoadTrackingSettings.defaults());
 	}
 
 	/**
-	 * The defaults for a service.
+	 * Creates settings with the defaults for a service.
 	 * @param service the name of the service
-	 * @param count how many fixed shards there are
+	 * @param count the number of fixed shards
 	 * @return the settings
 	 */
 	public static ServiceSettings of(String service, int count) {
-		return new ServiceSettings(service, count, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(20), HungDrop.FENCE,
-				null, PlanOptions.defaults().tolerance(), Duration.ZERO, true);
+		return new ServiceSettings(service, count, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(20),
+				DropTimeoutPolicy.FENCE, null, PlanOptions.defaults().tolerance(), Duration.ZERO, true);
 	}
 
 	/**
-	 * The same with smaller documents, for tests.
-	 * @param documentBytes what a document may take in one key
+	 * Returns these settings with smaller documents, for tests.
+	 * @param documentBytes the maximum size of a document in one key
 	 * @return the settings
 	 */
 	public ServiceSettings withDocumentBytes(int documentBytes) {
 		return new ServiceSettings(this.service, this.count, this.ownership, this.handlerTimeout, this.hungDrop,
-				this.maxMovesInFlight, this.tolerance, this.recoveryGrace, this.zoneSpread, this.loads, documentBytes);
+				this.maxMovesInFlight, this.tolerance, this.recoveryGrace, this.zoneSpread, this.loads, documentBytes,
+				this.maxRemoval);
 	}
 
 	/**
-	 * How the planner is to balance this service.
+	 * Returns these settings with another limit for removals.
+	 * @param maxRemoval the largest part of the shards that one refresh may remove
+	 * @return the settings
+	 */
+	public ServiceSettings withMaxRemoval(double maxRemoval) {
+		return new ServiceSettings(this.service, this.count, this.ownership, this.handlerTimeout, this.hungDrop,
+				this.maxMovesInFlight, this.tolerance, this.recoveryGrace, this.zoneSpread, this.loads,
+				this.documentBytes, maxRemoval);
+	}
+
+	/**
+	 * The options for the planner of this service.
 	 * @return the options
 	 */
 	public PlanOptions planOptions() {

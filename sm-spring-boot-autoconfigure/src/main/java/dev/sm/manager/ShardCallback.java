@@ -1,22 +1,37 @@
 package dev.sm.manager;
 
+import java.util.Collection;
+
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is told to act on a service's shards. For one shard, calls never overlap and come
- * in order; calls for different shards run in parallel. A call may take as long as the
+ * Callback for the shards of a service. Calls for one shard are ordered and never
+ * overlap; calls for different shards run in parallel. A call may take as long as the
  * service's handler timeout, may be interrupted, and may throw.
  */
 public interface ShardCallback {
 
-	/** The most bytes that an owner may leave for the next one. */
+	/** The maximum size of the state that an owner hands to the next one, in bytes. */
 	int MAX_STATE_BYTES = 32 * 1024;
 
 	/**
-	 * The shard will be owned soon, or a copy of it is to be kept: load what it needs, do
-	 * not act.
+	 * Returns all shards of the service, if this callback knows them. The controller
+	 * calls this method periodically, and {@link ShardManager#refresh()} calls it at
+	 * once.
+	 * @return all shards, or {@code null} if the settings and {@link ShardManager#add}
+	 * define them
+	 * @throws Exception if they are currently unknown; the shards stay unchanged
+	 */
+	default @Nullable Collection<ShardSpec> shards() throws Exception {
+		return null;
+	}
+
+	/**
+	 * Prepares a shard that this participant will own soon, or keeps a copy of: loads its
+	 * data, without acting on it.
 	 * @param shard the shard, not held, with epoch 0
 	 * @throws Exception if it cannot be prepared; it is added all the same
 	 */
@@ -24,31 +39,31 @@ public interface ShardCallback {
 	}
 
 	/**
-	 * The shard is owned from here on.
+	 * Adds a shard, which this participant owns from now on.
 	 * @param shard the shard, held
-	 * @throws Exception if it cannot be added; it is tried again, then elsewhere
+	 * @throws Exception if it cannot be added; sm retries, then tries another participant
 	 */
 	void add(Shard shard) throws Exception;
 
 	/**
-	 * The shard is owned from here on, and its last owner has left something for it.
+	 * Adds a shard together with the state that its last owner handed over.
 	 * @param shard the shard, held
-	 * @param state what {@link #release(Shard)} has returned there
-	 * @throws Exception if it cannot be added; it is tried again, then elsewhere, with
-	 * the same state
+	 * @param state the value that {@link #release(Shard)} returned there
+	 * @throws Exception if it cannot be added; sm retries, then tries another
+	 * participant, with the same state
 	 */
 	default void add(Shard shard, byte[] state) throws Exception {
 		add(shard);
 	}
 
 	/**
-	 * The shard stops being owned when this returns; something may be left for the next
-	 * owner. It gets there if this participant lives on until the store has it, which is
-	 * before anybody else may own the shard; never if the drop failed or hung, or if
-	 * nobody is there to take the shard.
+	 * Drops a shard and returns state for its next owner. This participant owns the shard
+	 * until the method returns. The state reaches the next owner if this participant
+	 * lives until the store has saved it. It is lost if the drop fails or times out, or
+	 * if no participant can take the shard.
 	 * @param shard the shard, possibly no longer held
 	 * @return at most {@link #MAX_STATE_BYTES} for the next owner, or {@code null}
-	 * @throws Exception if dropping failed; it counts as dropped all the same
+	 * @throws Exception if dropping failed; the shard counts as dropped all the same
 	 */
 	default byte @Nullable [] release(Shard shard) throws Exception {
 		drop(shard);
@@ -56,27 +71,40 @@ public interface ShardCallback {
 	}
 
 	/**
-	 * The shard stops being owned when this returns.
+	 * Saves state that {@link #release(Shard)} returned and that has no next owner,
+	 * because no other participant is running or the session has ended. This is the last
+	 * chance to save it.
+	 * @param shard the shard, no longer held
+	 * @param state the returned state
+	 * @return whether a later owner will find the state
+	 * @throws Exception if it could not be saved
+	 */
+	default boolean keep(Shard shard, byte[] state) throws Exception {
+		return false;
+	}
+
+	/**
+	 * Drops a shard. This participant owns the shard until the method returns.
 	 * @param shard the shard, possibly no longer held
-	 * @throws Exception if dropping failed; it counts as dropped all the same
+	 * @throws Exception if dropping failed; the shard counts as dropped all the same
 	 */
 	void drop(Shard shard) throws Exception;
 
 	/**
-	 * The shard was prepared and never added, and is not wanted here any longer: forget
-	 * what was loaded for it.
+	 * Discards what was loaded for a shard that was prepared but never added, and is no
+	 * longer needed here.
 	 * @param shard the shard, not held, with epoch 0
-	 * @throws Exception if that failed; it counts as done all the same
+	 * @throws Exception if that failed; the shard counts as discarded all the same
 	 */
 	default void discard(Shard shard) throws Exception {
 	}
 
 	/**
-	 * How much the shard takes at present. A measurement, not an event: it may overlap
-	 * other calls for the shard, also its drop.
+	 * Measures the current load of a shard. This call may overlap other calls for the
+	 * shard, also its drop.
 	 * @param shard the shard
 	 * @return the load; one without metrics if it is not measured
-	 * @throws Exception if it cannot be told; the last known load stays for a while
+	 * @throws Exception if it is unknown; the last known load stays valid for a while
 	 */
 	default ShardLoad load(Shard shard) throws Exception {
 		return ShardLoad.none();

@@ -1,6 +1,8 @@
 package dev.sm.manager;
 
+import java.util.Collection;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 import dev.sm.shard.Assignment;
@@ -8,45 +10,73 @@ import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 
 /**
- * Ownership of one service's shards: what this participant holds, and what people and
- * programs may ask for. The writing methods return once the store has the wish; what
- * follows from it happens later, and shows in {@link #describe()}. Thread-safe.
+ * Manager of one service's shards: shows which shards this participant holds, and accepts
+ * requests of operators and applications. A method that writes returns once the store has
+ * saved the request. The result follows later and shows in {@link #describe()}.
+ * Thread-safe.
  */
 public interface ShardManager {
 
 	/**
-	 * The service whose shards these are.
+	 * Returns the name of the service.
 	 * @return its name
 	 */
 	String service();
 
 	/**
-	 * The shards that this participant holds at this instant.
+	 * Returns the shards that this participant currently holds.
 	 * @return a snapshot
 	 */
 	Set<Shard> held();
 
 	/**
-	 * The last assignment that is known here; also while the store is away.
+	 * Returns a shard if this participant currently holds it.
+	 * @param shardId the shard
+	 * @return the shard, if it is held here
+	 */
+	default Optional<Shard> held(String shardId) {
+		return held().stream().filter((shard) -> shard.id().equals(shardId)).findFirst();
+	}
+
+	/**
+	 * Returns the participant that computes the assignment, as last known. Never blocks.
+	 * @return its id, or nothing if this instance does not follow the whole service
+	 */
+	default Optional<String> controller() {
+		return known().map(ServiceDescription::controller);
+	}
+
+	/**
+	 * Returns the current number of fixed shards of the service. It is the same for all
+	 * instances, even if some are configured with another number. Never blocks.
+	 * @return the number, or nothing while it is unknown
+	 */
+	default OptionalInt fixedShards() {
+		return OptionalInt.empty();
+	}
+
+	/**
+	 * Returns the last known assignment, also while the store is unavailable.
 	 * <p>
-	 * An instance keeps up with the whole service only where somebody asks for it, by
-	 * this method or {@link #describe()}, and where the assignment is computed. The first
-	 * to ask waits until it is known, for a second at most; an ask before the start makes
-	 * it known by the time at which the instance is ready. After that nobody waits.
+	 * An instance follows the whole service only after the first call of this method or
+	 * {@link #describe()}, or while it computes the assignment. The first call blocks
+	 * until the assignment is known, for a second at most. After a call before the start,
+	 * the assignment is known once the instance is ready. Later calls never block.
 	 * @return the assignment
 	 */
 	Assignment assignment();
 
 	/**
-	 * Everything that people want to see of the service: participants, shards, states and
-	 * reasons, as last known here. The first to ask waits as for {@link #assignment()}.
+	 * Returns the participants and shards of the service, with states and reasons, as
+	 * last known here. The first call blocks as that of {@link #assignment()} does.
 	 * @return the description
 	 */
 	ServiceDescription describe();
 
 	/**
-	 * What {@link #describe()} says, if this instance knows the whole service anyway.
-	 * Never waits, and asks for nothing: for those who look often and can do without.
+	 * Returns the same as {@link #describe()} if this instance already follows the whole
+	 * service. Never blocks and reads nothing from the store, so it suits frequent calls
+	 * that can do without a result.
 	 * @return the description, or nothing
 	 */
 	default Optional<ServiceDescription> known() {
@@ -55,44 +85,59 @@ public interface ShardManager {
 
 	/**
 	 * Adds a shard.
-	 * @param spec what is asked for it
-	 * @throws ShardManagerException if a shard of that id exists, or the store does not
-	 * take it
+	 * @param spec its spec
+	 * @throws ShardManagerException if a shard with that id exists, or the store does not
+	 * accept the request
 	 */
 	void add(ShardSpec spec);
 
 	/**
+	 * Adds the shards that do not exist yet, and updates those with another spec.
+	 * Unchanged shards cost nothing, so every instance may call this method at its start.
+	 * @param specs the specs
+	 * @throws ShardManagerException if the store does not accept the request
+	 */
+	void ensure(Collection<ShardSpec> specs);
+
+	/**
+	 * Calls the handler's {@code @ShardIds} method now, if it has one, and adds and
+	 * removes shards accordingly.
+	 * @throws ShardManagerException if the handler fails, or the store does not accept
+	 * the request; then all shards stay unchanged
+	 */
+	void refresh();
+
+	/**
 	 * Replaces the spec of a shard.
-	 * @param spec what is asked for it
-	 * @throws ShardManagerException if there is no shard of that id, or the store does
-	 * not take it
+	 * @param spec the new spec
+	 * @throws ShardManagerException if there is no shard with that id, or the store does
+	 * not accept the request
 	 */
 	void update(ShardSpec spec);
 
 	/**
 	 * Removes a shard; its owner drops it.
 	 * @param shardId the shard
-	 * @throws ShardManagerException if there is no such shard, it is one of the fixed
-	 * ones, or the store does not take it
+	 * @throws ShardManagerException if there is no such shard, it is a fixed shard, or
+	 * the store does not accept the request
 	 */
 	void remove(String shardId);
 
 	/**
-	 * Hands a shard to another participant and lets it stay there as long as that is
-	 * possible.
+	 * Moves a shard to another participant and keeps it there as long as possible.
 	 * @param shardId the shard
-	 * @param participantId who should own it
+	 * @param participantId the new owner
 	 * @throws ShardManagerException if either does not exist, the participant may not own
-	 * the shard, or the store does not take it
+	 * the shard, or the store does not accept the request
 	 */
 	void move(String shardId, String participantId);
 
 	/**
-	 * Lets a participant hand off all that it holds and be given nothing until it is
+	 * Drains a participant: it hands off all its shards and gets none until it is
 	 * {@linkplain #resume resumed}.
 	 * @param participantId the participant
 	 * @throws ShardManagerException if there is no such participant, or the store does
-	 * not take it
+	 * not accept the request
 	 */
 	void drain(String participantId);
 
@@ -100,25 +145,33 @@ public interface ShardManager {
 	 * Ends a {@linkplain #drain drain}.
 	 * @param participantId the participant
 	 * @throws ShardManagerException if there is no such participant, or the store does
-	 * not take it
+	 * not accept the request
 	 */
 	void resume(String participantId);
 
 	/**
-	 * Tries a shard again wherever its handler has failed: all its quarantines end.
+	 * Ends all quarantines of a shard, so that participants whose handler failed try it
+	 * again.
 	 * @param shardId the shard
-	 * @throws ShardManagerException if there is no such shard, or the store is away
-	 * @throws UnsupportedOperationException if this manager cannot do that
+	 * @throws ShardManagerException if there is no such shard, or the store is
+	 * unavailable
 	 */
-	default void resumeShard(String shardId) {
-		throw new UnsupportedOperationException("shard '" + shardId + "' cannot be resumed by " + this);
+	void resumeShard(String shardId);
+
+	/**
+	 * Lets this instance hold shards although the application has no handler for them, as
+	 * {@code ShardRouter.isOwner} needs it. Has no effect if there is a handler, or if
+	 * the instance is configured not to participate.
+	 */
+	default void participate() {
 	}
 
 	/**
-	 * The manager of another service that this application takes part in.
+	 * Returns the manager of another service in which this application participates.
 	 * @param service the name of the service
 	 * @return its manager
-	 * @throws ShardManagerException if the application does not take part in that service
+	 * @throws ShardManagerException if the application does not participate in that
+	 * service
 	 */
 	ShardManager forService(String service);
 

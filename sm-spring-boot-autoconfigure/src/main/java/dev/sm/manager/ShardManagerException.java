@@ -3,21 +3,21 @@ package dev.sm.manager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wish about shards was refused, or did not reach the store.
+ * Thrown when a request about shards was rejected, or did not reach the store.
  */
 @SuppressWarnings("serial")
 public class ShardManagerException extends RuntimeException {
 
-	/** Why a wish failed. */
+	/** Reason for the failure of a request. */
 	public enum Kind {
 
-		/** What the wish names does not exist. */
+		/** The request names something that does not exist. */
 		NOT_FOUND,
 
-		/** The wish contradicts what there is. */
+		/** The request conflicts with the current state. */
 		CONFLICT,
 
-		/** The store did not answer, so the outcome is unknown. */
+		/** The store did not respond, so the outcome is unknown. */
 		UNAVAILABLE
 
 	}

@@ -1,7 +1,8 @@
 /**
- * Ownership at run time: passive machines that decide and a small driver that acts.
+ * Shard ownership at run time: passive state machines that decide, and a driver that
+ * acts.
  * <p>
- * All that a service's instances know of each other is in the coordination store, below
+ * The instances of a service exchange all data through the coordination store, below
  * {@code {prefix}/{service}}:
  * <table>
  * <caption>Keys of a service</caption>
@@ -28,50 +29,53 @@
  * </tr>
  * <tr>
  * <td>{@code assignments/{id}}</td>
- * <td>the session that it is meant for; by shard: own at an epoch, prepare, or drop</td>
- * <td>the controller; every transaction compares the term and what it was decided
- * from</td>
+ * <td>the session that it is meant for; by shard: own at an epoch, prepare, keep a copy,
+ * or drop</td>
+ * <td>the controller; every transaction compares the term and the data that it is based
+ * on</td>
  * </tr>
  * <tr>
  * <td>{@code epoch}</td>
- * <td>the last epoch that was handed out; started from the wall clock; never deleted</td>
+ * <td>the last assigned epoch; started from the wall clock; never deleted</td>
  * <td>the controller, with the assignments that use it</td>
  * </tr>
  * <tr>
  * <td>{@code specs/{shard}}</td>
- * <td>what is asked for a shard; for a fixed shard, in place of the defaults</td>
- * <td>people</td>
+ * <td>the spec of a shard; for a fixed shard, in place of the defaults</td>
+ * <td>operators</td>
  * </tr>
  * <tr>
  * <td>{@code moves/{shard}}</td>
- * <td>the participant that a person moved a shard to</td>
- * <td>people; removed by the controller when it must give the shard elsewhere</td>
+ * <td>the participant that an operator moved a shard to</td>
+ * <td>operators; removed by the controller if another participant must own the shard</td>
  * </tr>
  * <tr>
  * <td>{@code drains/{participant}}</td>
- * <td>present while the participant is to hold nothing</td>
- * <td>people</td>
+ * <td>present while the participant is drained</td>
+ * <td>operators</td>
  * </tr>
  * <tr>
  * <td>{@code report}</td>
- * <td>why shards are where they are, or nowhere; at most 500 of them; for people, nothing
- * is decided by it</td>
+ * <td>the reasons why shards have their owners, or none; at most 500; for operators
+ * only</td>
  * <td>the controller</td>
  * </tr>
  * </table>
- * An assignment or a status that does not fit into one key has chunks in keys below its
- * own, {@code assignments/{id}/{chunk}}, written and removed with it: {@code ChunkHead},
- * {@code Chunks}.
+ * An assignment or a status that does not fit into one key is split into chunks in keys
+ * below its own, {@code assignments/{id}/{chunk}}, which are written and removed with it:
+ * {@code ChunkHead}, {@code ShardChunks}.
  * <p>
  * Documents are lines of fields separated by tabs, the first of which starts with the
- * version, {@code v1}, or {@code v2} where there are chunks. What cannot be read is told,
- * skipped and never acted on: a spec leaves its shard where it is, a registration counts
- * as alive but is given nothing, an assignment is dropped by its participant and written
- * anew after that.
+ * version, {@code v1}, or {@code v2} for a split document. Unreadable documents are
+ * logged and ignored in the safe way: a shard with an unreadable spec stays on its owner,
+ * a participant with an unreadable registration counts as alive but gets no shards, and
+ * an unreadable assignment is dropped by its participant and then written again.
  * <p>
- * Reading order: {@link dev.sm.manager.ServiceMachine}, then {@code ParticipantMachine}
- * with {@code Slot}, then {@code ControllerMachine} with {@code Steps} and
- * {@code Change}; {@code Rules} has every condition that safety rests on.
+ * Reading order: {@link dev.sm.manager.runtime.OwnershipStateMachine}, then
+ * {@code ParticipantStateMachine} with {@code LocalShard}, then
+ * {@code ControllerStateMachine} with {@code RebalanceExecutor} and
+ * {@code AssignmentTransaction}; {@code SafetyInvariants} has every condition that safety
+ * depends on.
  */
 @NullMarked
 package dev.sm.manager;

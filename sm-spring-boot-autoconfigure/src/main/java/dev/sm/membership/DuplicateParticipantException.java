@@ -1,7 +1,7 @@
 package dev.sm.membership;
 
 /**
- * Another live instance is registered under the id of this one.
+ * Thrown when another live instance already uses the id of this one.
  */
 @SuppressWarnings("serial")
 public class DuplicateParticipantException extends IllegalStateException {
@@ -12,7 +12,7 @@ public class DuplicateParticipantException extends IllegalStateException {
 
 	public DuplicateParticipantException(String participantId, String service) {
 		super("participant '" + participantId + "' of service '" + service
-				+ "' is already taken by another live instance; ids must differ");
+				+ "' is already used by another running instance; ids must differ");
 		this.participantId = participantId;
 		this.service = service;
 	}

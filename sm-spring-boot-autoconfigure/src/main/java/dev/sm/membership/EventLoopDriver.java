@@ -7,20 +7,21 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread on which passive machines are told events, and the clock that they are
- * told with. Tasks run one at a time, in the order in which they came; none may block;
- * what one throws is logged and harms no other. Thread-safe.
+ * Event loop with the thread and the clock of the state machines. It runs one task at a
+ * time, in the order of submission. Tasks must not block. An exception is logged and does
+ * not affect other tasks. Thread-safe.
  */
-public final class LoopDriver implements Executor, AutoCloseable {
+public final class EventLoopDriver implements Executor, AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(LoopDriver.class);
+	private static final Logger logger = LoggerFactory.getLogger(EventLoopDriver.class);
 
-	private final Failures failures = new Failures(logger);
+	private final FirstOccurrenceLogger failures = new FirstOccurrenceLogger(logger);
 
 	private final ScheduledThreadPoolExecutor executor;
 
@@ -30,10 +31,9 @@ public final class LoopDriver implements Executor, AutoCloseable {
 	 * Creates a loop; its thread starts with the first task.
 	 * @param threadName the name of the thread, which is a daemon
 	 */
-	public LoopDriver(String threadName) {
+	public EventLoopDriver(String threadName) {
 		this.executor = new ScheduledThreadPoolExecutor(1, (task) -> {
-			Thread thread = new Thread(task, threadName);
-			thread.setDaemon(true);
+			Thread thread = DaemonThreads.create(threadName, task);
 			this.thread = thread;
 			return thread;
 		}, new ThreadPoolExecutor.DiscardPolicy());
@@ -42,7 +42,7 @@ public final class LoopDriver implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * The monotonic time.
+	 * Returns the monotonic time.
 	 * @return nanoseconds since an arbitrary instant
 	 */
 	public long now() {
@@ -50,7 +50,7 @@ public final class LoopDriver implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Runs a task on the loop; never, if the loop is closed.
+	 * Runs a task on the loop, unless the loop is closed.
 	 * @param task the task
 	 */
 	@Override
@@ -59,7 +59,16 @@ public final class LoopDriver implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Whether the caller is on the loop, and must not wait for it.
+	 * Runs a task on the loop after a delay, unless the loop is closed.
+	 * @param nanos the delay in nanoseconds
+	 * @param task the task
+	 */
+	public void later(long nanos, Runnable task) {
+		execute(() -> wakeUp(task).set(OptionalLong.of(now() + nanos), 0));
+	}
+
+	/**
+	 * Whether the caller runs on the loop, and must not wait for it.
 	 * @return whether this is the loop's thread
 	 */
 	public boolean isCurrent() {
@@ -67,17 +76,17 @@ public final class LoopDriver implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Makes a wake-up that is not set.
-	 * @param task what to run on the loop when it is time
-	 * @return the wake-up
+	 * Creates a timer that is not set.
+	 * @param task the task to run on the loop when the time has come
+	 * @return the timer
 	 */
 	public WakeUp wakeUp(Runnable task) {
 		return new WakeUp(task);
 	}
 
 	/**
-	 * Ends the loop after the tasks that were handed over so far, and waits for them.
-	 * @param nanos how long to wait at most
+	 * Ends the loop after all submitted tasks, and waits for them.
+	 * @param nanos the maximum time to wait
 	 */
 	public void close(long nanos) {
 		this.executor.shutdown();
@@ -104,7 +113,8 @@ public final class LoopDriver implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Runs a task at one instant, which can be changed. To be used on the loop only.
+	 * Timer that runs a task at one instant, which can be changed. To be used on the loop
+	 * only.
 	 */
 	public final class WakeUp {
 
@@ -120,9 +130,9 @@ public final class LoopDriver implements Executor, AutoCloseable {
 
 		/**
 		 * Sets or clears the instant.
-		 * @param instant when to run the task, in nanoseconds of {@link #now()}; empty
-		 * for not at all
-		 * @param minDelay the least delay from now, in nanoseconds
+		 * @param instant when to run the task, in nanoseconds of {@link #now()}; empty to
+		 * clear it
+		 * @param minDelay the minimum delay from now, in nanoseconds
 		 */
 		public void set(OptionalLong instant, long minDelay) {
 			if (instant.isEmpty()) {
@@ -134,7 +144,7 @@ public final class LoopDriver implements Executor, AutoCloseable {
 			if (this.scheduled == null || this.at != due) {
 				cancel();
 				this.at = due;
-				this.scheduled = LoopDriver.this.executor.schedule(this::fire, due - now, TimeUnit.NANOSECONDS);
+				this.scheduled = EventLoopDriver.this.executor.schedule(this::fire, due - now, TimeUnit.NANOSECONDS);
 			}
 		}
 
@@ -147,7 +157,7 @@ public final class LoopDriver implements Executor, AutoCloseable {
 
 		private void fire() {
 			this.scheduled = null;
-			LoopDriver.this.run(this.task);
+			EventLoopDriver.this.run(this.task);
 		}
 
 	}

@@ -6,10 +6,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /**
- * Logs what should not have happened: the first of each kind with its stack trace, the
- * rest at debug level, so that a failure which repeats cannot fill a disk. Thread-safe.
+ * Logger for unexpected failures: the first of each kind is logged with its stack trace,
+ * all others at debug level. So a repeated failure cannot fill a disk. Thread-safe.
  */
-public final class Failures {
+public final class FirstOccurrenceLogger {
 
 	private static final int MAX_KINDS = 200;
 
@@ -17,14 +17,14 @@ public final class Failures {
 
 	private final Set<String> kinds = ConcurrentHashMap.newKeySet();
 
-	public Failures(Logger logger) {
+	public FirstOccurrenceLogger(Logger logger) {
 		this.logger = logger;
 	}
 
 	/**
 	 * Logs a failure.
 	 * @param what where it happened, without data that differs each time
-	 * @param error what was thrown
+	 * @param error the exception
 	 */
 	public void report(String what, Throwable error) {
 		if (this.kinds.size() < MAX_KINDS && this.kinds.add(what + '|' + error.getClass().getName())) {

@@ -3,9 +3,9 @@ package dev.sm.membership;
 import java.time.Duration;
 
 /**
- * One life of this instance: the time during which one session counts as alive by this
- * instance's own clock. Once over, it is over for ever, whatever answers still come.
- * Thread-safe; reading it costs two volatile reads.
+ * Validity of one session, by this instance's own clock. Once it has ended, it never
+ * becomes valid again, even if a late response arrives. Thread-safe; a check costs two
+ * volatile reads.
  */
 public final class Incarnation {
 
@@ -13,35 +13,38 @@ public final class Incarnation {
 
 	private final Duration ttl;
 
+	private final boolean afterLoss;
+
 	private volatile long validUntil;
 
 	private volatile boolean over;
 
-	Incarnation(String id, Duration ttl, long validUntil) {
+	Incarnation(String id, Duration ttl, long validUntil, boolean afterLoss) {
 		this.id = id;
 		this.ttl = ttl;
 		this.validUntil = validUntil;
+		this.afterLoss = afterLoss;
 	}
 
 	/**
-	 * Identifies this life.
-	 * @return the id of the session
+	 * Returns the id of the session.
+	 * @return the id
 	 */
 	public String id() {
 		return this.id;
 	}
 
 	/**
-	 * How long the session lives in the store after a renewal was processed. This life is
-	 * shorter.
-	 * @return the time to live that the store has granted
+	 * Returns the TTL of the session in the store after each renewal. This instance uses
+	 * a shorter one.
+	 * @return the TTL that the store has granted
 	 */
 	public Duration ttl() {
 		return this.ttl;
 	}
 
 	/**
-	 * When it ends unless the session is renewed before.
+	 * Returns when the session becomes invalid unless it is renewed.
 	 * @return an instant of the instance's monotonic clock, in nanoseconds
 	 */
 	public long validUntil() {
@@ -49,20 +52,34 @@ public final class Incarnation {
 	}
 
 	/**
-	 * Whether the session counts as alive. Once somebody was told that it does not,
-	 * nobody is told that it does: an answer may come at the very instant of its end.
+	 * Returns the earliest time at which the store may expire the session. Until then no
+	 * other instance takes over the shards of this one.
+	 * @return an instant of the instance's monotonic clock, in nanoseconds
+	 */
+	public long goneAt() {
+		return this.validUntil + (long) (this.ttl.toNanos() * SessionStateMachine.MARGIN);
+	}
+
+	/**
+	 * Whether the store has lost an earlier session of this instance that was renewed in
+	 * time, less than one TTL ago. Then it may have lost everything.
+	 * @return whether it has
+	 */
+	public boolean afterLoss() {
+		return this.afterLoss;
+	}
+
+	/**
+	 * Whether the session is valid. Once this method has returned {@code false}, it
+	 * always does, even if a response arrives at the very instant of the end.
 	 * @param now an instant of the instance's monotonic clock, in nanoseconds
-	 * @return whether it is not over
+	 * @return whether it is valid
 	 */
 	public boolean validAt(long now) {
 		if (now - this.validUntil >= 0) {
 			this.over = true;
 		}
 		return !this.over;
-	}
-
-	boolean isOver() {
-		return this.over;
 	}
 
 	void extendTo(long validUntil) {

@@ -1,21 +1,38 @@
 package dev.sm.membership;
 
+import dev.sm.coordination.StoreAccessException;
+
 /**
- * Is told of the lives of this instance, on the loop of its {@link MembershipDriver}.
- * Must not block.
+ * Listener for the sessions of this instance. It is called on the event loop of the
+ * {@link MembershipDriver}, and must not block.
  */
 public interface MembershipListener {
 
 	/**
-	 * A life has begun.
-	 * @param incarnation the life
+	 * Called when a session has begun.
+	 * @param incarnation the session
 	 */
 	void began(Incarnation incarnation);
 
 	/**
-	 * A life is over.
-	 * @param incarnation the life
-	 * @param reason why, for people
+	 * Called when the store rejects this instance, and retries cannot help.
+	 * @param refusal the error of the store
+	 */
+	default void refused(StoreAccessException refusal) {
+	}
+
+	/**
+	 * Called as soon as a session has ended, on the thread of renewals, because the event
+	 * loop may be busy. {@link #ended} follows on the loop.
+	 * @param incarnation the session
+	 */
+	default void expired(Incarnation incarnation) {
+	}
+
+	/**
+	 * Called on the event loop when a session has ended.
+	 * @param incarnation the session
+	 * @param reason the reason, for messages
 	 */
 	void ended(Incarnation incarnation, String reason);
 

@@ -3,22 +3,22 @@ package dev.sm.membership;
 import java.time.Duration;
 
 /**
- * What the machine of a session wants done.
+ * Action that the state machine of a session requests from its driver.
  */
 public sealed interface SessionAction {
 
 	/**
-	 * Open a session; answer with {@link SessionEvent.Opened} or
+	 * Request to open a session, answered with {@link SessionEvent.Opened} or
 	 * {@link SessionEvent.OpenFailed}.
 	 *
-	 * @param ttl its time to live
+	 * @param ttl its TTL
 	 */
 	record Open(Duration ttl) implements SessionAction {
 
 	}
 
 	/**
-	 * Renew a session; answer with {@link SessionEvent.Renewed},
+	 * Request to renew a session, answered with {@link SessionEvent.Renewed},
 	 * {@link SessionEvent.RenewFailed} or {@link SessionEvent.Lost}. Renewals may
 	 * overlap.
 	 *
@@ -29,7 +29,7 @@ public sealed interface SessionAction {
 	}
 
 	/**
-	 * Close a session. Needs no answer.
+	 * Request to close a session, which needs no response.
 	 *
 	 * @param sessionId the session
 	 */
@@ -38,19 +38,19 @@ public sealed interface SessionAction {
 	}
 
 	/**
-	 * A life has begun: tell all services.
+	 * Request to notify all services that a session has begun.
 	 *
-	 * @param incarnation the life
+	 * @param incarnation the session
 	 */
 	record Began(Incarnation incarnation) implements SessionAction {
 
 	}
 
 	/**
-	 * A life is over: tell all services.
+	 * Request to notify all services that a session has ended.
 	 *
-	 * @param incarnation the life
-	 * @param reason why, for people
+	 * @param incarnation the session
+	 * @param reason the reason, for messages
 	 */
 	record Ended(Incarnation incarnation, String reason) implements SessionAction {
 

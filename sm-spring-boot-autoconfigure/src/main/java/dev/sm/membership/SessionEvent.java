@@ -3,57 +3,59 @@ package dev.sm.membership;
 import java.time.Duration;
 
 /**
- * What the machine of a session is told.
+ * Event for the state machine of a session.
  */
 public sealed interface SessionEvent {
 
-	/** A session is wanted from now on. */
+	/**
+	 * Event that starts the state machine: it opens a session and keeps one from now on.
+	 */
 	record Start() implements SessionEvent {
 
 	}
 
 	/**
-	 * A session was opened.
+	 * Event for an opened session.
 	 *
 	 * @param sessionId its id
-	 * @param ttl its granted time to live
-	 * @param sentAt when the request was <em>sent</em>, read before it left
+	 * @param ttl its granted TTL
+	 * @param sentAt when the request was <em>sent</em>, read before that
 	 */
 	record Opened(String sessionId, Duration ttl, long sentAt) implements SessionEvent {
 
 	}
 
 	/**
-	 * No session could be opened, or nobody knows.
+	 * Event for a session that could not be opened, or whose outcome is unknown.
 	 *
-	 * @param reason why, for people
+	 * @param reason the reason, for messages
 	 */
 	record OpenFailed(String reason) implements SessionEvent {
 
 	}
 
 	/**
-	 * A renewal was answered.
+	 * Event for a successful renewal.
 	 *
 	 * @param sessionId the session
-	 * @param sentAt when the renewal was <em>sent</em>, read before it left
+	 * @param sentAt when the renewal was <em>sent</em>, read before that
 	 */
 	record Renewed(String sessionId, long sentAt) implements SessionEvent {
 
 	}
 
 	/**
-	 * A renewal was not answered.
+	 * Event for a renewal without a response.
 	 *
 	 * @param sessionId the session
-	 * @param reason why, for people
+	 * @param reason the reason, for messages
 	 */
 	record RenewFailed(String sessionId, String reason) implements SessionEvent {
 
 	}
 
 	/**
-	 * The store says that the session has ended.
+	 * Event for a session that has ended in the store.
 	 *
 	 * @param sessionId the session
 	 */
@@ -61,12 +63,22 @@ public sealed interface SessionEvent {
 
 	}
 
-	/** No session is wanted any longer. */
+	/**
+	 * Event that ends the session until the next {@link Start}, because this instance
+	 * cannot react to events.
+	 *
+	 * @param reason the reason, for messages
+	 */
+	record Suspend(String reason) implements SessionEvent {
+
+	}
+
+	/** Event that ends the session for good. */
 	record Stop() implements SessionEvent {
 
 	}
 
-	/** Time has passed. */
+	/** Event for the passing of time. */
 	record Tick() implements SessionEvent {
 
 	}

@@ -9,23 +9,24 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the one session of this instance. Passive: it is told events together with the
- * monotonic time, and answers with actions and the time at which it wants to be told
+ * State machine for the one session of this instance. It is passive: it receives events
+ * together with the monotonic time, and returns actions and the time of the next
  * {@link SessionEvent.Tick}. Not thread-safe.
  * <p>
- * The rule that everything rests on: a session is believed in until the time at which the
- * last <em>answered</em> renewal was <em>sent</em>, plus its time to live, less a margin.
- * The store counts from when it processed that renewal, which is later, so it ends the
- * session later as long as both clocks run at rates within one percent: for that, two
- * percent of margin are enough, and the rest is for the time from asking to acting. A
- * life that was over once stays over, even if an answer still comes.
+ * All safety depends on this rule: a session is valid until the time at which the last
+ * <em>confirmed</em> renewal was <em>sent</em>, plus its TTL, less a margin. The store
+ * counts from the time when it processed that renewal, which is later. So it expires the
+ * session later, as long as both clocks run at rates within one percent. Two percent of
+ * margin are enough for that, and the rest is for the time between a check and the
+ * following action. An ended session never becomes valid again, even if a late response
+ * arrives.
  * <p>
- * A renewal is sent every quarter of the time to live, whether or not earlier ones were
- * answered; one that failed is repeated sooner.
+ * A renewal is sent every quarter of the TTL, whether or not earlier ones were confirmed;
+ * a failed one is retried sooner.
  */
-public final class SessionMachine {
+public final class SessionStateMachine {
 
-	/** What is taken off the time to live: 10 percent. */
+	/** The margin that is subtracted from the TTL: 10 percent. */
 	public static final double MARGIN = 0.1;
 
 	private static final int RENEWALS = 4;
@@ -56,26 +57,29 @@ public final class SessionMachine {
 
 	private @Nullable Incarnation incarnation;
 
+	/** When the store lost a session that was renewed in time. */
+	private @Nullable Long lostAt;
+
 	private @Nullable String lastError;
 
 	/**
-	 * Creates a machine that waits for {@link SessionEvent.Start}.
-	 * @param ttl the time to live to ask for
+	 * Creates a state machine that waits for {@link SessionEvent.Start}.
+	 * @param ttl the requested TTL
 	 */
-	public SessionMachine(Duration ttl) {
+	public SessionStateMachine(Duration ttl) {
 		this(ttl, MARGIN);
 	}
 
-	SessionMachine(Duration ttl, double margin) {
+	SessionStateMachine(Duration ttl, double margin) {
 		this.ttl = ttl;
 		this.margin = margin;
 	}
 
 	/**
-	 * Takes an event.
-	 * @param event what happened
+	 * Processes an event.
+	 * @param event the event
 	 * @param now the monotonic time in nanoseconds
-	 * @return what is to be done, in order
+	 * @return the actions, in order
 	 */
 	public List<SessionAction> on(SessionEvent event, long now) {
 		this.actions.clear();
@@ -91,6 +95,11 @@ public final class SessionMachine {
 		if (event instanceof SessionEvent.Start) {
 			this.wanted = true;
 			this.openAt = now;
+		}
+		else if (event instanceof SessionEvent.Suspend suspend) {
+			this.wanted = false;
+			end(suspend.reason(), now, true);
+			this.lastError = suspend.reason();
 		}
 		else if (event instanceof SessionEvent.Stop) {
 			this.wanted = false;
@@ -110,7 +119,8 @@ public final class SessionMachine {
 			renewFailed(failed);
 		}
 		else if (event instanceof SessionEvent.Lost lost && isCurrent(lost.sessionId())) {
-			end("the store has ended it", now, false);
+			this.lostAt = now;
+			end("it expired in the store", now, false);
 		}
 	}
 
@@ -119,13 +129,14 @@ public final class SessionMachine {
 		long validUntil = validUntil(opened.sentAt(), opened.ttl().toNanos());
 		if (!this.wanted || this.incarnation != null || now - validUntil >= 0) {
 			this.actions.add(new SessionAction.Close(opened.sessionId()));
-			retryOpen("the answer to opening a session came too late", now);
+			retryOpen("the session was opened too late", now);
 			return;
 		}
 		this.failures = 0;
 		this.lastError = null;
 		this.granted = opened.ttl().toNanos();
-		this.incarnation = new Incarnation(opened.sessionId(), opened.ttl(), validUntil);
+		boolean afterLoss = this.lostAt != null && now - this.lostAt - this.granted < 0;
+		this.incarnation = new Incarnation(opened.sessionId(), opened.ttl(), validUntil, afterLoss);
 		this.renewedAt = opened.sentAt();
 		this.renewAt = opened.sentAt() + this.granted / RENEWALS;
 		this.actions.add(new SessionAction.Began(this.incarnation));
@@ -190,7 +201,7 @@ public final class SessionMachine {
 	}
 
 	/**
-	 * When the machine wants to be told that time has passed.
+	 * Returns the time at which the state machine needs the next tick.
 	 * @return an instant of the monotonic clock, in nanoseconds
 	 */
 	public OptionalLong wakeUpAt() {
@@ -202,17 +213,18 @@ public final class SessionMachine {
 	}
 
 	/**
-	 * The present life, if there is one; it may be over by the clock already.
-	 * @return the life
+	 * Returns the current session, if there is one; it may have ended by the clock
+	 * already.
+	 * @return the session
 	 */
 	public Optional<Incarnation> incarnation() {
 		return Optional.ofNullable(this.incarnation);
 	}
 
 	/**
-	 * How this instance stands with the store.
+	 * Returns the status of the session.
 	 * @param now the monotonic time in nanoseconds
-	 * @return the state of its session
+	 * @return the status
 	 */
 	public MembershipStatus status(long now) {
 		Incarnation current = this.incarnation;

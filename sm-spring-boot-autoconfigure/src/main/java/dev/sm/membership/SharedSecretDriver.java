@@ -4,23 +4,18 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.OptionalLong;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
-import dev.sm.coordination.Watch;
-import dev.sm.coordination.WatchEvent;
-import dev.sm.coordination.WatchListener;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A random text that all instances with access to one key of the store share, and nobody
- * else: whoever comes first writes it, and writes another one if the store was wiped.
- * While the store is away, what was known last is kept. Thread-safe.
+ * Driver for a random secret that all instances share through one key of the store. The
+ * first instance writes it, and replaces it if the store was cleared. While the store is
+ * unavailable, the last known secret stays valid. Thread-safe.
  */
 public final class SharedSecretDriver implements AutoCloseable {
 
@@ -36,55 +31,44 @@ public final class SharedSecretDriver implements AutoCloseable {
 
 	private final String key;
 
-	private final LoopDriver loop = new LoopDriver("sm-secret");
+	private final EventLoopDriver loop = new EventLoopDriver("sm-secret");
 
-	private final LoopDriver.WakeUp retry = this.loop.wakeUp(this::read);
+	private final StoreCache cache;
 
 	private volatile List<String> secrets = List.of();
 
-	private @Nullable Watch watch;
-
-	private boolean closed;
-
 	/**
-	 * Creates it; nothing is read before the {@linkplain #start() start}.
+	 * Creates a driver, which reads nothing before the {@linkplain #start() start}.
 	 * @param store the coordination store
-	 * @param key the key that the secret is kept under
+	 * @param key the key of the secret
 	 */
 	public SharedSecretDriver(CoordinationStore store, String key) {
 		this.store = store;
 		this.key = Keys.check(key);
+		this.cache = new StoreCache(store, key, this.loop, this::again, this::changed);
 	}
 
-	/** Begins to read the secret, and to follow it. Returns at once. */
+	/** Starts to read and watch the secret. Returns at once. */
 	public void start() {
-		this.loop.execute(this::read);
+		this.loop.execute(this.cache::read);
 	}
 
 	/**
-	 * The secret, and the one before it, which others may not have replaced yet.
+	 * Returns the secret and the previous one, which other instances may still use.
 	 * @return the latest first; empty while none is known
 	 */
 	public List<String> secrets() {
 		return this.secrets;
 	}
 
-	private void read() {
-		if (this.closed) {
-			return;
+	private void changed(StoreCache cache) {
+		Entry entry = cache.get(this.key);
+		if (entry == null || entry.value().length() < MIN_LENGTH) {
+			write((entry != null) ? entry.revision() : 0);
 		}
-		this.store.get(this.key).whenComplete((entry, error) -> this.loop.execute(() -> {
-			if (error != null) {
-				again("cannot be read", error);
-			}
-			else if (entry == null || entry.value().length() < MIN_LENGTH) {
-				write((entry != null) ? entry.revision() : 0);
-			}
-			else {
-				take(entry);
-				follow(entry.revision());
-			}
-		}));
+		else {
+			take(entry);
+		}
 	}
 
 	private void write(long revision) {
@@ -92,19 +76,19 @@ public final class SharedSecretDriver implements AutoCloseable {
 		new SecureRandom().nextBytes(random);
 		String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
 		this.store.commit(Transaction.builder().ifUnchanged(this.key, revision).put(this.key, secret).build())
-			.whenComplete((result, error) -> this.loop.execute(() -> {
+			.whenComplete((result, error) -> {
 				if (error != null) {
-					again("cannot be written", error);
+					logger.debug("The shared secret {} cannot be written", this.key, error);
+					again(this.cache::read);
 				}
 				else {
-					read();
+					this.loop.execute(this.cache::read);
 				}
-			}));
+			});
 	}
 
-	private void again(String what, Throwable error) {
-		logger.debug("The shared secret {} {}", this.key, what, error);
-		this.retry.set(OptionalLong.of(this.loop.now() + PAUSE), PAUSE);
+	private void again(Runnable task) {
+		this.loop.later(PAUSE, task);
 	}
 
 	private void take(Entry entry) {
@@ -114,46 +98,9 @@ public final class SharedSecretDriver implements AutoCloseable {
 		}
 	}
 
-	private void follow(long revision) {
-		if (this.watch != null) {
-			this.watch.close();
-		}
-		if (this.closed) {
-			return;
-		}
-		this.watch = this.store.watch(this.key, revision, new WatchListener() {
-			@Override
-			public void onEvents(List<WatchEvent> events, long upTo) {
-				SharedSecretDriver.this.loop.execute(() -> events.forEach(SharedSecretDriver.this::changed));
-			}
-
-			@Override
-			public void onGap(String reason) {
-				SharedSecretDriver.this.loop.execute(() -> SharedSecretDriver.this.retry
-					.set(OptionalLong.of(SharedSecretDriver.this.loop.now()), PAUSE));
-			}
-		});
-	}
-
-	private void changed(WatchEvent event) {
-		if (event.key().equals(this.key)) {
-			if (event.entry() == null || event.entry().value().length() < MIN_LENGTH) {
-				read();
-			}
-			else {
-				take(event.entry());
-			}
-		}
-	}
-
 	@Override
 	public void close() {
-		this.loop.execute(() -> {
-			this.closed = true;
-			if (this.watch != null) {
-				this.watch.close();
-			}
-		});
+		this.loop.execute(this.cache::stop);
 		this.loop.close(PAUSE);
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.membership;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -11,27 +11,24 @@ import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
-import dev.sm.membership.Requests;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of one pool as they are in the store, as one watch tells them: in order,
- * so that what is seen of one key is at least as new as what is seen of another at the
- * same revision. All on one loop.
+ * Cache of all keys below a prefix of the coordination store, kept up to date by a single
+ * watch. So a later read of one key is never older than an earlier read of another. Runs
+ * on a single event loop.
  */
-final class PoolMirror {
-
-	private static final long RETRY = 200_000_000;
+public final class StoreCache {
 
 	private final CoordinationStore store;
 
-	private final String root;
+	private final String prefix;
 
 	private final Executor loop;
 
-	private final Later later;
+	private final Consumer<Runnable> later;
 
-	private final Consumer<PoolMirror> changed;
+	private final Consumer<StoreCache> changed;
 
 	private final TreeMap<String, Entry> entries = new TreeMap<>();
 
@@ -43,52 +40,62 @@ final class PoolMirror {
 
 	private @Nullable Watch watch;
 
-	PoolMirror(CoordinationStore store, String root, Executor loop, Later later, Consumer<PoolMirror> changed) {
+	/**
+	 * Creates an empty cache, which the first {@link #read()} fills.
+	 * @param store the store
+	 * @param prefix the prefix of the keys
+	 * @param loop the event loop
+	 * @param later runs a task on the loop after a pause, to read again after a failure
+	 * @param changed called on the loop after each change
+	 */
+	public StoreCache(CoordinationStore store, String prefix, Executor loop, Consumer<Runnable> later,
+			Consumer<StoreCache> changed) {
 		this.store = store;
-		this.root = root;
+		this.prefix = prefix;
 		this.loop = loop;
 		this.later = later;
 		this.changed = changed;
 	}
 
-	/** Reads everything and follows it; also to begin anew. */
-	void read() {
+	/** Reads all keys and watches them; also used to start again. */
+	public void read() {
 		if (this.stopped) {
 			return;
 		}
 		closeWatch();
 		int mine = ++this.generation;
-		Requests.send(() -> this.store.list(this.root)).whenComplete((snapshot, failure) -> this.loop.execute(() -> {
-			if (mine != this.generation || this.stopped) {
-				return;
-			}
-			if (failure != null) {
-				this.later.run(RETRY, () -> {
-					if (mine == this.generation) {
-						read();
-					}
-				});
-				return;
-			}
-			take(snapshot, mine);
-		}));
+		StoreFutures.send(() -> this.store.list(this.prefix))
+			.whenComplete((snapshot, failure) -> this.loop.execute(() -> {
+				if (mine != this.generation || this.stopped) {
+					return;
+				}
+				if (failure != null) {
+					this.later.accept(() -> {
+						if (mine == this.generation) {
+							read();
+						}
+					});
+					return;
+				}
+				take(snapshot, mine);
+			}));
 	}
 
 	private void take(Snapshot snapshot, int mine) {
 		this.entries.clear();
 		snapshot.entries().forEach((entry) -> this.entries.put(entry.key(), entry));
 		this.revision = snapshot.revision();
-		this.watch = this.store.watch(this.root, snapshot.revision(), new WatchListener() {
+		this.watch = this.store.watch(this.prefix, snapshot.revision(), new WatchListener() {
 
 			@Override
 			public void onEvents(List<WatchEvent> events, long revision) {
-				PoolMirror.this.loop.execute(() -> apply(events, revision, mine));
+				StoreCache.this.loop.execute(() -> apply(events, revision, mine));
 			}
 
 			@Override
 			public void onGap(String reason) {
-				PoolMirror.this.loop.execute(() -> {
-					if (mine == PoolMirror.this.generation) {
+				StoreCache.this.loop.execute(() -> {
+					if (mine == StoreCache.this.generation) {
 						read();
 					}
 				});
@@ -117,20 +124,34 @@ final class PoolMirror {
 		}
 	}
 
-	@Nullable Entry get(String key) {
+	/**
+	 * Returns an entry.
+	 * @param key its key
+	 * @return the entry, or {@code null} if the key is absent
+	 */
+	public @Nullable Entry get(String key) {
 		return this.entries.get(key);
 	}
 
-	/** The entries below a path. */
-	Iterable<Entry> below(String path) {
+	/**
+	 * Returns the entries below a path.
+	 * @param path the path, without trailing slash
+	 * @return the entries in the order of their keys
+	 */
+	public Iterable<Entry> below(String path) {
 		return this.entries.subMap(path + "/", path + "0").values();
 	}
 
-	long revision() {
+	/**
+	 * Returns the revision up to which all changes are known.
+	 * @return the revision
+	 */
+	public long revision() {
 		return this.revision;
 	}
 
-	void stop() {
+	/** Ends the watch; the cached keys stay. */
+	public void stop() {
 		this.stopped = true;
 		closeWatch();
 	}

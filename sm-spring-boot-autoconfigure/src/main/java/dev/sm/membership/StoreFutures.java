@@ -1,26 +1,26 @@
 package dev.sm.membership;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
+import dev.sm.concurrent.Futures;
+
 /**
- * What drivers share when they ask a store.
+ * Helper for asynchronous requests to a store and their errors.
  */
-public final class Requests {
+public final class StoreFutures {
 
 	private static final int MAX_REASON = 300;
 
-	private Requests() {
+	private StoreFutures() {
 	}
 
 	/**
-	 * Sends a request; also what it throws at once becomes its answer.
-	 * @param <T> the type of the answer
+	 * Sends a request. If it throws an exception, the returned stage fails with it.
+	 * @param <T> the type of the response
 	 * @param request sends it
-	 * @return the answer to come
+	 * @return the future response
 	 */
 	public static <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
 		try {
@@ -32,22 +32,12 @@ public final class Requests {
 	}
 
 	/**
-	 * What a request failed with.
-	 * @param error as a stage or future tells it
-	 * @return what was thrown first
-	 */
-	public static Throwable cause(Throwable error) {
-		boolean wrapped = error instanceof CompletionException || error instanceof ExecutionException;
-		return (wrapped && error.getCause() != null) ? error.getCause() : error;
-	}
-
-	/**
-	 * Why something failed, for people.
-	 * @param error what was thrown
+	 * Describes an exception for messages.
+	 * @param error the exception
 	 * @return its message, or its type if it has none
 	 */
 	public static String reason(Throwable error) {
-		Throwable cause = cause(error);
+		Throwable cause = Futures.unwrap(error);
 		String message = cause.getMessage();
 		String reason = (message != null && !message.isBlank()) ? message : cause.getClass().getSimpleName();
 		return (reason.length() > MAX_REASON) ? reason.substring(0, MAX_REASON) + "..." : reason;

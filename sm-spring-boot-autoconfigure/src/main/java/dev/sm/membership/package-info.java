@@ -1,5 +1,6 @@
 /**
- * This instance's one session in the coordination store, and who else is there.
+ * The session of this instance in the coordination store, and the event loop of its state
+ * machines.
  */
 @NullMarked
 package dev.sm.membership;

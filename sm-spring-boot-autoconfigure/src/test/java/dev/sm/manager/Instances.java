@@ -12,8 +12,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 import dev.sm.coordination.local.LocalCoordinationStore;
+import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.shard.Shard;
-import dev.sm.shard.ShardLoad;
 import dev.sm.testkit.SwitchableStore;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -181,35 +181,34 @@ final class Instances implements AutoCloseable {
 		/**
 		 * Writes the journal. A drop is written when it is over, the rest when it begins.
 		 */
-		private final class Recorder implements ShardCallback {
-
-			private final ShardCallback callback;
+		private final class Recorder extends ForwardingCallback {
 
 			private Recorder(ShardCallback callback) {
-				this.callback = callback;
+				super(callback);
 			}
 
 			@Override
 			public void prepare(Shard shard) throws Exception {
 				write("prepare", shard);
-				this.callback.prepare(shard);
+				super.prepare(shard);
 			}
 
 			@Override
 			public void add(Shard shard) throws Exception {
-				this.callback.add(shard);
+				super.add(shard);
 				write("add", shard);
 			}
 
 			@Override
 			public void drop(Shard shard) throws Exception {
-				this.callback.drop(shard);
+				super.drop(shard);
 				write("drop", shard);
 			}
 
 			@Override
-			public ShardLoad load(Shard shard) throws Exception {
-				return this.callback.load(shard);
+			public byte[] release(Shard shard) throws Exception {
+				drop(shard);
+				return null;
 			}
 
 			private void write(String call, Shard shard) {

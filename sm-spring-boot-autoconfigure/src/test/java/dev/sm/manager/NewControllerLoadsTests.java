@@ -47,8 +47,8 @@ class NewControllerLoadsTests {
 
 	private static SimulatedCluster cluster() {
 		return SimulatedCluster.builder()
-			.service(new ServiceSettings("test", 64, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2), HungDrop.FENCE,
-					null, 0.1, Duration.ZERO, true))
+			.service(new ServiceSettings("test", 64, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2),
+					DropTimeoutPolicy.FENCE, null, 0.1, Duration.ZERO, true))
 			.sessionTtl(Duration.ofSeconds(4))
 			.seed(1)
 			.callbacks((id) -> new Uneven())

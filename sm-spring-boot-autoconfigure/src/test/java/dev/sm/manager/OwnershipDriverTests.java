@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 import dev.sm.manager.Instances.Instance;
@@ -197,6 +199,27 @@ class OwnershipDriverTests {
 	}
 
 	@Test
+	void handlerFindsItsShardAmongThoseHeldHoweverManyThereAre() {
+		this.instances.with(ServiceSettings.of(Instances.SERVICE, 3000));
+		AtomicReference<ShardManager> manager = new AtomicReference<>();
+		Set<String> missing = ConcurrentHashMap.newKeySet();
+		Instance one = this.instances.create(this.instances.settings("p1"), new Nothing() {
+
+			@Override
+			public void add(Shard shard) {
+				if (manager.get().held(shard.id()).isEmpty()) {
+					missing.add(shard.id());
+				}
+			}
+
+		});
+		manager.set(one.manager());
+		one.driver.start();
+		eventually(() -> this.instances.settled(3000));
+		assertThat(missing).isEmpty();
+	}
+
+	@Test
 	void handlerThatThrowsOnceIsCalledAgain() {
 		AtomicInteger attempts = new AtomicInteger();
 		Instance one = this.instances.start("p1", new Nothing() {
@@ -233,7 +256,7 @@ class OwnershipDriverTests {
 
 	@Test
 	void handlerThatHangsHarmsItsShardOnly() {
-		this.instances.with(service(Duration.ofMillis(200), HungDrop.FENCE));
+		this.instances.with(service(Duration.ofMillis(200), DropTimeoutPolicy.FENCE));
 		CountDownLatch interrupted = new CountDownLatch(1);
 		Instance one = this.instances.start("p1", new Nothing() {
 
@@ -254,7 +277,7 @@ class OwnershipDriverTests {
 
 	@Test
 	void dropThatHangsIsFencedAndHandedOver() {
-		this.instances.with(service(Duration.ofMillis(200), HungDrop.FENCE));
+		this.instances.with(service(Duration.ofMillis(200), DropTimeoutPolicy.FENCE));
 		AtomicBoolean hangs = new AtomicBoolean(true);
 		Instance one = this.instances.start("p1", new Nothing() {
 
@@ -282,7 +305,7 @@ class OwnershipDriverTests {
 
 	@Test
 	void dropThatHangsCanGiveUpTheSession() throws Exception {
-		this.instances.with(service(Duration.ofMillis(200), HungDrop.EXIT));
+		this.instances.with(service(Duration.ofMillis(200), DropTimeoutPolicy.EXIT));
 		AtomicBoolean hangs = new AtomicBoolean(true);
 		Instance one = this.instances.start("p1", new Nothing() {
 
@@ -328,6 +351,8 @@ class OwnershipDriverTests {
 	void startIsOnceAndStopIsForEver() {
 		Instance one = this.instances.start("p1");
 		assertThatIllegalStateException().isThrownBy(one.driver::start);
+		// otherwise a shard may be lost while its handler adds it
+		eventually(() -> this.instances.settled(8));
 		one.driver.close();
 		one.driver.close();
 		assertThatIllegalStateException().isThrownBy(one.driver::start);
@@ -345,7 +370,7 @@ class OwnershipDriverTests {
 		return instance.manager().held().stream().collect(Collectors.toMap(Shard::id, Shard::epoch));
 	}
 
-	private static ServiceSettings service(Duration handlerTimeout, HungDrop hungDrop) {
+	private static ServiceSettings service(Duration handlerTimeout, DropTimeoutPolicy hungDrop) {
 		return new ServiceSettings(Instances.SERVICE, 8, OwnershipMode.EXCLUSIVE, handlerTimeout, hungDrop, null, 0.1,
 				Duration.ZERO, true);
 	}

@@ -44,8 +44,8 @@ class OwnershipSettingsTests {
 			"1, NaN, PT1S, tolerance", "1, 0.1, PT0S, handler-timeout" })
 	void serviceSettingsHaveRanges(int count, double tolerance, Duration timeout, String name) {
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> new ServiceSettings("orders", count, OwnershipMode.EXCLUSIVE, timeout, HungDrop.FENCE,
-					null, tolerance, Duration.ZERO, true))
+			.isThrownBy(() -> new ServiceSettings("orders", count, OwnershipMode.EXCLUSIVE, timeout,
+					DropTimeoutPolicy.FENCE, null, tolerance, Duration.ZERO, true))
 			.withMessageContaining("'" + name + "' of service 'orders' must be");
 	}
 

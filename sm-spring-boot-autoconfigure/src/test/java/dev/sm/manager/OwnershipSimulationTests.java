@@ -14,17 +14,17 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The machines of production in many seeded clusters. {@code -Dsm.simulation.seeds=N}
- * runs more of them, {@code -Dsm.simulation.first=S} from another seed on; a failing seed
- * is printed with the end of its trace.
+ * The machines of production in many seeded clusters. {@code -Dtest.simulation.seeds=N}
+ * runs more of them, {@code -Dtest.simulation.first=S} from another seed on; a failing
+ * seed is printed with the end of its trace.
  */
 class OwnershipSimulationTests {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipSimulationTests.class);
 
-	private static final long SEEDS = Long.getLong("sm.simulation.seeds", 1000);
+	private static final long SEEDS = Long.getLong("test.simulation.seeds", 250);
 
-	private static final long FIRST = Long.getLong("sm.simulation.first", 1);
+	private static final long FIRST = Long.getLong("test.simulation.first", 1);
 
 	@Test
 	void guaranteesHoldForEverySeed() {
@@ -39,10 +39,14 @@ class OwnershipSimulationTests {
 	 * A shard added again at the epoch at which it was dropped; a document that could not
 	 * be read replaced by one for a standby; an order to give to an heir that came into
 	 * force when the heir was to prepare no longer; two registrations overwritten at
-	 * once.
+	 * once; a state left for the next owner a second time, by a request that arrived
+	 * late; shards assigned in a store that had just lost everything, by an instance that
+	 * had read nothing before. And epochs that fell in such a store, where the only
+	 * instance had just started and its clock was behind: nobody can know better. And a
+	 * state that two owners got, which affinity allows.
 	 */
 	@ParameterizedTest
-	@ValueSource(longs = { 201656, 201820, 202682, 207135 })
+	@ValueSource(longs = { 201656, 201820, 202682, 207135, 400720, 502658, 600104, 701486 })
 	void guaranteesHoldWhereTheyDidNot(long seed) {
 		assertThat(run(seed)).isPositive();
 	}

@@ -1,6 +1,7 @@
 package dev.sm.manager;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,16 @@ public final class RecordingShardManager implements ShardManager {
 	@Override
 	public void add(ShardSpec spec) {
 		note(List.of("add", spec));
+	}
+
+	@Override
+	public void ensure(Collection<ShardSpec> specs) {
+		specs.forEach(this::add);
+	}
+
+	@Override
+	public void refresh() {
+		// it has no handler
 	}
 
 	@Override

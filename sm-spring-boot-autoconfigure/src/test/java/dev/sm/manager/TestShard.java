@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A shard that is held or not, for ever.
  */
-record TestShard(String service, String id, long epoch, boolean held) implements Shard {
+public record TestShard(String service, String id, long epoch, boolean held) implements Shard {
 
-	static TestShard held(String id) {
+	public static TestShard held(String id) {
 		return new TestShard("orders", id, 1, true);
 	}
 
-	static TestShard lost(String id) {
+	public static TestShard lost(String id) {
 		return new TestShard("orders", id, 1, false);
 	}
 

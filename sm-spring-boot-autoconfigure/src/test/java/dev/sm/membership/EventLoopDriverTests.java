@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-class LoopDriverTests {
+class EventLoopDriverTests {
 
-	private final LoopDriver loop = new LoopDriver("sm-loop-test");
+	private final EventLoopDriver loop = new EventLoopDriver("sm-loop-test");
 
 	private final List<String> ran = Collections.synchronizedList(new ArrayList<>());
 
@@ -63,7 +63,7 @@ class LoopDriverTests {
 	void wakeUpRunsWhenItIsTime() {
 		long at = this.loop.now() + TimeUnit.MILLISECONDS.toNanos(20);
 		CompletableFuture<Long> firedAt = new CompletableFuture<>();
-		LoopDriver.WakeUp wakeUp = this.loop.wakeUp(() -> firedAt.complete(this.loop.now()));
+		EventLoopDriver.WakeUp wakeUp = this.loop.wakeUp(() -> firedAt.complete(this.loop.now()));
 		this.loop.execute(() -> wakeUp.set(OptionalLong.of(at), 0));
 		assertThat(firedAt.join() - at).isNotNegative();
 	}
@@ -72,15 +72,15 @@ class LoopDriverTests {
 	void wakeUpInThePastKeepsTheLeastDelay() {
 		long before = this.loop.now();
 		CompletableFuture<Long> firedAt = new CompletableFuture<>();
-		LoopDriver.WakeUp wakeUp = this.loop.wakeUp(() -> firedAt.complete(this.loop.now()));
+		EventLoopDriver.WakeUp wakeUp = this.loop.wakeUp(() -> firedAt.complete(this.loop.now()));
 		this.loop.execute(() -> wakeUp.set(OptionalLong.of(before - 1), TimeUnit.MILLISECONDS.toNanos(20)));
 		assertThat(firedAt.join() - before).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(20));
 	}
 
 	@Test
 	void wakeUpThatWasClearedDoesNotRun() {
-		LoopDriver.WakeUp cleared = this.loop.wakeUp(() -> this.ran.add("cleared"));
-		LoopDriver.WakeUp later = this.loop.wakeUp(() -> this.ran.add("later"));
+		EventLoopDriver.WakeUp cleared = this.loop.wakeUp(() -> this.ran.add("cleared"));
+		EventLoopDriver.WakeUp later = this.loop.wakeUp(() -> this.ran.add("later"));
 		this.loop.execute(() -> {
 			cleared.set(OptionalLong.of(this.loop.now() + TimeUnit.MILLISECONDS.toNanos(20)), 0);
 			later.set(OptionalLong.of(this.loop.now() + TimeUnit.MILLISECONDS.toNanos(40)), 0);

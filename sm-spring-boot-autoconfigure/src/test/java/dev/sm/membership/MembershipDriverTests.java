@@ -6,6 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.coordination.Transaction;
@@ -24,7 +27,7 @@ class MembershipDriverTests {
 	private final SwitchableStore store = new SwitchableStore(
 			LocalCoordinationStore.shared("membership-" + UUID.randomUUID()));
 
-	private final LoopDriver loop = new LoopDriver("sm-membership-test");
+	private final EventLoopDriver loop = new EventLoopDriver("sm-membership-test");
 
 	private final MembershipDriver membership = new MembershipDriver(this.store, Duration.ofSeconds(2), this.loop);
 
@@ -72,9 +75,50 @@ class MembershipDriverTests {
 		eventually(() -> !this.membership.status().valid());
 		assertThat(this.membership.status().lastError()).contains("the store is away");
 		this.store.join();
-		eventually(() -> this.membership.status().valid());
+		eventually(() -> this.told.size() == 3);
 		assertThat(this.told).containsExactly("began " + first, "ended " + first,
 				"began " + this.membership.status().incarnation());
+	}
+
+	@Test
+	void loopThatIsBusyForLongerThanTheTimeToLiveLosesNoSession() {
+		this.membership.addListener(new Recorder());
+		this.membership.start();
+		eventually(() -> this.told.size() == 1);
+		long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2500);
+		CountDownLatch busy = hold();
+		eventually(() -> System.nanoTime() - until > 0);
+		assertThat(this.membership.status().valid()).isTrue();
+		busy.countDown();
+		assertThat(this.told).hasSize(1);
+	}
+
+	@Test
+	void loopThatNeverAnswersGivesTheSessionUpUntilItDoes() {
+		MembershipDriver impatient = new MembershipDriver(this.store, Duration.ofMillis(300), this.loop,
+				Duration.ofMillis(900));
+		impatient.start();
+		eventually(() -> impatient.status().valid());
+		CountDownLatch stuck = hold();
+		eventually(() -> !impatient.status().valid());
+		assertThat(impatient.status().lastError()).contains("has not answered");
+		stuck.countDown();
+		eventually(() -> impatient.status().valid());
+		impatient.stop();
+	}
+
+	/** Keeps the loop busy. */
+	private CountDownLatch hold() {
+		CountDownLatch latch = new CountDownLatch(1);
+		this.loop.execute(() -> {
+			try {
+				latch.await(20, TimeUnit.SECONDS);
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+			}
+		});
+		return latch;
 	}
 
 	@Test
@@ -87,6 +131,17 @@ class MembershipDriverTests {
 		this.membership.stop().toCompletableFuture().get(10, TimeUnit.SECONDS);
 		assertThat(this.store.get("/sm/key").toCompletableFuture().get()).isNull();
 		assertThat(this.membership.status().valid()).isFalse();
+	}
+
+	@Test
+	void sessionThatIsStillBeingOpenedIsClosedByTheStop() throws Exception {
+		CompletableFuture<Void> answers = new CompletableFuture<>();
+		this.store.delayAnswers(answers);
+		this.membership.start();
+		CompletionStage<Void> stopped = this.membership.stop();
+		answers.complete(null);
+		stopped.toCompletableFuture().get(10, TimeUnit.SECONDS);
+		assertThat(this.store.openSessions()).isEmpty();
 	}
 
 	@Test

@@ -16,8 +16,8 @@ public final class SessionMachines {
 	 * @param margin the margin
 	 * @return the machine
 	 */
-	public static SessionMachine withMargin(Duration ttl, double margin) {
-		return new SessionMachine(ttl, margin);
+	public static SessionStateMachine withMargin(Duration ttl, double margin) {
+		return new SessionStateMachine(ttl, margin);
 	}
 
 }

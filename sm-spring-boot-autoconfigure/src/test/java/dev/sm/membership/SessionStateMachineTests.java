@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class SessionMachineTests {
+class SessionStateMachineTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -16,7 +16,7 @@ class SessionMachineTests {
 	/** Close to the overflow of the monotonic clock. */
 	private static final long START = Long.MAX_VALUE - 5 * SECOND;
 
-	private final SessionMachine machine = new SessionMachine(TTL);
+	private final SessionStateMachine machine = new SessionStateMachine(TTL);
 
 	@Test
 	void opensASessionWhenStarted() {
@@ -85,6 +85,18 @@ class SessionMachineTests {
 			.last()
 			.isEqualTo(new SessionAction.Open(TTL));
 		assertThat(this.machine.incarnation()).isEmpty();
+	}
+
+	@Test
+	void sessionKnowsThatTheStoreHasJustLostTheOneBefore() {
+		open();
+		assertThat(this.machine.incarnation().orElseThrow().afterLoss()).isFalse();
+		this.machine.on(new SessionEvent.Lost("s1"), START + SECOND);
+		this.machine.on(new SessionEvent.Opened("s2", TTL, START + SECOND), START + SECOND);
+		assertThat(this.machine.incarnation().orElseThrow().afterLoss()).isTrue();
+		this.machine.on(new SessionEvent.Tick(), START + 30 * SECOND);
+		this.machine.on(new SessionEvent.Opened("s3", TTL, START + 30 * SECOND), START + 30 * SECOND);
+		assertThat(this.machine.incarnation().orElseThrow().afterLoss()).isFalse();
 	}
 
 	@Test

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.util.HashSet;
 import java.util.Map;
@@ -8,54 +8,73 @@ import java.util.TreeSet;
 
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.document.AssignmentDocumentBuilder;
+import dev.sm.manager.document.DocumentCodec;
+import dev.sm.manager.document.HandoffStateDocument;
+import dev.sm.manager.document.NextOwner;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction of the controller while it is put together: as many gives, takes and
- * preparations as fit. It compares everything that the decisions were read from, so that
- * stale reads cost a refused transaction and never two owners.
+ * Builder of one transaction of the controller, with as many changes of the assignment as
+ * fit. The transaction compares every key that the decisions were based on. So stale
+ * reads cause a rejected transaction and never two owners.
  */
-final class Change {
+public final class AssignmentTransaction {
 
-	/** Term, epoch compared and written. */
+	/** Operations for the term and the epoch, which are compared and written. */
 	private static final int FIXED = 3;
 
-	/** Document and registration compared. */
+	/** Compares for a document and its registration. */
 	private static final int PER_DOCUMENT = 2;
 
-	/** Document compared. */
+	/** Compares for a document that is only read. */
 	private static final int PER_READ = 1;
 
-	/** Move compared and removed. */
+	/** Operations for a move, which is compared and removed. */
 	private static final int PER_MOVE = 2;
+
+	/**
+	 * The number of shards in a row that may not fit before the transaction counts as
+	 * full.
+	 */
+	private static final int REFUSED = 100;
 
 	private final ServiceState state;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private final long term;
 
 	private final long firstEpoch;
 
-	private final Map<String, Draft> drafts = new TreeMap<>();
+	private final Map<String, AssignmentDocumentBuilder> drafts = new TreeMap<>();
 
-	private final Map<String, Draft> unchanged = new TreeMap<>();
+	private final Map<String, AssignmentDocumentBuilder> unchanged = new TreeMap<>();
 
-	/** Whose documents must be as they were read, whether they are written or not. */
+	/**
+	 * Participants whose documents must not have changed since they were read, whether
+	 * they are written or not.
+	 */
 	private final Set<String> read = new TreeSet<>();
 
 	private final Set<String> moves = new TreeSet<>();
 
 	private long epoch;
 
+	private int refused;
+
 	/**
-	 * Starts a change.
+	 * Starts a transaction.
 	 * @param term the revision of the controller key while this instance is controller
-	 * @param lastEpoch the last epoch that was handed out
+	 * @param lastEpoch the last epoch that was assigned
 	 */
-	Change(ServiceState state, Rules rules, long term, long lastEpoch) {
+	public AssignmentTransaction(ServiceState state, SafetyInvariants rules, long term, long lastEpoch) {
 		this.state = state;
 		this.rules = rules;
 		this.term = term;
@@ -64,7 +83,8 @@ final class Change {
 	}
 
 	/**
-	 * Gives a shard to a registered participant, and takes all other entries away.
+	 * Assigns a shard to a registered participant, and removes all other entries of the
+	 * shard.
 	 * @return whether it fitted
 	 */
 	boolean give(String shard, String participant, String incarnation) {
@@ -83,7 +103,7 @@ final class Change {
 		}
 		long state = stateEpoch(shard);
 		touched.forEach((other) -> draft(other).remove(shard));
-		Draft target = draft(participant);
+		AssignmentDocumentBuilder target = draft(participant);
 		target.address(incarnation);
 		target.put(shard, new Item(Mark.OWN, ++this.epoch, null, state));
 		if (unwished) {
@@ -92,12 +112,12 @@ final class Change {
 		return true;
 	}
 
-	/** Lets a participant prepare a shard. */
+	/** Orders a participant to prepare a shard. */
 	boolean prepare(String shard, String participant, String incarnation) {
 		return put(shard, participant, incarnation, new Item(Mark.PREPARE, 0));
 	}
 
-	/** Lets a participant keep a copy of a shard. */
+	/** Orders a participant to keep a copy of a shard. */
 	boolean standBy(String shard, String participant, String incarnation) {
 		return put(shard, participant, incarnation, new Item(Mark.STANDBY, 0));
 	}
@@ -106,19 +126,22 @@ final class Change {
 		if (!fits(shard, Set.of(participant), null, 0)) {
 			return false;
 		}
-		Draft target = draft(participant);
+		AssignmentDocumentBuilder target = draft(participant);
 		target.address(incarnation);
 		target.put(shard, item);
 		return true;
 	}
 
-	/** The epoch of the last owner, if that has left a state for the next one. */
+	/**
+	 * The epoch of the owner whose handoff state no later owner has added: that of the
+	 * last owner, or of the one before if the last failed before it added the shard.
+	 */
 	private long stateEpoch(String shard) {
-		Versioned<StateDocument> state = this.state.states().get(shard);
+		Versioned<HandoffStateDocument> state = this.state.states().get(shard);
 		for (String participant : this.state.index().participants(shard)) {
 			Item item = this.state.item(participant, shard);
-			if (state != null && item != null && item.owns()
-					&& this.rules.handsOn(state.value().epoch(), item.epoch())) {
+			if (state != null && item != null && item.owns() && (item.stateEpoch() == state.value().epoch()
+					|| this.rules.handsOn(state.value().epoch(), item.epoch()))) {
 				return state.value().epoch();
 			}
 		}
@@ -126,8 +149,8 @@ final class Change {
 	}
 
 	/**
-	 * Tells an owner to drop a shard and then to give it to another participant, which
-	 * must still be preparing it. The entry stays until it has.
+	 * Orders an owner to drop a shard and hand it to another participant, which must
+	 * still be preparing it. The entry stays until the owner has dropped it.
 	 * @return whether it fitted
 	 */
 	boolean take(String shard, String participant, String heir, String incarnation) {
@@ -136,8 +159,8 @@ final class Change {
 			return false;
 		}
 		this.read.add(heir);
-		Draft draft = draft(participant);
-		Item taken = this.rules.taken(item, new Heir(heir, incarnation, this.rules.reserved(this.epoch + 1)));
+		AssignmentDocumentBuilder draft = draft(participant);
+		Item taken = this.rules.taken(item, new NextOwner(heir, incarnation, this.rules.reserved(this.epoch + 1)));
 		if (taken == null || !draft.hasRoomFor(shard, taken)) {
 			draft.set(shard, this.rules.taken(item));
 			return true;
@@ -147,8 +170,10 @@ final class Change {
 		return true;
 	}
 
-	/** Tells an owner to drop a shard; the entry stays until it has. */
-	boolean take(String shard, String participant) {
+	/**
+	 * Orders an owner to drop a shard. The entry stays until the owner has dropped it.
+	 */
+	public boolean take(String shard, String participant) {
 		Item item = this.state.item(participant, shard);
 		if (item == null || !fits(shard, Set.of(participant), null, 0)) {
 			return false;
@@ -158,8 +183,9 @@ final class Change {
 	}
 
 	/**
-	 * Removes entries of a shard that give nobody any right.
-	 * @param owner who owns it, and must not have been told to give it to one of those
+	 * Removes entries of a shard that make no participant its owner.
+	 * @param owner the owner, which must not have been ordered to hand the shard to one
+	 * of these participants
 	 * @return whether it fitted
 	 */
 	boolean forget(String shard, Set<String> participants, @Nullable String owner) {
@@ -177,37 +203,48 @@ final class Change {
 		return known(participant).hasRoomFor(shard, incarnation);
 	}
 
-	/** Whether documents can be changed in what they say of a shard. */
+	/**
+	 * Whether changes of a shard's entries fit into these documents and the transaction.
+	 */
 	private boolean fits(String shard, Set<String> touched, @Nullable String read, int moves) {
 		long size = FIXED + (long) PER_MOVE * (this.moves.size() + moves);
 		size += PER_READ * (this.read.size() + ((read != null && !this.read.contains(read)) ? 1L : 0L));
 		long bytes = 0;
 		for (String participant : touched) {
-			Draft draft = known(participant);
+			AssignmentDocumentBuilder draft = known(participant);
 			size += PER_DOCUMENT + draft.putsWith(shard);
 			bytes += draft.bytesWith(shard);
 		}
-		for (Map.Entry<String, Draft> entry : this.drafts.entrySet()) {
+		for (Map.Entry<String, AssignmentDocumentBuilder> entry : this.drafts.entrySet()) {
 			if (!touched.contains(entry.getKey())) {
 				size += PER_DOCUMENT + entry.getValue().puts();
 				bytes += entry.getValue().bytes();
 			}
 		}
-		return size <= Transaction.MAX_SIZE && bytes + size * Keys.MAX_KEY_BYTES <= Transaction.MAX_BYTES;
+		boolean fits = size <= Transaction.MAX_SIZE && bytes + size * Keys.MAX_KEY_BYTES <= Transaction.MAX_BYTES;
+		this.refused = fits ? 0 : this.refused + 1;
+		return fits;
 	}
 
-	/** A draft to look at, which is written only if it is changed. */
-	private Draft known(String participant) {
-		Draft draft = this.drafts.get(participant);
+	/** Whether the transaction has no room for more shards. */
+	boolean isFull() {
+		return this.refused >= REFUSED && !this.drafts.isEmpty();
+	}
+
+	/**
+	 * The builder of a participant's document, which is written only if it is changed.
+	 */
+	private AssignmentDocumentBuilder known(String participant) {
+		AssignmentDocumentBuilder draft = this.drafts.get(participant);
 		return (draft != null) ? draft : this.unchanged.computeIfAbsent(participant, this.state::draft);
 	}
 
-	private Draft draft(String participant) {
+	private AssignmentDocumentBuilder draft(String participant) {
 		return this.drafts.computeIfAbsent(participant, this.state::draft);
 	}
 
-	@Nullable Transaction build() {
-		if (this.drafts.values().stream().noneMatch(Draft::changed)) {
+	public @Nullable Transaction build() {
+		if (this.drafts.values().stream().noneMatch(AssignmentDocumentBuilder::changed)) {
 			return null;
 		}
 		ServiceKeys keys = this.state.keys();
@@ -215,7 +252,7 @@ final class Change {
 		this.rules.compareTerm(transaction, keys.controller(), this.term);
 		if (this.epoch > this.firstEpoch) {
 			this.rules.compareEpoch(transaction, keys.epoch(), this.state.epochRevision());
-			transaction.put(keys.epoch(), Documents.epoch(this.epoch));
+			transaction.put(keys.epoch(), DocumentCodec.epoch(this.epoch));
 		}
 		this.drafts.forEach((participant, draft) -> write(transaction, participant, draft));
 		this.read.forEach((participant) -> compare(transaction, participant));
@@ -229,13 +266,13 @@ final class Change {
 	}
 
 	private void compare(Transaction.Builder transaction, String participant) {
-		Draft draft = known(participant);
+		AssignmentDocumentBuilder draft = known(participant);
 		if (!draft.changed()) {
 			this.rules.compareRead(transaction, this.state.keys().assignment(participant), draft.revision());
 		}
 	}
 
-	private void write(Transaction.Builder transaction, String participant, Draft draft) {
+	private void write(Transaction.Builder transaction, String participant, AssignmentDocumentBuilder draft) {
 		if (!draft.changed()) {
 			return;
 		}

@@ -1,16 +1,20 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-import dev.sm.manager.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.ShardMap;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Of which shards documents say something else than when it was asked last. Looks only
- * into documents that have changed, so that the cost does not grow with the number of
+ * Tracker of the shards whose entries in assignment documents have changed since the last
+ * call. It reads only changed documents, so the cost does not grow with the number of
  * shards.
  */
 final class ChangedEntries {
@@ -23,14 +27,14 @@ final class ChangedEntries {
 		this.state = state;
 	}
 
-	/** Begins anew: all shards that are in documents count as changed next time. */
+	/** Starts again: all shards in documents count as changed next time. */
 	void reset() {
 		this.seen.clear();
 	}
 
 	/**
-	 * What has changed.
-	 * @return the shards, to be changed by the caller
+	 * Returns the shards whose entries have changed.
+	 * @return the shards; the caller may modify the set
 	 */
 	Set<String> next() {
 		Set<String> touched = new HashSet<>();
@@ -44,7 +48,7 @@ final class ChangedEntries {
 			this.seen.entrySet().removeIf((entry) -> {
 				boolean gone = !this.state.assignments().containsKey(entry.getKey());
 				if (gone) {
-					touch(touched, items(entry.getValue()), Map.of());
+					touch(touched, items(entry.getValue()), AssignmentDocument.NOTHING);
 				}
 				return gone;
 			});
@@ -52,17 +56,12 @@ final class ChangedEntries {
 		return touched;
 	}
 
-	private static Map<String, Item> items(@Nullable Versioned<AssignmentDocument> document) {
-		return (document != null) ? document.value().entries() : Map.of();
+	private static ShardMap<Item> items(@Nullable Versioned<AssignmentDocument> document) {
+		return (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
 	}
 
-	private static void touch(Set<String> touched, Map<String, Item> before, Map<String, Item> after) {
-		after.forEach((shard, item) -> {
-			if (!item.equals(before.get(shard))) {
-				touched.add(shard);
-			}
-		});
-		before.keySet().stream().filter((shard) -> !after.containsKey(shard)).forEach(touched::add);
+	private static void touch(Set<String> touched, ShardMap<Item> before, ShardMap<Item> after) {
+		after.differences(before, (shard, was, is) -> touched.add(shard));
 	}
 
 }

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -8,47 +8,65 @@ import java.util.Set;
 
 import dev.sm.coordination.Election;
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.DocumentCodec;
+import dev.sm.manager.document.ReportDocument;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.ShardCount;
+import dev.sm.manager.state.ActionQueue;
+import dev.sm.manager.state.Backoff;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
+import dev.sm.manager.state.StoreCache;
 import dev.sm.membership.Incarnation;
-import dev.sm.shard.Plan;
+import dev.sm.shard.planner.Plan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an instance does to be, and as, the controller of one service: it is elected over
- * the controller key, reads everything after that, plans when something that matters has
- * changed, and takes the steps towards the plan one transaction after the other. Each
- * transaction compares the term.
+ * State machine for the controller of one service. It takes part in the election, reads
+ * all documents after it has won, computes a plan whenever relevant data changes, and
+ * executes the plan one transaction after the other. Each transaction compares the term.
  */
-final class ControllerMachine {
+public final class ControllerStateMachine {
 
-	/** How long to wait for news that somebody else's write is known to have caused. */
+	/** How long to wait for the watch event of a known write by another instance. */
 	private static final long OVERTAKEN = Duration.ofMillis(50).toNanos();
 
 	private static final long LOAD_INTERVAL = Duration.ofSeconds(30).toNanos();
 
-	/** Milliseconds since 1970 times 1024 stay below 2^53 until the year 2248. */
+	/**
+	 * Bits that the wall clock is shifted by. Milliseconds since 1970 times 1024 stay
+	 * below 2^53 until the year 2248.
+	 */
 	private static final int WALL_SHIFT = 10;
 
 	private final String id;
 
 	private final ServiceState state;
 
-	private final Mirror mirror;
+	private final StoreCache mirror;
 
-	private final Outbox out;
+	private final ActionQueue out;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
-	private final Planning planning;
+	private final PlanRequestFactory planning;
 
-	private final Steps steps;
+	private final RebalanceExecutor steps;
 
-	private final Awaited awaited;
+	private final ShardCountAgreement count;
+
+	private final RecoveryGracePeriod awaited;
 
 	private final Election election;
 
-	private final Overwritten overwritten;
+	private final OrphanedRegistrations overwritten;
 
-	private final Aftermath aftermath;
+	private final StoreLossGuard aftermath;
+
+	private final FirstAssignment first;
 
 	private final Map<String, String> moved = new HashMap<>();
 
@@ -82,36 +100,40 @@ final class ControllerMachine {
 
 	private long actedVersion = -1;
 
+	private long actedAt;
+
 	private OptionalLong dueAt = OptionalLong.empty();
 
-	ControllerMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state, Mirror mirror,
-			Outbox out, Rules rules) {
+	public ControllerStateMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state,
+			StoreCache mirror, ActionQueue out, SafetyInvariants rules) {
 		this.id = settings.participantId();
 		this.state = state;
 		this.mirror = mirror;
 		this.out = out;
 		this.rules = rules;
-		this.planning = new Planning(service, state);
-		this.awaited = new Awaited(state, service.recoveryGrace().toNanos());
+		this.planning = new PlanRequestFactory(service, state);
+		this.count = new ShardCountAgreement(state, rules, service.count());
+		this.awaited = new RecoveryGracePeriod(state, service.recoveryGrace().toNanos());
 		this.election = new Election(state.keys().controller());
-		this.overwritten = new Overwritten(state, rules);
-		this.aftermath = new Aftermath(state, rules);
+		this.overwritten = new OrphanedRegistrations(state, rules);
+		this.aftermath = new StoreLossGuard(state, rules);
+		this.first = new FirstAssignment(state);
 		Integer maxMoves = service.maxMovesInFlight();
-		this.steps = new Steps(state, rules, service.handlerTimeout().toNanos(),
+		this.steps = new RebalanceExecutor(state, rules, service.handlerTimeout().toNanos(),
 				(maxMoves != null) ? maxMoves : Math.max(8, service.count() / 8));
 	}
 
-	void begin(Incarnation incarnation, long wallMillis, long now) {
+	public void begin(Incarnation incarnation, long wallMillis, long now) {
 		this.session = incarnation.id();
 		this.election.begin(incarnation.id());
 		this.wallMillis = wallMillis;
 		this.wallAt = now;
 		long ttl = incarnation.ttl().toNanos();
-		this.aftermath.begin(ttl);
+		this.aftermath.begin(ttl, incarnation.afterLoss());
 		this.overwritten.begin(ttl * 5 / 2);
 	}
 
-	void end() {
+	public void end() {
 		this.session = null;
 		this.election.end();
 		forget();
@@ -126,20 +148,20 @@ final class ControllerMachine {
 		this.steps.reset();
 	}
 
-	/** Whether this instance is controller, as far as it knows. */
-	boolean isController() {
+	/** Whether this instance is the controller, as far as it knows. */
+	public boolean isController() {
 		return this.election.isElected();
 	}
 
-	long term() {
+	public long term() {
 		return this.election.term();
 	}
 
-	boolean isBusy() {
+	public boolean isBusy() {
 		return this.busy;
 	}
 
-	void advance(boolean candidate, long now) {
+	public void advance(boolean candidate, long now) {
 		boolean was = isController();
 		if (this.election.see(this.state.controller())) {
 			termChanged(was);
@@ -150,8 +172,10 @@ final class ControllerMachine {
 		if (isController()) {
 			this.read |= this.election.isReadInTerm(this.mirror.listRevision());
 			boolean due = this.dueAt.isPresent() && now - this.dueAt.getAsLong() >= 0;
-			if (this.read && (due || this.actedVersion != this.state.version())) {
+			boolean changed = this.actedVersion != this.state.version() && now - this.actedAt - this.steps.pause() >= 0;
+			if (this.read && (due || changed)) {
 				this.actedVersion = this.state.version();
+				this.actedAt = now;
 				control(now);
 				this.dueAt = dueAt(now);
 			}
@@ -163,11 +187,11 @@ final class ControllerMachine {
 
 	private void termChanged(boolean was) {
 		if (was) {
-			this.out.notice("is controller no longer");
+			this.out.detail("is no longer the controller");
 			forget();
 		}
 		if (isController()) {
-			this.out.notice("is controller, term " + term());
+			this.out.detail("is controller, term " + term());
 			this.read = !this.rules.readsAgain();
 			if (!this.read) {
 				this.mirror.refresh();
@@ -177,7 +201,7 @@ final class ControllerMachine {
 
 	private void elect(String session) {
 		ServiceKeys keys = this.state.keys();
-		commit(this.election.claim(Documents.controller(session, this.id))
+		commit(this.election.claim(DocumentCodec.controller(session, this.id))
 			.ifUnchanged(keys.participant(this.id), this.state.registrationRevision(this.id))
 			.build());
 	}
@@ -189,13 +213,22 @@ final class ControllerMachine {
 			return;
 		}
 		if (this.aftermath.begins()) {
-			this.out.warn("the store has lost what it had; nothing is given before all earlier sessions must be over");
+			this.out
+				.warn("the store has lost its data; no shards are assigned until all earlier sessions have expired");
 		}
 		if (this.aftermath.lasts(now)) {
 			return;
 		}
+		Transaction count = this.count.next(term());
+		if (count != null) {
+			commit(count);
+			return;
+		}
+		if (this.first.waits(fixedShards(), now)) {
+			return;
+		}
 		replan(now);
-		Change change = new Change(this.state, this.rules, term(), lastEpoch(now));
+		AssignmentTransaction change = new AssignmentTransaction(this.state, this.rules, term(), lastEpoch(now));
 		this.steps.take(change, now);
 		Transaction transaction = change.build();
 		if (transaction != null) {
@@ -206,8 +239,14 @@ final class ControllerMachine {
 		}
 	}
 
+	private int fixedShards() {
+		ShardCount count = this.state.count();
+		return (count != null) ? count.assignable() : 0;
+	}
+
 	private OptionalLong dueAt(long now) {
-		WakeUp due = new WakeUp(now);
+		NextDeadline due = new NextDeadline(now);
+		this.first.wake(due, fixedShards());
 		this.steps.wake(due, now);
 		this.awaited.wake(due, now);
 		this.overwritten.wake(due);
@@ -236,7 +275,7 @@ final class ControllerMachine {
 		this.copied.keySet().retainAll(fresh.standbys().keySet());
 		fresh.copies().forEach((copy) -> this.copied.put(copy.shardId(), copied(copy)));
 		if (this.plan == null || !fresh.moves().equals(this.plan.moves())) {
-			this.out.notice("plans " + fresh.moves().size() + " moves, " + fresh.unplaced().size()
+			this.out.detail("plans " + fresh.moves().size() + " moves, " + fresh.unplaced().size()
 					+ " shards cannot be placed");
 		}
 		this.plan = fresh;
@@ -248,7 +287,7 @@ final class ControllerMachine {
 		return to + ((copy.from() != null) ? " instead of '" + copy.from() + "': " : ": ") + copy.reason();
 	}
 
-	/** Why shards, and their copies, went where they are. */
+	/** Why shards, and their copies, were moved. */
 	private Map<String, String> changes() {
 		if (this.copied.isEmpty()) {
 			return this.moved;
@@ -264,21 +303,20 @@ final class ControllerMachine {
 	}
 
 	/**
-	 * A store without a counter, or with an older one, was wiped or restored: the next
-	 * epochs are above all that this instance has ever seen, and above the wall clock.
+	 * Returns the epoch after which new ones start. A store may have lost its counter, or
+	 * the last epochs: it was cleared or restored, or a replica without the last writes
+	 * took over. So new epochs are above the counter, above all epochs that this instance
+	 * has seen, and above the wall clock.
 	 */
 	private long lastEpoch(long now) {
 		Long last = this.rules.lastEpoch(this.state);
-		if (last != null) {
-			return Math.max(last, this.rules.highestSeen(this.state));
-		}
 		long wall = this.wallMillis + Duration.ofNanos(now - this.wallAt).toMillis();
-		return Math.max(wall << WALL_SHIFT, this.rules.highestSeen(this.state));
+		return Math.max(Math.max((last != null) ? last : 0, wall << WALL_SHIFT), this.rules.highestSeen(this.state));
 	}
 
 	private void report() {
 		Plan current = this.plan;
-		if (current == null) {
+		if (current == null || this.steps.pause() > 0) {
 			return;
 		}
 		Map<String, String> refused = new HashMap<>(this.steps.refused());
@@ -294,7 +332,10 @@ final class ControllerMachine {
 			commit(transaction.put(this.state.keys().report(), report.encode()).build());
 			return;
 		}
-		Transaction leftovers = new Leftovers(this.state, current.targets().keySet())
+		if (this.steps.isMoving()) {
+			return;
+		}
+		Transaction leftovers = new StaleKeyCleanup(this.state, current.targets().keySet())
 			.transaction((transaction) -> this.rules.compareTerm(transaction, this.state.keys().controller(), term()));
 		if (leftovers != null) {
 			commit(leftovers);
@@ -306,13 +347,14 @@ final class ControllerMachine {
 		this.out.commit(transaction, (outcome, reason, now) -> {
 			this.busy = false;
 			this.actedVersion = -1;
+			this.dueAt = OptionalLong.of(now);
 			boolean again = this.overtakenVersion >= 0;
 			this.overtakenVersion = -1;
-			if (outcome == Outbox.Outcome.APPLIED) {
+			if (outcome == ActionQueue.Outcome.APPLIED) {
 				this.backoff.succeeded();
 				return;
 			}
-			if (outcome == Outbox.Outcome.REFUSED && !again) {
+			if (outcome == ActionQueue.Outcome.REFUSED && !again) {
 				this.overtakenVersion = this.state.version();
 				this.overtakenUntil = now + OVERTAKEN;
 				return;
@@ -322,18 +364,23 @@ final class ControllerMachine {
 		});
 	}
 
-	/** Whether the news that a transaction was refused for is still to come. */
+	/**
+	 * Whether the watch event that explains a rejected transaction is still outstanding.
+	 */
 	private boolean overtaken(long now) {
 		return this.overtakenVersion == this.state.version() && now - this.overtakenUntil < 0;
 	}
 
-	void wake(WakeUp wakeUp, long now) {
+	public void wake(NextDeadline wakeUp, long now) {
 		this.backoff.wake(wakeUp, now);
 		if (this.overtakenVersion >= 0) {
 			wakeUp.at(this.overtakenUntil);
 		}
 		if (this.read && !this.busy) {
 			this.dueAt.ifPresent(wakeUp::at);
+			if (this.actedVersion != this.state.version()) {
+				wakeUp.at(this.actedAt + this.steps.pause());
+			}
 		}
 	}
 

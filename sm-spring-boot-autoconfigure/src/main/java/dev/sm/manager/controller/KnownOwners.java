@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -6,19 +6,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
-import dev.sm.shard.Participant;
-import dev.sm.shard.Plan;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ServiceState;
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.Plan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who owns each shard now, or is about to: what was begun is not begun again. Looks only
- * at what has changed since it was asked last, and tells the planner in its own terms how
- * that differs from what it planned, so that the cost does not grow with the number of
+ * Index of the current and next owners of all shards, which keeps the controller from
+ * starting a handoff twice. It processes only changes since the last call and returns the
+ * differences in the planner's terms. So the cost does not grow with the number of
  * shards.
  */
-final class KnownOwners {
+public final class KnownOwners {
 
 	private final ServiceState state;
 
@@ -34,23 +37,26 @@ final class KnownOwners {
 
 	private final Set<String> differing = new HashSet<>();
 
-	KnownOwners(ServiceState state) {
+	public KnownOwners(ServiceState state) {
 		this.state = state;
 		this.changed = new ChangedEntries(state);
 	}
 
 	/**
-	 * Looks who owns what.
-	 * @param participants who is there
+	 * Updates the owners.
+	 * @param participants the participants that are registered
 	 * @param now the time
 	 */
-	void look(Map<String, Participant> participants, long now) {
+	public void look(Map<String, Participant> participants, long now) {
 		Set<String> touched = this.changed.next();
 		touchPrepared(touched, participants);
 		touched.forEach((shard) -> update(shard, participants, now));
 	}
 
-	/** What was begun counts only while the one who prepares is there. */
+	/**
+	 * Checks handoffs in progress: they count only while the preparing participant is
+	 * registered.
+	 */
 	private void touchPrepared(Set<String> touched, Map<String, Participant> participants) {
 		Set<String> taking = new HashSet<>();
 		participants.forEach((id, participant) -> {
@@ -104,29 +110,29 @@ final class KnownOwners {
 	}
 
 	/**
-	 * The owners for a request.
+	 * Returns the owners for a plan request.
 	 * @return by shard
 	 */
-	Map<String, String> owners() {
+	public Map<String, String> owners() {
 		return (this.plan != null) ? this.plan.targetsBut(this.differing, this.owners) : this.owners;
 	}
 
 	/**
-	 * Which shards have moved of late.
-	 * @param coolDown how long ago that may be
+	 * Returns the shards that have moved recently.
+	 * @param coolDown how long a move counts as recent
 	 * @param now the time
 	 * @return the shards
 	 */
-	Set<String> resting(long coolDown, long now) {
+	public Set<String> resting(long coolDown, long now) {
 		this.movedAt.values().removeIf((at) -> now - at - coolDown >= 0);
 		return this.movedAt.keySet();
 	}
 
 	/**
-	 * Takes what was planned by these owners.
-	 * @param planned the plan, or {@code null} to start anew
+	 * Stores the plan that was computed from these owners.
+	 * @param planned the plan, or {@code null} to start again
 	 */
-	void planned(@Nullable Plan planned) {
+	public void planned(@Nullable Plan planned) {
 		this.plan = planned;
 		this.differing.clear();
 		if (planned != null) {

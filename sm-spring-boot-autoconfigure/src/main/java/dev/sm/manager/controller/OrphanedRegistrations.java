@@ -1,36 +1,41 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.util.HashMap;
 import java.util.Map;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.document.Registration;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registrations that a stranger has overwritten, so that they outlive every session.
- * Whose they were writes them anew as long as it lives; nobody does for one that has
- * died. After the time in which any session ends, and if no status is bound to a session
- * either, the controller removes such a key, and the participant counts as gone.
+ * Registrations that a foreign client has overwritten, so that they no longer expire with
+ * a session. A live participant writes its registration again; that of a dead one stays.
+ * The controller removes such a key after the longest time that any session can last, if
+ * no status is bound to a session either. Then the participant counts as gone.
  */
-final class Overwritten {
+final class OrphanedRegistrations {
 
 	private final ServiceState state;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private final Map<String, Seen> seen = new HashMap<>();
 
 	private long patience;
 
-	Overwritten(ServiceState state, Rules rules) {
+	OrphanedRegistrations(ServiceState state, SafetyInvariants rules) {
 		this.state = state;
 		this.rules = rules;
 	}
 
 	/**
-	 * Begins to watch.
-	 * @param patience the time in which any session ends that is not renewed, in
+	 * Starts to watch.
+	 * @param patience the longest time that a session can last without a renewal, in
 	 * nanoseconds
 	 */
 	void begin(long patience) {
@@ -39,10 +44,10 @@ final class Overwritten {
 	}
 
 	/**
-	 * Removes one that nobody has restored.
+	 * Removes a registration that was not restored.
 	 * @param term the revision of the controller key
 	 * @param now the time
-	 * @return the transaction, or {@code null} if there is nothing to do
+	 * @return the transaction, or {@code null} if there is none to remove
 	 */
 	@Nullable Transaction removal(long term, long now) {
 		this.seen.keySet().removeIf((id) -> !isOverwritten(id));
@@ -81,15 +86,15 @@ final class Overwritten {
 			.build();
 	}
 
-	void wake(WakeUp wakeUp) {
+	void wake(NextDeadline wakeUp) {
 		this.seen.values().forEach((one) -> wakeUp.at(one.since + this.patience));
 	}
 
 	/**
-	 * What was seen.
+	 * Overwritten registration.
 	 *
 	 * @param revision the revision of the key
-	 * @param since when it was first seen so
+	 * @param since when this revision was first seen
 	 */
 	private record Seen(long revision, long since) {
 

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -7,15 +7,23 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.NextOwner;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which documents are about to be written by owners that pass shards on to heirs. The
- * controller leaves them alone for a moment, so that these writes are not refused.
+ * Tracker of documents that owners are about to write to hand shards to their next
+ * owners. The controller briefly leaves these documents unchanged, so that the owners'
+ * writes succeed.
  */
-final class Successions {
+final class PendingHandoffs {
 
 	private static final long MOMENT = Duration.ofMillis(50).toNanos();
+
+	/** What owners need longer where there are many shards. */
+	private static final long PER_SHARD = Duration.ofNanos(50_000).toNanos();
 
 	private final ServiceState state;
 
@@ -23,7 +31,9 @@ final class Successions {
 
 	private final Set<String> busy = new HashSet<>();
 
-	Successions(ServiceState state) {
+	private long moment = MOMENT;
+
+	PendingHandoffs(ServiceState state) {
 		this.state = state;
 	}
 
@@ -33,20 +43,21 @@ final class Successions {
 	}
 
 	/**
-	 * Looks what is under way.
-	 * @param shards the shards that are not where they should be
+	 * Updates the handoffs in progress.
+	 * @param shards the shards that are not on their planned owner
 	 * @param now the time
 	 */
 	void look(Collection<String> shards, long now) {
 		this.busy.clear();
+		this.moment = MOMENT + PER_SHARD * this.state.index().shards().size();
 		Set<String> underWay = new HashSet<>();
 		for (String shard : shards) {
 			for (String participant : this.state.index().participants(shard)) {
 				AssignmentDocument.Item item = this.state.item(participant, shard);
-				Heir heir = (item != null) ? item.heir() : null;
+				NextOwner heir = (item != null) ? item.heir() : null;
 				if (heir != null) {
 					underWay.add(shard);
-					if (now - this.since.computeIfAbsent(shard, (any) -> now) - MOMENT < 0) {
+					if (now - this.since.computeIfAbsent(shard, (any) -> now) - this.moment < 0) {
 						this.busy.add(participant);
 						this.busy.add(heir.participant());
 					}
@@ -56,7 +67,7 @@ final class Successions {
 		this.since.keySet().retainAll(underWay);
 	}
 
-	/** Whether documents can be written without getting in the way. */
+	/** Whether the controller can write documents without a conflict with an owner. */
 	boolean leaves(Collection<String> participants) {
 		return participants.stream().noneMatch(this.busy::contains);
 	}
@@ -65,8 +76,8 @@ final class Successions {
 		return !this.busy.contains(owner) && !this.busy.contains(target);
 	}
 
-	void wake(WakeUp wakeUp) {
-		this.since.values().forEach((from) -> wakeUp.at(from + MOMENT));
+	void wake(NextDeadline wakeUp) {
+		this.since.values().forEach((from) -> wakeUp.at(from + this.moment));
 	}
 
 }

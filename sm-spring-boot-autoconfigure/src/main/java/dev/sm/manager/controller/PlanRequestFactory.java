@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,25 +12,32 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
-import dev.sm.shard.Participant;
-import dev.sm.shard.Plan;
-import dev.sm.shard.PlanRequest;
-import dev.sm.shard.Planner;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.ShardCount;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ServiceState;
 import dev.sm.shard.ShardLoad;
 import dev.sm.shard.ShardSpec;
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.Plan;
+import dev.sm.shard.planner.PlanRequest;
+import dev.sm.shard.planner.Planner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what is known of a service into a request to the planner. Pure, but for
- * remembering participants that have just gone, so that they can be waited for, and what
- * need not be looked at again.
+ * Factory for the planner's requests, made from what is known of a service. It also
+ * remembers participants that have just left, so that their shards can wait for them, and
+ * results that need not be computed again.
  */
-final class Planning {
+final class PlanRequestFactory {
 
-	/** On how many participants a shard may fail before it is tried on no more. */
+	/**
+	 * The number of participants on which a shard may fail before sm stops trying others.
+	 */
 	private static final int MAX_TRIED = 3;
 
-	/** For so long a new controller may not have been told all loads: 30 s. */
+	/** How long a new controller may miss some loads: 30 s. */
 	private static final long LEARNING = Duration.ofSeconds(30).toNanos();
 
 	private final ServiceSettings settings;
@@ -43,7 +50,7 @@ final class Planning {
 
 	private final KnownOwners owners;
 
-	private final KnownLoads loads;
+	private final ShardLoadTracker loads;
 
 	private List<ShardSpec> specs = List.of();
 
@@ -51,19 +58,19 @@ final class Planning {
 
 	private OptionalLong learningUntil = OptionalLong.empty();
 
-	Planning(ServiceSettings settings, ServiceState state) {
+	PlanRequestFactory(ServiceSettings settings, ServiceState state) {
 		this.settings = settings;
 		this.state = state;
 		this.owners = new KnownOwners(state);
-		this.loads = new KnownLoads(state, settings.loads());
+		this.loads = new ShardLoadTracker(state, settings.loads());
 	}
 
 	/**
-	 * Plans.
-	 * @param awaited participants that are gone, but may come back
+	 * Computes a plan.
+	 * @param awaited participants that have left, but may come back
 	 * @param now the time
-	 * @return where shards should be; those of an awaited participant stay, and it gets
-	 * no others
+	 * @return the planned owner of each shard; an awaited participant keeps its shards
+	 * and gets no others
 	 */
 	Plan plan(Set<String> awaited, long now) {
 		Map<String, String> kept = kept(awaited);
@@ -78,16 +85,16 @@ final class Planning {
 		return plan;
 	}
 
-	/** Somebody else is controller: what it is told is not told here. */
+	/** Forgets everything, because another instance is the controller. */
 	void forget() {
 		this.learningUntil = OptionalLong.empty();
 	}
 
 	/**
-	 * Which shards do not move for the sake of the load. A new controller does not know
-	 * the loads of shards that have just moved, as they do when the controller before has
-	 * stopped, and would exchange shards to even out what it takes for their loads. Who
-	 * has none is given some nevertheless.
+	 * Returns the shards that load balancing must not move. A new controller does not
+	 * know the loads of shards that have just moved, for example because the previous
+	 * controller has stopped, and would swap shards because of wrong loads. Participants
+	 * without shards get some all the same.
 	 */
 	private Set<String> resting(Collection<Participant> participants, long now) {
 		if (this.learningUntil.isEmpty()) {
@@ -105,9 +112,9 @@ final class Planning {
 	}
 
 	/**
-	 * All shards that should be placed: the fixed ones, unless their spec was replaced,
-	 * and those that were added.
-	 * @return the specs, the same list as long as they are the same
+	 * Returns all shards that should have an owner: the fixed ones, unless their spec was
+	 * replaced, and those that were added.
+	 * @return the specs, the same list as long as they are unchanged
 	 */
 	List<ShardSpec> specs() {
 		if (this.specVersion != this.state.specVersion()) {
@@ -119,18 +126,24 @@ final class Planning {
 	}
 
 	private List<ShardSpec> readSpecs() {
-		List<ShardSpec> specs = new ArrayList<>(this.settings.count() + this.state.specs().size());
-		for (int i = 0; i < this.settings.count(); i++) {
+		ShardCount known = this.state.count();
+		int count = (known != null) ? known.assignable() : this.settings.count();
+		List<ShardSpec> specs = new ArrayList<>(count + this.state.specs().size());
+		for (int i = 0; i < count; i++) {
 			String id = Integer.toString(i);
 			if (!this.state.specs().containsKey(id) && !this.state.frozen().contains(id)) {
 				specs.add(ShardSpec.of(id));
 			}
 		}
-		specs.addAll(this.state.specs().values());
+		this.state.specs().forEach((id, spec) -> {
+			if (known == null || !known.drops(id)) {
+				specs.add(spec);
+			}
+		});
 		return List.copyOf(specs);
 	}
 
-	/** What awaited participants own, and nobody else is about to. */
+	/** The shards of awaited participants that no other participant is about to own. */
 	private Map<String, String> kept(Set<String> awaited) {
 		Map<String, String> kept = new HashMap<>();
 		for (String id : awaited) {
@@ -159,7 +172,10 @@ final class Planning {
 		return participants;
 	}
 
-	/** One that can own what it owns; what it was may be unknown. */
+	/**
+	 * A participant that can own the shards that it owns; its earlier registration may be
+	 * unknown.
+	 */
 	private Participant full(String gone, @Nullable Participant known, Collection<String> keepers) {
 		Set<String> tags = new HashSet<>();
 		if (known == null) {
@@ -175,16 +191,18 @@ final class Planning {
 		return union;
 	}
 
-	/** Who keeps copies now; whose copy is ready comes first. */
+	/**
+	 * The participants that currently keep copies; those whose copy is ready come first.
+	 */
 	private Map<String, List<String>> standbys() {
 		Map<String, List<String>> standbys = new HashMap<>();
 		for (String shard : this.state.index().shards()) {
 			List<String> of = new ArrayList<>();
 			for (String participant : this.state.index().participants(shard)) {
-				if (Standbys.isReady(this.state, shard, participant)) {
+				if (StandbyRegistry.isReady(this.state, shard, participant)) {
 					of.add(0, participant);
 				}
-				else if (Standbys.isStandby(this.state, shard, participant)) {
+				else if (StandbyRegistry.isStandby(this.state, shard, participant)) {
 					of.add(participant);
 				}
 			}
@@ -203,8 +221,9 @@ final class Planning {
 	}
 
 	/**
-	 * Where shards must not go because they failed there. A shard that failed on several
-	 * participants goes nowhere, until one of them would have it again.
+	 * The participants that must not get a shard because its handler failed there. A
+	 * shard that failed on several participants gets no owner until one of them can try
+	 * it again.
 	 */
 	private Map<String, Set<String>> excluded() {
 		Map<String, Set<String>> excluded = new HashMap<>();
@@ -213,14 +232,13 @@ final class Planning {
 		return excluded;
 	}
 
-	/** Why shards are given up for now, by shard. */
+	/** Why shards currently get no owner, by shard. */
 	Map<String, String> givenUp() {
 		Map<String, String> givenUp = new HashMap<>();
 		failures().forEach((shard, reasons) -> {
 			if (reasons.size() >= MAX_TRIED) {
 				givenUp.put(shard, "its handler failed on " + reasons.size()
-						+ " participants; it is tried again when one quarantine is over, or when it is resumed: "
-						+ reasons);
+						+ " participants; sm tries it again after the quarantine, or when you resume it: " + reasons);
 			}
 		});
 		return givenUp;

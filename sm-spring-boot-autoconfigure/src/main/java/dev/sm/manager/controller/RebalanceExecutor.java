@@ -1,36 +1,57 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
-import dev.sm.shard.Plan;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.document.NextOwner;
+import dev.sm.manager.document.ShardChunks;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
+import dev.sm.shard.planner.Plan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from what is to what a plan wants, one step a shard at a time: prepare at the
- * new owner, take from the old one, and give only when nobody can hold it any longer.
+ * Executor of a plan, which takes one step of a shard at a time. The next owner prepares
+ * the shard, the old owner drops it, and the shard is assigned only when no participant
+ * can hold it any longer.
  */
-final class Steps {
+final class RebalanceExecutor {
+
+	/** More shards than fit into one transaction. */
+	private static final int MANY = 1000;
+
+	/** The time between steps for each handoff in progress, if there are many. */
+	private static final long PAUSE = Duration.ofNanos(30_000).toNanos();
 
 	private final ServiceState state;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private final long prepareBound;
 
 	private final int maxMoves;
 
-	/** The shards that are not where they should be. */
+	/** The shards that are not on their planned owner, except for planned moves. */
 	private final Set<String> pending = new LinkedHashSet<>();
 
-	/** Those of them whose way has begun. */
+	/** Those of them whose handoff has started. */
 	private final Set<String> underWay = new LinkedHashSet<>();
+
+	/** The shards that another participant should own, and whose move has not started. */
+	private final Set<String> planned = new LinkedHashSet<>();
 
 	private final ChangedEntries changed;
 
@@ -38,28 +59,29 @@ final class Steps {
 
 	private final Map<String, String> refused = new TreeMap<>();
 
-	private final Successions successions;
+	private final PendingHandoffs successions;
 
 	private Map<String, String> targets = Map.of();
 
-	private Standbys standbys;
+	private StandbyRegistry standbys;
 
 	private int moving;
 
-	Steps(ServiceState state, Rules rules, long prepareBound, int maxMoves) {
+	RebalanceExecutor(ServiceState state, SafetyInvariants rules, long prepareBound, int maxMoves) {
 		this.state = state;
 		this.rules = rules;
 		this.changed = new ChangedEntries(state);
 		this.prepareBound = prepareBound;
 		this.maxMoves = maxMoves;
-		this.successions = new Successions(state);
-		this.standbys = new Standbys(state, Map.of());
+		this.successions = new PendingHandoffs(state);
+		this.standbys = new StandbyRegistry(state, Map.of());
 	}
 
-	/** Forgets everything, because somebody else may be controller by now. */
+	/** Forgets everything, because another instance may be the controller by now. */
 	void reset() {
 		this.pending.clear();
 		this.underWay.clear();
+		this.planned.clear();
 		this.changed.reset();
 		this.preparedSince.clear();
 		this.successions.reset();
@@ -67,25 +89,46 @@ final class Steps {
 	}
 
 	/**
-	 * Takes a new plan.
+	 * Starts to execute a new plan.
 	 * @param plan the plan
-	 * @param awaited participants that are gone, but may come back: their shards stay
+	 * @param awaited participants that have left, but may come back: they keep their
+	 * shards
 	 */
 	void follow(Plan plan, Set<String> awaited) {
-		this.targets = plan.targets();
-		this.standbys = new Standbys(this.state, plan.standbys());
+		this.targets = new LinkedHashMap<>(plan.targets());
+		this.standbys = new StandbyRegistry(this.state, plan.standbys());
 		this.pending.clear();
 		this.underWay.clear();
+		this.planned.clear();
 		this.changed.next();
-		plan.moves().forEach((move) -> consider(move.shardId(), awaited));
+		if (plan.moves().size() <= MANY) {
+			// in the order in which the plan makes sense
+			plan.moves().forEach((move) -> consider(move.shardId(), awaited));
+		}
 		this.targets.keySet().forEach((shard) -> consider(shard, awaited));
-		this.state.index().shards().forEach((shard) -> consider(shard, awaited));
+		this.state.index()
+			.shards()
+			.stream()
+			.filter((shard) -> !this.targets.containsKey(shard))
+			.forEach((shard) -> consider(shard, awaited));
 		this.preparedSince.keySet().retainAll(this.pending);
+		order(this.pending);
+		order(this.planned);
+	}
+
+	/** Brings entries together that are written to the same chunks. */
+	private static void order(Set<String> shards) {
+		if (shards.size() > MANY) {
+			List<String> ordered = ShardChunks.ordered(shards);
+			shards.clear();
+			shards.addAll(ordered);
+		}
 	}
 
 	/**
-	 * Takes how documents have changed.
-	 * @param awaited participants that are gone, but may come back: their shards stay
+	 * Processes changes of documents.
+	 * @param awaited participants that have left, but may come back: they keep their
+	 * shards
 	 */
 	void catchUp(Set<String> awaited) {
 		for (String shard : this.changed.next()) {
@@ -99,19 +142,30 @@ final class Steps {
 	private void consider(String shard, Set<String> awaited) {
 		String target = this.targets.get(shard);
 		boolean waits = target != null && awaited.contains(target) && this.state.incarnation(target) == null;
-		if (!this.state.frozen().contains(shard) && !waits && !settled(shard)) {
-			this.pending.add(shard);
-			if (hasBegun(shard)) {
-				this.underWay.add(shard);
-			}
-			else {
-				this.underWay.remove(shard);
-			}
+		boolean open = !this.state.frozen().contains(shard) && !waits && !settled(shard);
+		boolean move = open && target != null && isOwnedByAnother(shard, target);
+		put(this.planned, shard, move);
+		put(this.pending, shard, open && !move);
+		put(this.underWay, shard, open && !move && hasBegun(shard));
+	}
+
+	private static void put(Set<String> shards, String shard, boolean in) {
+		if (in) {
+			shards.add(shard);
 		}
 		else {
-			this.pending.remove(shard);
-			this.underWay.remove(shard);
+			shards.remove(shard);
 		}
+	}
+
+	/**
+	 * Whether exactly one participant has a shard, owns it, and is not the planned owner.
+	 */
+	private boolean isOwnedByAnother(String shard, String target) {
+		Set<String> in = this.state.index().participants(shard);
+		String owner = (in.size() == 1) ? in.iterator().next() : target;
+		Item item = this.state.item(owner, shard);
+		return !owner.equals(target) && item != null && item.mark() == Mark.OWN && !released(owner, shard);
 	}
 
 	private boolean hasBegun(String shard) {
@@ -136,15 +190,24 @@ final class Steps {
 	}
 
 	/**
-	 * Adds all steps that can be taken now.
-	 * @param change takes them
+	 * Adds all steps that are possible now.
+	 * @param change receives the steps
 	 * @param now the time
 	 */
-	void take(Change change, long now) {
+	void take(AssignmentTransaction change, long now) {
 		this.refused.clear();
 		this.successions.look(this.underWay, now);
 		this.moving = (int) this.underWay.stream().filter(this::isMoving).count();
 		for (String shard : this.pending) {
+			if (change.isFull()) {
+				return;
+			}
+			step(shard, change, now);
+		}
+		for (String shard : this.planned) {
+			if (change.isFull() || this.moving >= this.rules.budget(this.maxMoves)) {
+				return;
+			}
 			step(shard, change, now);
 		}
 	}
@@ -161,7 +224,7 @@ final class Steps {
 		return held && begun;
 	}
 
-	private void step(String shard, Change change, long now) {
+	private void step(String shard, AssignmentTransaction change, long now) {
 		Set<String> in = this.state.index().participants(shard);
 		Set<String> idle = new HashSet<>();
 		String owner = null;
@@ -202,15 +265,16 @@ final class Steps {
 		}
 	}
 
-	/** An heir that is not to have the shard any longer gets it from nobody else. */
-	private void reconsider(String shard, String owner, @Nullable Heir heir, @Nullable String target, Change change) {
+	/** Cancels the order to hand a shard to its next owner if the plan has changed. */
+	private void reconsider(String shard, String owner, @Nullable NextOwner heir, @Nullable String target,
+			AssignmentTransaction change) {
 		if (heir != null && !(heir.participant().equals(target)
 				&& heir.incarnation().equals(this.state.incarnation(heir.participant())))) {
 			change.take(shard, owner);
 		}
 	}
 
-	private void settle(String shard, @Nullable String target, Set<String> in, Change change) {
+	private void settle(String shard, @Nullable String target, Set<String> in, AssignmentTransaction change) {
 		String incarnation = (target != null) ? this.state.incarnation(target) : null;
 		if (target == null) {
 			change.forget(shard, new HashSet<>(in), null);
@@ -220,7 +284,7 @@ final class Steps {
 		}
 	}
 
-	private void move(String shard, String owner, @Nullable String target, Change change, long now) {
+	private void move(String shard, String owner, @Nullable String target, AssignmentTransaction change, long now) {
 		String incarnation = (target != null) ? this.state.incarnation(target) : null;
 		if (target == null) {
 			change.take(shard, owner);
@@ -245,7 +309,7 @@ final class Steps {
 		}
 	}
 
-	private boolean fits(String shard, String target, String incarnation, Change change) {
+	private boolean fits(String shard, String target, String incarnation, AssignmentTransaction change) {
 		if (!writable(target)) {
 			this.refused.put(shard, "the assignment document of participant '" + target + "' cannot be read");
 			return false;
@@ -261,10 +325,10 @@ final class Steps {
 	private boolean isPrepared(String shard, String target, String incarnation) {
 		Versioned<StatusDocument> status = this.state.statuses().get(target);
 		return status != null && status.value().incarnation().equals(incarnation)
-				&& status.value().prepared().contains(shard);
+				&& status.value().prepared().containsKey(shard);
 	}
 
-	/** Whether a participant's document speaks to the session that is registered. */
+	/** Whether a participant's document is meant for its registered session. */
 	private boolean isAddressed(String participant) {
 		String addressee = addressee(participant);
 		return addressee != null && addressee.equals(this.state.incarnation(participant));
@@ -288,7 +352,10 @@ final class Steps {
 		return status != null && this.rules.dropped(shard, document, registered, status.value());
 	}
 
-	/** What cannot be read is replaced only when its participant holds nothing by it. */
+	/**
+	 * Whether a document can be written. An unreadable document is replaced only when its
+	 * participant no longer holds any shard by it.
+	 */
 	private boolean writable(String participant) {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
 		if (document == null || document.value().readable()) {
@@ -301,8 +368,9 @@ final class Steps {
 	}
 
 	/**
-	 * A document that cannot be read may have given any shard to its participant, unless
-	 * another document has given it.
+	 * Whether an unreadable document prevents a shard from being assigned. It may have
+	 * assigned any shard to its participant, unless another document has assigned that
+	 * shard.
 	 */
 	private boolean blockedByUnreadable(String shard, Set<String> in) {
 		for (String participant : in) {
@@ -320,12 +388,25 @@ final class Steps {
 		return false;
 	}
 
-	/** Why shards cannot go where they should. */
+	/**
+	 * How long to collect changes before the next steps, because each looks at all
+	 * handoffs in progress.
+	 */
+	long pause() {
+		return (this.underWay.size() > MANY) ? PAUSE * this.underWay.size() : 0;
+	}
+
+	/** Whether a handoff has started, so that others write documents too. */
+	boolean isMoving() {
+		return !this.underWay.isEmpty();
+	}
+
+	/** Why shards cannot go to their planned owners. */
 	Map<String, String> refused() {
 		return this.refused;
 	}
 
-	void wake(WakeUp wakeUp, long now) {
+	void wake(NextDeadline wakeUp, long now) {
 		this.successions.wake(wakeUp);
 		for (long since : this.preparedSince.values()) {
 			if (now - since - this.prepareBound < 0) {

@@ -1,15 +1,18 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.ServiceState;
+
 /**
- * Which participants are gone, own shards, and may still come back within the recovery
- * grace. One that was being drained is not waited for.
+ * Grace period for participants that have left while they owned shards, and may still
+ * come back. It does not apply to a participant that was being drained.
  */
-final class Awaited {
+final class RecoveryGracePeriod {
 
 	private final ServiceState state;
 
@@ -17,15 +20,15 @@ final class Awaited {
 
 	private final Map<String, Long> since = new HashMap<>();
 
-	Awaited(ServiceState state, long grace) {
+	RecoveryGracePeriod(ServiceState state, long grace) {
 		this.state = state;
 		this.grace = grace;
 	}
 
 	/**
-	 * Looks who is missing.
+	 * Updates the missing participants.
 	 * @param now the time
-	 * @return the participants that are waited for
+	 * @return the participants whose grace period has not ended
 	 */
 	Set<String> at(long now) {
 		Set<String> awaited = new TreeSet<>();
@@ -42,7 +45,7 @@ final class Awaited {
 		return awaited;
 	}
 
-	void wake(WakeUp wakeUp, long now) {
+	void wake(NextDeadline wakeUp, long now) {
 		for (long from : this.since.values()) {
 			if (now - from - this.grace < 0) {
 				wakeUp.at(from + this.grace);

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -6,19 +6,23 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.manager.LoadTrackingSettings;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ServiceState;
 import dev.sm.shard.ShardLoad;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loads that participants have told, by shard. A load outlives its shard's move: what
- * the owner before has told fades into what the new one tells, which begins to average
- * anew, and is forgotten after the maximal age.
+ * Tracker of the reported loads of shards. A load survives its shard's move: the former
+ * owner's value fades into that of the new one, which starts a new average, and expires
+ * after the maximum age.
  */
-final class KnownLoads {
+public final class ShardLoadTracker {
 
 	private final ServiceState state;
 
-	private final LoadSettings settings;
+	private final LoadTrackingSettings settings;
 
 	private final Map<String, Versioned<StatusDocument>> seen = new HashMap<>();
 
@@ -26,17 +30,17 @@ final class KnownLoads {
 
 	private Map<String, ShardLoad> loads = Map.of();
 
-	KnownLoads(ServiceState state, LoadSettings settings) {
+	public ShardLoadTracker(ServiceState state, LoadTrackingSettings settings) {
 		this.state = state;
 		this.settings = settings;
 	}
 
 	/**
-	 * The loads at present.
+	 * Returns the current loads.
 	 * @param now the time
-	 * @return by shard, immutable; a shard without one is absent
+	 * @return by shard, immutable; a shard without a load is absent
 	 */
-	Map<String, ShardLoad> at(long now) {
+	public Map<String, ShardLoad> at(long now) {
 		boolean changed = false;
 		for (Map.Entry<String, Versioned<StatusDocument>> entry : this.state.statuses().entrySet()) {
 			Versioned<StatusDocument> before = this.seen.put(entry.getKey(), entry.getValue());
@@ -58,10 +62,10 @@ final class KnownLoads {
 	}
 
 	/**
-	 * Whether loads are told, but not of every shard that is held: whoever has just taken
-	 * one has not measured it yet, and only who was told before knows better.
+	 * Whether some loads of held shards are still missing: a new owner has not measured
+	 * its shards yet, and only the previous controller knows the old values.
 	 */
-	boolean arePartial() {
+	public boolean arePartial() {
 		return !this.known.isEmpty() && this.state.statuses()
 			.values()
 			.stream()
@@ -69,14 +73,14 @@ final class KnownLoads {
 					(status) -> status.value().held().keySet().stream().anyMatch((id) -> !this.known.containsKey(id)));
 	}
 
-	/** Who had a document and has none any more. */
+	/** The participants whose status document has disappeared. */
 	private Set<String> gone() {
 		Set<String> gone = new HashSet<>(this.seen.keySet());
 		gone.removeAll(this.state.statuses().keySet());
 		return gone;
 	}
 
-	/** What stood in a document until now was told until now. */
+	/** A value in a document is valid until the document changes. */
 	private void stood(String participant, @Nullable Versioned<StatusDocument> document, long now) {
 		if (document != null) {
 			document.value()
@@ -111,7 +115,10 @@ final class KnownLoads {
 				now);
 	}
 
-	/** A load that stays the same is told once, and stays in the document. */
+	/**
+	 * Whether a load has expired. A constant load is reported once, and stays in the
+	 * document.
+	 */
 	private boolean isOver(String shard, Known load, long now) {
 		if (now - load.at - this.settings.maxAge().toNanos() < 0) {
 			return false;
@@ -122,14 +129,14 @@ final class KnownLoads {
 	}
 
 	/**
-	 * What is known of one shard.
+	 * Known load of one shard.
 	 *
-	 * @param participant who told it
+	 * @param participant the participant that reported it
 	 * @param epoch the ownership in which it was measured
-	 * @param load what its owner told last
-	 * @param before what was known when the owner first told it
+	 * @param load the load that its owner reported last
+	 * @param before the known load when the owner first reported one
 	 * @param since when that was
-	 * @param at when it was told last
+	 * @param at the time of the last report
 	 */
 	private record Known(String participant, long epoch, ShardLoad load, ShardLoad before, long since, long at) {
 
@@ -145,7 +152,7 @@ final class KnownLoads {
 			return !this.before.isEmpty();
 		}
 
-		ShardLoad at(long now, LoadSettings settings) {
+		ShardLoad at(long now, LoadTrackingSettings settings) {
 			if (!fades()) {
 				return this.load;
 			}

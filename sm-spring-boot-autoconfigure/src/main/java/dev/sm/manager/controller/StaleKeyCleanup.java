@@ -1,16 +1,20 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.util.Map;
 import java.util.Set;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.document.HandoffStateDocument;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nobody needs any more: wishes to resume shards that are in quarantine nowhere,
- * what was left of shards that are gone, and chunks that no document has any more.
+ * Cleanup of obsolete keys: requests to resume shards without a quarantine, state of
+ * deleted shards, and unused chunks.
  */
-final class Leftovers {
+final class StaleKeyCleanup {
 
 	private static final int MAX_AT_ONCE = 40;
 
@@ -18,14 +22,14 @@ final class Leftovers {
 
 	private final Set<String> shards;
 
-	Leftovers(ServiceState state, Set<String> shards) {
+	StaleKeyCleanup(ServiceState state, Set<String> shards) {
 		this.state = state;
 		this.shards = shards;
 	}
 
 	/**
-	 * Removes some of it.
-	 * @param condition adds what has to hold
+	 * Removes some of these keys.
+	 * @param condition adds the conditions of the transaction
 	 * @return the transaction, or {@code null} if there is nothing to remove
 	 */
 	@Nullable Transaction transaction(Condition condition) {
@@ -35,7 +39,7 @@ final class Leftovers {
 				transaction.delete(this.state.keys().resume(shard));
 			}
 		});
-		for (Map.Entry<String, Versioned<StateDocument>> left : this.state.states().entrySet()) {
+		for (Map.Entry<String, Versioned<HandoffStateDocument>> left : this.state.states().entrySet()) {
 			String shard = left.getKey();
 			boolean wanted = this.shards.contains(shard) || this.state.frozen().contains(shard)
 					|| this.state.specs().containsKey(shard) || this.state.index().shards().contains(shard);
@@ -65,7 +69,7 @@ final class Leftovers {
 					&& status.getValue().value().incarnation().equals(this.state.incarnation(status.getKey())));
 	}
 
-	/** Adds conditions to a transaction. */
+	/** Callback that adds conditions to a transaction. */
 	interface Condition {
 
 		void add(Transaction.Builder transaction);

@@ -1,30 +1,36 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ServiceDocuments;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which participants should keep copies of shards, and which do.
+ * Registry of the participants that should keep copies of shards, and of those that do.
  */
-final class Standbys {
+public final class StandbyRegistry {
 
 	private final ServiceState state;
 
 	private final Map<String, List<String>> wanted;
 
-	Standbys(ServiceState state, Map<String, List<String>> wanted) {
+	StandbyRegistry(ServiceState state, Map<String, List<String>> wanted) {
 		this.state = state;
 		this.wanted = wanted;
 	}
 
 	/**
-	 * Whether nobody has a copy who should not, and everybody who is there and should.
+	 * Whether exactly the planned participants keep copies, as far as they are
+	 * registered.
 	 */
 	boolean settled(String shard, String owner) {
 		Set<String> in = this.state.index().participants(shard);
@@ -44,18 +50,18 @@ final class Standbys {
 		return there == missing;
 	}
 
-	/** Whether a participant keeps a copy and should go on. */
+	/** Whether a participant keeps a copy and should continue to do so. */
 	boolean stays(String shard, String participant) {
 		return isStandby(this.state, shard, participant)
 				&& this.wanted.getOrDefault(shard, List.of()).contains(participant);
 	}
 
 	/**
-	 * Makes those standbys that are missing.
-	 * @param writable tells of a participant whether its document may be replaced: what
-	 * cannot be read may say that it owns something
+	 * Creates the missing standbys.
+	 * @param writable returns whether a participant's document may be replaced: an
+	 * unreadable one may make it the owner of any shard
 	 */
-	void add(String shard, String owner, Change change, Predicate<String> writable) {
+	void add(String shard, String owner, AssignmentTransaction change, Predicate<String> writable) {
 		for (String standby : this.wanted.getOrDefault(shard, List.of())) {
 			String incarnation = this.state.incarnation(standby);
 			Item item = this.state.item(standby, shard);
@@ -68,7 +74,7 @@ final class Standbys {
 	}
 
 	/** Whether the entry of a shard makes a live session of a participant a standby. */
-	static boolean isStandby(ServiceState state, String shard, String participant) {
+	static boolean isStandby(ServiceDocuments state, String shard, String participant) {
 		Item item = state.item(participant, shard);
 		Versioned<AssignmentDocument> document = state.assignments().get(participant);
 		return item != null && item.mark() == Mark.STANDBY && document != null
@@ -76,11 +82,11 @@ final class Standbys {
 	}
 
 	/** Whether a participant has a copy that is ready to be read. */
-	static boolean isReady(ServiceState state, String shard, String participant) {
+	public static boolean isReady(ServiceDocuments state, String shard, String participant) {
 		@Nullable Versioned<StatusDocument> status = state.statuses().get(participant);
 		return isStandby(state, shard, participant) && status != null
 				&& status.value().incarnation().equals(state.incarnation(participant))
-				&& status.value().prepared().contains(shard);
+				&& status.value().prepared().containsKey(shard);
 	}
 
 }

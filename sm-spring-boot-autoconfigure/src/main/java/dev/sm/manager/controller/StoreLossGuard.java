@@ -1,48 +1,56 @@
-package dev.sm.manager;
+package dev.sm.manager.controller;
 
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a controller waits for in a store that has lost what it had: it was wiped, or
- * restored from a backup. Sessions of before may have gone with it while those that had
- * them still hold shards, until they miss a renewal. For one time to live after the loss
- * was seen, nothing is given.
+ * Guard against two owners after the store has lost its data, because it was cleared or
+ * restored from a backup. Lost sessions may belong to instances that still hold shards
+ * until they miss a renewal. So the controller assigns no shards for one session TTL
+ * after the loss was detected.
  * <p>
  * A loss shows in the counter of epochs: it is absent, or lower than an epoch that this
- * instance or any that has registered since has seen. On a first start nobody has seen
- * one, so nothing is waited for.
+ * instance or any instance registered since has seen. An instance that has seen none
+ * knows the loss from that of its session. On the first start no epoch is known, so there
+ * is no delay.
  */
-final class Aftermath {
+final class StoreLossGuard {
 
 	private final ServiceState state;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private long ttl;
 
+	private boolean afterLoss;
+
 	private @Nullable Long since;
 
-	Aftermath(ServiceState state, Rules rules) {
+	StoreLossGuard(ServiceState state, SafetyInvariants rules) {
 		this.state = state;
 		this.rules = rules;
 	}
 
 	/**
-	 * Begins to watch, with a session of one's own.
-	 * @param ttl the time to live of sessions, in nanoseconds
+	 * Starts to watch, with a session of its own.
+	 * @param ttl the TTL of sessions, in nanoseconds
+	 * @param afterLoss whether the store has just lost a session of this instance
 	 */
-	void begin(long ttl) {
+	void begin(long ttl, boolean afterLoss) {
 		this.ttl = ttl;
+		this.afterLoss = afterLoss;
 		this.since = null;
 	}
 
 	/**
-	 * Whether somebody may still hold what the store no longer knows of.
+	 * Whether an instance may still own shards that the store has lost.
 	 * @param now the time
-	 * @return whether to give nothing yet
+	 * @return whether to assign no shards yet
 	 */
 	boolean lasts(long now) {
-		if (!this.rules.lost(this.state)) {
+		if (!this.rules.lost(this.state, this.afterLoss)) {
 			this.since = null;
 			return false;
 		}
@@ -53,10 +61,10 @@ final class Aftermath {
 	}
 
 	boolean begins() {
-		return this.since == null && this.rules.lost(this.state);
+		return this.since == null && this.rules.lost(this.state, this.afterLoss);
 	}
 
-	void wake(WakeUp wakeUp) {
+	void wake(NextDeadline wakeUp) {
 		if (this.since != null) {
 			wakeUp.at(this.since + this.ttl);
 		}

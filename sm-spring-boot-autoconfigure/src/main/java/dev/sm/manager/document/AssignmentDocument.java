@@ -1,77 +1,90 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
+import dev.sm.coordination.Keys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The document {@code assignments/{id}}: what a participant is given, for one session of
- * it.
+ * Document {@code assignments/{id}}: the shards that one session of a participant is
+ * assigned.
  *
  * @param incarnation the session that it is meant for
- * @param entries what is given, by shard
+ * @param entries the orders for the participant, by shard
  * @param readable whether it could be read; if not, it has no entries, but its
  * participant may hold anything
  */
-record AssignmentDocument(String incarnation, Map<String, Item> entries, boolean readable) {
+public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boolean readable) {
 
 	private static final String STANDBY = "standby";
 
-	/** Mark, epoch, the epoch of a state or what a status says; an heir takes more. */
+	/**
+	 * The maximum number of bytes for mark, epoch, and the epoch of a handoff state; a
+	 * next owner takes more.
+	 */
 	private static final int BYTES_BESIDE_NAME = 44;
 
-	AssignmentDocument {
-		entries = Collections.unmodifiableMap(entries);
-	}
+	/** The number of bytes for mark and epoch. */
+	private static final int BYTES_OF_EPOCH = 20;
+
+	/** An empty document's entries. */
+	public static final ShardMap<Item> NOTHING = ShardMap.empty(AssignmentDocument::bytes);
 
 	AssignmentDocument(String incarnation, Map<String, Item> entries) {
-		this(incarnation, entries, true);
+		this(incarnation, NOTHING.withAll(entries), true);
 	}
 
-	static AssignmentDocument unreadable() {
-		return new AssignmentDocument("", Map.of(), false);
+	public static AssignmentDocument unreadable() {
+		return new AssignmentDocument("", NOTHING, false);
 	}
 
+	/** The maximum size of a new entry without a next owner. */
 	static int bytes(String shardId) {
-		return shardId.getBytes(StandardCharsets.UTF_8).length + BYTES_BESIDE_NAME;
+		return Keys.bytes(shardId) + BYTES_BESIDE_NAME;
+	}
+
+	/** The maximum size of entries without next owners, whatever their epochs are. */
+	static int maxBytes(ShardMap<Item> entries) {
+		return entries.bytes() + entries.size() * (BYTES_BESIDE_NAME - BYTES_OF_EPOCH);
 	}
 
 	static int bytes(String shardId, Item item) {
-		Heir heir = item.heir();
-		return bytes(shardId) + ((heir != null) ? bytes(heir.participant()) + bytes(heir.incarnation()) : 0);
-	}
-
-	/** The participants that are named as heirs. */
-	Set<String> heirs() {
-		Set<String> heirs = new TreeSet<>();
-		for (Item item : this.entries.values()) {
-			Heir heir = item.heir();
-			if (heir != null) {
-				heirs.add(heir.participant());
-			}
+		NextOwner heir = item.heir();
+		if (heir != null) {
+			return bytes(shardId) + Keys.bytes(heir.participant()) + Keys.bytes(heir.incarnation());
 		}
-		return heirs;
+		return (item.stateEpoch() != 0) ? bytes(shardId) : Keys.bytes(shardId) + BYTES_OF_EPOCH;
 	}
 
 	String encode() {
 		StringBuilder text = new StringBuilder(firstLine(this.incarnation));
-		this.entries.forEach((shard, entry) -> text.append('\n').append(entry.line(shard)));
+		lines(this.entries, "").forEach((line) -> text.append('\n').append(line));
 		return text.toString();
 	}
 
-	static String firstLine(String incarnation) {
-		return Lines.line(Lines.VERSION, incarnation);
+	/** The text of one chunk. */
+	static String chunk(ShardMap<Item> entries, String name) {
+		return ChunkHead.chunk(lines(entries, ShardChunks.bits(name)));
 	}
 
-	static AssignmentDocument decode(String text) {
-		return Documents.read(text, (lines) -> {
-			Map<String, Item> entries = new TreeMap<>();
+	/** The lines of the shards whose positions start with these bits. */
+	private static List<String> lines(ShardMap<Item> entries, String bits) {
+		return entries.part(bits)
+			.stream()
+			.sorted(Map.Entry.comparingByKey())
+			.map((entry) -> entry.getValue().line(entry.getKey()))
+			.toList();
+	}
+
+	static String firstLine(String incarnation) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, incarnation);
+	}
+
+	public static AssignmentDocument decode(String text) {
+		return DocumentCodec.read(text, (lines) -> {
+			Map<String, Item> entries = new HashMap<>();
 			for (List<String> line : lines.subList(1, lines.size())) {
 				entries.put(line.get(1), Item.read(line));
 			}
@@ -79,12 +92,21 @@ record AssignmentDocument(String incarnation, Map<String, Item> entries, boolean
 		});
 	}
 
-	/** What a participant is to do with a shard. */
-	enum Mark {
+	/** Joins the entries of several parts into one document. */
+	public static AssignmentDocument together(AssignmentDocument head, List<AssignmentDocument> parts) {
+		ShardMap<Item> entries = NOTHING;
+		for (AssignmentDocument part : parts) {
+			entries = entries.withAll(part.entries);
+		}
+		return new AssignmentDocument(head.incarnation, entries, true);
+	}
+
+	/** Order for a participant's shard. */
+	public enum Mark {
 
 		OWN("O"), PREPARE("P"), DROP("D"),
 
-		/** To an earlier version, the same as {@link #PREPARE}. */
+		/** Keep a copy. Earlier versions read it as {@link #PREPARE}. */
 		STANDBY("P");
 
 		private final String letter;
@@ -105,40 +127,41 @@ record AssignmentDocument(String incarnation, Map<String, Item> entries, boolean
 	}
 
 	/**
-	 * One shard of a document. Whoever does not know heirs and states reads it without
-	 * them, and acts as if there were none.
+	 * Entry of one shard in a document. Versions that know neither next owners nor
+	 * handoff states read it without them, and act as if there were none.
 	 *
-	 * @param mark what is to be done
-	 * @param epoch the epoch of its ownership; 0 to prepare it or to stand by
-	 * @param heir who is next once this participant has dropped it, or {@code null} if
-	 * the controller decides then
-	 * @param stateEpoch the epoch of the owner whose {@linkplain StateDocument state} is
-	 * handed to this one, or 0
+	 * @param mark the order
+	 * @param epoch the epoch of its ownership; 0 to prepare it or to keep a copy
+	 * @param heir the next owner once this participant has dropped the shard, or
+	 * {@code null} if the controller decides then
+	 * @param stateEpoch the epoch of the owner whose {@linkplain HandoffStateDocument
+	 * state} is handed to this one, or 0
 	 */
-	record Item(Mark mark, long epoch, @Nullable Heir heir, long stateEpoch) {
+	public record Item(Mark mark, long epoch, @Nullable NextOwner heir, long stateEpoch) {
 
-		Item(Mark mark, long epoch) {
+		public Item(Mark mark, long epoch) {
 			this(mark, epoch, null, 0);
 		}
 
-		boolean owns() {
+		public boolean owns() {
 			return this.mark == Mark.OWN || this.mark == Mark.DROP;
 		}
 
-		boolean prepares() {
+		public boolean prepares() {
 			return this.mark == Mark.PREPARE || this.mark == Mark.STANDBY;
 		}
 
 		String line(String shard) {
 			if (this.mark == Mark.STANDBY) {
-				return Lines.line(this.mark.letter, shard, 0, STANDBY);
+				return TabSeparatedFormat.line(this.mark.letter, shard, 0, STANDBY);
 			}
 			if (this.heir != null) {
-				return Lines.line(this.mark.letter, shard, this.epoch, this.heir.participant(), this.heir.incarnation(),
-						this.heir.epoch());
+				return TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.heir.participant(),
+						this.heir.incarnation(), this.heir.epoch());
 			}
-			return (this.stateEpoch != 0) ? Lines.line(this.mark.letter, shard, this.epoch, this.stateEpoch)
-					: Lines.line(this.mark.letter, shard, this.epoch);
+			return (this.stateEpoch != 0)
+					? TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.stateEpoch)
+					: TabSeparatedFormat.line(this.mark.letter, shard, this.epoch);
 		}
 
 		private static Item read(List<String> line) {
@@ -147,13 +170,13 @@ record AssignmentDocument(String incarnation, Map<String, Item> entries, boolean
 			if (mark == Mark.PREPARE && line.size() > 3 && line.get(3).equals(STANDBY)) {
 				mark = Mark.STANDBY;
 			}
-			Heir heir = (mark == Mark.DROP && line.size() > 5) ? new Heir(line.get(3), line.get(4), epoch(line.get(5)))
-					: null;
+			NextOwner heir = (mark == Mark.DROP && line.size() > 5)
+					? new NextOwner(line.get(3), line.get(4), epoch(line.get(5))) : null;
 			return new Item(mark, epoch, heir, (mark == Mark.OWN && line.size() > 3) ? epoch(line.get(3)) : 0);
 		}
 
 		private static long epoch(String text) {
-			return Documents.checkEpoch(Long.parseLong(text));
+			return DocumentCodec.checkEpoch(Long.parseLong(text));
 		}
 
 	}

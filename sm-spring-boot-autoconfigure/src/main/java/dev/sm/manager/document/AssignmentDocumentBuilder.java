@@ -1,25 +1,23 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 
 import dev.sm.coordination.Transaction;
-import dev.sm.manager.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Item;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant's document while a transaction is put together. Once it does not fit into
- * one key, it has chunks, until it has become half as large.
+ * Builder of a participant's document for one transaction. Once the document does not fit
+ * into one key, it is split into chunks, until it has become half as large.
  */
-final class Draft {
+public final class AssignmentDocumentBuilder {
 
-	/** What a head says of one chunk. */
+	/** Bytes that a head uses for one chunk. */
 	private static final int BYTES_PER_CHUNK = 64;
 
-	/** The most keys that are written when a document gets chunks. */
+	/** The maximum number of keys that are written when a document is first split. */
 	private static final int FIRST_CHUNKS = 12;
 
 	private final long revision;
@@ -30,90 +28,95 @@ final class Draft {
 
 	private final boolean chunkable;
 
-	private final TreeMap<String, Item> entries;
+	private ShardMap<Item> entries;
 
 	private String incarnation;
 
-	private int bytes;
-
 	private boolean changed;
 
-	private @Nullable Chunks chunks;
+	private @Nullable ShardChunks chunks;
 
 	/**
 	 * Starts from a document.
 	 * @param document the document, or {@code null} if there is none
-	 * @param stored what the store has of its chunks
-	 * @param maxBytes what one key may take
+	 * @param stored the chunks that are in the store
+	 * @param maxBytes the maximum size of one key
 	 * @param chunkable whether the participant can read chunks
 	 */
-	Draft(@Nullable Versioned<AssignmentDocument> document, StoredChunks stored, int maxBytes, boolean chunkable) {
+	public AssignmentDocumentBuilder(@Nullable Versioned<AssignmentDocument> document, StoredChunks stored,
+			int maxBytes, boolean chunkable) {
 		this.revision = (document != null) ? document.revision() : 0;
 		this.incarnation = (document != null) ? document.value().incarnation() : "";
-		this.entries = new TreeMap<>((document != null) ? document.value().entries() : Map.of());
+		this.entries = (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
 		this.stored = stored;
 		this.maxBytes = maxBytes;
 		this.chunkable = chunkable;
-		this.entries.forEach((shard, item) -> this.bytes += AssignmentDocument.bytes(shard, item));
 		if (document != null && document.value().readable() && stored.isChunked()) {
-			Chunks chunks = new Chunks(maxBytes / 2, stored.hashes().keySet());
-			this.entries.forEach((shard, item) -> chunks.keep(shard, AssignmentDocument.bytes(shard, item)));
-			this.chunks = chunks;
+			this.chunks = new ShardChunks(maxBytes / 2, stored.hashes().keySet(), this::extent);
 		}
 	}
 
+	private ShardChunks.Extent extent(String bits) {
+		return this.entries.extent(bits);
+	}
+
 	/**
-	 * Whether a shard fits in, once the document is addressed to a session.
+	 * Whether a shard fits into the document once that is addressed to a session.
 	 * @param shard the shard
 	 * @param incarnation the session
 	 * @return whether it fits
 	 */
-	boolean hasRoomFor(String shard, String incarnation) {
-		int present = incarnation.equals(this.incarnation) ? this.bytes : 0;
+	public boolean hasRoomFor(String shard, String incarnation) {
+		ShardMap<Item> present = incarnation.equals(this.incarnation) ? this.entries : AssignmentDocument.NOTHING;
 		return this.entries.containsKey(shard) || fits(shard, present, AssignmentDocument.bytes(shard));
 	}
 
-	/** Whether what is said of a shard that is in can be replaced by something longer. */
-	boolean hasRoomFor(String shard, Item item) {
-		return fits(shard, this.bytes, AssignmentDocument.bytes(shard, item));
+	/** Whether the entry of a shard can be replaced by a longer one. */
+	public boolean hasRoomFor(String shard, Item item) {
+		return fits(shard, this.entries, AssignmentDocument.bytes(shard, item));
 	}
 
-	private boolean fits(String shard, int present, int more) {
-		return present + more <= this.maxBytes
-				|| this.chunkable && (this.chunks == null || this.chunks.hasRoomFor(shard, more));
+	private boolean fits(String shard, ShardMap<Item> present, int more) {
+		return this.chunkable ? this.chunks == null || this.chunks.hasRoomFor(shard, more)
+				: AssignmentDocument.maxBytes(present) + more <= this.maxBytes;
 	}
 
 	/**
-	 * Addresses the document to a session. What an earlier session was given goes with
-	 * it: that session is over, and nobody else may take its entries for their own.
+	 * Addresses the document to a session. This removes the entries of an earlier
+	 * session: that session has ended, and no other may treat them as its own.
 	 * @param incarnation the session
 	 */
-	void address(String incarnation) {
+	public void address(String incarnation) {
 		if (!incarnation.equals(this.incarnation)) {
 			this.incarnation = incarnation;
-			this.entries.clear();
-			this.bytes = 0;
+			this.entries = AssignmentDocument.NOTHING;
 			this.chunks = null;
 			this.changed = true;
 		}
 	}
 
-	void put(String shard, Item item) {
-		Item before = this.entries.put(shard, item);
-		int size = AssignmentDocument.bytes(shard, item);
-		this.bytes += size - ((before != null) ? AssignmentDocument.bytes(shard, before) : 0);
-		this.changed |= !Objects.equals(before, item);
-		if (this.chunks != null) {
-			this.chunks.put(shard, size);
+	public void put(String shard, Item item) {
+		change(shard, this.entries.with(shard, item));
+	}
+
+	private void change(String shard, ShardMap<Item> entries) {
+		if (entries == this.entries) {
+			return;
 		}
-		else if (this.bytes > this.maxBytes) {
-			Chunks chunks = new Chunks(this.maxBytes / 2, Set.of());
-			this.entries.forEach((name, entry) -> chunks.put(name, AssignmentDocument.bytes(name, entry)));
-			this.chunks = chunks;
+		this.entries = entries;
+		this.changed = true;
+		if (this.chunks == null && entries.bytes() > this.maxBytes) {
+			this.chunks = new ShardChunks(this.maxBytes / 2, Set.of(), this::extent);
+		}
+		else if (this.chunks != null && entries.bytes() <= this.maxBytes / 2) {
+			this.chunks = null;
+		}
+		else if (this.chunks != null) {
+			this.chunks.change(shard);
 		}
 	}
 
-	void set(String shard, @Nullable Item item) {
+	public void set(String shard, @Nullable Item item) {
 		if (item != null) {
 			put(shard, item);
 		}
@@ -122,75 +125,65 @@ final class Draft {
 		}
 	}
 
-	void remove(String shard) {
-		Item before = this.entries.remove(shard);
-		if (before != null) {
-			this.bytes -= AssignmentDocument.bytes(shard, before);
-			this.changed = true;
-			if (this.chunks != null && this.bytes <= this.maxBytes / 2) {
-				this.chunks = null;
-			}
-			if (this.chunks != null) {
-				this.chunks.remove(shard);
-			}
-		}
+	public void remove(String shard) {
+		change(shard, this.entries.without(shard));
 	}
 
-	/** What is written of the document, in bytes. */
-	int bytes() {
-		Chunks chunks = this.chunks;
-		return (chunks != null) ? chunks.bytes() + BYTES_PER_CHUNK * chunks.names().size() : this.bytes;
+	/** The number of bytes that are written. */
+	public int bytes() {
+		ShardChunks chunks = this.chunks;
+		return (chunks != null) ? chunks.bytes() + BYTES_PER_CHUNK * chunks.size() : this.entries.bytes();
 	}
 
-	/** What is written if something is said of a shard as well. */
-	int bytesWith(String shard) {
-		return bytes() + ((this.chunks != null) ? this.chunks.more(shard) : 0);
+	/**
+	 * The maximum number of bytes that are written if the entry of this shard is written
+	 * too.
+	 */
+	public int bytesWith(String shard) {
+		return bytes() + ((this.chunks != null) ? this.chunks.more(shard) : 0) + longest(shard);
 	}
 
-	/** How many keys are written if something is said of a shard as well. */
-	int putsWith(String shard) {
-		Chunks chunks = this.chunks;
+	/** The size of the longest entry, which has a shard, a participant and a session. */
+	private static int longest(String shard) {
+		return 3 * AssignmentDocument.bytes(shard);
+	}
+
+	/** The number of keys that are written if the entry of this shard is written too. */
+	public int putsWith(String shard) {
+		ShardChunks chunks = this.chunks;
 		if (chunks != null) {
 			return chunks.puts() + ((chunks.more(shard) > 0) ? 3 : 2);
 		}
-		// the longest entry has a shard, a participant and a session
-		boolean grows = this.bytes + 3 * AssignmentDocument.bytes(shard) > this.maxBytes - this.maxBytes / 16;
+		boolean grows = this.entries.bytes() + longest(shard) > this.maxBytes - this.maxBytes / 16;
 		return grows ? 2 + Math.min(this.entries.size(), FIRST_CHUNKS) : 1;
 	}
 
-	int puts() {
+	public int puts() {
 		return (this.chunks != null) ? this.chunks.puts() + 1 : 1;
 	}
 
-	boolean changed() {
+	public boolean changed() {
 		return this.changed;
 	}
 
-	boolean isEmpty() {
+	public boolean isEmpty() {
 		return this.entries.isEmpty();
 	}
 
-	long revision() {
+	public long revision() {
 		return this.revision;
 	}
 
-	void write(Transaction.Builder transaction, String key) {
-		Chunks chunks = this.chunks;
+	public void write(Transaction.Builder transaction, String key) {
+		ShardChunks chunks = this.chunks;
 		if (chunks == null) {
-			transaction.put(key, new AssignmentDocument(this.incarnation, this.entries).encode());
+			transaction.put(key, new AssignmentDocument(this.incarnation, this.entries, true).encode());
 			return;
 		}
 		Map<String, @Nullable String> texts = new HashMap<>();
 		chunks.names().forEach((name) -> texts.put(name, null));
-		chunks.group(this.entries.keySet())
-			.forEach((name, shards) -> texts.put(name,
-					ChunkHead.chunk(shards.stream().map((shard) -> line(shard)).toList())));
+		chunks.changed().forEach((name) -> texts.put(name, AssignmentDocument.chunk(this.entries, name)));
 		this.stored.write(transaction, key, AssignmentDocument.firstLine(this.incarnation), texts, null);
-	}
-
-	private String line(String shard) {
-		Item item = this.entries.get(shard);
-		return (item != null) ? item.line(shard) : "";
 	}
 
 }

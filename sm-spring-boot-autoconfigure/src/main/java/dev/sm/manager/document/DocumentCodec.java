@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -11,22 +11,27 @@ import java.util.function.Function;
 import dev.sm.shard.ShardLoad;
 
 /**
- * Reads documents so that whatever is wrong with one shows as
- * {@link CorruptDocumentException}, with the reason, and never as anything else.
+ * Helper for reading and writing documents, which reports every defect of a document as a
+ * {@link CorruptDocumentException} with the reason.
  */
-final class Documents {
+public final class DocumentCodec {
 
-	/** What every node can compare exactly: 2^53 less room to count on. */
+	/**
+	 * The highest epoch: a number that every client can compare exactly, 2^53, less some
+	 * room to count on.
+	 */
 	private static final long MAX_EPOCH = (1L << 53) - (1L << 32);
 
 	private static final int MAX_REASON = 1000;
 
-	private Documents() {
+	private static final String NOT_MEASURED = "NaN";
+
+	private DocumentCodec() {
 	}
 
 	static <T> T read(String text, Function<List<List<String>>, T> reader) {
 		try {
-			return reader.apply(Lines.read(text));
+			return reader.apply(TabSeparatedFormat.read(text));
 		}
 		catch (CorruptDocumentException ex) {
 			throw ex;
@@ -36,18 +41,18 @@ final class Documents {
 		}
 	}
 
-	static String controller(String incarnation, String participantId) {
-		return Lines.line(Lines.VERSION, incarnation, participantId);
+	public static String controller(String incarnation, String participantId) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, incarnation, participantId);
 	}
 
-	static String readController(String text) {
+	public static String readController(String text) {
 		return read(text, (lines) -> lines.get(0).get(2));
 	}
 
-	/** A load in one field: a number, or metrics by name. */
+	/** Formats a load as one field: a number, or metrics by name. */
 	static String load(ShardLoad load) {
 		if (load.isEmpty()) {
-			return "NaN";
+			return NOT_MEASURED;
 		}
 		if (load.metrics().keySet().equals(Set.of(ShardLoad.DEFAULT_METRIC))) {
 			return Double.toString(load.value());
@@ -58,6 +63,9 @@ final class Documents {
 	}
 
 	static ShardLoad readLoad(String field) {
+		if (field.equals(NOT_MEASURED)) {
+			return ShardLoad.none();
+		}
 		if (field.indexOf('=') < 0) {
 			return ShardLoad.of(Double.parseDouble(field));
 		}
@@ -69,14 +77,14 @@ final class Documents {
 		return new ShardLoad(metrics);
 	}
 
-	/** A reason as a document can have it: not too long, and of whole characters. */
-	static String reason(String text) {
+	/** Shortens a reason to the maximum length, without splitting a character. */
+	public static String reason(String text) {
 		String reason = text.substring(0, Math.min(MAX_REASON, text.length()));
 		return new String(reason.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
 	}
 
-	static String epoch(long epoch) {
-		return Lines.line(Lines.VERSION, epoch);
+	public static String epoch(long epoch) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, epoch);
 	}
 
 	static long checkEpoch(long epoch) {
@@ -86,7 +94,7 @@ final class Documents {
 		return epoch;
 	}
 
-	static long readEpoch(String text) {
+	public static long readEpoch(String text) {
 		return read(text, (lines) -> checkEpoch(Long.parseLong(lines.get(0).get(1))));
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -7,34 +7,34 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import dev.sm.coordination.Keys;
-import dev.sm.shard.Plan;
+import dev.sm.shard.planner.Plan;
 
 /**
- * The document {@code report}: why shards are where they are, or nowhere. For people;
- * nothing is decided by it.
+ * Document {@code report}: the reasons why shards have their owners, or none. It is meant
+ * for operators; sm bases no decision on it.
  *
  * @param reasons the reasons, by shard
  */
-record ReportDocument(Map<String, String> reasons) {
+public record ReportDocument(Map<String, String> reasons) {
 
 	static final int MAX_REASONS = 500;
 
 	private static final int MAX_LENGTH = 300;
 
-	ReportDocument {
+	public ReportDocument {
 		reasons = Collections.unmodifiableMap(new TreeMap<>(reasons));
 	}
 
 	/**
-	 * Keeps as many reasons as fit: first those of shards that are nowhere, then of those
-	 * that should not stay where they are, are too hot or lack standbys, then why shards
-	 * went where they are.
+	 * Creates a report with as many reasons as fit. Shards without an owner come first,
+	 * then shards that should move, are overloaded or lack standbys, then shards that
+	 * have moved.
 	 * @param plan the plan
-	 * @param refused why shards cannot go where they should
-	 * @param moved why shards went where they are
+	 * @param refused why shards cannot go to their planned owners
+	 * @param moved why shards were moved
 	 * @return the report
 	 */
-	static ReportDocument of(Plan plan, Map<String, String> refused, Map<String, String> moved) {
+	public static ReportDocument of(Plan plan, Map<String, String> refused, Map<String, String> moved) {
 		Map<String, String> kept = new TreeMap<>();
 		for (Map<String, String> reasons : List.of(refused, plan.unplaced(), plan.notes(), plan.hot(), plan.missing(),
 				moved)) {
@@ -45,25 +45,25 @@ record ReportDocument(Map<String, String> reasons) {
 			});
 		}
 		kept.replaceAll(
-				(shard, reason) -> Documents.reason(reason.substring(0, Math.min(MAX_LENGTH, reason.length()))));
-		int[] bytes = { Lines.VERSION.length() };
+				(shard, reason) -> DocumentCodec.reason(reason.substring(0, Math.min(MAX_LENGTH, reason.length()))));
+		int[] bytes = { TabSeparatedFormat.VERSION.length() };
 		kept.entrySet()
 			.removeIf((entry) -> (bytes[0] += bytes(entry.getKey(), entry.getValue())) > Keys.MAX_VALUE_BYTES);
 		return new ReportDocument(kept);
 	}
 
-	String encode() {
-		StringBuilder text = new StringBuilder(Lines.VERSION);
-		this.reasons.forEach((shard, reason) -> text.append('\n').append(Lines.line(shard, reason)));
+	public String encode() {
+		StringBuilder text = new StringBuilder(TabSeparatedFormat.VERSION);
+		this.reasons.forEach((shard, reason) -> text.append('\n').append(TabSeparatedFormat.line(shard, reason)));
 		return text.toString();
 	}
 
 	private static int bytes(String shard, String reason) {
-		return Lines.line(shard, reason).getBytes(StandardCharsets.UTF_8).length + 1;
+		return TabSeparatedFormat.line(shard, reason).getBytes(StandardCharsets.UTF_8).length + 1;
 	}
 
-	static ReportDocument decode(String text) {
-		return Documents.read(text, (lines) -> {
+	public static ReportDocument decode(String text) {
+		return DocumentCodec.read(text, (lines) -> {
 			Map<String, String> reasons = new TreeMap<>();
 			lines.subList(1, lines.size()).forEach((line) -> reasons.put(line.get(0), line.get(1)));
 			return new ReportDocument(reasons);

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.util.List;
 import java.util.Set;
@@ -7,24 +7,24 @@ import java.util.TreeSet;
 import dev.sm.coordination.Keys;
 
 /**
- * Where a service's documents are in the coordination store.
+ * Keys of a service's documents in the coordination store.
  *
  * @param root {@code {prefix}/{service}}
  */
-record ServiceKeys(String root) {
+public record ServiceKeys(String root) {
 
-	static ServiceKeys of(String prefix, String service) {
+	public static ServiceKeys of(String prefix, String service) {
 		return new ServiceKeys(Keys.child(prefix, service));
 	}
 
 	/**
-	 * What a participant needs that neither routes nor computes the assignment: its own
-	 * documents, those of its heirs, who the controller is, what shards are given, and
-	 * which are to be tried again.
+	 * The keys and prefixes that a participant needs if it neither routes nor computes
+	 * the assignment: its own documents, those of its shards' next owners, the
+	 * controller, the number of fixed shards, the specs, and requests to resume shards.
 	 */
-	Set<String> of(String participantId, Set<String> heirs) {
+	public Set<String> of(String participantId, Set<String> heirs) {
 		Set<String> needed = new TreeSet<>(List.of(participant(participantId), status(participantId),
-				assignment(participantId), controller(), specs(), resumes()));
+				assignment(participantId), controller(), count(), specs(), resumes()));
 		for (String heir : heirs) {
 			needed.add(participant(heir));
 			needed.add(assignment(heir));
@@ -36,40 +36,44 @@ record ServiceKeys(String root) {
 		return this.root + "/participants";
 	}
 
-	String participant(String id) {
+	public String participant(String id) {
 		return Keys.child(participants(), id);
 	}
 
-	String status(String id) {
+	public String status(String id) {
 		return Keys.child(this.root + "/status", id);
 	}
 
-	String controller() {
+	public String controller() {
 		return this.root + "/controller";
 	}
 
-	String assignment(String id) {
+	public String assignment(String id) {
 		return Keys.child(this.root + "/assignments", id);
 	}
 
-	/** Where a chunk of a document is that does not fit into one key. */
-	static String chunk(String head, String name) {
+	/** The key of a chunk of a document. */
+	public static String chunk(String head, String name) {
 		return Keys.child(head, name);
 	}
 
-	String epoch() {
+	public String count() {
+		return this.root + "/count";
+	}
+
+	public String epoch() {
 		return this.root + "/epoch";
 	}
 
-	String specs() {
+	public String specs() {
 		return this.root + "/specs";
 	}
 
-	String spec(String shardId) {
+	public String spec(String shardId) {
 		return Keys.child(specs(), shardId);
 	}
 
-	String drain(String participantId) {
+	public String drain(String participantId) {
 		return Keys.child(this.root + "/drains", participantId);
 	}
 
@@ -77,19 +81,23 @@ record ServiceKeys(String root) {
 		return this.root + "/resumes";
 	}
 
-	String resume(String shardId) {
+	public String resume(String shardId) {
 		return Keys.child(resumes(), shardId);
 	}
 
-	String move(String shardId) {
+	public String move(String shardId) {
 		return Keys.child(this.root + "/moves", shardId);
 	}
 
-	String state(String shardId) {
+	public String state(String shardId) {
 		return Keys.child(this.root + "/states", shardId);
 	}
 
-	String report() {
+	public String run(String shardId, String task) {
+		return Keys.child(Keys.child(this.root + "/runs", shardId), task);
+	}
+
+	public String report() {
 		return this.root + "/report";
 	}
 
@@ -98,13 +106,14 @@ record ServiceKeys(String root) {
 	 * @param key a key below the root
 	 * @return the first segment below the root, and the rest or {@code ""}
 	 */
-	Path path(String key) {
+	public Path path(String key) {
 		String rest = (key.length() > this.root.length()) ? key.substring(this.root.length() + 1) : "";
 		int slash = rest.indexOf('/');
 		return (slash < 0) ? new Path(rest, "") : new Path(rest.substring(0, slash), rest.substring(slash + 1));
 	}
 
-	record Path(String kind, String name) {
+	/** Key below the root, split into its kind and the rest. */
+	public record Path(String kind, String name) {
 
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text that all documents are stored as: lines of fields that are separated by tabs,
- * the first of which starts with the version. Backslash, tab and line breaks are escaped.
+ * Text format of all documents: lines of fields that are separated by tabs, the first of
+ * which starts with the version. Backslashes, tabs and line breaks are escaped.
  */
-final class Lines {
+final class TabSeparatedFormat {
 
 	static final String VERSION = "v1";
 
-	private Lines() {
+	private TabSeparatedFormat() {
 	}
 
 	static String line(Object... fields) {
@@ -50,9 +50,16 @@ final class Lines {
 	}
 
 	private static String escape(String field) {
-		if (field.chars().noneMatch((ch) -> ch == '\\' || ch == '\t' || ch == '\n' || ch == '\r')) {
-			return field;
+		for (int i = 0; i < field.length(); i++) {
+			char ch = field.charAt(i);
+			if (ch == '\\' || ch == '\t' || ch == '\n' || ch == '\r') {
+				return escapeAll(field);
+			}
 		}
+		return field;
+	}
+
+	private static String escapeAll(String field) {
 		return field.replace("\\", "\\\\").replace("\t", "\\t").replace("\n", "\\n").replace("\r", "\\r");
 	}
 

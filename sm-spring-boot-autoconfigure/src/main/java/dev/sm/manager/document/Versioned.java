@@ -1,11 +1,11 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 /**
- * A document and the revision that it was read at.
+ * Document with the revision at which it was read.
  *
  * @param value the document
  * @param revision the revision of its key
  */
-record Versioned<T>(T value, long revision) {
+public record Versioned<T>(T value, long revision) {
 
 }

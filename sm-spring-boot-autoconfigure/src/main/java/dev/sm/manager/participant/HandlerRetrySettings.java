@@ -1,25 +1,30 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.time.Duration;
 
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.LoadTrackingSettings;
+import dev.sm.manager.ServiceSettings;
+
 /**
- * How patient a participant is with the handler of a shard. In nanoseconds.
+ * Settings for timeouts, retries and quarantines of a shard's handler. All times are in
+ * nanoseconds.
  *
  * @param timeout how long a call may take before it is interrupted
- * @param hungDrop what becomes of a drop that takes longer
- * @param retryDelay how long after a failed add it is tried again; doubles each time
+ * @param hungDrop the policy for a drop that takes longer
+ * @param retryDelay the delay before a failed add is retried; doubles each time
  * @param maxRetryDelay the longest of these delays
  * @param attempts how often an add is tried before the shard is quarantined
- * @param quarantine how long a shard that failed here should stay away; doubles each time
- * until it succeeds
+ * @param quarantine how long another participant should own a shard that failed here;
+ * doubles each time until it succeeds
  * @param maxQuarantine the longest of these times
  * @param loads how measured loads are smoothed
  */
-record SlotSettings(long timeout, HungDrop hungDrop, long retryDelay, long maxRetryDelay, int attempts, long quarantine,
-		long maxQuarantine, LoadSettings loads) {
+record HandlerRetrySettings(long timeout, DropTimeoutPolicy hungDrop, long retryDelay, long maxRetryDelay, int attempts,
+		long quarantine, long maxQuarantine, LoadTrackingSettings loads) {
 
-	static SlotSettings of(ServiceSettings settings) {
-		return new SlotSettings(settings.handlerTimeout().toNanos(), settings.hungDrop(),
+	static HandlerRetrySettings of(ServiceSettings settings) {
+		return new HandlerRetrySettings(settings.handlerTimeout().toNanos(), settings.hungDrop(),
 				Duration.ofMillis(250).toNanos(), Duration.ofSeconds(10).toNanos(), 4, Duration.ofSeconds(60).toNanos(),
 				Duration.ofHours(1).toNanos(), settings.loads());
 	}

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -6,14 +6,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How often a transaction was refused that passes shards on to heirs. It is when somebody
- * has written one of the documents meanwhile: it is tried again as soon as that is known,
- * a few times, and then left to the controller.
+ * Counter of rejected transactions that hand shards to their next owners. The store
+ * rejects one if another instance has changed one of the documents meanwhile. The
+ * participant retries it a few times, then the controller assigns the shard.
  */
-final class Refusals {
+final class HandoffRetries {
 
 	private static final long PATIENCE = Duration.ofMillis(50).toNanos();
 
@@ -27,7 +30,7 @@ final class Refusals {
 
 	private @Nullable Long until;
 
-	Refusals(ServiceState state) {
+	HandoffRetries(ServiceState state) {
 		this.state = state;
 	}
 
@@ -37,7 +40,7 @@ final class Refusals {
 		this.until = now + PATIENCE;
 	}
 
-	/** Forgets shards that nobody is to drop here any longer. */
+	/** Forgets shards that this participant no longer has to drop. */
 	void ordered(AssignmentDocument document) {
 		this.refused.keySet().removeIf((shard) -> {
 			AssignmentDocument.Item item = document.entries().get(shard);
@@ -45,7 +48,7 @@ final class Refusals {
 		});
 	}
 
-	/** Whether to wait until it is known why it was refused. */
+	/** Whether to wait until the reason for the rejection is known. */
 	boolean waiting(long now) {
 		if (this.until != null && (this.state.version() != this.versionThen || now - this.until >= 0)) {
 			this.until = null;
@@ -53,7 +56,7 @@ final class Refusals {
 		return this.until != null;
 	}
 
-	/** The shards that are left to the controller. */
+	/** The shards that the controller has to assign. */
 	Set<String> declined() {
 		return this.refused.entrySet()
 			.stream()
@@ -62,7 +65,7 @@ final class Refusals {
 			.collect(Collectors.toUnmodifiableSet());
 	}
 
-	void wake(WakeUp wakeUp) {
+	void wake(NextDeadline wakeUp) {
 		if (this.until != null) {
 			wakeUp.at(this.until);
 		}

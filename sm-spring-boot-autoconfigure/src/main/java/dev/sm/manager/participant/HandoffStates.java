@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,19 +7,32 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Snapshot;
-import dev.sm.manager.AssignmentDocument.Mark;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.document.CorruptDocumentException;
+import dev.sm.manager.document.HandoffStateDocument;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ActionQueue;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this participant, having dropped shards, leaves for their next owners and is not
- * in the store yet; and where it finds what was left for it.
+ * Handoff states that this participant sends to next owners or receives from previous
+ * ones. It keeps those of dropped shards until they are in the store, and reads incoming
+ * ones from there.
  */
-final class Legacies {
+final class HandoffStates {
 
 	private static final long RETRY = Duration.ofMillis(200).toNanos();
+
+	static final String SESSION_OVER = "the session has expired";
+
+	private static final String NOBODY = "no participant can take over (this also applies to shards that are dropped later)";
 
 	private static final int MAX_AT_ONCE = 12;
 
@@ -27,31 +40,44 @@ final class Legacies {
 
 	private final ServiceState state;
 
-	private final Outbox out;
+	private final ActionQueue out;
 
-	private final Map<String, StateDocument> left = new TreeMap<>();
+	private final Map<String, HandoffStateDocument> left = new TreeMap<>();
 
 	private final Map<String, Long> fetched = new TreeMap<>();
+
+	/** The states without a next owner, by the handler call that should save them. */
+	private final Map<Long, Orphan> orphans = new TreeMap<>();
+
+	private final BiFunction<String, Long, OwnedShard> shards;
 
 	private boolean closed;
 
 	private boolean toldNobody;
 
-	Legacies(ServiceState state, Outbox out) {
+	HandoffStates(ServiceState state, ActionQueue out, BiFunction<String, Long, OwnedShard> shards) {
 		this.state = state;
 		this.out = out;
+		this.shards = shards;
 	}
 
-	/** From here on, nobody is there to leave anything to. */
+	/** Notes that no participant can receive state any longer. */
 	void close() {
 		this.closed = true;
+		keepAll(NOBODY);
+	}
+
+	/** Lets the handler save all states that are not in the store yet. */
+	void keepAll(String reason) {
+		this.left.forEach((shard, left) -> keep(shard, left.epoch(), left.state(), reason));
+		this.left.clear();
 	}
 
 	/**
-	 * A shard was dropped.
-	 * @param state what is left for the next owner, or {@code null}
-	 * @param wish what the assignment says of the shard now
-	 * @param late whether the shard is handed over already
+	 * Accepts the state of a shard that was dropped.
+	 * @param state the state for the next owner, or {@code null}
+	 * @param wish the current order in the assignment document
+	 * @param late whether the shard was handed over already
 	 */
 	void leave(String shard, long epoch, byte @Nullable [] state, AssignmentDocument.@Nullable Item wish,
 			boolean late) {
@@ -60,32 +86,58 @@ final class Legacies {
 		}
 		boolean ordered = wish != null && wish.mark() == Mark.DROP && wish.epoch() == epoch;
 		if (late) {
-			lost(shard, epoch, "it came after the shard was handed over");
+			lost(shard, epoch, "it was returned after the handoff");
 		}
 		else if (this.closed) {
-			lostForNobody(shard, epoch);
+			keep(shard, epoch, state, NOBODY);
 		}
 		else if (ordered) {
-			this.left.put(shard, new StateDocument(epoch, state));
+			this.left.put(shard, new HandoffStateDocument(epoch, state));
 		}
 		else {
-			lost(shard, epoch, "the session is over");
+			keep(shard, epoch, state, SESSION_OVER);
 		}
 	}
 
-	/** Once for all: the last participant drops every shard there is. */
-	private void lostForNobody(String shard, long epoch) {
-		if (!this.toldNobody) {
-			this.toldNobody = true;
-			lost(shard, epoch, "nobody is there to take it, nor what is left of shards dropped after it");
+	/**
+	 * Lets the handler save a state that has no next owner, before the shard counts as
+	 * dropped.
+	 */
+	private void keep(String shard, long epoch, byte[] state, String reason) {
+		long id = this.out.nextId();
+		OwnedShard dropped = this.shards.apply(shard, epoch);
+		dropped.release();
+		this.orphans.put(id, new Orphan(shard, epoch, reason));
+		this.out.add(new ServiceAction.Invoke(id, ServiceAction.Call.KEEP, dropped, state));
+	}
+
+	/**
+	 * Processes the result of that call. Each state is offered to the handler once: the
+	 * last participant drops every shard.
+	 */
+	void kept(long invocationId, @Nullable String error) {
+		Orphan orphan = this.orphans.remove(invocationId);
+		if (orphan != null && error != null && !(this.toldNobody && orphan.reason().equals(NOBODY))) {
+			this.toldNobody |= orphan.reason().equals(NOBODY);
+			lost(orphan.shard(), orphan.epoch(), orphan.reason() + " (" + error + ")");
 		}
+	}
+
+	/** Whether the handler is still saving a state. */
+	boolean isKeeping() {
+		return !this.orphans.isEmpty();
+	}
+
+	/** Whether a shard has to wait until its state is saved. */
+	boolean isKeeping(String shard) {
+		return this.orphans.values().stream().anyMatch((orphan) -> orphan.shard().equals(shard));
 	}
 
 	private void lost(String shard, long epoch, String reason) {
-		this.out.warn("what was left of shard '" + shard + "' at epoch " + epoch + " is lost: " + reason);
+		this.out.warn("the state of shard '" + shard + "' at epoch " + epoch + " is lost: " + reason);
 	}
 
-	/** Forgets what nobody waits for any longer: the order to drop is gone. */
+	/** Forgets obsolete states, whose order to drop is gone. */
 	void ordered(Map<String, AssignmentDocument.Item> entries) {
 		this.left.entrySet().removeIf((left) -> {
 			AssignmentDocument.Item item = entries.get(left.getKey());
@@ -93,16 +145,16 @@ final class Legacies {
 		});
 	}
 
-	Map<String, StateDocument> all() {
+	Map<String, HandoffStateDocument> all() {
 		return Collections.unmodifiableMap(this.left);
 	}
 
-	/** As many as one transaction should have. */
-	Map<String, StateDocument> next() {
-		Map<String, StateDocument> next = new LinkedHashMap<>();
+	/** The states for the next transaction. */
+	Map<String, HandoffStateDocument> next() {
+		Map<String, HandoffStateDocument> next = new LinkedHashMap<>();
 		int bytes = 0;
-		for (Map.Entry<String, StateDocument> entry : this.left.entrySet()) {
-			bytes += StateDocument.bytes(entry.getValue().state());
+		for (Map.Entry<String, HandoffStateDocument> entry : this.left.entrySet()) {
+			bytes += HandoffStateDocument.bytes(entry.getValue().state());
 			if (next.size() == MAX_AT_ONCE || bytes > MAX_BYTES_AT_ONCE) {
 				break;
 			}
@@ -111,17 +163,18 @@ final class Legacies {
 		return next;
 	}
 
-	void written(Map<String, StateDocument> written, List<String> spent) {
+	void written(Map<String, HandoffStateDocument> written, List<String> spent) {
 		written.forEach(this.left::remove);
 		spent.forEach(this.fetched::remove);
 	}
 
 	/**
-	 * What is in the store although the shard was added here since.
-	 * @param slots knows what was added
-	 * @return shards, a few of them
+	 * Returns shards whose state is still in the store although they were added here
+	 * since.
+	 * @param slots knows the shards that were added
+	 * @return some of these shards
 	 */
-	List<String> spent(Slots slots) {
+	List<String> spent(LocalShards slots) {
 		Map<String, Long> present = new TreeMap<>(this.fetched);
 		this.state.states().forEach((shard, state) -> present.put(shard, state.value().epoch()));
 		List<String> spent = new ArrayList<>();
@@ -135,13 +188,14 @@ final class Legacies {
 	}
 
 	/**
-	 * Looks for what was left for this participant.
+	 * Looks for the state that the last owner handed to this participant.
 	 * @return whether it was found
 	 */
-	boolean fetch(String shard, Inheritance inheritance, long now) {
-		Versioned<StateDocument> known = this.state.states().get(shard);
+	boolean fetch(String shard, IncomingHandoffState inheritance, long now) {
+		Versioned<HandoffStateDocument> known = this.state.states().get(shard);
 		if (known != null && known.value().epoch() == inheritance.epoch()) {
 			inheritance.found(known.value().state());
+			this.fetched.put(shard, known.value().epoch());
 		}
 		else if (inheritance.mayFetch(now)) {
 			inheritance.fetching();
@@ -156,31 +210,36 @@ final class Legacies {
 		return inheritance.isKnown();
 	}
 
-	private void fetched(String shard, Inheritance inheritance, @Nullable Snapshot snapshot, long now) {
+	private void fetched(String shard, IncomingHandoffState inheritance, @Nullable Snapshot snapshot, long now) {
 		if (snapshot == null) {
 			inheritance.failed(now + RETRY);
 			return;
 		}
 		for (Entry entry : snapshot.entries()) {
-			StateDocument found = read(entry);
+			HandoffStateDocument found = read(entry);
 			if (found != null && found.epoch() == inheritance.epoch()) {
 				inheritance.found(found.state());
 				this.fetched.put(shard, found.epoch());
 				return;
 			}
 		}
-		this.out.warn("what was left of shard '" + shard + "' at epoch " + inheritance.epoch()
+		this.out.warn("the state of shard '" + shard + "' at epoch " + inheritance.epoch()
 				+ " is lost: it is not in the store, or cannot be read");
 		inheritance.nothing();
 	}
 
-	private static @Nullable StateDocument read(Entry entry) {
+	private static @Nullable HandoffStateDocument read(Entry entry) {
 		try {
-			return StateDocument.decode(entry.value());
+			return HandoffStateDocument.decode(entry.value());
 		}
 		catch (CorruptDocumentException ex) {
 			return null;
 		}
+	}
+
+	/** State without a next owner, and the reason. */
+	private record Orphan(String shard, long epoch, String reason) {
+
 	}
 
 }

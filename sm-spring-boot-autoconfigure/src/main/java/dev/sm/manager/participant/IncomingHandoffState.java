@@ -1,12 +1,13 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
+import dev.sm.manager.state.NextDeadline;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the last owner of a shard has left for the present one: known from the start,
- * being fetched, or not there.
+ * Handoff state that the last owner of a shard left for this participant: known from the
+ * start, being fetched, or missing.
  */
-final class Inheritance {
+final class IncomingHandoffState {
 
 	private long epoch;
 
@@ -17,8 +18,8 @@ final class Inheritance {
 	private byte @Nullable [] state;
 
 	/**
-	 * A new ownership begins.
-	 * @param epoch the epoch of the owner who has left something, or 0
+	 * Starts a new ownership.
+	 * @param epoch the epoch of the owner that handed over state, or 0
 	 */
 	void begin(long epoch) {
 		this.epoch = epoch;
@@ -60,7 +61,7 @@ final class Inheritance {
 		this.retryAt = retryAt;
 	}
 
-	void wake(WakeUp wakeUp) {
+	void wake(NextDeadline wakeUp) {
 		if (!isKnown() && this.retryAt != null) {
 			wakeUp.at(this.retryAt);
 		}

@@ -1,32 +1,37 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.util.Objects;
 
-import dev.sm.manager.ServiceAction.Call;
-import dev.sm.manager.StatusDocument.Stage;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.StatusDocument.Stage;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.ServiceAction.Call;
 import dev.sm.shard.ShardLoad;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard on one participant: sees to it that its handler is called to prepare, add and
- * drop in this order, one call at a time, whatever is wished meanwhile.
+ * State machine for one shard on one participant, which has the handler prepare, add and
+ * drop it in this order, one call at a time.
  * <p>
- * A wish is what the assignment document says at present: nothing, prepare, own at an
- * epoch, or drop. A handler is told to drop once for every epoch that it was told to add,
- * however often adding was tried. A shard that fails to be added, or whose handler does
- * not return, is given up and quarantined: it is held no longer, and waits to be taken.
+ * The assignment document has the desired state: no entry, prepare, own at an epoch, or
+ * drop. The handler gets one drop for every epoch that it was called to add, however
+ * often the add was tried. If it cannot add a shard, or does not return, the participant
+ * quarantines the shard: it no longer holds it, and waits until the controller takes it
+ * away.
  */
-final class Slot {
+final class LocalShard {
 
 	private final String id;
 
-	private final Slots slots;
+	private final LocalShards slots;
 
-	private AssignmentDocument.@Nullable Item wish;
+	private AssignmentDocument.@Nullable Item desired;
 
 	private @Nullable OwnedShard shard;
 
-	private @Nullable Invocation running;
+	private @Nullable RunningCall running;
 
 	private boolean prepared;
 
@@ -40,7 +45,7 @@ final class Slot {
 
 	private boolean dropAcknowledged;
 
-	private final Inheritance inheritance = new Inheritance();
+	private final IncomingHandoffState inheritance = new IncomingHandoffState();
 
 	private int failures;
 
@@ -50,21 +55,21 @@ final class Slot {
 
 	private SmoothedLoad load;
 
-	Slot(String id, Slots slots) {
+	LocalShard(String id, LocalShards slots) {
 		this.id = id;
 		this.slots = slots;
 		this.load = new SmoothedLoad(slots.loads());
 	}
 
 	/**
-	 * Takes what the document says now.
-	 * @param item the entry, or {@code null} if there is none, so that the shard may be
-	 * somebody else's already
-	 * @return whether that is anything new
+	 * Updates the desired state.
+	 * @param item the entry in the document, or {@code null} if there is none, so that
+	 * another participant may own the shard already
+	 * @return whether it has changed
 	 */
-	boolean wish(AssignmentDocument.@Nullable Item item) {
-		boolean changed = !Objects.equals(this.wish, item);
-		this.wish = item;
+	boolean desired(AssignmentDocument.@Nullable Item item) {
+		boolean changed = !Objects.equals(this.desired, item);
+		this.desired = item;
 		OwnedShard current = this.shard;
 		if (current != null && (item == null || !item.owns() || item.epoch() != current.epoch())) {
 			current.release();
@@ -83,38 +88,41 @@ final class Slot {
 		else if (this.shard != null) {
 			tryAdd(this.shard, now);
 		}
-		else if (this.wish != null && this.slots.rules().owns(this.wish)) {
-			if (this.slots.hasLeft(this.id, this.wish.epoch())) {
-				this.slots.quarantine(this.id, "it was dropped when its assignment could not be read, which is back",
-						now);
+		else if (this.slots.legacies().isKeeping(this.id)) {
+			// the state is to be there for the next add
+			return;
+		}
+		else if (this.desired != null && this.slots.rules().owns(this.desired)) {
+			if (this.slots.wasDroppedAt(this.id, this.desired.epoch())) {
+				this.slots.quarantine(this.id, "its assignment is readable again", now);
 				return;
 			}
-			this.shard = this.slots.shard(this.id, this.wish.epoch());
+			this.shard = this.slots.own(this.id, this.desired.epoch());
 			this.failures = 0;
 			this.failed = false;
 			this.added = false;
 			this.addCalled = false;
-			this.inheritance.begin(this.wish.stateEpoch());
+			this.inheritance.begin(this.desired.stateEpoch());
 			tryAdd(this.shard, now);
 		}
 		else if (prepares() && !this.prepared) {
 			invoke(Call.PREPARE, this.slots.shard(this.id, 0), now);
 		}
-		else if (this.wish == null && this.prepared) {
+		else if (this.desired == null && this.prepared) {
 			invoke(Call.DISCARD, this.slots.shard(this.id, 0), now);
 		}
 	}
 
 	private boolean prepares() {
-		return this.wish != null && this.wish.prepares();
+		return this.desired != null && this.desired.prepares();
 	}
 
 	private boolean wishes(AssignmentDocument.Mark mark) {
-		return this.wish != null && this.wish.mark() == mark;
+		return this.desired != null && this.desired.mark() == mark;
 	}
 
 	private boolean stays(OwnedShard current) {
-		return this.wish != null && wishes(AssignmentDocument.Mark.OWN) && this.wish.epoch() == current.epoch()
+		return this.desired != null && wishes(AssignmentDocument.Mark.OWN) && this.desired.epoch() == current.epoch()
 				&& (current.owned() || this.failed);
 	}
 
@@ -125,7 +133,7 @@ final class Slot {
 		}
 	}
 
-	/** Whether what the last owner has left is here, or there is nothing to wait for. */
+	/** Whether the handoff state of the last owner is known, or there is none. */
 	private boolean knowsState(long now) {
 		return this.inheritance.isKnown() || this.slots.legacies().fetch(this.id, this.inheritance, now);
 	}
@@ -140,14 +148,15 @@ final class Slot {
 		}
 	}
 
-	/** What was never taken over is left for the next one as it was found. */
+	/** Hands a state that was never added on to the next owner, unchanged. */
 	private void left(byte @Nullable [] state) {
 		this.slots.urgent();
 		if (this.shard != null) {
 			this.shard.release();
+			this.slots.dropped(this.shard);
 			bequeath(state);
 			if (this.addCalled && !wishes(AssignmentDocument.Mark.DROP)) {
-				this.slots.left(this.id, this.shard.epoch());
+				this.slots.markDropped(this.id, this.shard.epoch());
 			}
 		}
 		this.everAdded = false;
@@ -164,23 +173,24 @@ final class Slot {
 	private void bequeath(byte @Nullable [] state) {
 		if (this.shard != null) {
 			byte[] last = (state == null && !this.everAdded) ? this.inheritance.state() : state;
-			this.slots.legacies().leave(this.id, this.shard.epoch(), last, this.wish, this.dropAcknowledged);
+			this.slots.legacies().leave(this.id, this.shard.epoch(), last, this.desired, this.dropAcknowledged);
 			this.inheritance.begin(0);
 		}
 	}
 
 	private void invoke(Call call, OwnedShard shard, long now) {
 		byte[] state = (call == Call.ADD) ? this.inheritance.state() : null;
-		this.running = new Invocation(this.slots.invoke(this, call, shard, state), call, now + this.slots.timeout());
+		this.running = new RunningCall(this.slots.invoke(this, call, shard, state), call,
+				now + this.slots.settings().timeout());
 	}
 
 	/**
-	 * A handler has returned.
-	 * @param error what it threw, or {@code null}
-	 * @param state what a drop has left for the next owner, or {@code null}
+	 * Processes the end of a handler call.
+	 * @param error the exception, or {@code null}
+	 * @param state the state that a drop returned for the next owner, or {@code null}
 	 */
 	void done(@Nullable String error, byte @Nullable [] state, long now) {
-		Invocation done = this.running;
+		RunningCall done = this.running;
 		if (done == null) {
 			return;
 		}
@@ -196,7 +206,7 @@ final class Slot {
 			case DROP -> left(state);
 		}
 		if (error != null && done.call != Call.ADD) {
-			this.slots.warn("handler failed to " + done.call.name().toLowerCase(java.util.Locale.ROOT) + " shard '"
+			this.slots.warn("the handler failed to " + done.call.name().toLowerCase(java.util.Locale.ROOT) + " shard '"
 					+ this.id + "': " + error);
 		}
 	}
@@ -213,12 +223,14 @@ final class Slot {
 			return;
 		}
 		this.failures++;
-		if (this.failures >= this.slots.attempts()) {
-			quarantine("adding failed " + this.failures + " times: " + error, now);
+		if (this.failures >= this.slots.settings().attempts()) {
+			// the reason is shown to many; the text of an exception stays in the log
+			this.slots.warn("the handler failed to add shard '" + this.id + "': " + error);
+			quarantine("adding failed " + this.failures + " times: " + error.split(":", 2)[0], now);
 			return;
 		}
-		this.retryAt = now + this.slots.retryDelay(this.failures);
-		this.slots.warn("handler failed to add shard '" + this.id + "', will be tried again: " + error);
+		this.retryAt = now + this.slots.settings().retryDelay(this.failures);
+		this.slots.warn("the handler failed to add shard '" + this.id + "'. Retrying: " + error);
 	}
 
 	private void quarantine(String reason, long now) {
@@ -232,33 +244,33 @@ final class Slot {
 		this.slots.quarantine(this.id, reason, now);
 	}
 
-	private void watchOver(Invocation invocation, long now) {
+	private void watchOver(RunningCall invocation, long now) {
 		if (!invocation.interrupted && now - invocation.deadline >= 0) {
 			invocation.interrupted = true;
 			this.slots.interrupt(invocation.id);
-			this.slots.warn("handler does not return from call " + invocation.call + " of shard '" + this.id
+			this.slots.warn("the handler timed out in call " + invocation.call + " of shard '" + this.id
 					+ "' and was interrupted");
 			if (invocation.call == Call.DROP) {
 				hung();
 			}
 		}
-		if (invocation.call != Call.DROP && now - invocation.deadline - this.slots.timeout() >= 0) {
+		if (invocation.call != Call.DROP && now - invocation.deadline - this.slots.settings().timeout() >= 0) {
 			hungOtherwise(invocation, now);
 		}
-		if (this.wish != null && wishes(AssignmentDocument.Mark.OWN) && blocked(invocation)) {
+		if (this.desired != null && wishes(AssignmentDocument.Mark.OWN) && blocked(invocation)) {
 			this.waitingSince = (this.waitingSince != null) ? this.waitingSince : (Long) now;
-			if (now - this.waitingSince - this.slots.timeout() >= 0) {
-				this.slots.quarantine(this.id, "an earlier call of its handler hangs", now);
+			if (now - this.waitingSince - this.slots.settings().timeout() >= 0) {
+				this.slots.quarantine(this.id, "an earlier call of its handler has not returned", now);
 			}
 		}
 	}
 
-	private boolean blocked(Invocation invocation) {
-		return invocation.call != Call.ADD || this.shard == null || this.wish == null
-				|| this.shard.epoch() != this.wish.epoch();
+	private boolean blocked(RunningCall invocation) {
+		return invocation.call != Call.ADD || this.shard == null || this.desired == null
+				|| this.shard.epoch() != this.desired.epoch();
 	}
 
-	private void hungOtherwise(Invocation invocation, long now) {
+	private void hungOtherwise(RunningCall invocation, long now) {
 		if (invocation.call == Call.PREPARE || invocation.call == Call.DISCARD) {
 			this.prepared = invocation.call == Call.PREPARE;
 			this.slots.urgent();
@@ -267,7 +279,7 @@ final class Slot {
 			hung();
 		}
 		else {
-			quarantine("its handler hangs in add", now);
+			quarantine("its handler has not returned from add", now);
 		}
 	}
 
@@ -275,7 +287,7 @@ final class Slot {
 		if (this.dropAcknowledged) {
 			return;
 		}
-		switch (this.slots.hungDrop()) {
+		switch (this.slots.settings().hungDrop()) {
 			case FENCE -> {
 				bequeath(null);
 				this.dropAcknowledged = true;
@@ -283,11 +295,11 @@ final class Slot {
 				if (this.shard != null && this.slots.rules().releasesHung()) {
 					this.shard.release();
 				}
-				this.slots.warn("shard '" + this.id + "' is handed over although its handler has not returned");
+				this.slots.warn("shard '" + this.id + "' is handed over, although its handler has not returned");
 			}
 			case EXIT -> {
 				this.dropAcknowledged = true;
-				this.slots.exit("the handler of shard '" + this.id + "' does not return from drop");
+				this.slots.exit("the handler of shard '" + this.id + "' has not returned from drop");
 			}
 			case WAIT -> {
 				// held until it returns
@@ -296,15 +308,17 @@ final class Slot {
 	}
 
 	/**
-	 * What the status says about it.
-	 * @return the line, or {@code null} if nothing is held or acted on here
+	 * The entry of this shard in the status document.
+	 * @return the entry, or {@code null} if the shard is not held and no handler acts on
+	 * it
 	 */
 	StatusDocument.@Nullable Held status() {
 		OwnedShard current = this.shard;
 		boolean leaving = current != null && !stays(current);
-		if (current == null || leaving && this.dropAcknowledged && this.slots.hungDrop() == HungDrop.FENCE) {
-			return (this.wish != null && wishes(AssignmentDocument.Mark.OWN))
-					? new StatusDocument.Held(Stage.ADDING, this.wish.epoch(), ShardLoad.none()) : null;
+		if (current == null
+				|| leaving && this.dropAcknowledged && this.slots.settings().hungDrop() == DropTimeoutPolicy.FENCE) {
+			return (this.desired != null && wishes(AssignmentDocument.Mark.OWN))
+					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), ShardLoad.none()) : null;
 		}
 		if (leaving && !this.slots.rules().tellsDropping()) {
 			return null;
@@ -322,12 +336,12 @@ final class Slot {
 		return this.id;
 	}
 
-	/** Whether nothing is left to be done or to be known. */
+	/** Whether the shard needs no more calls and can be forgotten. */
 	boolean isIdle() {
-		return this.shard == null && this.running == null && this.wish == null && !this.prepared;
+		return this.shard == null && this.running == null && this.desired == null && !this.prepared;
 	}
 
-	/** Whether nothing is to be done before something happens. */
+	/** Whether there is nothing to do until the next event. */
 	boolean isSettled() {
 		if (this.running != null) {
 			return false;
@@ -336,15 +350,18 @@ final class Slot {
 			return stays(this.shard) && (this.added || this.failed);
 		}
 		return !wishes(AssignmentDocument.Mark.OWN)
-				&& (prepares() == this.prepared || this.wish != null && !prepares());
+				&& (prepares() == this.prepared || this.desired != null && !prepares());
 	}
 
-	/** Whether nothing is to be done before a handler returns, or is late. */
+	/** Whether there is nothing to do until a handler call returns or times out. */
 	boolean isCalling() {
 		return this.running != null;
 	}
 
-	/** Whether adding has failed for good, and the shard waits to be taken. */
+	/**
+	 * Whether adding has finally failed, and the shard waits until the controller takes
+	 * it away.
+	 */
 	boolean isGivenUp() {
 		return this.failed;
 	}
@@ -357,41 +374,30 @@ final class Slot {
 		return this.added;
 	}
 
-	void load(ShardLoad measured, long now) {
+	/**
+	 * Processes a measurement.
+	 * @return whether the load may have changed
+	 */
+	boolean load(ShardLoad measured, long now) {
+		if (measured.isEmpty() && this.load.load().isEmpty()) {
+			return false;
+		}
 		this.load.measured(measured, now);
+		return true;
 	}
 
-	void wake(WakeUp wakeUp) {
+	void wake(NextDeadline wakeUp) {
 		if (this.running != null) {
 			long deadline = this.running.deadline;
-			wakeUp.at(this.running.interrupted ? deadline + this.slots.timeout() : deadline);
+			wakeUp.at(this.running.interrupted ? deadline + this.slots.settings().timeout() : deadline);
 			if (this.waitingSince != null) {
-				wakeUp.at(this.waitingSince + this.slots.timeout());
+				wakeUp.at(this.waitingSince + this.slots.settings().timeout());
 			}
 		}
 		else if (this.shard != null && this.addCalled && !this.added && !this.failed) {
 			wakeUp.at(this.retryAt);
 		}
 		this.inheritance.wake(wakeUp);
-	}
-
-	/** A call that is under way. */
-	private static final class Invocation {
-
-		private final long id;
-
-		private final Call call;
-
-		private final long deadline;
-
-		private boolean interrupted;
-
-		private Invocation(long id, Call call, long deadline) {
-			this.id = id;
-			this.call = call;
-			this.deadline = deadline;
-		}
-
 	}
 
 }

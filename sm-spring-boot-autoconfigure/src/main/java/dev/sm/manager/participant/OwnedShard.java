@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.util.function.LongSupplier;
 
@@ -7,8 +7,8 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard at one epoch as this participant was given it. Once {@linkplain #release()
- * released} it is never held again. Thread-safe.
+ * Shard at one epoch as this participant received it. Once {@linkplain #release()
+ * released}, it is never held again. Thread-safe.
  */
 final class OwnedShard implements Shard {
 
@@ -28,9 +28,9 @@ final class OwnedShard implements Shard {
 
 	/**
 	 * Creates a shard.
-	 * @param incarnation the life that bounds it, or {@code null} if it outlives its
-	 * session
-	 * @param epoch its epoch; 0 to prepare it only
+	 * @param incarnation the session that limits the ownership, or {@code null} if the
+	 * shard outlives its session
+	 * @param epoch its epoch; 0 if it is only prepared
 	 */
 	OwnedShard(String service, String id, @Nullable String task, long epoch, LongSupplier clock,
 			@Nullable Incarnation incarnation) {

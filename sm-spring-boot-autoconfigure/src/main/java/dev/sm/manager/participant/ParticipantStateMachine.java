@@ -1,28 +1,41 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-import dev.sm.coordination.Transaction;
+import dev.sm.manager.OwnershipMode;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.NextOwner;
+import dev.sm.manager.document.ShardMap;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ActionQueue;
+import dev.sm.manager.state.Backoff;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceState;
+import dev.sm.manager.state.StoreCache;
 import dev.sm.membership.Incarnation;
+import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an instance does to hold shards of one service: it registers, acts on its
- * assignment document, and tells in its status what it has made of it.
+ * State machine for a participant of one service: it registers the instance, follows the
+ * assignment document, and writes its progress to the status document.
  */
-final class ParticipantMachine {
+public final class ParticipantStateMachine {
 
 	private static final long LOAD_INTERVAL = Duration.ofSeconds(10).toNanos();
-
-	/** How long news that nobody waits for may take. */
-	private static final long STATUS_INTERVAL = Duration.ofMillis(100).toNanos();
 
 	private final String id;
 
@@ -30,21 +43,21 @@ final class ParticipantMachine {
 
 	private final ServiceState state;
 
-	private final Mirror mirror;
+	private final StoreCache mirror;
 
-	private final Outbox out;
+	private final ActionQueue out;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private final Registrar registrar;
 
-	private final Slots slots;
+	private final LocalShards slots;
 
 	private final LongSupplier clock;
 
 	private final Backoff statusBackoff = new Backoff();
 
-	private final Refusals refusals;
+	private final HandoffRetries refusals;
 
 	private final Map<String, Long> resumed = new HashMap<>();
 
@@ -66,8 +79,8 @@ final class ParticipantMachine {
 
 	private @Nullable Long measuredAt;
 
-	ParticipantMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state, Mirror mirror,
-			Outbox out, Rules rules, LongSupplier clock) {
+	public ParticipantStateMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state,
+			StoreCache mirror, ActionQueue out, SafetyInvariants rules, LongSupplier clock) {
 		this.id = settings.participantId();
 		this.service = service;
 		this.state = state;
@@ -75,9 +88,9 @@ final class ParticipantMachine {
 		this.out = out;
 		this.rules = rules;
 		this.clock = clock;
-		this.registrar = new Registrar(settings, state, mirror, out, rules);
-		this.slots = new Slots(SlotSettings.of(service), rules, state, out, this::shard);
-		this.refusals = new Refusals(state);
+		this.registrar = new Registrar(settings, service.count(), state, mirror, out, rules);
+		this.slots = new LocalShards(HandlerRetrySettings.of(service), service.count(), rules, state, out, this::shard);
+		this.refusals = new HandoffRetries(state);
 	}
 
 	private OwnedShard shard(String shard, long epoch) {
@@ -87,16 +100,17 @@ final class ParticipantMachine {
 				bounded ? this.incarnation : null);
 	}
 
-	void begin(Incarnation incarnation) {
+	public void begin(Incarnation incarnation) {
 		this.incarnation = incarnation;
 		this.taken = null;
 		this.asked = false;
 	}
 
 	/**
-	 * The session is over: hold nothing, unless the store is needed no longer for that.
+	 * Processes the end of the session: releases all shards, unless the participant may
+	 * keep them without the store.
 	 */
-	void end() {
+	public void end() {
 		if (this.incarnation == null) {
 			return;
 		}
@@ -104,14 +118,16 @@ final class ParticipantMachine {
 		this.incarnation = null;
 		this.taken = null;
 		if (this.service.ownership() == OwnershipMode.EXCLUSIVE) {
-			this.slots.wish(Map.of());
+			this.slots.legacies().keepAll(HandoffStates.SESSION_OVER);
+			this.slots.wish(AssignmentDocument.NOTHING);
 		}
 	}
 
 	/**
-	 * Drops everything here, because nobody is there to hand it to or no time is left.
+	 * Drops all shards without a handoff, because no other participant is running or no
+	 * time is left.
 	 */
-	void release() {
+	public void release() {
 		if (!this.released) {
 			this.released = true;
 			this.slots.legacies().close();
@@ -119,7 +135,7 @@ final class ParticipantMachine {
 		}
 	}
 
-	void advance(boolean draining, long now) {
+	public void advance(boolean draining, long now) {
 		this.registrar.advance(this.released ? null : this.incarnation, draining, now);
 		takeDocument();
 		this.state.resumes().forEach((shard, revision) -> resume(shard, revision, now));
@@ -136,12 +152,11 @@ final class ParticipantMachine {
 		}
 		this.asked = true;
 		this.taken = document;
-		this.heirs = (document != null) ? document.value().heirs() : Set.of();
 		if (document != null) {
 			this.refusals.ordered(document.value());
 		}
 		if (document == null) {
-			this.slots.wish(Map.of());
+			this.slots.wish(AssignmentDocument.NOTHING);
 		}
 		else if (this.rules.addressed(document.value(), this.incarnation.id())) {
 			this.slots.wish(document.value().entries());
@@ -149,9 +164,17 @@ final class ParticipantMachine {
 		else {
 			this.slots.wish(kept(document.value()));
 		}
+		Set<String> heirs = new TreeSet<>();
+		this.slots.leaving().forEach((shard, item) -> {
+			NextOwner heir = item.heir();
+			if (heir != null) {
+				heirs.add(heir.participant());
+			}
+		});
+		this.heirs = heirs;
 	}
 
-	/** Each wish counts once. */
+	/** Resumes a shard; each request is processed once. */
 	private void resume(String shard, long revision, long now) {
 		Long before = this.resumed.put(shard, revision);
 		if (before == null || before != revision) {
@@ -160,17 +183,18 @@ final class ParticipantMachine {
 	}
 
 	/**
-	 * With affinity, what an earlier session was given is kept until it is given away.
+	 * With affinity, returns the shards of an earlier session, which are kept until
+	 * another participant gets them.
 	 */
-	private Map<String, AssignmentDocument.Item> kept(AssignmentDocument document) {
-		Map<String, AssignmentDocument.Item> kept = new TreeMap<>();
+	private ShardMap<AssignmentDocument.Item> kept(AssignmentDocument document) {
+		ShardMap<AssignmentDocument.Item> kept = AssignmentDocument.NOTHING;
 		if (this.service.ownership() == OwnershipMode.AFFINITY && document.incarnation().equals(this.earlier)) {
-			this.slots.owned().forEach((shard) -> {
+			for (Shard shard : this.slots.owned().values()) {
 				AssignmentDocument.Item item = document.entries().get(shard.id());
-				if (item != null && item.epoch() == shard.epoch()) {
-					kept.put(shard.id(), item);
+				if (item != null && item.epoch() == shard.epoch() && shard.held()) {
+					kept = kept.with(shard.id(), item);
 				}
-			});
+			}
 		}
 		return kept;
 	}
@@ -202,7 +226,7 @@ final class ParticipantMachine {
 		this.statusBusy = true;
 		this.out.commit(write.build(), (outcome, reason, at) -> {
 			this.statusBusy = false;
-			if (outcome == Outbox.Outcome.APPLIED) {
+			if (outcome == ActionQueue.Outcome.APPLIED) {
 				this.statusBackoff.succeeded();
 				this.slots.legacies().written(write.states(), write.spent());
 				StatusWrite rest = write.rest();
@@ -210,7 +234,7 @@ final class ParticipantMachine {
 					commit(rest);
 				}
 			}
-			else if (outcome == Outbox.Outcome.REFUSED && !write.passedOn().isEmpty()) {
+			else if (outcome == ActionQueue.Outcome.REFUSED && !write.passedOn().isEmpty()) {
 				this.told = null;
 				this.refusals.refused(write.passedOn(), at);
 			}
@@ -221,7 +245,7 @@ final class ParticipantMachine {
 		});
 	}
 
-	/** Whether what is to be compared when something is passed on is not known yet. */
+	/** Whether documents that a handoff has to compare are still unknown. */
 	private boolean readsHeirs() {
 		return !this.heirs.isEmpty() && !this.mirror.synced();
 	}
@@ -232,8 +256,8 @@ final class ParticipantMachine {
 				? document : null;
 	}
 
-	/** Those that this participant is to give shards to when it has dropped them. */
-	Set<String> heirs() {
+	/** The participants that get shards as soon as this one has dropped them. */
+	public Set<String> heirs() {
 		return this.heirs;
 	}
 
@@ -243,32 +267,33 @@ final class ParticipantMachine {
 		}
 		if (now - this.measuredAt - LOAD_INTERVAL >= 0) {
 			this.measuredAt = now;
-			if (!this.slots.added().isEmpty()) {
-				this.out.add(new ServiceAction.MeasureLoads(this.slots.added()));
+			List<Shard> added = this.slots.added();
+			if (!added.isEmpty()) {
+				this.out.add(new ServiceAction.MeasureLoads(added));
 			}
 		}
 	}
 
-	void specChanged(String shard) {
+	public void specChanged(String shard) {
 		ShardSpec spec = this.state.specs().get(shard);
 		this.slots.task(shard, (spec != null) ? spec.task() : null);
 	}
 
-	boolean registered() {
+	public boolean registered() {
 		return this.registrar.registered(this.incarnation);
 	}
 
-	Slots slots() {
+	public LocalShards slots() {
 		return this.slots;
 	}
 
-	void wake(WakeUp wakeUp, long now) {
+	public void wake(NextDeadline wakeUp, long now) {
 		this.registrar.wake(wakeUp, now);
 		this.slots.wake(wakeUp);
 		this.statusBackoff.wake(wakeUp, now);
 		this.refusals.wake(wakeUp);
 		if (this.told != null && this.told.changes() != this.slots.changes()) {
-			wakeUp.at(this.told.at() + STATUS_INTERVAL);
+			wakeUp.at(this.told.at() + this.slots.patience(this.told.urgentChanges()));
 		}
 		if (this.measuredAt != null) {
 			wakeUp.at(this.measuredAt + LOAD_INTERVAL);
@@ -276,23 +301,25 @@ final class ParticipantMachine {
 	}
 
 	/**
-	 * What the status said last.
+	 * Last written status.
 	 *
 	 * @param status the status
 	 * @param changes all changes until then
-	 * @param urgentChanges those that others waited for
+	 * @param urgentChanges those that other participants waited for
 	 * @param at when it was written
 	 */
 	private record Told(StatusDocument status, long changes, long urgentChanges, long at) {
 
-		/** The same, by the very object that is known, so that it is compared at once. */
+		/**
+		 * Returns the same with the status object that was read back, so that a
+		 * comparison is fast.
+		 */
 		private Told as(StatusDocument known) {
 			return (known != this.status) ? new Told(known, this.changes, this.urgentChanges, this.at) : this;
 		}
 
-		boolean outdated(Slots slots, long now) {
-			return slots.urgentChanges() != this.urgentChanges
-					|| slots.changes() != this.changes && now - this.at - STATUS_INTERVAL >= 0;
+		boolean outdated(LocalShards slots, long now) {
+			return slots.changes() != this.changes && now - this.at - slots.patience(this.urgentChanges) >= 0;
 		}
 
 	}

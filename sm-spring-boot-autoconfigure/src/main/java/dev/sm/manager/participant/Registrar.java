@@ -1,25 +1,37 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.document.Registration;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.ActionQueue;
+import dev.sm.manager.state.Backoff;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceState;
+import dev.sm.manager.state.StoreCache;
 import dev.sm.membership.Incarnation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers this instance under its id, once per session and only while nobody else is
- * registered: an earlier session of the same id is waited for, never overwritten and
- * never adopted.
+ * Registrar of this instance, which writes its registration once per session. If another
+ * session uses the same id, it waits for the end of that session, and never overwrites or
+ * adopts its registration.
  */
 final class Registrar {
 
 	private final OwnershipSettings settings;
 
+	private final int count;
+
 	private final ServiceState state;
 
-	private final Mirror mirror;
+	private final StoreCache mirror;
 
-	private final Outbox out;
+	private final ActionQueue out;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private final Backoff backoff = new Backoff();
 
@@ -37,8 +49,10 @@ final class Registrar {
 
 	private boolean told;
 
-	Registrar(OwnershipSettings settings, ServiceState state, Mirror mirror, Outbox out, Rules rules) {
+	Registrar(OwnershipSettings settings, int count, ServiceState state, StoreCache mirror, ActionQueue out,
+			SafetyInvariants rules) {
 		this.settings = settings;
+		this.count = count;
 		this.state = state;
 		this.mirror = mirror;
 		this.out = out;
@@ -70,7 +84,7 @@ final class Registrar {
 			this.seenEpoch = this.state.highestEpoch();
 		}
 		Registration wanted = Registration.of(this.settings, incarnation.id(), draining, this.seenEpoch,
-				this.rules.knowsChunks());
+				this.rules.knowsChunks(), this.count);
 		if (present != null && present.value().equals(wanted) || this.busy || this.backoff.waiting(now)) {
 			return;
 		}
@@ -78,8 +92,9 @@ final class Registrar {
 	}
 
 	/**
-	 * Whether to write the registration anew that a stranger has overwritten: at once by
-	 * the session whose it was, by another when that one would have done so long since.
+	 * Whether to restore a registration that a foreign client has overwritten. The
+	 * session that owned it does so at once; another session waits until the owner would
+	 * have done so.
 	 */
 	private boolean restores(String incarnation, long now) {
 		return incarnation.equals(this.registered)
@@ -99,7 +114,7 @@ final class Registrar {
 		this.busy = true;
 		this.out.commit(transaction.build(), (outcome, reason, now) -> {
 			this.busy = false;
-			if (outcome == Outbox.Outcome.APPLIED) {
+			if (outcome == ActionQueue.Outcome.APPLIED) {
 				this.backoff.succeeded();
 				return;
 			}
@@ -112,21 +127,21 @@ final class Registrar {
 		if (!incarnation.equals(this.other)) {
 			this.other = incarnation;
 			this.otherSince = now;
-			this.out.notice("waits for the end of session '" + incarnation + "', which is registered under this id");
+			this.out.notice("waiting until session '" + incarnation + "' expires, which uses the same participant id");
 		}
 		if (!this.told && now - this.otherSince - patience() >= 0) {
 			this.told = true;
-			this.out.warn("another live instance is registered under the id of this one");
+			this.out.warn("another running instance uses the same participant id");
 			this.out.add(new ServiceAction.Duplicate());
 		}
 	}
 
-	/** An abandoned session is over after its time to live, or twice that in Consul. */
+	/** How long an abandoned session may last: its TTL, or twice that in Consul. */
 	private long patience() {
 		return this.settings.sessionTtl().toNanos() * 5 / 2;
 	}
 
-	void wake(WakeUp wakeUp, long now) {
+	void wake(NextDeadline wakeUp, long now) {
 		this.backoff.wake(wakeUp, now);
 		if (this.other != null && !this.told) {
 			wakeUp.at(this.otherSince + patience());

@@ -1,31 +1,32 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+import dev.sm.manager.LoadTrackingSettings;
 import dev.sm.shard.ShardLoad;
 
 /**
- * The load of one shard as an exponentially weighted moving average of its measurements,
- * each metric by itself: after each half-life, what was measured before counts half. The
- * weight follows the time between measurements, not their number. A metric that is not
- * measured for the maximal age is forgotten. Mutable.
+ * Exponentially weighted moving average of the measured load of one shard, for each
+ * metric. After each half-life, older measurements count half. The weight depends on the
+ * time between measurements, not on their number. A metric without a measurement expires
+ * after the maximum age. Mutable.
  */
 final class SmoothedLoad {
 
-	private final LoadSettings settings;
+	private final LoadTrackingSettings settings;
 
 	private final Map<String, Average> averages = new LinkedHashMap<>();
 
 	private ShardLoad load = ShardLoad.none();
 
-	SmoothedLoad(LoadSettings settings) {
+	SmoothedLoad(LoadTrackingSettings settings) {
 		this.settings = settings;
 	}
 
 	/**
-	 * Takes a measurement.
-	 * @param measured the load; one without metrics only lets time pass
+	 * Adds a measurement.
+	 * @param measured the load; one without metrics only advances the time
 	 * @param now the time
 	 */
 	void measured(ShardLoad measured, long now) {
@@ -42,7 +43,7 @@ final class SmoothedLoad {
 		this.load = new ShardLoad(metrics);
 	}
 
-	/** Few digits keep documents short. */
+	/** Rounds a value to a few digits, to keep documents short. */
 	private static double rounded(double value) {
 		if (value < Float.MIN_NORMAL) {
 			return 0;
@@ -56,6 +57,7 @@ final class SmoothedLoad {
 		return this.load;
 	}
 
+	/** Average of one metric. */
 	private record Average(double value, long at) {
 
 	}

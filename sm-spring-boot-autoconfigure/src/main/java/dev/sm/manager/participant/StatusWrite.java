@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.util.HashMap;
 import java.util.List;
@@ -9,59 +9,75 @@ import java.util.TreeSet;
 
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.document.AssignmentDocumentBuilder;
+import dev.sm.manager.document.HandoffStateDocument;
+import dev.sm.manager.document.NextOwner;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.ShardMap;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
+import dev.sm.manager.state.StatusText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction in which a participant says what it has made of its assignment: its
- * status, what it leaves for the next owners, and, where an heir was named for what it
- * has dropped, that the heir now owns it. The heir's document is written only if the
- * order to drop still stands, and nothing has changed for the heir; otherwise nothing of
- * it is applied, and the controller gives the shard when it sees that it was dropped.
+ * Transaction in which a participant reports its progress and hands dropped shards to
+ * their next owners. It writes the status document, the handoff states, and the new
+ * ownerships. It writes a next owner's document only if the order to drop still stands
+ * and that document is unchanged. Otherwise the store rejects the whole transaction, and
+ * the controller assigns the shard once it sees that the shard was dropped.
  */
 final class StatusWrite {
 
-	/** Document and registration compared. */
+	/** Compares for a next owner's document and registration. */
 	private static final int PER_HEIR = 2;
 
 	private final ServiceState state;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private final String participant;
 
 	private final StatusDocument status;
 
-	private final Map<String, StateDocument> states;
+	private final Map<String, HandoffStateDocument> states;
 
 	private final List<String> spent;
 
 	private final Set<String> passedOn = new TreeSet<>();
 
-	private final Map<String, Draft> heirs = new TreeMap<>();
+	private final Map<String, AssignmentDocumentBuilder> heirs = new TreeMap<>();
 
 	private final @Nullable Versioned<AssignmentDocument> order;
 
-	private final Draft own;
+	/** The shards that must be dropped and handed to their next owners. */
+	private final ShardMap<Item> leaving;
+
+	private @Nullable AssignmentDocumentBuilder own;
 
 	private final StatusText text;
 
 	/**
 	 * Starts a write.
-	 * @param order the document that the status reflects, if there is one and it speaks
-	 * to this session
+	 * @param order the assignment document that the status reflects, if there is one for
+	 * this session
 	 */
-	StatusWrite(ServiceState state, Rules rules, String participant, String incarnation, Slots slots, long docRevision,
-			@Nullable Versioned<AssignmentDocument> order) {
+	StatusWrite(ServiceState state, SafetyInvariants rules, String participant, String incarnation, LocalShards slots,
+			long docRevision, @Nullable Versioned<AssignmentDocument> order) {
 		this.state = state;
 		this.rules = rules;
 		this.participant = participant;
 		this.order = order;
-		this.own = state.draft(participant);
 		this.states = slots.legacies().next();
 		this.spent = slots.legacies().spent(slots);
-		this.status = slots.status(incarnation, docRevision, this.states.keySet());
+		Versioned<StatusDocument> known = state.statuses().get(participant);
+		this.status = slots.status(incarnation, docRevision, this.states.keySet(),
+				(known != null) ? known.value() : null);
+		this.leaving = slots.leaving();
 		this.text = new StatusText(state, rules, participant, this.status);
 	}
 
@@ -71,60 +87,77 @@ final class StatusWrite {
 		this.participant = begun.participant;
 		this.status = begun.status;
 		this.order = null;
-		this.own = begun.own;
+		this.leaving = AssignmentDocument.NOTHING;
 		this.states = Map.of();
 		this.spent = List.of();
-		this.text = new StatusText(this.state, this.rules, this.participant, this.status);
+		this.text = new StatusText(begun.text);
 	}
 
-	/** What is left to be written of the same status, once this was. */
+	/**
+	 * Creates the builder of the own document only if something is handed over, because
+	 * that costs time.
+	 */
+	private AssignmentDocumentBuilder own() {
+		AssignmentDocumentBuilder own = this.own;
+		if (own == null) {
+			own = this.state.draft(this.participant);
+			this.own = own;
+		}
+		return own;
+	}
+
+	/** The rest of the same status, to be written after this transaction. */
 	@Nullable StatusWrite rest() {
 		return this.text.isComplete() ? null : new StatusWrite(this);
 	}
 
 	/**
-	 * Passes on what was dropped and has an heir.
-	 * @param declined shards for which that was refused too often
+	 * Hands dropped shards to their next owners.
+	 * @param declined shards for which the store has rejected that too often
 	 */
 	void passOn(Set<String> declined) {
-		if (this.order == null || this.order.revision() != this.own.revision() || !this.text.isComplete()) {
+		if (this.order == null || !this.text.isComplete() || this.leaving.isEmpty()
+				|| this.order.revision() != own().revision()) {
 			return;
 		}
-		Map<String, Draft> known = new HashMap<>();
-		for (Map.Entry<String, Item> entry : this.order.value().entries().entrySet()) {
+		Map<String, AssignmentDocumentBuilder> known = new HashMap<>();
+		for (Map.Entry<String, Item> entry : this.leaving.entrySet()) {
 			String shard = entry.getKey();
 			Item item = entry.getValue();
-			Heir heir = item.heir();
+			NextOwner heir = item.heir();
 			if (item.mark() != Mark.DROP || heir == null || declined.contains(shard)
 					|| !this.rules.passesOn(shard, this.status) || !takes(heir)) {
 				continue;
 			}
-			Draft draft = known.computeIfAbsent(heir.participant(), this.state::draft);
+			AssignmentDocumentBuilder draft = known.computeIfAbsent(heir.participant(), this.state::draft);
 			if (draft.hasRoomFor(shard, heir.incarnation()) && fits(shard, draft)) {
 				this.heirs.put(heir.participant(), draft);
 				draft.address(heir.incarnation());
 				draft.put(shard,
 						new Item(Mark.OWN, heir.epoch(), null, this.states.containsKey(shard) ? item.epoch() : 0));
-				this.own.remove(shard);
+				own().remove(shard);
 				this.passedOn.add(shard);
 			}
 		}
 	}
 
-	private boolean fits(String shard, Draft heir) {
-		int size = this.text.size() + this.states.size() + this.spent.size() + 1 + this.own.putsWith(shard) + PER_HEIR
+	private boolean fits(String shard, AssignmentDocumentBuilder heir) {
+		int size = this.text.size() + this.states.size() + this.spent.size() + 1 + own().putsWith(shard) + PER_HEIR
 				+ heir.putsWith(shard);
-		long bytes = this.text.bytes() + this.own.bytesWith(shard) + heir.bytesWith(shard)
-				+ this.states.values().stream().mapToLong((left) -> StateDocument.bytes(left.state())).sum();
-		for (Draft other : this.heirs.values()) {
+		long bytes = this.text.bytes() + own().bytesWith(shard) + heir.bytesWith(shard)
+				+ this.states.values().stream().mapToLong((left) -> HandoffStateDocument.bytes(left.state())).sum();
+		for (AssignmentDocumentBuilder other : this.heirs.values()) {
 			size += (other != heir) ? PER_HEIR + other.puts() : 0;
 			bytes += (other != heir) ? other.bytes() : 0;
 		}
 		return size <= Transaction.MAX_SIZE && bytes + (long) size * Keys.MAX_KEY_BYTES <= Transaction.MAX_BYTES;
 	}
 
-	/** Whether the heir is still there, as far as is known, and can be written to. */
-	private boolean takes(Heir heir) {
+	/**
+	 * Whether the next owner is still registered, as far as is known, and its document
+	 * can be written.
+	 */
+	private boolean takes(NextOwner heir) {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(heir.participant());
 		return !heir.participant().equals(this.participant)
 				&& heir.incarnation().equals(this.state.incarnation(heir.participant()))
@@ -135,21 +168,21 @@ final class StatusWrite {
 		return this.status;
 	}
 
-	Map<String, StateDocument> states() {
+	Map<String, HandoffStateDocument> states() {
 		return this.states;
 	}
 
-	/** The shards whose state is not needed any longer. */
+	/** The shards whose handoff state is no longer needed. */
 	List<String> spent() {
 		return this.spent;
 	}
 
-	/** The shards that are given to heirs. */
+	/** The shards that are handed to their next owners. */
 	Set<String> passedOn() {
 		return this.passedOn;
 	}
 
-	/** Whether there is more to write than the status. */
+	/** Whether the transaction has more than the status. */
 	boolean hasMore() {
 		return !this.states.isEmpty() || !this.spent.isEmpty() || !this.passedOn.isEmpty();
 	}
@@ -157,12 +190,13 @@ final class StatusWrite {
 	Transaction build() {
 		ServiceKeys keys = this.state.keys();
 		Transaction.Builder transaction = Transaction.builder();
-		this.text.write(transaction);
+		// a state that is left or removed again would be that of an earlier owner
+		this.text.write(transaction, !this.states.isEmpty() || !this.spent.isEmpty());
 		this.states.forEach((shard, left) -> transaction.put(keys.state(shard), left.encode()));
 		this.spent.forEach((shard) -> transaction.delete(keys.state(shard)));
 		if (!this.passedOn.isEmpty()) {
-			this.rules.compareOrder(transaction, keys.assignment(this.participant), this.own.revision());
-			this.own.write(transaction, keys.assignment(this.participant));
+			this.rules.compareOrder(transaction, keys.assignment(this.participant), own().revision());
+			own().write(transaction, keys.assignment(this.participant));
 		}
 		this.heirs.forEach((heir, draft) -> {
 			this.rules.compareDocument(transaction, keys.assignment(heir), draft.revision());

@@ -1,50 +1,76 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardManager;
 import dev.sm.shard.Assignment;
+import dev.sm.shard.EncodedId;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 
 /**
- * Reads what the driver of a service has published, and writes wishes to the store.
+ * Shard manager that reads the published state of a service's driver, and writes requests
+ * to the store.
  */
 final class DefaultShardManager implements ShardManager {
 
-	private final String service;
+	private final RunningService source;
 
-	private final Published.Source source;
+	private final UserRequestWriter wishes;
 
-	private final WishWriter wishes;
+	private final ShardRefresh refresh;
+
+	private final Runnable participate;
 
 	private final Function<String, ShardManager> managers;
 
-	DefaultShardManager(String service, Published.Source source, WishWriter wishes,
+	DefaultShardManager(RunningService source, UserRequestWriter wishes, ShardRefresh refresh, Runnable participate,
 			Function<String, ShardManager> managers) {
-		this.service = service;
 		this.source = source;
 		this.wishes = wishes;
+		this.refresh = refresh;
+		this.participate = participate;
 		this.managers = managers;
 	}
 
 	@Override
 	public String service() {
-		return this.service;
+		return this.source.service();
 	}
 
 	@Override
 	public Set<Shard> held() {
 		Set<Shard> held = new LinkedHashSet<>();
-		for (Shard shard : this.source.owned()) {
+		for (Shard shard : new TreeMap<>(this.source.owned()).values()) {
 			if (shard.held()) {
-				held.add(shard);
+				held.add(EncodedId.decode(shard));
 			}
 		}
 		return Collections.unmodifiableSet(held);
+	}
+
+	@Override
+	public Optional<Shard> held(String shardId) {
+		Shard shard = this.source.owned().get(EncodedId.encode(shardId));
+		return Optional.ofNullable((shard != null && shard.held()) ? EncodedId.decode(shard) : null);
+	}
+
+	@Override
+	public Optional<String> controller() {
+		return this.source.published().controller();
+	}
+
+	@Override
+	public OptionalInt fixedShards() {
+		return this.source.published().fixedShards();
 	}
 
 	@Override
@@ -59,7 +85,7 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public Optional<ServiceDescription> known() {
-		Published published = this.source.published();
+		ServiceSnapshot published = this.source.published();
 		return published.whole() ? Optional.of(published.description()) : Optional.empty();
 	}
 
@@ -69,18 +95,33 @@ final class DefaultShardManager implements ShardManager {
 	}
 
 	@Override
+	public void ensure(Collection<ShardSpec> specs) {
+		this.wishes.batch().write(specs, Set.of());
+	}
+
+	@Override
+	public void refresh() {
+		this.refresh.refresh();
+	}
+
+	@Override
+	public void participate() {
+		this.participate.run();
+	}
+
+	@Override
 	public void update(ShardSpec spec) {
 		this.wishes.update(spec);
 	}
 
 	@Override
 	public void remove(String shardId) {
-		this.wishes.remove(shardId);
+		this.wishes.remove(EncodedId.encode(shardId));
 	}
 
 	@Override
 	public void move(String shardId, String participantId) {
-		this.wishes.move(shardId, participantId);
+		this.wishes.move(EncodedId.encode(shardId), participantId);
 	}
 
 	@Override
@@ -100,12 +141,12 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public ShardManager forService(String service) {
-		return service.equals(this.service) ? this : this.managers.apply(service);
+		return service.equals(this.source.service()) ? this : this.managers.apply(service);
 	}
 
 	@Override
 	public String toString() {
-		return "shards of service '" + this.service + "'";
+		return "shards of service '" + this.source.service() + "'";
 	}
 
 }

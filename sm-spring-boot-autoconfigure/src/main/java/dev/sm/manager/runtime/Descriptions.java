@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,16 +10,29 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import dev.sm.coordination.Entry;
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.controller.StandbyRegistry;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.document.PlacementIndex;
+import dev.sm.manager.document.Registration;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.ShardCount;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.state.DocumentSnapshot;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people and routers want to know of a service, computed from its documents.
+ * Factory for the descriptions and assignments that operators and routers read, computed
+ * from the documents of a service. This takes time in proportion to the number of shards.
  */
 final class Descriptions {
 
@@ -29,11 +42,19 @@ final class Descriptions {
 
 	private final ServiceSettings settings;
 
-	private final ServiceState state;
+	private final ServiceKeys keys;
 
-	Descriptions(ServiceSettings settings, ServiceState state) {
+	private final DocumentSnapshot state;
+
+	private final PlacementIndex index = new PlacementIndex();
+
+	Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot state) {
 		this.settings = settings;
+		this.keys = keys;
 		this.state = state;
+		state.assignments()
+			.forEach((id,
+					document) -> document.value().entries().forEach((shard, item) -> this.index.set(id, shard, item)));
 	}
 
 	private static boolean isNumber(String id) {
@@ -47,7 +68,7 @@ final class Descriptions {
 
 	Assignment assignment() {
 		Map<String, Ownership> owners = new TreeMap<>();
-		for (String shard : this.state.index().shards()) {
+		for (String shard : this.index.shards()) {
 			Ownership owner = owner(shard);
 			if (owner != null) {
 				owners.put(shard, owner);
@@ -57,8 +78,8 @@ final class Descriptions {
 	}
 
 	private @Nullable Ownership owner(String shard) {
-		for (String participant : this.state.index().participants(shard)) {
-			Item item = this.state.item(participant, shard);
+		for (String participant : this.index.participants(shard)) {
+			Item item = this.index.item(participant, shard);
 			Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
 			if (item != null && item.owns() && document != null
 					&& document.value().incarnation().equals(this.state.incarnation(participant))) {
@@ -82,29 +103,27 @@ final class Descriptions {
 		this.state.registrations()
 			.forEach((id, registration) -> participants
 				.add(describe(id, registration.value(), counts.getOrDefault(id, 0))));
-		return new ServiceDescription(this.settings.service(), this.state.generation(), controller(), participants,
-				shards);
+		ShardCount count = this.state.count();
+		return new ServiceDescription(this.settings.service(), this.state.generation(), this.state.controllerId(),
+				participants, shards,
+				(count != null)
+						? new FixedShards(count.count(), AskedCounts.waitsFor(count, this.state.registrations()))
+						: null);
 	}
 
-	private Set<String> shards() {
-		Set<String> shards = new TreeSet<>(BY_NUMBER);
-		for (int i = 0; i < this.settings.count(); i++) {
+	private List<String> shards() {
+		ShardCount known = this.state.count();
+		int count = (known != null) ? known.count() : this.settings.count();
+		List<String> shards = new ArrayList<>(count);
+		for (int i = 0; i < count; i++) {
 			shards.add(Integer.toString(i));
 		}
-		shards.addAll(this.state.specs().keySet());
-		shards.addAll(this.state.frozen());
-		shards.addAll(this.state.index().shards());
+		Set<String> others = new TreeSet<>(BY_NUMBER);
+		others.addAll(this.state.specified());
+		others.addAll(this.index.shards().stream().filter((shard) -> !ShardCount.isFixed(shard, count)).toList());
+		others.removeIf((shard) -> ShardCount.isFixed(shard, count));
+		shards.addAll(others);
 		return shards;
-	}
-
-	private @Nullable String controller() {
-		Entry controller = this.state.controller();
-		try {
-			return (controller != null) ? Documents.readController(controller.value()) : null;
-		}
-		catch (CorruptDocumentException ex) {
-			return "?";
-		}
 	}
 
 	private ParticipantInfo describe(String id, Registration registration, int shards) {
@@ -125,13 +144,14 @@ final class Descriptions {
 
 	private ShardInfo describe(String shard) {
 		String reason = this.state.report().reasons().getOrDefault(shard, "");
-		String unreadable = this.state.corrupt().get(this.state.keys().spec(shard));
+		String unreadable = this.state.corrupt().isEmpty() ? null : this.state.corrupt().get(this.keys.spec(shard));
 		if (unreadable != null) {
 			reason = "its spec cannot be read: " + unreadable;
 		}
 		Ownership owner = owner(shard);
 		List<String> standbys = standbys(shard);
 		if (owner == null) {
+			reason = withoutOwner(shard, reason);
 			String failed = failure(shard);
 			return new ShardInfo(shard, null, 0, (failed != null) ? "QUARANTINED" : "UNPLACED", 0, standbys,
 					(failed != null) ? together(reason, failed) : reason);
@@ -139,29 +159,44 @@ final class Descriptions {
 		Versioned<StatusDocument> status = this.state.statuses().get(owner.participantId());
 		StatusDocument.Held held = (status != null) ? status.value().held().get(shard) : null;
 		String quarantined = (status != null) ? status.value().quarantined().get(shard) : null;
-		Item item = this.state.item(owner.participantId(), shard);
+		Item item = this.index.item(owner.participantId(), shard);
 		String stage = stage(item, (held != null && held.epoch() == owner.epoch()) ? held.stage() : null);
 		double load = (held == null || held.load().isEmpty()) ? 0 : held.load().value();
 		return new ShardInfo(shard, owner.participantId(), owner.epoch(), stage, load, standbys,
 				(quarantined != null) ? quarantined : reason);
 	}
 
-	/** What the controller says, with what the handler said. */
+	/**
+	 * Explains why a shard has no owner. The controller's reason was true while the shard
+	 * had one. If the owner has failed, the shard is about to get another, unless the
+	 * store accepts no changes.
+	 */
+	private String withoutOwner(String shard, String reason) {
+		for (String participant : this.index.participants(shard)) {
+			Item item = this.index.item(participant, shard);
+			if (item != null && item.owns()) {
+				return this.state.fault().isEmpty() ? "" : "its owner '" + participant
+						+ "' failed, and the coordination store accepts no changes: " + this.state.fault();
+			}
+		}
+		return reason;
+	}
+
+	/** Joins the reason of the controller and the failure of the handler. */
 	private static String together(String reason, String failed) {
 		String said = failed.substring(failed.indexOf(": ") + 2);
 		return reason.isEmpty() ? failed : reason.contains(said) ? reason : reason + "; " + failed;
 	}
 
-	/** Who has a copy that can be read. */
+	/** The participants with a copy that can be read. */
 	private List<String> standbys(String shard) {
-		return this.state.index()
-			.participants(shard)
+		return this.index.participants(shard)
 			.stream()
-			.filter((participant) -> Standbys.isReady(this.state, shard, participant))
+			.filter((participant) -> StandbyRegistry.isReady(this.state, shard, participant))
 			.toList();
 	}
 
-	/** Why a live participant does not want a shard, if there is one. */
+	/** Why a live participant has quarantined a shard, or {@code null}. */
 	private @Nullable String failure(String shard) {
 		for (Map.Entry<String, Versioned<StatusDocument>> entry : this.state.statuses().entrySet()) {
 			String reason = entry.getValue().value().quarantined().get(shard);

@@ -1,15 +1,15 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.Set;
 import java.util.TreeSet;
 
-import dev.sm.shard.Participant;
 import dev.sm.shard.ShardSpec;
+import dev.sm.shard.planner.Participant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a participant may own a shard by what is asked for the one and known of the
- * other.
+ * Rule that decides whether a participant may own a shard, by the shard's spec and the
+ * participant's registration.
  */
 final class Eligibility {
 
@@ -17,10 +17,10 @@ final class Eligibility {
 	}
 
 	/**
-	 * Looks for a reason against it.
-	 * @param shard what is asked for the shard
+	 * Returns the reason why a participant may not own a shard.
+	 * @param shard the spec of the shard
 	 * @param participant the participant
-	 * @return why it may not own the shard, or {@code null} if it may
+	 * @return the reason, or {@code null} if it may
 	 */
 	static @Nullable String reasonAgainst(ShardSpec shard, Participant participant) {
 		if (shard.pin() != null && !shard.pin().equals(participant.id())) {
@@ -35,7 +35,7 @@ final class Eligibility {
 			return "the participant is draining";
 		}
 		if (participant.weight() == 0 || Integer.valueOf(0).equals(participant.maxShards())) {
-			return "the participant is not to hold shards";
+			return "the participant cannot own shards";
 		}
 		return null;
 	}

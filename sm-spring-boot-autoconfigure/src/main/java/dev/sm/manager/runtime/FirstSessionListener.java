@@ -1,12 +1,12 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import dev.sm.membership.Incarnation;
 import dev.sm.membership.MembershipListener;
 
 /**
- * Tells when this instance has a session.
+ * Listener that runs an action when this instance has a session.
  */
-record FirstLife(Runnable began) implements MembershipListener {
+record FirstSessionListener(Runnable began) implements MembershipListener {
 
 	@Override
 	public void began(Incarnation incarnation) {

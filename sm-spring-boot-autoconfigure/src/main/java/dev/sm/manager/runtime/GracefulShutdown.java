@@ -1,21 +1,30 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.controller.ControllerStateMachine;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.Versioned;
+import dev.sm.manager.participant.ParticipantStateMachine;
+import dev.sm.manager.state.ActionQueue;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceState;
 import dev.sm.membership.Incarnation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An orderly stop: mark as draining, wait until everything was handed off, drop what
- * nobody takes, sign off. Whatever is not done when the budget ends is left to the end of
- * the session.
+ * Graceful shutdown of a participant: it marks itself as draining, waits for the handoff
+ * of all shards, drops the remaining ones, and deregisters. If the time budget ends
+ * first, the end of the session releases the rest.
  */
-final class Departure {
+final class GracefulShutdown {
 
 	private final String id;
 
 	private final ServiceState state;
 
-	private final Outbox out;
+	private final ActionQueue out;
 
 	private @Nullable Long deadline;
 
@@ -23,7 +32,7 @@ final class Departure {
 
 	private boolean finished;
 
-	Departure(String id, ServiceState state, Outbox out) {
+	GracefulShutdown(String id, ServiceState state, ActionQueue out) {
 		this.id = id;
 		this.state = state;
 		this.out = out;
@@ -43,7 +52,7 @@ final class Departure {
 		return this.finished;
 	}
 
-	void advance(@Nullable ParticipantMachine participant, @Nullable ControllerMachine controller,
+	void advance(@Nullable ParticipantStateMachine participant, @Nullable ControllerStateMachine controller,
 			@Nullable Incarnation incarnation, boolean known, long now) {
 		if (this.deadline == null || this.finished) {
 			return;
@@ -58,7 +67,7 @@ final class Departure {
 			return;
 		}
 		if (!known) {
-			// whether there is anybody to hand off to
+			// whether there is a participant to hand off to
 			return;
 		}
 		boolean nothingGiven = !owns();
@@ -70,7 +79,10 @@ final class Departure {
 		}
 	}
 
-	/** Whether the assignment still has entries for this participant that others want. */
+	/**
+	 * Whether the assignment still has entries for this participant that other
+	 * participants need.
+	 */
 	private boolean owns() {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
 		return document != null && document.value().incarnation().equals(this.state.incarnation(this.id))
@@ -111,7 +123,7 @@ final class Departure {
 		}
 	}
 
-	void wake(WakeUp wakeUp) {
+	void wake(NextDeadline wakeUp) {
 		if (this.deadline != null && !this.finished) {
 			wakeUp.at(this.deadline);
 		}

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.Locale;
 import java.util.Map;
@@ -9,7 +9,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-import dev.sm.membership.Requests;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.ShardCallback;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
+import dev.sm.membership.Incarnation;
+import dev.sm.membership.StoreFutures;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,8 +22,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Carries out what a machine wants of the handler, on the executor. Answers are posted.
- * To be used on the loop only.
+ * Executor of the state machine's actions for the handler. It runs calls on the executor
+ * and posts the results as events. To be used on the event loop only.
  */
 final class HandlerActions {
 
@@ -28,9 +33,9 @@ final class HandlerActions {
 
 	private final String participantId;
 
-	private final ShardCallback callback;
+	private final AddedShards shards;
 
-	private final Executor executor;
+	private final HandlerThreads threads;
 
 	private final Consumer<ServiceEvent> post;
 
@@ -43,15 +48,15 @@ final class HandlerActions {
 	HandlerActions(String participantId, ServiceSettings service, ShardCallback callback, Executor executor,
 			LongSupplier clock, Consumer<ServiceEvent> post) {
 		this.participantId = participantId;
-		this.callback = callback;
-		this.executor = executor;
+		this.threads = new HandlerThreads(executor);
+		this.shards = new AddedShards(callback, this.threads, clock);
 		this.post = post;
 		this.loads = new LoadMeasurements(callback, executor, clock, service.handlerTimeout().toNanos(), this::failed,
 				(measured) -> post.accept(new ServiceEvent.LoadsMeasured(measured)));
 	}
 
 	/**
-	 * Carries out an action.
+	 * Executes an action.
 	 * @param action the action
 	 * @return whether it was one for the handler
 	 */
@@ -72,16 +77,44 @@ final class HandlerActions {
 	}
 
 	private void invoke(ServiceAction.Invoke action) {
-		Invocation invocation = new Invocation(action, this.callback,
+		Invocation invocation = new Invocation(action, this.shards,
 				(error) -> failed(action.call().name(), action.shard(), error),
 				(error, state) -> done(action, error, state));
 		this.running.put(action.invocationId(), invocation);
 		try {
-			this.executor.execute(invocation);
+			this.threads.execute(invocation);
 		}
 		catch (RejectedExecutionException ex) {
-			done(action, "the executor of handlers refused the call: " + Requests.reason(ex), null);
+			done(action, "the executor rejected the handler call: " + StoreFutures.reason(ex), null);
 		}
+	}
+
+	/**
+	 * Adds threads if calls are waiting for one.
+	 * @return whether calls are waiting
+	 */
+	boolean grow() {
+		return this.threads.grow();
+	}
+
+	boolean isWaiting() {
+		return this.threads.isWaiting();
+	}
+
+	/**
+	 * Drops all shards of a session that has ended. Thread-safe.
+	 * @param incarnation the session
+	 */
+	void expire(Incarnation incarnation) {
+		this.shards.expire(incarnation);
+	}
+
+	/**
+	 * Returns how many shards were dropped so late that another instance may have owned
+	 * them already.
+	 */
+	long late() {
+		return this.shards.late();
 	}
 
 	private void interrupt(long invocationId) {
@@ -94,7 +127,7 @@ final class HandlerActions {
 	private void done(ServiceAction.Invoke action, @Nullable String error, byte @Nullable [] state) {
 		this.running.remove(action.invocationId());
 		if (error == null && action.shard().epoch() > 0) {
-			logger.info("Service '{}', participant '{}': {} shard '{}' at epoch {}", action.shard().service(),
+			logger.debug("Service '{}', participant '{}': {} shard '{}' at epoch {}", action.shard().service(),
 					this.participantId, (action.call() == ServiceAction.Call.ADD) ? "added" : "dropped",
 					action.shard().id(), action.shard().epoch());
 		}
@@ -102,7 +135,8 @@ final class HandlerActions {
 	}
 
 	/**
-	 * That a call failed is told by the machine; here the first of a kind tells where.
+	 * Logs the stack trace of the first failure of a kind. The state machine logs each
+	 * failure itself.
 	 */
 	private void failed(String call, Shard shard, Throwable error) {
 		String event = call.toLowerCase(Locale.ROOT);

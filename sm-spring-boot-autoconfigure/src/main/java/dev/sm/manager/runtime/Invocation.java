@@ -1,14 +1,16 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.function.Consumer;
 
-import dev.sm.membership.Requests;
+import dev.sm.manager.ShardCallback;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.membership.StoreFutures;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a handler, which can be interrupted while it runs and at no other time: its
- * thread may do other work afterwards. Thread-safe.
+ * Cancellable call of a handler. It interrupts its thread only while the handler runs,
+ * because that thread may do other work afterwards. Thread-safe.
  */
 final class Invocation implements Runnable {
 
@@ -28,10 +30,10 @@ final class Invocation implements Runnable {
 
 	/**
 	 * Creates an invocation.
-	 * @param action what to call
-	 * @param callback what is called
-	 * @param failed is told what was thrown
-	 * @param done is told, once, that the call has returned
+	 * @param action the call
+	 * @param callback the handler
+	 * @param failed receives the exception of a failed call
+	 * @param done is called once, after the call has returned
 	 */
 	Invocation(ServiceAction.Invoke action, ShardCallback callback, Consumer<Throwable> failed, Done done) {
 		this.action = action;
@@ -42,7 +44,7 @@ final class Invocation implements Runnable {
 
 	@Override
 	public void run() {
-		String error = begin() ? call() : "given up before it began";
+		String error = begin() ? call() : "cancelled before it started";
 		this.done.returned(error, (error == null) ? this.left : null);
 	}
 
@@ -54,7 +56,7 @@ final class Invocation implements Runnable {
 	}
 
 	/**
-	 * A drop is not skipped: what was added has to be told that it is over.
+	 * A drop is not skipped: a handler that added a shard must also drop it.
 	 */
 	private synchronized boolean begin() {
 		if (this.givenUp && this.action.call() != ServiceAction.Call.DROP) {
@@ -71,23 +73,22 @@ final class Invocation implements Runnable {
 
 	private @Nullable String call() {
 		try {
-			dispatch(this.action.shard());
-			return null;
+			return dispatch(this.action.shard());
 		}
 		catch (Throwable ex) {
 			this.failed.accept(ex);
-			return ex.getClass().getSimpleName() + ": " + Requests.reason(ex);
+			return ex.getClass().getSimpleName() + ": " + StoreFutures.reason(ex);
 		}
 		finally {
 			end();
 		}
 	}
 
-	private void dispatch(Shard shard) throws Exception {
+	private @Nullable String dispatch(Shard shard) throws Exception {
+		byte[] state = this.action.state();
 		switch (this.action.call()) {
 			case PREPARE -> this.callback.prepare(shard);
 			case ADD -> {
-				byte[] state = this.action.state();
 				if (state != null) {
 					this.callback.add(shard, state.clone());
 				}
@@ -97,7 +98,13 @@ final class Invocation implements Runnable {
 			}
 			case DISCARD -> this.callback.discard(shard);
 			case DROP -> this.left = checked(this.callback.release(shard));
+			case KEEP -> {
+				if (state == null || !this.callback.keep(shard, state)) {
+					return "no place is set for it";
+				}
+			}
 		}
+		return null;
 	}
 
 	private static byte @Nullable [] checked(byte @Nullable [] state) {
@@ -108,14 +115,14 @@ final class Invocation implements Runnable {
 		return (state != null) ? state.clone() : null;
 	}
 
-	/** Is told that a call has returned. */
+	/** Listener for the end of a call. */
 	@FunctionalInterface
 	interface Done {
 
 		/**
-		 * It has returned.
-		 * @param error what it threw, or {@code null}
-		 * @param state what it has left for the next owner, or {@code null}
+		 * Called when the handler has returned.
+		 * @param error the exception, or {@code null}
+		 * @param state the state for the next owner, or {@code null}
 		 */
 		void returned(@Nullable String error, byte @Nullable [] state);
 

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.HashSet;
 import java.util.List;
@@ -10,18 +10,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import dev.sm.manager.ShardCallback;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the handler for loads, shard after shard on one thread. A shard that does not
- * answer in time is interrupted and left out until it does, so that it harms no other. To
- * be used on the loop only.
+ * Periodic measurement of shard loads, which calls the handler for one shard after the
+ * other on one thread. If a call times out, it is interrupted, and its shard is skipped
+ * until the call returns. So one shard cannot block the others. To be used on the event
+ * loop only.
  */
 final class LoadMeasurements {
 
-	/** Is told what a measurement threw. */
+	/** Listener for failed measurements. */
 	interface FailureListener {
 
 		void failed(String call, Shard shard, Throwable error);
@@ -57,7 +59,7 @@ final class LoadMeasurements {
 	}
 
 	/**
-	 * Measures, unless the last measurement is still under way.
+	 * Starts a measurement, unless the last one is still in progress.
 	 * @param shards the shards
 	 */
 	void measure(List<Shard> shards) {
@@ -76,7 +78,7 @@ final class LoadMeasurements {
 	}
 
 	/**
-	 * One round over all shards.
+	 * Measurement of all shards, one after the other.
 	 */
 	private final class Run implements Runnable {
 
@@ -116,7 +118,7 @@ final class LoadMeasurements {
 		}
 
 		/**
-		 * Ends the round if its present shard takes too long.
+		 * Ends the measurement if the current shard takes too long.
 		 * @return whether it has ended
 		 */
 		private synchronized boolean giveUp() {

@@ -1,11 +1,12 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,21 +19,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.RunLog;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.ShardCallback;
+import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
+import dev.sm.manager.document.ServiceKeys;
 import dev.sm.membership.DuplicateParticipantException;
-import dev.sm.membership.LoopDriver;
+import dev.sm.membership.EventLoopDriver;
 import dev.sm.membership.MembershipDriver;
 import dev.sm.membership.MembershipStatus;
-import dev.sm.membership.Requests;
-import dev.sm.shard.Shard;
+import dev.sm.membership.StoreFutures;
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs ownership for one application instance: its session and all services that it takes
- * part in, on one thread of its own that never blocks. Handlers run on the executor.
+ * Driver of shard ownership for one application instance. It runs the session and all
+ * services of the instance on one thread that never blocks, and handlers on the executor.
  * Thread-safe.
  */
 public final class OwnershipDriver implements AutoCloseable {
@@ -51,14 +62,16 @@ public final class OwnershipDriver implements AutoCloseable {
 
 	private final Map<String, ShardManager> managers = new TreeMap<>();
 
-	private final Map<String, ShardCallback> callbacks = new HashMap<>();
+	private final Map<String, ShardCallback> callbacks = new ConcurrentHashMap<>();
 
-	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+	private final List<ChangeNotifier> listeners = new CopyOnWriteArrayList<>();
 
-	/** The services that somebody has asked for before the start. */
+	private final EventLoopDriver changes = new EventLoopDriver("sm-changes");
+
+	/** The services that were read as a whole before the start. */
 	private final Set<String> looked = ConcurrentHashMap.newKeySet();
 
-	private final LoopDriver loop = new LoopDriver("sm-ownership");
+	private final EventLoopDriver loop = new EventLoopDriver("sm-ownership");
 
 	private final MembershipDriver membership;
 
@@ -68,6 +81,8 @@ public final class OwnershipDriver implements AutoCloseable {
 
 	private volatile Map<String, ServiceDriver> running = Map.of();
 
+	private @Nullable URI address;
+
 	private boolean started;
 
 	private boolean stopped;
@@ -75,10 +90,10 @@ public final class OwnershipDriver implements AutoCloseable {
 	/**
 	 * Creates a driver that does nothing before it is {@linkplain #start() started}.
 	 * @param store the coordination store; it is not closed by the driver
-	 * @param settings who this instance is
-	 * @param services the services that it takes part in, by distinct names
-	 * @param handlerExecutor runs handlers; should not refuse work, and should have as
-	 * many threads as handlers may be slow at once
+	 * @param settings the settings of this instance
+	 * @param services the services in which it participates, by distinct names
+	 * @param handlerExecutor runs handlers; should not reject work, and should have as
+	 * many threads as there may be slow handlers at once
 	 */
 	public OwnershipDriver(CoordinationStore store, OwnershipSettings settings, List<ServiceSettings> services,
 			Executor handlerExecutor) {
@@ -94,17 +109,23 @@ public final class OwnershipDriver implements AutoCloseable {
 		if (this.services.put(name, service) != null) {
 			throw new IllegalArgumentException("service '" + name + "' must be named only once");
 		}
-		WishWriter wishes = new WishWriter(this.store, this.settings, service, this.loop::now);
-		this.managers.put(name, new DefaultShardManager(name, new Source(name), wishes, this::manager));
+		UserRequestWriter wishes = new UserRequestWriter(this.store, this.settings, service, this.loop::now);
+		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), wishes.batch(), () -> manager(name).known(),
+				service.maxRemoval());
+		RunningService running = new RunningService(name, () -> this.running.get(name), () -> this.looked.add(name));
+		this.managers.put(name,
+				new DefaultShardManager(running, wishes, refresh, () -> participate(name), this::manager));
 	}
 
 	/**
-	 * Sets what is told to act on the shards of a service. Without one, this instance
-	 * takes part in the service but holds none of its shards.
+	 * Registers the callback for the shards of a service. Without one, this instance
+	 * participates in the service but holds none of its shards.
 	 * @param service the name of the service
-	 * @param callback is told
-	 * @throws IllegalStateException if the driver was started, or the service has one
-	 * @throws IllegalArgumentException if this instance does not take part in the service
+	 * @param callback receives the shards
+	 * @throws IllegalStateException if the driver was started, or the service has a
+	 * callback
+	 * @throws IllegalArgumentException if this instance does not participate in the
+	 * service
 	 */
 	public synchronized void register(String service, ShardCallback callback) {
 		if (!this.services.containsKey(service)) {
@@ -118,22 +139,37 @@ public final class OwnershipDriver implements AutoCloseable {
 		}
 	}
 
+	private @Nullable Collection<ShardSpec> shards(String service) throws Exception {
+		ShardCallback callback = this.callbacks.get(service);
+		return (callback != null) ? callback.shards() : null;
+	}
+
 	/**
-	 * Adds what is told when the managers have something new to show, an assignment or a
-	 * description.
-	 * @param listener is told, on the driver's thread; must not block and must not throw
+	 * Returns the log of the scheduled runs of a service's shards.
+	 * @param service the name of the service
+	 * @return its run log
+	 */
+	public RunLog runs(String service) {
+		return new StoredRunLog(this.store, ServiceKeys.of(this.settings.prefix(), service),
+				this.settings.requestTimeout(), this.loop::now);
+	}
+
+	/**
+	 * Adds a listener that is called when a manager has a new assignment or description.
+	 * @param listener is called on a thread for listeners, once for all changes since its
+	 * last call
 	 */
 	public void addListener(Runnable listener) {
-		this.listeners.add(listener);
+		this.listeners.add(new ChangeNotifier(this.changes, listener));
 	}
 
 	private void changed() {
-		this.listeners.forEach(Runnable::run);
+		this.listeners.forEach(ChangeNotifier::changed);
 	}
 
 	/**
-	 * Starts to register and to claim shards, at the address of the settings. Returns at
-	 * once.
+	 * Starts to register and to acquire shards, at the address of the settings. Returns
+	 * at once.
 	 * @return {@link #ready()}
 	 */
 	public CompletionStage<Void> start() {
@@ -143,8 +179,8 @@ public final class OwnershipDriver implements AutoCloseable {
 	/**
 	 * Starts as {@link #start()} does, at an address that was not known when the driver
 	 * was created, such as one with the port of a web server.
-	 * @param address where requests for this instance's shards go, in place of that of
-	 * the settings, or {@code null} if it serves none
+	 * @param address the address for requests to this instance's shards, in place of that
+	 * of the settings, or {@code null} if it serves none
 	 * @return {@link #ready()}
 	 * @throws IllegalStateException if the driver was started before
 	 */
@@ -153,33 +189,54 @@ public final class OwnershipDriver implements AutoCloseable {
 			throw new IllegalStateException("the driver must be started only once");
 		}
 		this.started = true;
-		OwnershipSettings settings = this.settings.withAddress(address);
+		this.address = address;
 		Map<String, ServiceDriver> drivers = new TreeMap<>();
-		this.services.forEach((name, service) -> drivers.put(name, new ServiceDriver(this.store, settings, service,
-				this.callbacks.get(name), this.handlerExecutor, this.loop, this::exit, this::changed)));
+		this.services.keySet().forEach((name) -> drivers.put(name, driver(name)));
 		this.running = drivers;
-		// before the start, so that whoever is ready knows it
+		// before the start, so that it is known when this instance is ready
 		drivers.forEach((name, driver) -> {
 			if (this.looked.contains(name)) {
 				driver.look();
 			}
 		});
 		CompletableFuture<Void> session = new CompletableFuture<>();
-		// not at once, so that the status shows the session to whoever was waiting for it
-		this.membership.addListener(new FirstLife(() -> this.loop.execute(() -> session.complete(null))));
+		// not at once, so that the status shows the session to waiting callers
+		this.membership.addListener(new FirstSessionListener(() -> this.loop.execute(() -> session.complete(null))));
 		drivers.values().forEach(this.membership::addListener);
 		drivers.values().forEach(ServiceDriver::start);
 		this.membership.start();
+		drivers.values().forEach((driver) -> driver.ready().exceptionally(this::fail));
 		CompletableFuture.allOf(session, CompletableFuture.allOf(each(drivers, ServiceDriver::ready)))
-			.whenComplete(this::completeReady);
+			.thenRun(() -> this.ready.complete(null));
 		return ready();
 	}
 
+	private ServiceDriver driver(String service) {
+		return new ServiceDriver(this.store, this.settings.withAddress(this.address),
+				Objects.requireNonNull(this.services.get(service)), this.callbacks.get(service), this.handlerExecutor,
+				this.loop, this::exit, this::changed);
+	}
+
+	/** Replaces a driver that only observes a service by one that participates. */
+	private synchronized void participate(String service) {
+		ServiceDriver onlooker = this.running.get(service);
+		if (this.stopped || this.callbacks.putIfAbsent(service, ServiceDriver.NO_HANDLER) != null || onlooker == null) {
+			return;
+		}
+		Map<String, ServiceDriver> drivers = new TreeMap<>(this.running);
+		ServiceDriver driver = driver(service);
+		drivers.put(service, driver);
+		this.running = drivers;
+		onlooker.stop(Duration.ZERO).thenRun(onlooker::close);
+		this.membership.addListener(driver);
+		driver.start();
+	}
+
 	/**
-	 * Completes when the store was reached and this instance has a session and is
-	 * registered in all its services; completes exceptionally when that can never be,
-	 * with {@link dev.sm.membership.DuplicateParticipantException} for one. While the
-	 * store is away it stays open.
+	 * Completes when this instance has a session and is registered in all its services.
+	 * Completes exceptionally if that is impossible, for example with
+	 * {@link dev.sm.membership.DuplicateParticipantException}. Stays incomplete while the
+	 * store is unavailable.
 	 * @return the stage
 	 */
 	public CompletionStage<Void> ready() {
@@ -188,9 +245,10 @@ public final class OwnershipDriver implements AutoCloseable {
 
 	/**
 	 * Waits until this instance is {@linkplain #ready() ready}.
-	 * @param timeout how long to wait at most
+	 * @param timeout the maximum time to wait
 	 * @throws dev.sm.membership.DuplicateParticipantException if another live instance
 	 * has its id
+	 * @throws StoreAccessException if the store rejects this instance's credentials
 	 * @throws ShardManagerException if the store was not reached in time
 	 */
 	public void awaitReady(Duration timeout) {
@@ -198,8 +256,11 @@ public final class OwnershipDriver implements AutoCloseable {
 			this.ready.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
 		}
 		catch (ExecutionException ex) {
-			throw (Requests.cause(ex) instanceof DuplicateParticipantException duplicate) ? duplicate
-					: notReady(Requests.reason(ex), ex);
+			Throwable cause = Futures.unwrap(ex);
+			if (cause instanceof DuplicateParticipantException || cause instanceof StoreAccessException) {
+				throw (RuntimeException) cause;
+			}
+			throw notReady(StoreFutures.reason(ex), ex);
 		}
 		catch (TimeoutException ex) {
 			String error = status().lastError();
@@ -212,8 +273,9 @@ public final class OwnershipDriver implements AutoCloseable {
 	}
 
 	/**
-	 * Completes with the reason when this instance has given up its session for good,
-	 * because a drop hangs and the service's {@link HungDrop} says so.
+	 * Completes with the reason when this instance has ended its session for good,
+	 * because a drop has timed out and the service's {@link DropTimeoutPolicy} requires
+	 * it.
 	 * @return the stage
 	 */
 	public CompletionStage<String> exited() {
@@ -222,9 +284,9 @@ public final class OwnershipDriver implements AutoCloseable {
 
 	/**
 	 * Hands off all shards, ends the session and stops the thread. Returns when that is
-	 * done or the budget is used up; what was not handed off by then is fenced by the end
-	 * of the session. Does nothing if it was stopped before.
-	 * @param budget how long it may take at most
+	 * done or the budget is used up; the end of the session then fences the remaining
+	 * shards. Has no effect if the driver was stopped before.
+	 * @param budget the maximum time
 	 */
 	public void stop(Duration budget) {
 		if (!markStopped()) {
@@ -236,7 +298,7 @@ public final class OwnershipDriver implements AutoCloseable {
 		if (!drivers.isEmpty() && !budget.isZero()) {
 			CompletableFuture<Void> handedOff = CompletableFuture.allOf(each(drivers, (driver) -> driver.stop(budget)));
 			if (!await(handedOff, deadline)) {
-				logger.warn("Participant '{}' could not hand off all its shards within {} ms",
+				logger.warn("Participant '{}' could not hand off all shards within {} ms",
 						this.settings.participantId(), budget.toMillis());
 			}
 		}
@@ -244,10 +306,11 @@ public final class OwnershipDriver implements AutoCloseable {
 		drivers.values().forEach(ServiceDriver::close);
 		this.ready.completeExceptionally(new ShardManagerException(Kind.UNAVAILABLE, "stopped"));
 		this.loop.close(Math.max(deadline - this.loop.now(), 0));
+		this.changes.close();
 	}
 
 	/**
-	 * Stops without handoff: gives up the session and all shards.
+	 * Stops without a handoff: ends the session and releases all shards.
 	 */
 	@Override
 	public void close() {
@@ -255,10 +318,10 @@ public final class OwnershipDriver implements AutoCloseable {
 	}
 
 	/**
-	 * The manager of a service; also before the start.
+	 * Returns the manager of a service; also before the start.
 	 * @param service the name of the service
 	 * @return its manager
-	 * @throws ShardManagerException if this instance does not take part in the service
+	 * @throws ShardManagerException if this instance does not participate in the service
 	 */
 	public ShardManager manager(String service) {
 		ShardManager manager = this.managers.get(service);
@@ -269,7 +332,7 @@ public final class OwnershipDriver implements AutoCloseable {
 	}
 
 	/**
-	 * The services that this instance takes part in.
+	 * Returns the services in which this instance participates.
 	 * @return their names, ordered
 	 */
 	public Set<String> services() {
@@ -277,8 +340,8 @@ public final class OwnershipDriver implements AutoCloseable {
 	}
 
 	/**
-	 * How this instance stands with the store.
-	 * @return its session's state
+	 * Returns the state of this instance's session.
+	 * @return the state
 	 */
 	public MembershipStatus status() {
 		MembershipStatus status = this.membership.status();
@@ -287,12 +350,23 @@ public final class OwnershipDriver implements AutoCloseable {
 	}
 
 	/**
-	 * What is kept of a budget for telling the store that the session is over: without
-	 * that, what was not handed off would wait for the end of its time to live.
+	 * The part of a budget that is reserved for closing the session in the store.
+	 * Otherwise the remaining shards would wait until its TTL expires.
 	 */
 	private static Duration reserve(Duration budget) {
 		Duration tenth = budget.dividedBy(10);
 		return (tenth.compareTo(MAX_RESERVE) < 0) ? tenth : MAX_RESERVE;
+	}
+
+	/**
+	 * Returns how many shards of a service were dropped here so late after the end of a
+	 * session that another instance may have owned them already.
+	 * @param service the name of the service
+	 * @return their number since the start
+	 */
+	public long lateDrops(String service) {
+		ServiceDriver driver = this.running.get(service);
+		return (driver != null) ? driver.lateDrops() : 0;
 	}
 
 	private synchronized boolean markStopped() {
@@ -303,18 +377,14 @@ public final class OwnershipDriver implements AutoCloseable {
 
 	private void exit(String reason) {
 		if (this.exited.complete(reason)) {
-			logger.error("Participant '{}' gives up its session: {}", this.settings.participantId(), reason);
+			logger.error("Participant '{}' closed its session: {}", this.settings.participantId(), reason);
 			this.membership.stop();
 		}
 	}
 
-	private void completeReady(@Nullable Void result, @Nullable Throwable error) {
-		if (error == null) {
-			this.ready.complete(null);
-		}
-		else {
-			this.ready.completeExceptionally(Requests.cause(error));
-		}
+	private @Nullable Void fail(Throwable error) {
+		this.ready.completeExceptionally(Futures.unwrap(error));
+		return null;
 	}
 
 	private boolean await(CompletableFuture<?> future, long deadline) {
@@ -346,43 +416,6 @@ public final class OwnershipDriver implements AutoCloseable {
 	private static CompletableFuture<?>[] each(Map<String, ServiceDriver> drivers,
 			Function<ServiceDriver, CompletableFuture<Void>> future) {
 		return drivers.values().stream().map(future).toArray(CompletableFuture<?>[]::new);
-	}
-
-	/**
-	 * What a service has published, also before the start.
-	 */
-	private final class Source implements Published.Source {
-
-		private final String service;
-
-		private final Published nothing;
-
-		private Source(String service) {
-			this.service = service;
-			this.nothing = Published.nothing(service);
-		}
-
-		@Override
-		public Published published() {
-			ServiceDriver driver = OwnershipDriver.this.running.get(this.service);
-			return (driver != null) ? driver.published() : this.nothing;
-		}
-
-		@Override
-		public Published whole() {
-			ServiceDriver driver = OwnershipDriver.this.running.get(this.service);
-			if (driver == null) {
-				OwnershipDriver.this.looked.add(this.service);
-			}
-			return (driver != null) ? driver.whole() : this.nothing;
-		}
-
-		@Override
-		public List<Shard> owned() {
-			ServiceDriver driver = OwnershipDriver.this.running.get(this.service);
-			return (driver != null) ? driver.owned() : List.of();
-		}
-
 	}
 
 }

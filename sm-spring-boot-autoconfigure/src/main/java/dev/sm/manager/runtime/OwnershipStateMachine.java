@@ -1,40 +1,56 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
 import dev.sm.coordination.Entry;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.controller.ControllerStateMachine;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.ShardCount;
+import dev.sm.manager.participant.ParticipantStateMachine;
+import dev.sm.manager.state.ActionQueue;
+import dev.sm.manager.state.DocumentSnapshot;
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
+import dev.sm.manager.state.ServiceState;
+import dev.sm.manager.state.StoreCache;
 import dev.sm.membership.Incarnation;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All of ownership that one instance decides for one service. Passive: it is told events
- * together with the monotonic time, and answers with actions and the time at which it
- * wants to be told {@link ServiceEvent.Tick}. Not thread-safe.
+ * State machine for all decisions of one instance about the shards of one service. It is
+ * passive: it receives events together with the monotonic time, and returns actions and
+ * the time of the next {@link ServiceEvent.Tick}. Not thread-safe.
  */
-public final class ServiceMachine {
+public final class OwnershipStateMachine {
 
 	private final String participantId;
 
 	private final ServiceState state;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
-	private final Outbox out = new Outbox();
+	private final ActionQueue out = new ActionQueue();
 
-	private final Mirror mirror;
+	private final StoreCache mirror;
 
-	private final Descriptions descriptions;
+	private final ServiceSettings service;
 
-	private final Departure departure;
+	private final GracefulShutdown departure;
 
-	private final @Nullable ParticipantMachine participant;
+	private final @Nullable ParticipantStateMachine participant;
 
-	private final @Nullable ControllerMachine controller;
+	private final @Nullable ControllerStateMachine controller;
 
 	private @Nullable Incarnation incarnation;
 
@@ -48,59 +64,91 @@ public final class ServiceMachine {
 
 	private long published = -1;
 
-	private boolean publishedWhole;
+	private boolean publishedSynced;
+
+	/** Why the store rejected the last change, or {@code ""}. */
+	private String fault = "";
+
+	private String publishedFault = "";
 
 	private OptionalLong wakeUpAt = OptionalLong.empty();
 
 	/**
-	 * Creates a machine that waits for {@link ServiceEvent.Start}.
-	 * @param settings who this instance is
-	 * @param service how the service's shards are owned
+	 * Creates a state machine that waits for {@link ServiceEvent.Start}.
+	 * @param settings the settings of this instance
+	 * @param service the settings of the service
 	 * @param participates whether this instance may hold shards of this service and
-	 * compute its assignment; otherwise it only looks on
-	 * @param clock the monotonic time in nanoseconds, read by {@link Shard#held()} on any
-	 * thread and by nothing else
+	 * compute its assignment; otherwise it only observes
+	 * @param clock the monotonic time in nanoseconds, which only {@link Shard#held()}
+	 * reads, on any thread
 	 */
-	public ServiceMachine(OwnershipSettings settings, ServiceSettings service, boolean participates,
+	public OwnershipStateMachine(OwnershipSettings settings, ServiceSettings service, boolean participates,
 			LongSupplier clock) {
-		this(settings, service, participates, clock, new Rules());
+		this(settings, service, participates, clock, new SafetyInvariants());
 	}
 
-	ServiceMachine(OwnershipSettings settings, ServiceSettings service, boolean participates, LongSupplier clock,
-			Rules rules) {
+	public OwnershipStateMachine(OwnershipSettings settings, ServiceSettings service, boolean participates,
+			LongSupplier clock, SafetyInvariants rules) {
 		this.rules = rules;
 		ServiceKeys keys = ServiceKeys.of(settings.prefix(), service.service());
 		this.state = new ServiceState(keys, rules, service.documentBytes());
-		this.mirror = new Mirror(this::changed);
+		this.mirror = new StoreCache(this::changed);
 		this.participantId = settings.participantId();
-		this.descriptions = new Descriptions(service, this.state);
-		this.departure = new Departure(settings.participantId(), this.state, this.out);
+		this.service = service;
+		this.departure = new GracefulShutdown(settings.participantId(), this.state, this.out);
 		boolean active = participates && settings.participates();
 		this.participant = active
-				? new ParticipantMachine(settings, service, this.state, this.mirror, this.out, rules, clock) : null;
-		this.controller = active ? new ControllerMachine(settings, service, this.state, this.mirror, this.out, rules)
+				? new ParticipantStateMachine(settings, service, this.state, this.mirror, this.out, rules, clock)
 				: null;
+		this.controller = active
+				? new ControllerStateMachine(settings, service, this.state, this.mirror, this.out, rules) : null;
 	}
 
 	/**
-	 * Takes an event.
-	 * @param event what happened
+	 * Processes an event.
+	 * @param event the event
 	 * @param now the monotonic time in nanoseconds
-	 * @return what is to be done, in order
+	 * @return the actions, in order
 	 */
 	public List<ServiceAction> on(ServiceEvent event, long now) {
+		return on(List.of(event), now);
+	}
+
+	/**
+	 * Processes all events since the last call together, so that expensive checks run
+	 * once. An event that fails does not affect the others.
+	 * @param events the events, in order
+	 * @param now the monotonic time in nanoseconds
+	 * @return the actions, in order
+	 */
+	public List<ServiceAction> on(List<ServiceEvent> events, long now) {
+		RuntimeException failure = null;
+		for (ServiceEvent event : events) {
+			try {
+				receive(event, now);
+			}
+			catch (RuntimeException ex) {
+				failure = ex;
+			}
+		}
+		settle();
+		if (this.started && !this.departure.finished()) {
+			advance(now);
+		}
+		this.wakeUpAt = wake(now);
+		if (failure != null) {
+			throw failure;
+		}
+		return this.out.drain();
+	}
+
+	private void receive(ServiceEvent event, long now) {
 		boolean told = event instanceof ServiceEvent.SessionEnded;
 		if (this.incarnation != null && !told && !this.incarnation.validAt(now)) {
 			boolean expired = now - this.incarnation.validUntil() >= 0;
 			end(this.incarnation.id(), expired ? "it was not renewed in time" : "it was ended");
 		}
 		take(event, now);
-		settle();
-		if (this.started && !this.departure.finished()) {
-			advance(now);
-		}
-		this.wakeUpAt = wake(now);
-		return this.out.drain();
 	}
 
 	private void take(ServiceEvent event, long now) {
@@ -141,31 +189,33 @@ public final class ServiceMachine {
 
 	private void answer(ServiceEvent event, long now) {
 		if (event instanceof ServiceEvent.Listed listed) {
-			Outbox.ListHandler handler = this.out.takeList(listed.requestId());
+			ActionQueue.ListHandler handler = this.out.takeList(listed.requestId());
 			if (handler != null) {
 				handler.done(listed.snapshot(), "", now);
 			}
 		}
 		else if (event instanceof ServiceEvent.ListFailed failed) {
-			Outbox.ListHandler handler = this.out.takeList(failed.requestId());
+			ActionQueue.ListHandler handler = this.out.takeList(failed.requestId());
 			if (handler != null) {
 				handler.done(null, failed.reason(), now);
 			}
 		}
 		else if (event instanceof ServiceEvent.Committed committed) {
-			Outbox.Pending pending = this.out.takeCommit(committed.requestId());
+			this.fault = "";
+			ActionQueue.Pending pending = this.out.takeCommit(committed.requestId());
 			if (pending != null && committed.result().applied()) {
 				this.mirror.applied(pending.transaction(), committed.result().revision());
-				pending.handler().done(Outbox.Outcome.APPLIED, "", now);
+				pending.handler().done(ActionQueue.Outcome.APPLIED, "", now);
 			}
 			else if (pending != null) {
-				pending.handler().done(Outbox.Outcome.REFUSED, "", now);
+				pending.handler().done(ActionQueue.Outcome.REFUSED, "", now);
 			}
 		}
 		else if (event instanceof ServiceEvent.CommitFailed failed) {
-			Outbox.Pending pending = this.out.takeCommit(failed.requestId());
+			this.fault = failed.reason();
+			ActionQueue.Pending pending = this.out.takeCommit(failed.requestId());
 			if (pending != null) {
-				pending.handler().done(Outbox.Outcome.UNKNOWN, failed.reason(), now);
+				pending.handler().done(ActionQueue.Outcome.UNKNOWN, failed.reason(), now);
 			}
 		}
 	}
@@ -190,7 +240,7 @@ public final class ServiceMachine {
 			return;
 		}
 		if (!this.departure.begun()) {
-			this.out.warn("session '" + sessionId + "' is over: " + reason);
+			this.out.detail("session '" + sessionId + "' has ended: " + reason);
 		}
 		this.incarnation = null;
 		if (this.participant != null) {
@@ -208,22 +258,25 @@ public final class ServiceMachine {
 			this.participant.advance(draining, now);
 			this.controller.advance(this.participant.registered() && !draining, now);
 		}
-		this.departure.advance(this.participant, this.controller, this.incarnation, isWhole(), now);
+		this.departure.advance(this.participant, this.controller, this.incarnation, isFullySynced(), now);
 		if (this.departure.begun() && this.participant != null) {
 			this.participant.slots().advance(now);
 		}
 		look(now);
 		tellReady();
-		if (this.published != this.state.version() || this.publishedWhole != isWhole()) {
+		if (this.published != this.state.version() || this.publishedSynced != isFullySynced()
+				|| !this.publishedFault.equals(this.fault)) {
 			this.published = this.state.version();
-			this.publishedWhole = isWhole();
+			this.publishedFault = this.fault;
+			this.publishedSynced = isFullySynced();
 			this.out.add(new ServiceAction.Publish());
 		}
 	}
 
 	/**
-	 * Keeps up with what is needed: the whole service is, where somebody asked for it,
-	 * where it is planned, and where somebody is looked for to hand everything off to.
+	 * Watches the keys that are needed. The whole service is needed after a request for
+	 * it, on the controller, and while this instance looks for a participant to hand its
+	 * shards to.
 	 */
 	private void look(long now) {
 		boolean whole = this.looking || this.participant == null || this.departure.begun()
@@ -234,10 +287,13 @@ public final class ServiceMachine {
 		this.mirror.advance(this.out, now);
 	}
 
-	/** Reads what is in several keys, once all that is known of them was taken. */
+	/**
+	 * Reads documents that are split over several keys, after all their known changes
+	 * were processed.
+	 */
 	private void settle() {
 		if (this.state.settle(this.mirror.synced(), this::tellUnreadable)) {
-			this.out.notice("keys are read again: some that belong together do not fit together");
+			this.out.detail("reading keys again: some are inconsistent");
 			this.mirror.refresh();
 		}
 	}
@@ -256,7 +312,12 @@ public final class ServiceMachine {
 	}
 
 	private void changed(String key, @Nullable Entry entry) {
+		ShardCount before = this.state.count();
 		this.state.apply(key, entry);
+		if (this.state.count() != before) {
+			AskedCounts.news(before, this.state.count(), (this.participant != null) ? this.service.count() : null)
+				.forEach(this.out::notice);
+		}
 		tellUnreadable(key);
 		ServiceKeys.Path path = this.state.keys().path(key);
 		if (this.participant != null && path.kind().equals("specs")) {
@@ -267,12 +328,12 @@ public final class ServiceMachine {
 	private void tellUnreadable(String key) {
 		String unreadable = this.state.corrupt().get(key);
 		if (unreadable != null) {
-			this.out.warn("key '" + key + "' is skipped: " + unreadable);
+			this.out.warn("key '" + key + "' is ignored: " + unreadable);
 		}
 	}
 
 	private OptionalLong wake(long now) {
-		WakeUp wakeUp = new WakeUp(now);
+		NextDeadline wakeUp = new NextDeadline(now);
 		if (!this.started || this.departure.finished()) {
 			return wakeUp.get();
 		}
@@ -291,51 +352,58 @@ public final class ServiceMachine {
 	}
 
 	/**
-	 * When the machine wants to be told that time has passed.
+	 * Returns the time at which the state machine needs the next tick.
 	 * @return an instant of the monotonic clock, in nanoseconds
 	 */
 	public OptionalLong wakeUpAt() {
 		return this.wakeUpAt;
 	}
 
+	/** Returns a snapshot of the current state, which any thread may read later. */
+	ServiceSnapshot snapshot() {
+		return new ServiceSnapshot(this.service, this.state.keys(), DocumentSnapshot.of(this.state, this.fault),
+				isFullySynced());
+	}
+
 	/**
-	 * The assignment as last known. Computed when asked for.
+	 * Returns the last known assignment, computed on request.
 	 * @return the assignment
 	 */
 	public Assignment assignment() {
-		return this.descriptions.assignment();
+		return snapshot().assignment();
 	}
 
 	/**
-	 * Everything that people want to see. Computed when asked for.
+	 * Returns the description of the service, computed on request.
 	 * @return the description
 	 */
 	public ServiceDescription describe() {
-		return this.descriptions.describe();
+		return snapshot().description();
 	}
 
 	/**
-	 * Whether the whole service is known, and not only what this participant needs.
+	 * Whether the whole service is known, and not only the data that this participant
+	 * needs.
 	 * @return whether {@link #assignment()} and {@link #describe()} are complete
 	 */
-	public boolean isWhole() {
+	public boolean isFullySynced() {
 		return this.mirror.seen(this.state.keys().root());
 	}
 
 	/**
-	 * The shards that this instance was given and has added or is adding; whether one is
-	 * held at an instant, {@link Shard#held()} tells.
-	 * @return the shards
+	 * Returns the shards that this instance has added or is adding. Call
+	 * {@link Shard#held()} to check whether one is held at an instant.
+	 * @return the shards by id, which any thread may read, and which follow all changes
 	 */
-	public List<Shard> owned() {
-		return (this.participant != null) ? this.participant.slots().owned() : List.of();
+	public Map<String, Shard> owned() {
+		return (this.participant != null) ? this.participant.slots().owned() : Map.of();
 	}
 
 	/**
-	 * What was last reported to be wrong with keys of the store, by key.
+	 * The last reported defects of keys in the store, by key.
 	 * @return the reasons
 	 */
-	java.util.Map<String, String> unreadableKeys() {
+	public Map<String, String> unreadableKeys() {
 		return this.state.corrupt();
 	}
 

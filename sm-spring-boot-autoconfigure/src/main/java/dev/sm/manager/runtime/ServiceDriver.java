@@ -1,31 +1,43 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.ShardCallback;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.membership.DuplicateParticipantException;
-import dev.sm.membership.Failures;
+import dev.sm.membership.EventLoopDriver;
+import dev.sm.membership.FirstOccurrenceLogger;
 import dev.sm.membership.Incarnation;
-import dev.sm.membership.LoopDriver;
 import dev.sm.membership.MembershipListener;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Carries out what the machine of one service decides, and publishes what it knows. All
- * on the loop, except for what other threads read.
+ * Driver of one service, which executes the actions of its state machine and publishes
+ * snapshots. It runs on the event loop, except for the methods that other threads read.
  */
-final class ServiceDriver implements MembershipListener, Published.Source {
+final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipDriver.class);
 
@@ -33,43 +45,48 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 
 	private static final long WAKE_UP_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(200);
 
-	private static final int PUBLISH_PAUSE = 4;
+	/** How long handler calls wait for a thread before more threads are started. */
+	private static final long MORE_THREADS = TimeUnit.MILLISECONDS.toNanos(10);
 
-	/** How long the first who asks for the whole service waits. */
+	/** The maximum time that the first request for the whole service waits. */
 	private static final long LOOK = TimeUnit.SECONDS.toNanos(1);
 
-	private static final ShardCallback LOOKS_ON = (Noop) (shard) -> {
+	static final ShardCallback NO_HANDLER = (Noop) (shard) -> {
 	};
 
 	private final OwnershipSettings settings;
 
 	private final String service;
 
-	private final LoopDriver loop;
+	private final EventLoopDriver loop;
 
-	private final ServiceMachine machine;
+	private final OwnershipStateMachine machine;
 
 	private final StoreActions storeActions;
 
 	private final HandlerActions handlerActions;
 
-	private final LoopDriver.WakeUp wakeUp;
+	private final EventLoopDriver.WakeUp wakeUp;
 
-	private final LoopDriver.WakeUp publishing;
+	private final EventLoopDriver.WakeUp handlers;
+
+	private final Queue<ServiceEvent> inbox = new ConcurrentLinkedQueue<>();
+
+	private final AtomicBoolean called = new AtomicBoolean();
 
 	private final Consumer<String> exit;
 
 	private final Runnable changed;
 
-	private final Failures failures = new Failures(logger);
+	private final FirstOccurrenceLogger failures = new FirstOccurrenceLogger(logger);
+
+	private final RepeatedWarnings warnings = new RepeatedWarnings();
 
 	private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
 	private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-	private volatile Published published;
-
-	private volatile List<Shard> owned = List.of();
+	private volatile ServiceSnapshot published;
 
 	private final CompletableFuture<Void> whole = new CompletableFuture<>();
 
@@ -77,26 +94,25 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 
 	private volatile long lookedAt;
 
-	private boolean stale;
-
-	private long publishAt;
+	/** Whether {@link #grow()} is called soon. */
+	private volatile boolean growing;
 
 	ServiceDriver(CoordinationStore store, OwnershipSettings settings, ServiceSettings service,
-			@Nullable ShardCallback callback, Executor executor, LoopDriver loop, Consumer<String> exit,
+			@Nullable ShardCallback callback, Executor executor, EventLoopDriver loop, Consumer<String> exit,
 			Runnable changed) {
 		this.settings = settings;
 		this.service = service.service();
 		this.loop = loop;
 		this.exit = exit;
 		this.changed = changed;
-		this.machine = new ServiceMachine(settings, service, settings.participates() && callback != null, loop::now);
-		this.storeActions = new StoreActions(store, this::post);
+		this.machine = new OwnershipStateMachine(settings, service, settings.participates() && callback != null,
+				loop::now);
+		this.storeActions = new StoreActions(store, this::post, this::refused);
 		this.handlerActions = new HandlerActions(settings.participantId(), service,
-				(callback != null) ? callback : LOOKS_ON, executor, loop::now, this::post);
-		this.wakeUp = loop.wakeUp(() -> step(new ServiceEvent.Tick()));
-		this.publishing = loop.wakeUp(this::publishNow);
-		this.publishAt = loop.now();
-		this.published = Published.nothing(this.service);
+				(callback != null) ? callback : NO_HANDLER, executor, loop::now, this::post);
+		this.wakeUp = loop.wakeUp(() -> take(new ServiceEvent.Tick()));
+		this.handlers = loop.wakeUp(this::grow);
+		this.published = ServiceSnapshot.nothing(this.service);
 	}
 
 	void start() {
@@ -109,8 +125,8 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 
 	/**
 	 * Hands off all shards.
-	 * @param budget how long that may take
-	 * @return completes when that is done, or the machine has given up
+	 * @param budget the maximum time
+	 * @return completes when that is done, or the state machine has stopped trying
 	 */
 	CompletableFuture<Void> stop(Duration budget) {
 		post(new ServiceEvent.StopRequested(budget));
@@ -123,24 +139,38 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 
 	@Override
 	public void began(Incarnation incarnation) {
-		step(new ServiceEvent.SessionBegan(incarnation, System.currentTimeMillis()));
+		take(new ServiceEvent.SessionBegan(incarnation, System.currentTimeMillis()));
+	}
+
+	/**
+	 * Reports that the store has rejected the credentials. This matters during the start
+	 * only: later, the permission may come back.
+	 */
+	@Override
+	public void refused(StoreAccessException refusal) {
+		this.ready.completeExceptionally(refusal);
+	}
+
+	@Override
+	public void expired(Incarnation incarnation) {
+		this.handlerActions.expire(incarnation);
 	}
 
 	@Override
 	public void ended(Incarnation incarnation, String reason) {
 		if (!this.stopped.isDone()) {
-			step(new ServiceEvent.SessionEnded(incarnation.id(), reason));
+			take(new ServiceEvent.SessionEnded(incarnation.id(), reason));
 		}
 	}
 
 	@Override
-	public Published published() {
+	public ServiceSnapshot published() {
 		return this.published;
 	}
 
 	@Override
-	public Published whole() {
-		Published known = this.published;
+	public ServiceSnapshot whole() {
+		ServiceSnapshot known = this.published;
 		if (known.whole()) {
 			return known;
 		}
@@ -152,7 +182,7 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 			}
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			// what is known has to do
+			// the last known state has to be sufficient
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -160,7 +190,7 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 		return this.published;
 	}
 
-	/** Keeps up with the whole service from now on. */
+	/** Follows the whole service from now on. */
 	synchronized void look() {
 		if (!this.looked) {
 			this.lookedAt = this.loop.now();
@@ -169,19 +199,49 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 		}
 	}
 
+	long lateDrops() {
+		return this.handlerActions.late();
+	}
+
 	@Override
-	public List<Shard> owned() {
-		return this.owned;
+	public Map<String, Shard> owned() {
+		return this.machine.owned();
 	}
 
+	/**
+	 * Processes an event soon. While handler calls are waiting for a thread, their
+	 * results are processed together.
+	 */
 	private void post(ServiceEvent event) {
-		this.loop.execute(() -> step(event));
+		this.inbox.add(event);
+		if (event instanceof ServiceEvent.InvocationDone && this.handlerActions.isWaiting() && this.growing) {
+			return;
+		}
+		if (this.called.compareAndSet(false, true)) {
+			this.loop.execute(this::takeAll);
+		}
 	}
 
-	private void step(ServiceEvent event) {
+	private void take(ServiceEvent event) {
+		this.inbox.add(event);
+		takeAll();
+	}
+
+	private void takeAll() {
+		this.called.set(false);
+		List<ServiceEvent> events = new ArrayList<>();
+		for (ServiceEvent event = this.inbox.poll(); event != null; event = this.inbox.poll()) {
+			events.add(event);
+		}
+		if (!events.isEmpty()) {
+			step(events);
+		}
+	}
+
+	private void step(List<ServiceEvent> events) {
 		long minDelay = MIN_WAKE_UP;
 		try {
-			List<ServiceAction> actions = this.machine.on(event, this.loop.now());
+			List<ServiceAction> actions = this.machine.on(events, this.loop.now());
 			if (actions.stream().anyMatch(ServiceAction.Publish.class::isInstance)) {
 				publish();
 			}
@@ -193,6 +253,23 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 		}
 		finally {
 			this.wakeUp.set(this.machine.wakeUpAt(), minDelay);
+		}
+		if (!this.growing && this.handlerActions.isWaiting()) {
+			growLater();
+		}
+	}
+
+	private void growLater() {
+		this.growing = true;
+		this.handlers.set(OptionalLong.of(this.loop.now() + MORE_THREADS), 0);
+	}
+
+	private void grow() {
+		this.growing = false;
+		boolean waiting = this.handlerActions.grow();
+		takeAll();
+		if (waiting && !this.growing) {
+			growLater();
 		}
 	}
 
@@ -214,7 +291,7 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 			log(notify);
 		}
 		else if (action instanceof ServiceAction.Ready) {
-			publishNow();
+			publish();
 			this.ready.complete(null);
 		}
 		else if (action instanceof ServiceAction.Duplicate) {
@@ -230,42 +307,20 @@ final class ServiceDriver implements MembershipListener, Published.Source {
 	}
 
 	private void log(ServiceAction.Notify notify) {
-		if (notify.warning()) {
-			logger.warn("Service '{}', participant '{}': {}", this.service, this.settings.participantId(),
-					notify.message());
-		}
-		else {
-			logger.info("Service '{}', participant '{}': {}", this.service, this.settings.participantId(),
-					notify.message());
-		}
+		boolean repeated = notify.warning() && !this.warnings.isFirst(notify.message(), this.loop.now());
+		logger.atLevel(repeated ? Level.DEBUG : notify.level())
+			.log("Service '{}', participant '{}': {}", this.service, this.settings.participantId(), notify.message());
 	}
 
-	/**
-	 * What is owned is there before a handler can ask for it. The rest costs time in
-	 * proportion to the number of shards, so that it is computed once for all events that
-	 * are waiting, and takes only a part of the loop's time.
-	 */
 	private void publish() {
-		this.owned = List.copyOf(this.machine.owned());
-		if (!this.stale) {
-			this.stale = true;
-			this.publishing.set(OptionalLong.of(this.publishAt), 0);
-		}
-	}
-
-	private void publishNow() {
-		long before = this.loop.now();
-		this.stale = false;
-		this.published = Published.of(this.machine);
+		this.published = this.machine.snapshot();
 		if (this.published.whole() && this.looked) {
 			this.whole.complete(null);
 		}
 		this.changed.run();
-		long after = this.loop.now();
-		this.publishAt = after + PUBLISH_PAUSE * (after - before);
 	}
 
-	/** A handler that does nothing. */
+	/** Callback that does nothing. */
 	private interface Noop extends ShardCallback {
 
 		@Override

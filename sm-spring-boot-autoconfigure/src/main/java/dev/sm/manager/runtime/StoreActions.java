@@ -1,19 +1,23 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
-import dev.sm.membership.Requests;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
+import dev.sm.membership.StoreFutures;
 
 /**
- * Carries out what a machine wants of the coordination store, without waiting. Answers
- * are posted. To be used on the loop only.
+ * Executor of the state machine's actions for the coordination store. It never blocks,
+ * and posts the responses as events. To be used on the event loop only.
  */
 final class StoreActions {
 
@@ -21,15 +25,23 @@ final class StoreActions {
 
 	private final Consumer<ServiceEvent> post;
 
+	private final Consumer<StoreAccessException> refused;
+
 	private final Map<Long, Watch> watches = new HashMap<>();
 
-	StoreActions(CoordinationStore store, Consumer<ServiceEvent> post) {
+	/**
+	 * Creates an executor.
+	 * @param post receives the responses
+	 * @param refused receives errors that retries cannot fix
+	 */
+	StoreActions(CoordinationStore store, Consumer<ServiceEvent> post, Consumer<StoreAccessException> refused) {
 		this.store = store;
 		this.post = post;
+		this.refused = refused;
 	}
 
 	/**
-	 * Carries out an action.
+	 * Executes an action.
 	 * @param action the action
 	 * @return whether it was one for the store
 	 */
@@ -57,17 +69,24 @@ final class StoreActions {
 	}
 
 	private void list(ServiceAction.ListKeys action) {
-		Requests.send(() -> this.store.list(action.prefix()))
+		StoreFutures.send(() -> this.store.list(action.prefix()))
 			.whenComplete((snapshot, error) -> this.post
 				.accept((error == null) ? new ServiceEvent.Listed(action.requestId(), snapshot)
-						: new ServiceEvent.ListFailed(action.requestId(), Requests.reason(error))));
+						: new ServiceEvent.ListFailed(action.requestId(), reason(error))));
 	}
 
 	private void commit(ServiceAction.Commit action) {
-		Requests.send(() -> this.store.commit(action.transaction()))
+		StoreFutures.send(() -> this.store.commit(action.transaction()))
 			.whenComplete((result, error) -> this.post
 				.accept((error == null) ? new ServiceEvent.Committed(action.requestId(), result)
-						: new ServiceEvent.CommitFailed(action.requestId(), Requests.reason(error))));
+						: new ServiceEvent.CommitFailed(action.requestId(), reason(error))));
+	}
+
+	private String reason(Throwable error) {
+		if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
+			this.refused.accept(refusal);
+		}
+		return StoreFutures.reason(error);
 	}
 
 	private void watch(ServiceAction.Watch action) {
@@ -76,7 +95,7 @@ final class StoreActions {
 			this.watches.put(action.watchId(), watch);
 		}
 		catch (RuntimeException ex) {
-			this.post.accept(new ServiceEvent.Gap(action.watchId(), Requests.reason(ex)));
+			this.post.accept(new ServiceEvent.Gap(action.watchId(), StoreFutures.reason(ex)));
 		}
 	}
 
@@ -88,7 +107,7 @@ final class StoreActions {
 	}
 
 	/**
-	 * Posts what a watch tells.
+	 * Watch listener that posts changes as events.
 	 */
 	private final class Listener implements WatchListener {
 

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -8,14 +8,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import dev.sm.concurrent.Futures;
+import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
-import dev.sm.membership.Requests;
+import dev.sm.membership.StoreFutures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for answers of the store until one deadline. Not thread-safe; one per wish.
+ * Common deadline for the store requests of one operation. Not thread-safe.
  */
-final class StoreCalls {
+final class StoreRequestDeadline {
 
 	private final LongSupplier clock;
 
@@ -25,7 +27,7 @@ final class StoreCalls {
 
 	private final String wish;
 
-	StoreCalls(LongSupplier clock, Duration timeout, String wish) {
+	StoreRequestDeadline(LongSupplier clock, Duration timeout, String wish) {
 		this.clock = clock;
 		this.timeout = timeout;
 		this.deadline = clock.getAsLong() + timeout.toNanos();
@@ -34,15 +36,15 @@ final class StoreCalls {
 
 	<T extends @Nullable Object> T await(Supplier<CompletionStage<T>> request) {
 		try {
-			return Requests.send(request)
+			return StoreFutures.send(request)
 				.toCompletableFuture()
 				.get(Math.max(this.deadline - this.clock.getAsLong(), 0), TimeUnit.NANOSECONDS);
 		}
 		catch (ExecutionException ex) {
-			throw unavailable(Requests.reason(ex), Requests.cause(ex));
+			throw unavailable(StoreFutures.reason(ex), Futures.unwrap(ex));
 		}
 		catch (TimeoutException ex) {
-			throw unavailable("the coordination store did not answer within " + this.timeout.toMillis() + " ms", ex);
+			throw unavailable("the coordination store did not respond within " + this.timeout.toMillis() + " ms", ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -52,12 +54,12 @@ final class StoreCalls {
 
 	ShardManagerException changedMeanwhile() {
 		return new ShardManagerException(Kind.CONFLICT,
-				"could not " + this.wish + ": what it depends on kept changing; ask again");
+				"could not " + this.wish + ": the data kept changing. Try again");
 	}
 
 	private ShardManagerException unavailable(String reason, Throwable cause) {
 		return new ShardManagerException(Kind.UNAVAILABLE,
-				"could not " + this.wish + ", which may have been done or not: " + reason, cause);
+				"could not " + this.wish + ". It may have happened anyway: " + reason, cause);
 	}
 
 }

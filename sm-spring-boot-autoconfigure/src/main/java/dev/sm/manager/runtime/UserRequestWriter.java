@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.time.Duration;
 import java.util.function.Function;
@@ -7,16 +7,24 @@ import java.util.function.LongSupplier;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
+import dev.sm.manager.document.CorruptDocumentException;
+import dev.sm.manager.document.Registration;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.UserRequests;
+import dev.sm.shard.EncodedId;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts what people ask for into the store. Every wish reads what it depends on and is
- * committed only if that is unchanged, so that no answer speaks of a state that was
- * overtaken. Thread-safe; blocks its caller until the store has answered.
+ * Writer of operators' requests to the coordination store. Each transaction compares the
+ * data that the request was checked against, so a stale check never takes effect.
+ * Thread-safe. Blocks its caller until the store has responded.
  */
-final class WishWriter {
+final class UserRequestWriter {
 
 	private static final int ATTEMPTS = 8;
 
@@ -32,13 +40,20 @@ final class WishWriter {
 
 	private final LongSupplier clock;
 
-	WishWriter(CoordinationStore store, OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
+	UserRequestWriter(CoordinationStore store, OwnershipSettings settings, ServiceSettings service,
+			LongSupplier clock) {
 		this.store = store;
 		this.service = service.service();
 		this.keys = ServiceKeys.of(settings.prefix(), service.service());
 		this.fixed = new FixedShardIds(service.count());
 		this.timeout = settings.requestTimeout();
 		this.clock = clock;
+	}
+
+	/** Writes many specs at once. */
+	SpecBatchWriter batch() {
+		return new SpecBatchWriter(this.store, this.keys, this.fixed, () -> new StoreRequestDeadline(this.clock,
+				this.timeout, "write the shards of service '" + this.service + "'"));
 	}
 
 	void add(ShardSpec spec) {
@@ -48,21 +63,23 @@ final class WishWriter {
 			}
 			return Transaction.builder()
 				.ifAbsent(this.keys.spec(spec.id()))
-				.put(this.keys.spec(spec.id()), Wishes.spec(spec));
+				.put(this.keys.spec(spec.id()), UserRequests.spec(spec));
 		});
 	}
 
 	void update(ShardSpec spec) {
 		write("update shard '" + spec.id() + "'", (calls) -> {
 			String key = this.keys.spec(spec.id());
-			return Transaction.builder().ifUnchanged(key, specRevision(calls, spec.id())).put(key, Wishes.spec(spec));
+			return Transaction.builder()
+				.ifUnchanged(key, specRevision(calls, spec.id()))
+				.put(key, UserRequests.spec(spec));
 		});
 	}
 
 	void remove(String shardId) {
 		if (this.fixed.contains(shardId)) {
 			throw conflict(shard(shardId) + " is one of " + this.fixed.count()
-					+ " fixed shards and cannot be removed; 'count' says how many there are");
+					+ " fixed shards and cannot be removed; 'count' defines their number");
 		}
 		write("remove shard '" + shardId + "'",
 				(calls) -> Transaction.builder()
@@ -84,7 +101,7 @@ final class WishWriter {
 				.ifUnchanged(specKey(shardId), revision(spec))
 				.ifUnchanged(participant.key(), participant.revision())
 				.ifAbsent(this.keys.drain(participantId))
-				.put(this.keys.move(shardId), Wishes.move(participantId));
+				.put(this.keys.move(shardId), UserRequests.move(participantId));
 		});
 	}
 
@@ -93,7 +110,7 @@ final class WishWriter {
 			Entry participant = participant(calls, participantId);
 			return Transaction.builder()
 				.ifUnchanged(participant.key(), participant.revision())
-				.put(this.keys.drain(participantId), Wishes.drain());
+				.put(this.keys.drain(participantId), UserRequests.drain());
 		});
 	}
 
@@ -113,12 +130,13 @@ final class WishWriter {
 			long revision = specRevision(calls, shardId);
 			return Transaction.builder()
 				.ifUnchanged(specKey(shardId), revision)
-				.put(this.keys.resume(shardId), Wishes.resume());
+				.put(this.keys.resume(shardId), UserRequests.resume());
 		});
 	}
 
-	private void write(String wish, Function<StoreCalls, Transaction.@Nullable Builder> attempt) {
-		StoreCalls calls = new StoreCalls(this.clock, this.timeout, wish + " of service '" + this.service + "'");
+	private void write(String wish, Function<StoreRequestDeadline, Transaction.@Nullable Builder> attempt) {
+		StoreRequestDeadline calls = new StoreRequestDeadline(this.clock, this.timeout,
+				wish + " of service '" + this.service + "'");
 		try {
 			for (int i = 0; i < ATTEMPTS; i++) {
 				Transaction.Builder transaction = attempt.apply(calls);
@@ -129,18 +147,18 @@ final class WishWriter {
 		}
 		catch (CorruptDocumentException ex) {
 			throw new ShardManagerException(Kind.CONFLICT,
-					"could not " + wish + ": what the store has for it cannot be read: " + ex.getMessage(), ex);
+					"could not " + wish + ": cannot read the stored data: " + ex.getMessage(), ex);
 		}
 		throw calls.changedMeanwhile();
 	}
 
-	private void checkMayOwn(StoreCalls calls, String shardId, @Nullable Entry spec, String participantId,
+	private void checkMayOwn(StoreRequestDeadline calls, String shardId, @Nullable Entry spec, String participantId,
 			Entry participant) {
 		if (get(calls, this.keys.drain(participantId)) != null) {
 			throw conflict("participant '" + participantId + "' of service '" + this.service
 					+ "' is draining; resume it first");
 		}
-		ShardSpec wanted = (spec != null) ? Wishes.readSpec(shardId, spec.value()) : ShardSpec.of(shardId);
+		ShardSpec wanted = (spec != null) ? UserRequests.readSpec(shardId, spec.value()) : ShardSpec.of(shardId);
 		String reason = Eligibility.reasonAgainst(wanted,
 				Registration.decode(participant.value()).participant(participantId, false));
 		if (reason != null) {
@@ -149,12 +167,12 @@ final class WishWriter {
 	}
 
 	/**
-	 * The revision of a shard's spec.
-	 * @param calls asks the store
+	 * Returns the revision of a shard's spec.
+	 * @param calls sends the requests to the store
 	 * @param shardId the shard
 	 * @return the revision; 0 for a fixed shard without a spec of its own
 	 */
-	private long specRevision(StoreCalls calls, String shardId) {
+	private long specRevision(StoreRequestDeadline calls, String shardId) {
 		Entry spec = get(calls, specKey(shardId));
 		if (spec == null && !this.fixed.contains(shardId)) {
 			throw noShard(shardId);
@@ -162,7 +180,7 @@ final class WishWriter {
 		return revision(spec);
 	}
 
-	private Entry participant(StoreCalls calls, String participantId) {
+	private Entry participant(StoreRequestDeadline calls, String participantId) {
 		Entry entry = get(calls, participantKey(participantId, this.keys::participant));
 		if (entry == null) {
 			throw noParticipant(participantId);
@@ -188,7 +206,7 @@ final class WishWriter {
 		}
 	}
 
-	private @Nullable Entry get(StoreCalls calls, String key) {
+	private @Nullable Entry get(StoreRequestDeadline calls, String key) {
 		return calls.await(() -> this.store.get(key));
 	}
 
@@ -197,7 +215,7 @@ final class WishWriter {
 	}
 
 	private String shard(String shardId) {
-		return "shard '" + shardId + "' of service '" + this.service + "'";
+		return "shard '" + EncodedId.decode(shardId) + "' of service '" + this.service + "'";
 	}
 
 	private ShardManagerException noShard(String shardId) {

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,11 +8,13 @@ import java.util.Map;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
- * What a machine wants done, and who waits for which answer.
+ * Queue of the actions that a state machine requests, with the handlers of their
+ * responses.
  */
-final class Outbox {
+public final class ActionQueue {
 
 	private final Map<Long, Pending> commits = new HashMap<>();
 
@@ -22,81 +24,86 @@ final class Outbox {
 
 	private long lastId;
 
-	long nextId() {
+	public long nextId() {
 		return ++this.lastId;
 	}
 
-	void add(ServiceAction action) {
+	public void add(ServiceAction action) {
 		this.actions.add(action);
 	}
 
-	void notice(String message) {
-		add(new ServiceAction.Notify(message, false));
+	public void notice(String message) {
+		add(new ServiceAction.Notify(message, Level.INFO));
 	}
 
-	void warn(String message) {
-		add(new ServiceAction.Notify(message, true));
+	/** Logs a message for debugging sm itself. */
+	public void detail(String message) {
+		add(new ServiceAction.Notify(message, Level.DEBUG));
 	}
 
-	void commit(Transaction transaction, CommitHandler handler) {
+	public void warn(String message) {
+		add(new ServiceAction.Notify(message, Level.WARN));
+	}
+
+	public void commit(Transaction transaction, CommitHandler handler) {
 		long id = nextId();
 		this.commits.put(id, new Pending(transaction, handler));
 		add(new ServiceAction.Commit(id, transaction));
 	}
 
-	void list(String prefix, ListHandler handler) {
+	public void list(String prefix, ListHandler handler) {
 		long id = nextId();
 		this.lists.put(id, handler);
 		add(new ServiceAction.ListKeys(id, prefix));
 	}
 
-	@Nullable Pending takeCommit(long id) {
+	public @Nullable Pending takeCommit(long id) {
 		return this.commits.remove(id);
 	}
 
-	@Nullable ListHandler takeList(long id) {
+	public @Nullable ListHandler takeList(long id) {
 		return this.lists.remove(id);
 	}
 
-	List<ServiceAction> drain() {
+	public List<ServiceAction> drain() {
 		List<ServiceAction> drained = List.copyOf(this.actions);
 		this.actions = new ArrayList<>();
 		return drained;
 	}
 
-	/** A transaction without an answer yet. */
-	record Pending(Transaction transaction, CommitHandler handler) {
+	/** Transaction without a response yet. */
+	public record Pending(Transaction transaction, CommitHandler handler) {
 
 	}
 
-	/** Waits for what becomes of a transaction. */
-	interface CommitHandler {
+	/** Callback for the outcome of a transaction. */
+	public interface CommitHandler {
 
 		/**
-		 * What became of it.
-		 * @param outcome applied, refused or unknown
-		 * @param reason why, for people; {@code ""} if the store answered
+		 * Called with the outcome.
+		 * @param outcome applied, rejected or unknown
+		 * @param reason the reason, for messages; {@code ""} if the store responded
 		 * @param now the time
 		 */
 		void done(Outcome outcome, String reason, long now);
 
 	}
 
-	/** Waits for a list. */
-	interface ListHandler {
+	/** Callback for the result of a list request. */
+	public interface ListHandler {
 
 		/**
-		 * What was read.
-		 * @param snapshot the keys, or {@code null} if there was no answer
-		 * @param reason why there was none
+		 * Called with the result.
+		 * @param snapshot the keys, or {@code null} if the request failed
+		 * @param reason the reason of the failure
 		 * @param now the time
 		 */
 		void done(@Nullable Snapshot snapshot, String reason, long now);
 
 	}
 
-	/** What became of a transaction. */
-	enum Outcome {
+	/** Outcome of a transaction. */
+	public enum Outcome {
 
 		APPLIED, REFUSED, UNKNOWN
 

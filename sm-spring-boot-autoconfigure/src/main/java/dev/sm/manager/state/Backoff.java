@@ -1,11 +1,11 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.time.Duration;
 
 /**
- * When to try again: the delay doubles from 100 ms to 5 s.
+ * Exponential backoff for retries, with delays from 100 ms to 5 s.
  */
-final class Backoff {
+public final class Backoff {
 
 	private static final long BASE = Duration.ofMillis(100).toNanos();
 
@@ -15,20 +15,20 @@ final class Backoff {
 
 	private long until;
 
-	void failed(long now) {
+	public void failed(long now) {
 		this.until = now + Math.min(CAP, BASE << Math.min(this.failures, 10));
 		this.failures++;
 	}
 
-	void succeeded() {
+	public void succeeded() {
 		this.failures = 0;
 	}
 
-	boolean waiting(long now) {
+	public boolean waiting(long now) {
 		return this.failures > 0 && now - this.until < 0;
 	}
 
-	void wake(WakeUp wakeUp, long now) {
+	public void wake(NextDeadline wakeUp, long now) {
 		if (waiting(now)) {
 			wakeUp.at(this.until);
 		}

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -6,17 +6,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 import dev.sm.coordination.Entry;
+import dev.sm.manager.document.ChunkHead;
+import dev.sm.manager.document.CorruptDocumentException;
+import dev.sm.manager.document.StoredChunks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the keys of one document: its head, if it has chunks, and chunks,
- * listed or not.
+ * Known keys of one document: its head, if it is split, and its chunks, including those
+ * that the head does not list.
  */
 final class ChunkedDocument {
 
 	private final Map<String, Chunk> chunks = new TreeMap<>();
+
+	/** The chunks that the head lists. */
+	private List<Chunk> parts = List.of();
 
 	private @Nullable Entry head;
 
@@ -42,12 +50,15 @@ final class ChunkedDocument {
 		}
 	}
 
+	/** Updates a chunk. One whose text is unchanged is not parsed again. */
 	void chunk(String name, @Nullable Entry entry) {
-		if (entry != null) {
-			this.chunks.put(name, new Chunk(entry.value()));
-		}
-		else {
+		if (entry == null) {
 			this.chunks.remove(name);
+			return;
+		}
+		Chunk known = this.chunks.get(name);
+		if (known == null || !known.text.equals(entry.value())) {
+			this.chunks.put(name, new Chunk(entry.value()));
 		}
 	}
 
@@ -60,26 +71,58 @@ final class ChunkedDocument {
 	}
 
 	/**
-	 * Puts the document together.
-	 * @return the head, with the text that the document would have in one key
-	 * @throws CorruptDocumentException if that cannot be done
+	 * Checks that all chunks are present.
+	 * @return the head
+	 * @throws CorruptDocumentException if a chunk is missing
 	 */
-	Entry document(Rules rules) {
+	Entry check(SafetyInvariants rules) {
 		Entry head = this.head;
 		ChunkHead read = this.read;
 		if (head == null || read == null) {
 			throw new CorruptDocumentException(this.fault);
 		}
-		List<String> texts = new ArrayList<>();
+		this.parts = new ArrayList<>();
 		read.hashes().forEach((name, hash) -> {
 			if (!hash.isEmpty()) {
-				texts.add(text(name, hash, rules));
+				this.parts.add(chunk(name, hash, rules));
 			}
 		});
-		return new Entry(head.key(), read.document(texts), head.revision(), head.sessionId());
+		return head;
 	}
 
-	private String text(String name, String hash, Rules rules) {
+	/**
+	 * Reads a document from one key, or from several.
+	 * @param text the text of its key
+	 * @param chunks its chunks, if it has some
+	 */
+	static <T> T read(String text, @Nullable ChunkedDocument chunks, Class<T> type, Function<String, T> decode,
+			BiFunction<T, List<T>, T> together) {
+		return (chunks != null) ? chunks.read(type, decode, together) : decode.apply(text);
+	}
+
+	/**
+	 * Reads the document, after it was checked. Unchanged chunks are not parsed again.
+	 * @param type the type of the document
+	 * @param decode parses a text as it would be in one key
+	 * @param together joins the parts of a document
+	 */
+	<T> T read(Class<T> type, Function<String, T> decode, BiFunction<T, List<T>, T> together) {
+		ChunkHead read = this.read;
+		if (read == null) {
+			throw new CorruptDocumentException(this.fault);
+		}
+		String first = read.document(List.of());
+		List<T> parts = new ArrayList<>();
+		for (Chunk part : this.parts) {
+			Object known = part.document;
+			T document = type.isInstance(known) ? type.cast(known) : decode.apply(read.document(List.of(part.text)));
+			part.document = document;
+			parts.add(document);
+		}
+		return together.apply(decode.apply(first), parts);
+	}
+
+	private Chunk chunk(String name, String hash, SafetyInvariants rules) {
 		Chunk chunk = this.chunks.get(name);
 		if (chunk == null) {
 			throw new CorruptDocumentException("its chunk '" + name + "' is missing");
@@ -87,12 +130,12 @@ final class ChunkedDocument {
 		if (!ChunkHead.isChunk(chunk.text) || !rules.matches(chunk.hash(), hash)) {
 			throw new CorruptDocumentException("its chunk '" + name + "' is not the one that it lists");
 		}
-		return chunk.text;
+		return chunk;
 	}
 
 	/**
-	 * Whether keys have to be read again before a fault is believed.
-	 * @return whether it is the first time that it is met
+	 * Whether keys have to be read again to confirm a defect.
+	 * @return whether the defect is new
 	 */
 	boolean doubts(String fault) {
 		String met = met(fault);
@@ -101,7 +144,10 @@ final class ChunkedDocument {
 		return first;
 	}
 
-	/** Whether a fault is known to be one, and not news that are still to come. */
+	/**
+	 * Whether a defect is confirmed, and not caused by a watch event that is still
+	 * outstanding.
+	 */
 	boolean isJudged(String fault) {
 		return met(fault).equals(this.verdict);
 	}
@@ -120,7 +166,11 @@ final class ChunkedDocument {
 
 	StoredChunks stored() {
 		Map<String, String> texts = new HashMap<>();
-		this.chunks.forEach((name, chunk) -> texts.put(name, chunk.text));
+		this.chunks.forEach((name, chunk) -> {
+			if (chunk.hash().equals(hashes().get(name))) {
+				texts.put(name, chunk.text);
+			}
+		});
 		return new StoredChunks((this.head != null) ? this.head.revision() : 0, hashes(), texts);
 	}
 
@@ -135,12 +185,15 @@ final class ChunkedDocument {
 		return (this.read != null) ? this.read.hashes() : StoredChunks.NONE.hashes();
 	}
 
-	/** One chunk as it is stored. */
+	/** Chunk as it is stored. */
 	private static final class Chunk {
 
 		private final String text;
 
 		private @Nullable String hash;
+
+		/** The part of the document that its lines contain. */
+		private @Nullable Object document;
 
 		private Chunk(String text) {
 			this.text = text;

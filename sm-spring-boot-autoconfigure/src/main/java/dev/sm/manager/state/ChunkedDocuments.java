@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.util.List;
 import java.util.Map;
@@ -6,34 +6,36 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 import dev.sm.coordination.Entry;
+import dev.sm.manager.document.ChunkHead;
+import dev.sm.manager.document.CorruptDocumentException;
+import dev.sm.manager.document.StoredChunks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that are in several keys, put together once all that has become known has
- * been taken. A chunk that is not what the head says can only be a stranger's doing, or
- * news that are still to come: so all keys are read again, and only if that does not
- * help, the document cannot be read.
+ * Reader of documents that are split over several keys, once all known changes were
+ * processed. If a chunk does not match its head, a foreign client has changed it, or
+ * watch events are outstanding. So all keys are read again, and only if the defect
+ * persists, the document counts as unreadable.
  */
-final class ChunkedDocuments {
+public final class ChunkedDocuments {
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private final Map<String, ChunkedDocument> documents = new TreeMap<>();
 
 	private final Set<String> unsettled = new TreeSet<>();
 
-	ChunkedDocuments(Rules rules) {
+	ChunkedDocuments(SafetyInvariants rules) {
 		this.rules = rules;
 	}
 
 	/**
-	 * Takes the change of a key.
-	 * @param key the key of a document, or of a chunk of one
-	 * @param name the last segments of the key: one, or the name of a chunk as well
-	 * @return whether it belongs to chunks, which are read when all is settled
+	 * Processes the change of a key.
+	 * @param key the key of a document, or of one of its chunks
+	 * @param name the last segments of the key: one, or also the name of a chunk
+	 * @return whether it belongs to a split document, which {@link #settle} reads later
 	 */
 	boolean take(String key, String name, @Nullable Entry entry) {
 		int slash = name.indexOf('/');
@@ -77,18 +79,18 @@ final class ChunkedDocuments {
 	}
 
 	/**
-	 * Puts together what has changed.
-	 * @param synced whether nothing is known to be missing
-	 * @param readable takes a head with the text that its document would have in one key
-	 * @param unreadable takes a head whose document cannot be read, and why
+	 * Reads the documents that have changed.
+	 * @param synced whether no change is known to be missing
+	 * @param readable receives the head and the chunks of each readable document
+	 * @param unreadable receives the head of each unreadable document, and the reason
 	 * @return whether all keys have to be read again
 	 */
-	boolean settle(boolean synced, Consumer<Entry> readable, BiConsumer<Entry, String> unreadable) {
+	boolean settle(boolean synced, BiConsumer<Entry, ChunkedDocument> readable, BiConsumer<Entry, String> unreadable) {
 		boolean again = false;
 		for (String key : List.copyOf(this.unsettled)) {
 			ChunkedDocument document = document(key);
 			try {
-				readable.accept(document.document(this.rules));
+				readable.accept(document.check(this.rules), document);
 				this.unsettled.remove(key);
 			}
 			catch (CorruptDocumentException ex) {
@@ -107,14 +109,14 @@ final class ChunkedDocuments {
 		return again;
 	}
 
-	/** What is stored of the chunks of a document. */
+	/** The stored chunks of a document. */
 	StoredChunks stored(String key) {
 		ChunkedDocument document = this.documents.get(key);
 		return (document != null) ? document.stored() : StoredChunks.NONE;
 	}
 
 	/** The names of chunks that no head lists, by the key of the head. */
-	Map<String, List<String>> unlisted() {
+	public Map<String, List<String>> unlisted() {
 		Map<String, List<String>> unlisted = new TreeMap<>();
 		this.documents.forEach((key, document) -> {
 			List<String> names = this.unsettled.contains(key) ? List.of() : document.unlisted();

@@ -1,12 +1,12 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.util.OptionalLong;
 
 /**
- * The earliest of some instants of the monotonic clock, which may overflow. Instants that
- * have come already do not count: they were acted upon.
+ * Earliest of several deadlines on the monotonic clock, which may overflow. Deadlines in
+ * the past do not count, because they were processed already.
  */
-final class WakeUp {
+public final class NextDeadline {
 
 	private final long now;
 
@@ -14,11 +14,11 @@ final class WakeUp {
 
 	private long at;
 
-	WakeUp(long now) {
+	public NextDeadline(long now) {
 		this.now = now;
 	}
 
-	void at(long instant) {
+	public void at(long instant) {
 		if (instant - this.now <= 0) {
 			return;
 		}
@@ -28,7 +28,7 @@ final class WakeUp {
 		}
 	}
 
-	OptionalLong get() {
+	public OptionalLong get() {
 		return this.set ? OptionalLong.of(this.at) : OptionalLong.empty();
 	}
 

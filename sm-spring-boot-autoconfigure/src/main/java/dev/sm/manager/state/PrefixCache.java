@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,12 +16,12 @@ import dev.sm.coordination.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this instance knows of the keys below one prefix: a list and then a watch from the
- * list's revision on, again after every gap. What it wrote itself is known as soon as the
- * write was answered, unless the watch was quicker; the watch's older news of the same
- * keys are then skipped. So no key ever goes back to an earlier state.
+ * Cache of all keys below one prefix. It lists them, then watches them from the revision
+ * of the list on, and lists again after every gap. Own writes are visible as soon as the
+ * store has confirmed them, unless the watch was faster. Older watch events for the same
+ * keys are skipped, so no key ever goes back to an earlier state.
  */
-final class MirroredPrefix {
+final class PrefixCache {
 
 	private final String prefix;
 
@@ -48,16 +48,16 @@ final class MirroredPrefix {
 	private long watchId;
 
 	/**
-	 * Begins with what is known already.
-	 * @param known keys below the prefix that others have told the listener of
+	 * Creates a cache with known keys.
+	 * @param known keys below the prefix that the listener knows already
 	 */
-	MirroredPrefix(String prefix, Set<String> known, BiConsumer<String, @Nullable Entry> listener) {
+	PrefixCache(String prefix, Set<String> known, BiConsumer<String, @Nullable Entry> listener) {
 		this.prefix = prefix;
 		this.listener = listener;
 		known.stream().filter((key) -> Keys.covers(prefix, key)).forEach(this.known::add);
 	}
 
-	/** Whether nothing is known to be missing. */
+	/** Whether no change is known to be missing. */
 	boolean synced() {
 		return this.synced && !this.stale;
 	}
@@ -79,7 +79,7 @@ final class MirroredPrefix {
 		this.stale = true;
 	}
 
-	void advance(Outbox out, long now) {
+	void advance(ActionQueue out, long now) {
 		if (this.listing || synced() || this.backoff.waiting(now)) {
 			return;
 		}
@@ -91,14 +91,14 @@ final class MirroredPrefix {
 		out.list(this.prefix, (snapshot, reason, at) -> listed(out, snapshot, reason, at));
 	}
 
-	private void listed(Outbox out, @Nullable Snapshot snapshot, String reason, long now) {
+	private void listed(ActionQueue out, @Nullable Snapshot snapshot, String reason, long now) {
 		if (this.closed) {
 			return;
 		}
 		this.listing = false;
 		if (snapshot == null) {
 			this.backoff.failed(now);
-			out.notice("keys could not be read, will be tried again: " + reason);
+			out.detail("could not read keys. Retrying: " + reason);
 			return;
 		}
 		this.backoff.succeeded();
@@ -128,17 +128,17 @@ final class MirroredPrefix {
 		events.forEach((event) -> change(event.key(), event.revision(), event.entry()));
 	}
 
-	void gap(Outbox out, String reason, long now) {
-		out.notice("changes may have been missed, keys are read again: " + reason);
+	void gap(ActionQueue out, String reason, long now) {
+		out.detail("changes may have been missed. Reading all keys again: " + reason);
 		this.watchId = 0;
 		this.synced = false;
 		this.backoff.failed(now);
 	}
 
 	/**
-	 * Takes what this instance has written.
-	 * @param transaction what was applied
-	 * @param revision at which revision
+	 * Applies a transaction of this instance.
+	 * @param transaction the applied transaction
+	 * @param revision its revision
 	 */
 	void applied(Transaction transaction, long revision) {
 		if (revision <= this.seenRevision) {
@@ -161,6 +161,10 @@ final class MirroredPrefix {
 				return;
 			}
 			this.written.remove(key);
+			if (revision == own) {
+				// it was taken when the write was answered
+				return;
+			}
 		}
 		if (entry != null) {
 			this.known.add(key);
@@ -171,20 +175,20 @@ final class MirroredPrefix {
 		this.listener.accept(key, entry);
 	}
 
-	/** Ends the watch; what is known stays as it is. */
-	void close(Outbox out) {
+	/** Ends the watch; the cached keys stay. */
+	void close(ActionQueue out) {
 		this.closed = true;
 		unwatch(out);
 	}
 
-	private void unwatch(Outbox out) {
+	private void unwatch(ActionQueue out) {
 		if (this.watchId != 0) {
 			out.add(new ServiceAction.Unwatch(this.watchId));
 			this.watchId = 0;
 		}
 	}
 
-	void wake(WakeUp wakeUp, long now) {
+	void wake(NextDeadline wakeUp, long now) {
 		this.backoff.wake(wakeUp, now);
 	}
 

@@ -1,17 +1,19 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.util.List;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.runtime.OwnershipStateMachine;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
- * What the machine of a service wants done.
+ * Action that the state machine of a service requests from its driver.
  */
 public sealed interface ServiceAction {
 
-	/** The calls that a shard's handler gets. */
+	/** Kind of a call of a shard's handler. */
 	enum Call {
 
 		/** The shard will be owned soon. */
@@ -20,19 +22,22 @@ public sealed interface ServiceAction {
 		/** The shard is owned. */
 		ADD,
 
-		/** The shard stops being owned. */
+		/** The shard is no longer owned. */
 		DROP,
 
-		/** The shard was prepared, and will not be owned or kept a copy of any longer. */
-		DISCARD
+		/** The shard was prepared, and will neither be owned nor copied here. */
+		DISCARD,
+
+		/** The handoff state of a dropped shard has no next owner. */
+		KEEP
 
 	}
 
 	/**
-	 * List all keys of a prefix; answer with {@link ServiceEvent.Listed} or
+	 * Request to list all keys of a prefix, answered with {@link ServiceEvent.Listed} or
 	 * {@link ServiceEvent.ListFailed}.
 	 *
-	 * @param requestId to be named in the answer
+	 * @param requestId the id for the response
 	 * @param prefix the prefix
 	 */
 	record ListKeys(long requestId, String prefix) implements ServiceAction {
@@ -40,10 +45,10 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * Commit a transaction; answer with {@link ServiceEvent.Committed} or, whatever the
-	 * failure, {@link ServiceEvent.CommitFailed}.
+	 * Request to commit a transaction, answered with {@link ServiceEvent.Committed} or,
+	 * after any failure, {@link ServiceEvent.CommitFailed}.
 	 *
-	 * @param requestId to be named in the answer
+	 * @param requestId the id for the response
 	 * @param transaction the transaction
 	 */
 	record Commit(long requestId, Transaction transaction) implements ServiceAction {
@@ -51,9 +56,10 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * Watch a prefix; tell {@link ServiceEvent.Watched} and {@link ServiceEvent.Gap}.
+	 * Request to watch a prefix, answered with {@link ServiceEvent.Watched} and
+	 * {@link ServiceEvent.Gap}.
 	 *
-	 * @param watchId to be named in what is told
+	 * @param watchId the id for the events of the watch
 	 * @param prefix the prefix
 	 * @param afterRevision the revision that is known already
 	 */
@@ -62,7 +68,7 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * Close a watch.
+	 * Request to close a watch.
 	 *
 	 * @param watchId the watch
 	 */
@@ -71,36 +77,36 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * Call the handler, off the driver's thread; answer with
-	 * {@link ServiceEvent.InvocationDone} when it has returned, however late. There is at
-	 * most one invocation of a shard at a time.
+	 * Request to call the handler, answered with {@link ServiceEvent.InvocationDone} when
+	 * it has returned, however late. Each shard has at most one call at a time.
 	 *
-	 * @param invocationId to be named in the answer
-	 * @param call what to call
-	 * @param shard the shard as the handler is to see it
-	 * @param state to add: what its last owner has left, or {@code null}
+	 * @param invocationId the id for the response
+	 * @param call the kind of the call
+	 * @param shard the shard that the handler receives
+	 * @param state to add: the state of the last owner, or {@code null}; to keep: the
+	 * state to save
 	 */
 	record Invoke(long invocationId, Call call, Shard shard, byte @Nullable [] state) implements ServiceAction {
 
 		@Override
 		public String toString() {
 			return this.call + " " + this.shard + " (invocation " + this.invocationId
-					+ ((this.state != null) ? ", " + this.state.length + " bytes left by its last owner)" : ")");
+					+ ((this.state != null) ? ", " + this.state.length + " bytes of state from its last owner)" : ")");
 		}
 
 	}
 
 	/**
-	 * Interrupt the thread of an invocation, if it still runs.
+	 * Request to interrupt the thread of a handler call that is still running.
 	 *
-	 * @param invocationId the invocation
+	 * @param invocationId the id of the call
 	 */
 	record Interrupt(long invocationId) implements ServiceAction {
 
 	}
 
 	/**
-	 * Ask the handler for the loads of shards; answer with
+	 * Request to measure the loads of shards, answered with
 	 * {@link ServiceEvent.LoadsMeasured}, or not at all.
 	 *
 	 * @param shards the shards
@@ -114,43 +120,61 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * What there is to see has changed: publish {@link ServiceMachine#assignment()},
-	 * {@link ServiceMachine#describe()} and {@link ServiceMachine#owned()}.
+	 * Request to publish {@link OwnershipStateMachine#assignment()} and
+	 * {@link OwnershipStateMachine#describe()}, which have changed.
 	 */
 	record Publish() implements ServiceAction {
 
 	}
 
 	/**
-	 * Log a transition.
+	 * Request to log a transition.
 	 *
 	 * @param message one line, without the names of service and participant
-	 * @param warning whether a person should look at it
+	 * @param level the log level: {@code WARN} if an operator should see it
 	 */
-	record Notify(String message, boolean warning) implements ServiceAction {
+	record Notify(String message, Level level) implements ServiceAction {
+
+		/**
+		 * Whether an operator should see the message.
+		 * @return whether it is a warning
+		 */
+		public boolean warning() {
+			return this.level == Level.WARN;
+		}
 
 	}
 
-	/** The store was read and, if it takes part, this instance is registered. */
+	/**
+	 * Notification that the store was read and, if it participates, this instance is
+	 * registered.
+	 */
 	record Ready() implements ServiceAction {
 
 	}
 
-	/** Another live instance has the id of this one; start-up should fail. */
+	/**
+	 * Notification that another live instance has the same id, so that the start should
+	 * fail.
+	 */
 	record Duplicate() implements ServiceAction {
 
 	}
 
 	/**
-	 * Give up the session at once, because a drop hangs and the settings say so.
+	 * Request to end the session at once, because a drop has timed out and the settings
+	 * require it.
 	 *
-	 * @param reason why, for people
+	 * @param reason the reason, for messages
 	 */
 	record Exit(String reason) implements ServiceAction {
 
 	}
 
-	/** The answer to {@link ServiceEvent.StopRequested}: close the session now. */
+	/**
+	 * Request to close the session, as the response to
+	 * {@link ServiceEvent.StopRequested}.
+	 */
 	record Stopped() implements ServiceAction {
 
 	}

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.time.Duration;
 import java.util.List;
@@ -12,20 +12,20 @@ import dev.sm.shard.ShardLoad;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the machine of a service is told. Every answer names the request or invocation
- * that it answers.
+ * Event for the state machine of a service. Every response has the id of its request or
+ * call.
  */
 public sealed interface ServiceEvent {
 
-	/** The machine may begin to read the store. */
+	/** Event that lets the state machine read the store. */
 	record Start() implements ServiceEvent {
 
 	}
 
 	/**
-	 * This instance has a new session.
+	 * Event for a new session of this instance.
 	 *
-	 * @param incarnation the session's life
+	 * @param incarnation the session
 	 * @param wallMillis the time of day, for the first epoch of a store that has none
 	 */
 	record SessionBegan(Incarnation incarnation, long wallMillis) implements ServiceEvent {
@@ -33,17 +33,17 @@ public sealed interface ServiceEvent {
 	}
 
 	/**
-	 * The life of a session is over.
+	 * Event for the end of a session.
 	 *
 	 * @param sessionId the session
-	 * @param reason why, for people
+	 * @param reason the reason, for messages
 	 */
 	record SessionEnded(String sessionId, String reason) implements ServiceEvent {
 
 	}
 
 	/**
-	 * Answer to {@link ServiceAction.ListKeys}.
+	 * Response to {@link ServiceAction.ListKeys}.
 	 *
 	 * @param requestId the request
 	 * @param snapshot the keys
@@ -53,69 +53,69 @@ public sealed interface ServiceEvent {
 	}
 
 	/**
-	 * {@link ServiceAction.ListKeys} was not answered.
+	 * Failure of {@link ServiceAction.ListKeys}.
 	 *
 	 * @param requestId the request
-	 * @param reason why, for people
+	 * @param reason the reason, for messages
 	 */
 	record ListFailed(long requestId, String reason) implements ServiceEvent {
 
 	}
 
 	/**
-	 * Answer to {@link ServiceAction.Commit}.
+	 * Response to {@link ServiceAction.Commit}.
 	 *
 	 * @param requestId the request
-	 * @param result what became of it
+	 * @param result the result
 	 */
 	record Committed(long requestId, CommitResult result) implements ServiceEvent {
 
 	}
 
 	/**
-	 * {@link ServiceAction.Commit} failed, so its outcome is unknown.
+	 * Failure of {@link ServiceAction.Commit}, whose outcome is unknown.
 	 *
 	 * @param requestId the request
-	 * @param reason why, for people
+	 * @param reason the reason, for messages
 	 */
 	record CommitFailed(long requestId, String reason) implements ServiceEvent {
 
 	}
 
 	/**
-	 * Changes below the prefix of a watch.
+	 * Event for changes below the prefix of a watch.
 	 *
 	 * @param watchId the watch
 	 * @param events the changes, in order
-	 * @param revision the revision up to which nothing is missing
+	 * @param revision the revision up to which no change is missing
 	 */
 	record Watched(long watchId, List<WatchEvent> events, long revision) implements ServiceEvent {
 
 	}
 
 	/**
-	 * A watch has ended, and changes may be missing.
+	 * Event for the end of a watch, after which changes may be missing.
 	 *
 	 * @param watchId the watch
-	 * @param reason why, for people
+	 * @param reason the reason, for messages
 	 */
 	record Gap(long watchId, String reason) implements ServiceEvent {
 
 	}
 
 	/**
-	 * A handler has returned, whether it was interrupted before or not.
+	 * Response to {@link ServiceAction.Invoke}, also after an interrupt.
 	 *
-	 * @param invocationId the invocation
-	 * @param error what it threw, for people, or {@code null}
-	 * @param state what a drop has returned for the next owner, or {@code null}
+	 * @param invocationId the call
+	 * @param error the exception, for messages, or {@code null}
+	 * @param state the state that a drop returned for the next owner, or {@code null}
 	 */
 	record InvocationDone(long invocationId, @Nullable String error, byte @Nullable [] state) implements ServiceEvent {
 
 		/**
-		 * A handler has returned, and left nothing.
-		 * @param invocationId the invocation
-		 * @param error what it threw, for people, or {@code null}
+		 * Creates a response without state.
+		 * @param invocationId the call
+		 * @param error the exception, for messages, or {@code null}
 		 */
 		public InvocationDone(long invocationId, @Nullable String error) {
 			this(invocationId, error, null);
@@ -129,33 +129,33 @@ public sealed interface ServiceEvent {
 	}
 
 	/**
-	 * Answer to {@link ServiceAction.MeasureLoads}.
+	 * Response to {@link ServiceAction.MeasureLoads}.
 	 *
-	 * @param loads the loads that were measured, by shard
+	 * @param loads the measured loads, by shard
 	 */
 	record LoadsMeasured(Map<String, ShardLoad> loads) implements ServiceEvent {
 
 	}
 
 	/**
-	 * The instance wants to stop: hand off everything. Ends with
+	 * Request for a graceful shutdown, which hands off all shards and ends with
 	 * {@link ServiceAction.Stopped}.
 	 *
-	 * @param budget how long that may take
+	 * @param budget the maximum time
 	 */
 	record StopRequested(Duration budget) implements ServiceEvent {
 
 	}
 
 	/**
-	 * Somebody wants to know the whole service, and not only what this participant holds;
-	 * from now on for ever.
+	 * Request to follow the whole service from now on, and not only the shards of this
+	 * participant.
 	 */
 	record Look() implements ServiceEvent {
 
 	}
 
-	/** Time has passed. */
+	/** Event for the passing of time. */
 	record Tick() implements ServiceEvent {
 
 	}

@@ -1,6 +1,5 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -11,14 +10,29 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import dev.sm.coordination.Entry;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocumentBuilder;
+import dev.sm.manager.document.CorruptDocumentException;
+import dev.sm.manager.document.DocumentCodec;
+import dev.sm.manager.document.HandoffStateDocument;
+import dev.sm.manager.document.PlacementIndex;
+import dev.sm.manager.document.Registration;
+import dev.sm.manager.document.ReportDocument;
+import dev.sm.manager.document.ServiceKeys;
+import dev.sm.manager.document.ShardCount;
+import dev.sm.manager.document.ShardMap;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.StoredChunks;
+import dev.sm.manager.document.UserRequests;
+import dev.sm.manager.document.Versioned;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service's documents as last known, read. What cannot be read is kept as
- * {@link #corrupt()} and otherwise skipped in the way that cannot do harm.
+ * Parsed documents of a service as last known. Unreadable ones are listed in
+ * {@link #corrupt()} and otherwise skipped in the safe way.
  */
-final class ServiceState {
+public final class ServiceState implements ServiceDocuments {
 
 	private final ServiceKeys keys;
 
@@ -30,15 +44,13 @@ final class ServiceState {
 
 	private final Map<String, Versioned<AssignmentDocument>> assignments = new TreeMap<>();
 
-	private final Map<String, ShardSpec> specs = new TreeMap<>();
-
-	private final Set<String> frozen = new TreeSet<>();
+	private final RequestedShards requested = new RequestedShards();
 
 	private final Map<String, Versioned<String>> moves = new TreeMap<>();
 
 	private final Set<String> drains = new TreeSet<>();
 
-	private final Map<String, Versioned<StateDocument>> states = new TreeMap<>();
+	private final Map<String, Versioned<HandoffStateDocument>> states = new TreeMap<>();
 
 	private final Map<String, Long> resumes = new TreeMap<>();
 
@@ -54,54 +66,49 @@ final class ServiceState {
 
 	private @Nullable Entry controller;
 
-	private @Nullable Long epoch;
-
-	private long epochRevision;
-
-	private long highestEpoch;
+	private final EpochCounter epochs = new EpochCounter();
 
 	private long generation;
 
 	private long planVersion;
-
-	private long specVersion;
 
 	private long assignmentVersion;
 
 	private long version;
 
 	/**
-	 * Starts with nothing known.
-	 * @param documentBytes what one key may take
+	 * Creates an empty state.
+	 * @param documentBytes the maximum size of one key
 	 */
-	ServiceState(ServiceKeys keys, Rules rules, int documentBytes) {
+	public ServiceState(ServiceKeys keys, SafetyInvariants rules, int documentBytes) {
 		this.keys = keys;
 		this.chunked = new ChunkedDocuments(rules);
 		this.maxBytes = documentBytes - documentBytes / 40;
 	}
 
 	/**
-	 * Takes the change of one key.
+	 * Processes the change of one key.
 	 * @param key the key
-	 * @param entry the key as it is now, or {@code null} if it is absent
+	 * @param entry the current entry, or {@code null} if the key is absent
 	 */
-	void apply(String key, @Nullable Entry entry) {
+	public void apply(String key, @Nullable Entry entry) {
 		ServiceKeys.Path path = this.keys.path(key);
 		String name = path.name();
-		this.version++;
+		this.version += path.kind().equals("runs") ? 0 : 1;
 		this.corrupt.remove(key);
 		switch (path.kind()) {
 			case "participants" -> registration(name, entry);
 			case "status", "assignments" -> {
 				if (!this.chunked.take(key, name, entry)) {
-					take(path, entry);
+					take(path, entry, null);
 				}
 			}
 			case "specs" -> spec(name, entry);
-			case "moves" -> replan(this.moves, name, versioned(entry, Wishes::readMove, null));
+			case "moves" -> replan(this.moves, name, versioned(entry, UserRequests::readMove, null));
 			case "drains" -> drain(name, entry != null);
 			case "resumes" -> put(this.resumes, name, (entry != null) ? (Long) entry.revision() : null);
-			case "states" -> put(this.states, name, versioned(entry, StateDocument::decode, null));
+			case "states" -> put(this.states, name, versioned(entry, HandoffStateDocument::decode, null));
+			case "count" -> count(entry);
 			case "controller" -> this.controller = entry;
 			case "epoch" -> epoch(entry);
 			case "report" -> {
@@ -109,39 +116,41 @@ final class ServiceState {
 				this.report = (read != null) ? read.value() : new ReportDocument(Map.of());
 			}
 			default -> {
-				// a key of a later version
+				// runs, by which nothing is decided, or a key of a later version
 			}
 		}
 	}
 
-	private void take(ServiceKeys.Path path, @Nullable Entry entry) {
+	private void take(ServiceKeys.Path path, @Nullable Entry entry, @Nullable ChunkedDocument chunks) {
 		if (path.kind().equals("status")) {
-			status(path.name(), entry);
+			status(path.name(), entry, chunks);
 		}
 		else {
-			assignment(path.name(), entry);
+			assignment(path.name(), entry, chunks);
 		}
 	}
 
 	/**
-	 * Reads documents in several keys, once all keys that have changed were taken.
-	 * @param synced whether nothing is known to be missing
-	 * @param listener is told the keys of those that were read, or cannot be read
-	 * @return whether all keys have to be listed again, because some do not fit together
+	 * Reads split documents, once all changed keys were processed.
+	 * @param synced whether no change is known to be missing
+	 * @param listener receives the keys of the documents that were read, or cannot be
+	 * read
+	 * @return whether all keys have to be listed again, because some are inconsistent
 	 */
-	boolean settle(boolean synced, Consumer<String> listener) {
-		return this.chunked.settle(synced, (document) -> settled(document, null, listener),
-				(head, reason) -> settled(head, reason, listener));
+	public boolean settle(boolean synced, Consumer<String> listener) {
+		return this.chunked.settle(synced, (head, document) -> settled(head, document, null, listener),
+				(head, reason) -> settled(head, null, reason, listener));
 	}
 
-	private void settled(Entry document, @Nullable String fault, Consumer<String> listener) {
+	private void settled(Entry head, @Nullable ChunkedDocument document, @Nullable String fault,
+			Consumer<String> listener) {
 		this.version++;
-		this.corrupt.remove(document.key());
-		take(this.keys.path(document.key()), document);
+		this.corrupt.remove(head.key());
+		take(this.keys.path(head.key()), head, document);
 		if (fault != null) {
-			this.corrupt.put(document.key(), fault);
+			this.corrupt.put(head.key(), fault);
 		}
-		listener.accept(document.key());
+		listener.accept(head.key());
 	}
 
 	private void registration(String id, @Nullable Entry entry) {
@@ -149,16 +158,23 @@ final class ServiceState {
 			.unreadable(Objects.toString(unreadable.sessionId(), Registration.UNKNOWN)));
 		replan(this.registrations, id, after);
 		if (after != null) {
-			seen(after.value().seenEpoch());
+			this.epochs.seen(after.value().seenEpoch());
 		}
 	}
 
-	private void status(String id, @Nullable Entry entry) {
+	private void status(String id, @Nullable Entry entry, @Nullable ChunkedDocument chunks) {
 		put(this.statusKeys, id, entry);
-		Versioned<StatusDocument> after = versioned(entry, StatusDocument::decode, null);
+		Versioned<StatusDocument> after = versioned(entry, (text) -> ChunkedDocument.read(text, chunks,
+				StatusDocument.class, StatusDocument::decode, StatusDocument::together), null);
 		Versioned<StatusDocument> before = put(this.statuses, id, after);
 		if (after != null) {
-			after.value().held().values().forEach((held) -> seen(held.epoch()));
+			after.value()
+				.held()
+				.differences((before != null) ? before.value().held() : StatusDocument.NONE_HELD, (shard, was, is) -> {
+					if (is != null) {
+						this.epochs.seen(is.epoch());
+					}
+				});
 		}
 		Set<String> quarantined = (after != null) ? after.value().quarantined().keySet() : Set.of();
 		if (!quarantined.equals((before != null) ? before.value().quarantined().keySet() : Set.of())) {
@@ -166,32 +182,38 @@ final class ServiceState {
 		}
 	}
 
-	private void assignment(String id, @Nullable Entry entry) {
-		Versioned<AssignmentDocument> after = versioned(entry, AssignmentDocument::decode,
+	private void assignment(String id, @Nullable Entry entry, @Nullable ChunkedDocument chunks) {
+		Versioned<AssignmentDocument> after = versioned(
+				entry, (text) -> ChunkedDocument.read(text, chunks, AssignmentDocument.class,
+						AssignmentDocument::decode, AssignmentDocument::together),
 				(unreadable, reason) -> AssignmentDocument.unreadable());
 		Versioned<AssignmentDocument> before = put(this.assignments, id, after);
-		this.index.replace(id, (before != null) ? before.value().entries() : Map.of(),
-				(after != null) ? after.value().entries() : Map.of());
-		if (after != null) {
-			after.value().entries().values().forEach((item) -> seen(item.epoch()));
-		}
+		entries(after).differences(entries(before), (shard, was, is) -> {
+			this.index.set(id, shard, is);
+			if (is != null) {
+				this.epochs.seen(is.epoch());
+			}
+		});
 		if (!Objects.equals((before != null) ? before.value() : null, (after != null) ? after.value() : null)) {
 			this.assignmentVersion++;
 		}
 		this.generation = Math.max(this.generation + 1, (after != null) ? after.revision() : 0);
 	}
 
+	private static ShardMap<AssignmentDocument.Item> entries(@Nullable Versioned<AssignmentDocument> document) {
+		return (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
+	}
+
 	private void spec(String shard, @Nullable Entry entry) {
-		Versioned<ShardSpec> read = versioned(entry, (text) -> Wishes.readSpec(shard, text), null);
-		if (entry != null && read == null) {
-			this.frozen.add(shard);
+		Versioned<ShardSpec> read = versioned(entry, (text) -> UserRequests.readSpec(shard, text), null);
+		if (this.requested.spec(shard, (read != null) ? read.value() : null, entry != null)) {
+			this.planVersion++;
 		}
-		else {
-			this.frozen.remove(shard);
-		}
-		ShardSpec after = (read != null) ? read.value() : null;
-		if (!Objects.equals(put(this.specs, shard, after), after) || entry != null && read == null) {
-			this.specVersion++;
+	}
+
+	private void count(@Nullable Entry entry) {
+		Versioned<ShardCount> read = versioned(entry, ShardCount::decode, null);
+		if (this.requested.count((read != null) ? read.value() : null)) {
 			this.planVersion++;
 		}
 	}
@@ -203,16 +225,8 @@ final class ServiceState {
 	}
 
 	private void epoch(@Nullable Entry entry) {
-		Versioned<Long> read = versioned(entry, Documents::readEpoch, null);
-		this.epoch = (read != null) ? read.value() : null;
-		this.epochRevision = (entry != null) ? entry.revision() : 0;
-		if (this.epoch != null) {
-			seen(this.epoch);
-		}
-	}
-
-	private void seen(long epoch) {
-		this.highestEpoch = Math.max(this.highestEpoch, epoch);
+		Versioned<Long> read = versioned(entry, DocumentCodec::readEpoch, null);
+		this.epochs.read((read != null) ? read.value() : null, (entry != null) ? entry.revision() : 0);
 	}
 
 	private <T> void replan(Map<String, Versioned<T>> map, String name, @Nullable Versioned<T> after) {
@@ -242,28 +256,29 @@ final class ServiceState {
 		}
 	}
 
-	ServiceKeys keys() {
+	public ServiceKeys keys() {
 		return this.keys;
 	}
 
-	/** What a document may take in one key. */
+	/** The maximum size of a document in one key. */
 	int maxBytes() {
 		return this.maxBytes;
 	}
 
-	ChunkedDocuments chunked() {
+	public ChunkedDocuments chunked() {
 		return this.chunked;
 	}
 
-	/** A participant's assignment document, to be changed. */
-	Draft draft(String participant) {
+	/** Returns a builder for changes of a participant's assignment document. */
+	public AssignmentDocumentBuilder draft(String participant) {
 		Versioned<Registration> registration = this.registrations.get(participant);
-		return new Draft(this.assignments.get(participant), this.chunked.stored(this.keys.assignment(participant)),
-				this.maxBytes, registration != null && registration.value().readsChunks());
+		return new AssignmentDocumentBuilder(this.assignments.get(participant),
+				this.chunked.stored(this.keys.assignment(participant)), this.maxBytes,
+				registration != null && registration.value().readsChunks());
 	}
 
 	/** The revision of the head of a document, whether it can be read or not. */
-	long headRevision(String key) {
+	public long headRevision(String key) {
 		StoredChunks chunks = this.chunked.stored(key);
 		if (chunks.isChunked()) {
 			return chunks.revision();
@@ -274,124 +289,134 @@ final class ServiceState {
 		return (status != null) ? status.revision() : (order != null) ? order.revision() : 0;
 	}
 
-	Map<String, Versioned<Registration>> registrations() {
+	@Override
+	public Map<String, Versioned<Registration>> registrations() {
 		return this.registrations;
 	}
 
-	Map<String, Versioned<StatusDocument>> statuses() {
+	@Override
+	public Map<String, Versioned<StatusDocument>> statuses() {
 		return this.statuses;
 	}
 
 	/** The key of a participant's status, whether or not it can be read. */
-	@Nullable Entry statusKey(String participant) {
+	public @Nullable Entry statusKey(String participant) {
 		return this.statusKeys.get(participant);
 	}
 
-	Map<String, Versioned<AssignmentDocument>> assignments() {
+	@Override
+	public Map<String, Versioned<AssignmentDocument>> assignments() {
 		return this.assignments;
 	}
 
-	Map<String, ShardSpec> specs() {
-		return this.specs;
+	public Map<String, ShardSpec> specs() {
+		return this.requested.specs();
+	}
+
+	/** The shards that have a spec, readable or not. Immutable. */
+	public Set<String> specified() {
+		return this.requested.specified();
 	}
 
 	/** The shards whose spec cannot be read: they stay as they are. */
-	Set<String> frozen() {
-		return this.frozen;
+	public Set<String> frozen() {
+		return this.requested.frozen();
 	}
 
-	Map<String, Versioned<String>> moves() {
+	public Map<String, Versioned<String>> moves() {
 		return this.moves;
 	}
 
-	Set<String> drains() {
+	public Set<String> drains() {
 		return this.drains;
 	}
 
-	/** The shards whose quarantine should end, with the revision of each wish. */
-	Map<String, Long> resumes() {
+	/** The shards whose quarantine should end, with the revision of each request. */
+	public Map<String, Long> resumes() {
 		return this.resumes;
 	}
 
-	/** What owners have left for those after them, by shard. */
-	Map<String, Versioned<StateDocument>> states() {
+	/** The handoff states that owners have left for the next ones, by shard. */
+	public Map<String, Versioned<HandoffStateDocument>> states() {
 		return this.states;
 	}
 
 	/** The keys that cannot be read, with the reason. */
-	Map<String, String> corrupt() {
+	public Map<String, String> corrupt() {
 		return this.corrupt;
 	}
 
-	PlacementIndex index() {
+	@Override
+	public AssignmentDocument.@Nullable Item item(String participant, String shard) {
+		return this.index.item(participant, shard);
+	}
+
+	public PlacementIndex index() {
 		return this.index;
 	}
 
-	ReportDocument report() {
+	public ReportDocument report() {
 		return this.report;
 	}
 
-	@Nullable Entry controller() {
+	/** The number of fixed shards, or {@code null} if it was never set. */
+	public @Nullable ShardCount count() {
+		return this.requested.count();
+	}
+
+	/** Whether the store has the number in readable form. */
+	public boolean isCountStored() {
+		return this.requested.isCountStored();
+	}
+
+	public @Nullable Entry controller() {
 		return this.controller;
 	}
 
-	/** The last epoch handed out, or {@code null} if there is none that can be read. */
+	/** The last assigned epoch, or {@code null} if there is none that can be read. */
 	@Nullable Long epoch() {
-		return this.epoch;
+		return this.epochs.last();
 	}
 
-	long epochRevision() {
-		return this.epochRevision;
+	public long epochRevision() {
+		return this.epochs.revision();
 	}
 
-	/** The highest epoch that was ever seen, also in a store that is lost by now. */
-	long highestEpoch() {
-		return this.highestEpoch;
+	/** The highest epoch that was ever seen, also in a store that has been lost since. */
+	public long highestEpoch() {
+		return this.epochs.highest();
 	}
 
-	long generation() {
+	public long generation() {
 		return this.generation;
 	}
 
-	/** Grows with everything that a plan depends on, save for who owns what. */
-	long planVersion() {
+	/**
+	 * A counter that grows with every change that affects a plan, except for changes of
+	 * owners.
+	 */
+	public long planVersion() {
 		return this.planVersion;
 	}
 
-	/** Grows with every change of what is asked for. */
-	long specVersion() {
-		return this.specVersion;
+	/** A counter that grows with every change of a spec. */
+	public long specVersion() {
+		return this.requested.version();
 	}
 
-	/** Grows with every change of who owns what. */
-	long assignmentVersion() {
+	/** A counter that grows with every change of an owner. */
+	public long assignmentVersion() {
 		return this.assignmentVersion;
 	}
 
-	/** Grows with everything. */
-	long version() {
+	/** A counter that grows with every change. */
+	public long version() {
 		return this.version;
 	}
 
-	@Nullable String incarnation(String participant) {
-		Versioned<Registration> registration = this.registrations.get(participant);
-		return (registration != null) ? registration.value().incarnation() : null;
-	}
-
-	long registrationRevision(String participant) {
+	public long registrationRevision(String participant) {
 		Versioned<Registration> registration = this.registrations.get(participant);
 		return (registration != null) ? registration.revision() : 0;
-	}
-
-	/**
-	 * The entry of a shard in a participant's document.
-	 * @param participant the participant
-	 * @param shard the shard
-	 * @return the entry, or {@code null}
-	 */
-	AssignmentDocument.@Nullable Item item(String participant, String shard) {
-		Versioned<AssignmentDocument> document = this.assignments.get(participant);
-		return (document != null) ? document.value().entries().get(shard) : null;
 	}
 
 }

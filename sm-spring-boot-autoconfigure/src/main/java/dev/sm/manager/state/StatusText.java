@@ -1,32 +1,35 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
+import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.document.ShardChunks;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.StoredChunks;
+import dev.sm.manager.document.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A status as it is written: in one key, or in chunks of which only those are written
- * that have changed. If these are too many for one transaction, several write it; as long
- * as it is not complete, it says that it reflects no assignment, so that nothing is taken
- * to be dropped that is only not written yet.
+ * Text of a status document, in one key or in chunks of which only changed ones are
+ * written. If these are too many for one transaction, several write them. Until the
+ * status is complete, it reflects no assignment, so that no shard counts as dropped only
+ * because its entry is not written yet.
  */
-final class StatusText {
+public final class StatusText {
 
-	/** How much is written at once, in bytes of full keys and in keys. */
+	/** The maximum size of one transaction, in full keys. */
 	private static final int FULL_KEYS = 3;
 
 	private static final int MAX_PUTS = 20;
 
-	/** What a head says of one chunk. */
+	/** Bytes that a head uses for one chunk. */
 	private static final int BYTES_PER_CHUNK = 64;
 
 	private final ServiceState state;
 
-	private final Rules rules;
+	private final SafetyInvariants rules;
 
 	private final String key;
 
@@ -34,6 +37,13 @@ final class StatusText {
 
 	private final StoredChunks stored;
 
+	/** The texts of all chunks; none for a status that fits into one key. */
+	private final Map<String, String> chunks;
+
+	/**
+	 * The texts of chunks that this transaction writes or the store has; {@code null} for
+	 * those that are left to later transactions.
+	 */
 	private final Map<String, @Nullable String> texts = new TreeMap<>();
 
 	private boolean complete = true;
@@ -42,39 +52,63 @@ final class StatusText {
 
 	private int puts = 1;
 
-	StatusText(ServiceState state, Rules rules, String participant, StatusDocument status) {
+	public StatusText(ServiceState state, SafetyInvariants rules, String participant, StatusDocument status) {
 		this.state = state;
 		this.rules = rules;
 		this.key = state.keys().status(participant);
 		this.status = status;
 		this.stored = state.chunked().stored(this.key);
-		SortedMap<String, String> lines = status.lines();
-		lines.values().forEach((line) -> this.bytes += size(line));
+		this.bytes = status.extent("").bytes();
 		int maxBytes = state.maxBytes();
-		if (this.bytes > maxBytes || this.stored.isChunked() && this.bytes > maxBytes / 2) {
-			chunk(lines);
+		boolean fits = this.bytes <= maxBytes && !(this.stored.isChunked() && this.bytes > maxBytes / 2);
+		this.chunks = fits ? Map.of() : chunk(state.statuses().get(participant));
+		select();
+	}
+
+	/**
+	 * Creates the texts of the chunks that have changed, and takes those of the others
+	 * from the store.
+	 * @param known the status as it is stored, if that is known
+	 * @return the texts of all chunks
+	 */
+	private Map<String, String> chunk(@Nullable Versioned<StatusDocument> known) {
+		ShardChunks chunks = new ShardChunks(this.state.maxBytes() / 2, this.stored.hashes().keySet(),
+				this.status::extent);
+		if (known != null && known.revision() == this.stored.revision() && this.stored.isWhole()) {
+			this.status.differences(known.value(), chunks::change);
 		}
+		else {
+			chunks.changeAll();
+		}
+		Map<String, String> texts = new TreeMap<>();
+		chunks.names().forEach((name) -> texts.put(name, this.stored.texts().getOrDefault(name, "")));
+		chunks.changed().forEach((name) -> texts.put(name, this.status.chunk(name)));
+		return texts;
 	}
 
-	private static int size(String line) {
-		return line.getBytes(StandardCharsets.UTF_8).length + 1;
+	/** Continues with the chunks that earlier transactions did not write. */
+	public StatusText(StatusText begun) {
+		this.state = begun.state;
+		this.rules = begun.rules;
+		this.key = begun.key;
+		this.status = begun.status;
+		this.stored = this.state.chunked().stored(this.key);
+		this.chunks = begun.chunks;
+		select();
 	}
 
-	private void chunk(SortedMap<String, String> lines) {
-		Chunks chunks = new Chunks(this.state.maxBytes() / 2, this.stored.hashes().keySet());
-		lines.forEach((shard, line) -> chunks.put(shard, size(line)));
-		chunks.names().forEach((name) -> this.texts.put(name, ""));
-		chunks.group(lines.keySet())
-			.forEach((name, shards) -> this.texts.put(name,
-					ChunkHead.chunk(shards.stream().map((shard) -> lines.getOrDefault(shard, "")).toList())));
-		this.bytes = BYTES_PER_CHUNK * this.texts.size();
-		this.texts
-			.replaceAll((name, text) -> (text == null || this.stored.has(name, text) || takes(text)) ? text : null);
+	private void select() {
+		if (this.chunks.isEmpty()) {
+			return;
+		}
+		this.bytes = BYTES_PER_CHUNK * this.chunks.size();
+		this.chunks
+			.forEach((name, text) -> this.texts.put(name, (this.stored.has(name, text) || takes(text)) ? text : null));
 		this.complete = !this.texts.containsValue(null);
 	}
 
 	private boolean takes(String text) {
-		int size = size(text);
+		int size = Keys.bytes(text) + 1;
 		boolean fits = this.puts == 1 || this.bytes + size <= FULL_KEYS * this.state.maxBytes() && this.puts < MAX_PUTS;
 		if (fits) {
 			this.bytes += size;
@@ -83,25 +117,31 @@ final class StatusText {
 		return fits;
 	}
 
-	/** Whether the status is complete once this is written. */
-	boolean isComplete() {
+	/** Whether the status is complete after this transaction. */
+	public boolean isComplete() {
 		return this.complete;
 	}
 
-	/** How many bytes are written. */
-	int bytes() {
+	/** The number of bytes that are written. */
+	public int bytes() {
 		return this.bytes;
 	}
 
-	/** How many keys are compared and written. */
-	int size() {
+	/** The number of keys that are compared and written. */
+	public int size() {
 		return this.puts + 1;
 	}
 
-	void write(Transaction.Builder transaction) {
+	/**
+	 * Writes it.
+	 * @param once whether it must not be written again by a request that was repeated and
+	 * arrives late
+	 */
+	public void write(Transaction.Builder transaction, boolean once) {
 		String session = this.status.incarnation();
-		if (!this.texts.isEmpty() || this.stored.isChunked()) {
-			// what is not written stays as it is only if nobody else has written
+		if (once || !this.texts.isEmpty() || this.stored.isChunked()) {
+			// unwritten chunks are valid only if no other session has written the
+			// document
 			transaction.ifUnchanged(this.key, this.state.headRevision(this.key));
 		}
 		if (this.texts.isEmpty()) {

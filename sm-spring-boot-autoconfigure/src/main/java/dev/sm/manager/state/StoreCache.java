@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.util.HashSet;
 import java.util.List;
@@ -14,25 +14,24 @@ import dev.sm.coordination.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this instance knows of a service's keys: all of them, or only those below the
- * prefixes that it needs. Keys of different prefixes may be known as of different
- * revisions.
+ * Cache of a service's keys: all of them, or only those below the prefixes that this
+ * instance needs. Prefixes may be cached at different revisions.
  */
-final class Mirror {
+public final class StoreCache {
 
 	private final BiConsumer<String, @Nullable Entry> listener;
 
-	private final Map<String, MirroredPrefix> prefixes = new TreeMap<>();
+	private final Map<String, PrefixCache> prefixes = new TreeMap<>();
 
-	Mirror(BiConsumer<String, @Nullable Entry> listener) {
+	public StoreCache(BiConsumer<String, @Nullable Entry> listener) {
 		this.listener = listener;
 	}
 
 	/**
-	 * Sets what is to be known; the rest is forgotten.
+	 * Sets the cached prefixes and forgets all others.
 	 * @param wanted prefixes, none of which covers another
 	 */
-	void cover(Set<String> wanted, Outbox out) {
+	public void cover(Set<String> wanted, ActionQueue out) {
 		if (this.prefixes.keySet().equals(wanted)) {
 			return;
 		}
@@ -53,56 +52,56 @@ final class Mirror {
 			return forgotten;
 		});
 		for (String prefix : wanted) {
-			this.prefixes.computeIfAbsent(prefix, (name) -> new MirroredPrefix(name, known, this.listener));
+			this.prefixes.computeIfAbsent(prefix, (name) -> new PrefixCache(name, known, this.listener));
 		}
 	}
 
-	/** Whether all keys of a prefix were ever read, and are kept up with. */
-	boolean seen(String prefix) {
-		MirroredPrefix part = this.prefixes.get(prefix);
+	/** Whether all keys of a prefix were read, and are being watched. */
+	public boolean seen(String prefix) {
+		PrefixCache part = this.prefixes.get(prefix);
 		return part != null && part.listRevision() > 0;
 	}
 
-	/** Whether nothing is known to be missing. */
-	boolean synced() {
-		return !this.prefixes.isEmpty() && this.prefixes.values().stream().allMatch(MirroredPrefix::synced);
+	/** Whether no change is known to be missing. */
+	public boolean synced() {
+		return !this.prefixes.isEmpty() && this.prefixes.values().stream().allMatch(PrefixCache::synced);
 	}
 
-	/** Whether all that is to be known was ever read. */
-	boolean seen() {
+	/** Whether all required prefixes were read. */
+	public boolean seen() {
 		return listRevision() > 0;
 	}
 
 	/** The revision of the oldest list. */
-	long listRevision() {
-		return this.prefixes.values().stream().mapToLong(MirroredPrefix::listRevision).min().orElse(0);
+	public long listRevision() {
+		return this.prefixes.values().stream().mapToLong(PrefixCache::listRevision).min().orElse(0);
 	}
 
 	/** Lists again before {@link #synced()} is true the next time. */
-	void refresh() {
-		this.prefixes.values().forEach(MirroredPrefix::refresh);
+	public void refresh() {
+		this.prefixes.values().forEach(PrefixCache::refresh);
 	}
 
-	void advance(Outbox out, long now) {
+	public void advance(ActionQueue out, long now) {
 		this.prefixes.values().forEach((part) -> part.advance(out, now));
 	}
 
-	void watched(long watchId, List<WatchEvent> events, long revision) {
-		MirroredPrefix part = part(watchId);
+	public void watched(long watchId, List<WatchEvent> events, long revision) {
+		PrefixCache part = part(watchId);
 		if (part != null) {
 			part.watched(events, revision);
 		}
 	}
 
-	void gap(Outbox out, long watchId, String reason, long now) {
-		MirroredPrefix part = part(watchId);
+	public void gap(ActionQueue out, long watchId, String reason, long now) {
+		PrefixCache part = part(watchId);
 		if (part != null) {
 			part.gap(out, reason, now);
 		}
 	}
 
-	private @Nullable MirroredPrefix part(long watchId) {
-		for (MirroredPrefix part : this.prefixes.values()) {
+	private @Nullable PrefixCache part(long watchId) {
+		for (PrefixCache part : this.prefixes.values()) {
 			if (part.watchId() == watchId) {
 				return part;
 			}
@@ -111,15 +110,15 @@ final class Mirror {
 	}
 
 	/**
-	 * Takes what this instance has written.
-	 * @param transaction what was applied
-	 * @param revision at which revision
+	 * Applies a transaction of this instance.
+	 * @param transaction the applied transaction
+	 * @param revision its revision
 	 */
-	void applied(Transaction transaction, long revision) {
+	public void applied(Transaction transaction, long revision) {
 		this.prefixes.values().forEach((part) -> part.applied(transaction, revision));
 	}
 
-	void wake(WakeUp wakeUp, long now) {
+	public void wake(NextDeadline wakeUp, long now) {
 		this.prefixes.values().forEach((part) -> part.wake(wakeUp, now));
 	}
 

@@ -1,12 +1,15 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.util.TreeMap;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
+import dev.sm.manager.controller.AssignmentTransaction;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +19,7 @@ class ChangeTests {
 	@Test
 	void takesNoMoreDocumentsThanTheirBytesAllow() {
 		ServiceKeys keys = new ServiceKeys("/sm/orders");
-		ServiceState state = new ServiceState(keys, new Rules(), Keys.MAX_VALUE_BYTES);
+		ServiceState state = new ServiceState(keys, new SafetyInvariants(), Keys.MAX_VALUE_BYTES);
 		for (int participant = 0; participant < 12; participant++) {
 			TreeMap<String, Item> entries = new TreeMap<>();
 			for (int shard = 0; shard < 4000; shard++) {
@@ -25,7 +28,7 @@ class ChangeTests {
 			String key = keys.assignment("p" + participant);
 			state.apply(key, new Entry(key, new AssignmentDocument("i", entries).encode(), 7, null));
 		}
-		Change change = new Change(state, new Rules(), 1, 1L << 50);
+		AssignmentTransaction change = new AssignmentTransaction(state, new SafetyInvariants(), 1, 1L << 50);
 		int taken = 0;
 		while (taken < 12 && change.take("s" + taken * 4000, "p" + taken)) {
 			taken++;

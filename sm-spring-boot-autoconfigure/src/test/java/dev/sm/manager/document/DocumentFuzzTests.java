@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.util.List;
 import java.util.Set;
@@ -39,14 +39,14 @@ public class DocumentFuzzTests {
 						"v1\ts7\t=http://h:1\tz\\t1\t1.5\t=3\ttrue\ta\tb\nseen-epoch\t5\nreads\tv2",
 						"v1\ts7\t\t\t1.0\t\tfalse"),
 				document("report", ReportDocument::decode, ReportDocument::encode, "v1", "v1\na\tno room\nb\tpinned"),
-				document("state", StateDocument::decode, StateDocument::encode, "v1\t5\tAAAA", "v1\t5\t"),
-				document("spec", (text) -> Wishes.readSpec("s1", text), Wishes::spec, "v1\t=task\t2.5\t=p1\tg\t2\ta\tb",
-						"v1\t\t1.0\t\t\t0"),
+				document("state", HandoffStateDocument::decode, HandoffStateDocument::encode, "v1\t5\tAAAA", "v1\t5\t"),
+				document("spec", (text) -> UserRequests.readSpec("s1", text), UserRequests::spec,
+						"v1\t=task\t2.5\t=p1\tg\t2\ta\tb", "v1\t\t1.0\t\t\t0"),
 				FuzzTarget.text("head", REFUSED, (text) -> ChunkHead.read(text).document(List.of()),
 						"v2\ts7\t12\nb\t0123456789abcdef01234567", "v2\ts7\nb0\tx\nb10\t\nb11\ty"),
-				FuzzTarget.text("move", REFUSED, Wishes::readMove, "v1\tp1"),
-				FuzzTarget.text("epoch", REFUSED, Documents::readEpoch, "v1\t7"),
-				FuzzTarget.text("controller", REFUSED, Documents::readController, "v1\ts7\tp1"));
+				FuzzTarget.text("move", REFUSED, UserRequests::readMove, "v1\tp1"),
+				FuzzTarget.text("epoch", REFUSED, DocumentCodec::readEpoch, "v1\t7"),
+				FuzzTarget.text("controller", REFUSED, DocumentCodec::readController, "v1\ts7\tp1"));
 	}
 
 	/** What was read is the same after it was written and read again. */

@@ -1,9 +1,8 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 import dev.sm.shard.ShardLoad;
 import dev.sm.shard.ShardSpec;
@@ -26,28 +25,30 @@ class DocumentTests {
 			.tags("x", "y")
 			.standbys(2)
 			.build();
-		assertThat(Wishes.readSpec("s1", Wishes.spec(spec))).isEqualTo(spec);
-		assertThat(Wishes.readSpec("s1", Wishes.spec(ShardSpec.of("s1")))).isEqualTo(ShardSpec.of("s1"));
+		assertThat(UserRequests.readSpec("s1", UserRequests.spec(spec))).isEqualTo(spec);
+		assertThat(UserRequests.readSpec("s1", UserRequests.spec(ShardSpec.of("s1")))).isEqualTo(ShardSpec.of("s1"));
 	}
 
 	@Test
 	void emptyTaskIsNotAMissingOne() {
 		ShardSpec spec = ShardSpec.builder("s1").task("").build();
-		assertThat(Wishes.readSpec("s1", Wishes.spec(spec)).task()).isEmpty();
+		assertThat(UserRequests.readSpec("s1", UserRequests.spec(spec)).task()).isEmpty();
 	}
 
 	@Test
 	void registrationIsReadAsItWasWritten() {
-		Registration registration = new Registration("s7", "http://h:1", "z\t1", 1.5, 3, Set.of("a"), true, 5, true);
+		Registration registration = new Registration("s7", "http://h:1", "z\t1", 1.5, 3, Set.of("a"), true, 5, true,
+				64);
 		assertThat(Registration.decode(registration.encode())).isEqualTo(registration);
 	}
 
 	@Test
 	void statusIsReadAsItWasWritten() {
 		StatusDocument status = new StatusDocument("s7", 12,
-				new TreeMap<>(Map.of("a", new StatusDocument.Held(StatusDocument.Stage.HELD, 5, ShardLoad.of(1.5)), "b",
-						new StatusDocument.Held(StatusDocument.Stage.DROPPING, 6, ShardLoad.none()))),
-				new TreeSet<>(Set.of("c")), new TreeMap<>(Map.of("d", "broke\n")));
+				StatusDocument.NONE_HELD
+					.with("a", new StatusDocument.Held(StatusDocument.Stage.HELD, 5, ShardLoad.of(1.5)))
+					.with("b", new StatusDocument.Held(StatusDocument.Stage.DROPPING, 6, ShardLoad.none())),
+				StatusDocument.NONE_PREPARED.with("c", true), StatusDocument.NONE_QUARANTINED.with("d", "broke\n"));
 		assertThat(StatusDocument.decode(status.encode())).isEqualTo(status);
 	}
 

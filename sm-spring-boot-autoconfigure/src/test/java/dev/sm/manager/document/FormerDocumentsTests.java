@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 import dev.sm.coordination.Entry;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.state.ScriptedCluster;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,8 +58,8 @@ class FormerDocumentsTests {
 		former.forEach((key, entry) -> assertThat(cluster.read(key)).as(key).isEqualTo(entry.value()));
 		endSessions(cluster);
 		assertThat(p3.heldShards()).containsExactlyInAnyOrder("0", "1", "2", "3", "4", "5", "6", "7", "copied");
-		long highest = Documents.readEpoch(former.get("epoch").value());
-		assertThat(p3.machine().owned()).extracting(Shard::epoch).allMatch((epoch) -> epoch > highest);
+		long highest = DocumentCodec.readEpoch(former.get("epoch").value());
+		assertThat(p3.machine().owned().values()).extracting(Shard::epoch).allMatch((epoch) -> epoch > highest);
 		assertThat(p3.machine().unreadableKeys()).isEmpty();
 		// its heir had begun with it, so nobody else may
 		assertThat(cluster.keys("states")).isEmpty();
@@ -100,13 +102,13 @@ class FormerDocumentsTests {
 			case "participants" -> Registration.decode(value).encode();
 			case "assignments" -> AssignmentDocument.decode(value).encode();
 			case "status" -> StatusDocument.decode(value).encode();
-			case "states" -> StateDocument.decode(value).encode();
+			case "states" -> HandoffStateDocument.decode(value).encode();
 			case "report" -> ReportDocument.decode(value).encode();
-			case "epoch" -> Documents.epoch(Documents.readEpoch(value));
-			case "specs" -> Wishes.spec(Wishes.readSpec(key.replaceFirst(".*/", ""), value));
-			case "moves" -> Wishes.move(Wishes.readMove(value));
-			case "drains" -> Wishes.drain();
-			case "controller" -> Documents.controller("former1", Documents.readController(value));
+			case "epoch" -> DocumentCodec.epoch(DocumentCodec.readEpoch(value));
+			case "specs" -> UserRequests.spec(UserRequests.readSpec(key.replaceFirst(".*/", ""), value));
+			case "moves" -> UserRequests.move(UserRequests.readMove(value));
+			case "drains" -> UserRequests.drain();
+			case "controller" -> DocumentCodec.controller("former1", DocumentCodec.readController(value));
 			default -> throw new IllegalStateException("nobody has written " + key);
 		};
 	}

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -6,8 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.OwnershipMode;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.state.ScriptedCluster;
+import dev.sm.manager.state.ServiceAction;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +25,7 @@ class HandoffTests {
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
 	private final ScriptedCluster cluster = new ScriptedCluster(new ServiceSettings("orders", 2,
-			OwnershipMode.EXCLUSIVE, TIMEOUT, HungDrop.FENCE, null, 0.1, Duration.ZERO, true));
+			OwnershipMode.EXCLUSIVE, TIMEOUT, DropTimeoutPolicy.FENCE, null, 0.1, Duration.ZERO, true));
 
 	private final ScriptedCluster.Member p1 = this.cluster.start("p1");
 
@@ -35,7 +40,7 @@ class HandoffTests {
 			.filter((item) -> item.mark() == Mark.DROP)
 			.findFirst()
 			.orElseThrow();
-		assertThat(order.heir()).isEqualTo(new Heir("p2", p2.incarnation().id(), (1000 << 10) + 3));
+		assertThat(order.heir()).isEqualTo(new NextOwner("p2", p2.incarnation().id(), (1000 << 10) + 3));
 	}
 
 	@Test
@@ -100,19 +105,43 @@ class HandoffTests {
 	@Test
 	void lastInstanceSaysThatNobodyTakesWhatItLeaves() {
 		this.p1.leaveStates();
+		List.of("0", "1").forEach((shard) -> this.p1.fail("KEEP " + shard));
 		this.p1.stop(Duration.ofSeconds(5));
 		assertThat(this.p1.said()).anyMatch((said) -> said instanceof ServiceAction.Notify notify && notify.warning()
-				&& notify.message().contains("is lost: nobody is there to take it"));
+				&& notify.message().contains("is lost: no participant can take over"));
+	}
+
+	@Test
+	void lastInstanceLetsItsHandlerKeepWhatItLeaves() {
+		this.p1.leaveStates();
+		this.cluster.trace();
+		this.p1.stop(Duration.ofSeconds(5));
+		assertThat(this.cluster.trace()).contains("p1 KEEP 0 with state of p1", "p1 KEEP 1 with state of p1");
+		assertThat(this.p1.said()).noneMatch((said) -> said instanceof ServiceAction.Notify notify && notify.warning());
+	}
+
+	@Test
+	void whatTheLastOwnerDidNotLiveToAddGoesToTheNext() {
+		this.p1.leaveStates();
+		ScriptedCluster.Member p2 = this.cluster.start("p2");
+		String shard = p2.heldShards().get(0);
+		p2.leaveStates();
+		ScriptedCluster.Member p3 = this.cluster.start("p3");
+		p2.heldShards().forEach((held) -> p3.holdBack("ADD " + held));
+		p2.stop(Duration.ofSeconds(5));
+		this.cluster.trace();
+		this.cluster.endSession(p3.crash());
+		assertThat(this.cluster.trace()).contains("p1 ADD " + shard + " held with state of p2");
 	}
 
 	@Test
 	void earlierVersionsReadTheDocumentsWithoutWhatTheyDoNotKnow() {
-		AssignmentDocument document = new AssignmentDocument("s1", new TreeMap<>(
-				Map.of("a", new Item(Mark.DROP, 7, new Heir("p2", "s2", 9), 0), "b", new Item(Mark.OWN, 8, null, 6))));
+		AssignmentDocument document = new AssignmentDocument("s1", new TreeMap<>(Map.of("a",
+				new Item(Mark.DROP, 7, new NextOwner("p2", "s2", 9), 0), "b", new Item(Mark.OWN, 8, null, 6))));
 		assertThat(document.encode()).isEqualTo("v1\ts1\nD\ta\t7\tp2\ts2\t9\nO\tb\t8\t6");
 		assertThat(AssignmentDocument.decode(document.encode())).isEqualTo(document);
 		byte[] state = "left".getBytes(StandardCharsets.UTF_8);
-		assertThat(StateDocument.decode(new StateDocument(7, state).encode()).state()).isEqualTo(state);
+		assertThat(HandoffStateDocument.decode(new HandoffStateDocument(7, state).encode()).state()).isEqualTo(state);
 	}
 
 	private String dropping() {

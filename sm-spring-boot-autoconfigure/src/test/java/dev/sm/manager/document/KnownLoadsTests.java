@@ -1,12 +1,14 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
+import dev.sm.manager.LoadTrackingSettings;
+import dev.sm.manager.controller.ShardLoadTracker;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
 import dev.sm.shard.ShardLoad;
 import org.junit.jupiter.api.Test;
 
@@ -14,10 +16,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class KnownLoadsTests {
 
-	private final ServiceState state = new ServiceState(new ServiceKeys("/sm/orders"), new Rules(),
+	private final ServiceState state = new ServiceState(new ServiceKeys("/sm/orders"), new SafetyInvariants(),
 			Keys.MAX_VALUE_BYTES);
 
-	private final KnownLoads loads = new KnownLoads(this.state, LoadSettings.defaults());
+	private final ShardLoadTracker loads = new ShardLoadTracker(this.state, LoadTrackingSettings.defaults());
 
 	private long revision;
 
@@ -80,8 +82,8 @@ class KnownLoadsTests {
 
 	private void tell(String participant, String shard, long epoch, ShardLoad load) {
 		StatusDocument status = new StatusDocument("session", 1,
-				new TreeMap<>(Map.of(shard, new StatusDocument.Held(StatusDocument.Stage.HELD, epoch, load))), Set.of(),
-				Map.of());
+				StatusDocument.NONE_HELD.with(shard, new StatusDocument.Held(StatusDocument.Stage.HELD, epoch, load)),
+				StatusDocument.NONE_PREPARED, StatusDocument.NONE_QUARANTINED);
 		String key = this.state.keys().status(participant);
 		this.state.apply(key, new Entry(key, status.encode(), ++this.revision, null));
 	}

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.time.Duration;
 import java.util.List;
@@ -8,13 +8,16 @@ import java.util.TreeMap;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
-import dev.sm.manager.AssignmentDocument.Item;
-import dev.sm.manager.AssignmentDocument.Mark;
-import dev.sm.shard.Participant;
-import dev.sm.shard.Plan;
-import dev.sm.shard.PlanRequest;
-import dev.sm.shard.Planner;
+import dev.sm.manager.controller.KnownOwners;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument.Mark;
+import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceState;
 import dev.sm.shard.ShardSpec;
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.Plan;
+import dev.sm.shard.planner.PlanRequest;
+import dev.sm.shard.planner.Planner;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +29,7 @@ class KnownOwnersTests {
 
 	private static final Item PREPARE = new Item(Mark.PREPARE, 0, null, 0);
 
-	private final ServiceState state = new ServiceState(new ServiceKeys("/sm/orders"), new Rules(),
+	private final ServiceState state = new ServiceState(new ServiceKeys("/sm/orders"), new SafetyInvariants(),
 			Keys.MAX_VALUE_BYTES);
 
 	private final KnownOwners owners = new KnownOwners(this.state);
@@ -39,7 +42,8 @@ class KnownOwnersTests {
 	void register() {
 		List.of("p1", "p2").forEach((id) -> {
 			this.participants.put(id, new Participant(id, "", 1, null, Set.of(), false));
-			Registration registration = new Registration("session-" + id, null, "", 1, null, Set.of(), false, 0, false);
+			Registration registration = new Registration("session-" + id, null, "", 1, null, Set.of(), false, 0, false,
+					null);
 			put(this.state.keys().participant(id), registration.encode());
 		});
 	}

@@ -1,8 +1,12 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.OwnershipMode;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.state.ScriptedCluster;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +20,7 @@ class RecoveryGraceTests {
 	private static final Duration GRACE = Duration.ofSeconds(30);
 
 	private final ScriptedCluster cluster = new ScriptedCluster(new ServiceSettings("orders", 6,
-			OwnershipMode.EXCLUSIVE, Duration.ofSeconds(1), HungDrop.FENCE, null, 0.1, GRACE, true));
+			OwnershipMode.EXCLUSIVE, Duration.ofSeconds(1), DropTimeoutPolicy.FENCE, null, 0.1, GRACE, true));
 
 	private final ScriptedCluster.Member p1 = this.cluster.start("p1");
 
@@ -92,7 +96,7 @@ class RecoveryGraceTests {
 
 	@Test
 	void oneThatWasDrainedIsNotWaitedFor() {
-		this.cluster.write("drains/p2", Wishes.drain());
+		this.cluster.write("drains/p2", UserRequests.drain());
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(this.p1.heldShards()).hasSize(3);
 	}

@@ -1,11 +1,11 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,58 +14,59 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-class ChunksTests {
+class ShardChunksTests {
 
 	@Test
 	void chunksAreSplitAndHaveEveryShardOnce() {
-		Chunks chunks = new Chunks(4000, Set.of());
-		List<String> shards = new ArrayList<>();
-		for (int i = 0; i < 2000; i++) {
-			shards.add("s" + i);
-			chunks.put("s" + i, 50);
-		}
-		assertThat(Chunks.cover(chunks.names())).isTrue();
-		assertThat(chunks.names()).hasSizeBetween(26, 60);
-		SortedMap<String, List<String>> groups = chunks.group(shards);
-		assertThat(groups.values()).allMatch((group) -> group.size() <= 80);
-		assertThat(groups.values().stream().mapToInt(List::size).sum()).isEqualTo(2000);
+		ShardMap<Integer> shards = shards(2000);
+		ShardChunks chunks = new ShardChunks(4000, Set.of(), shards::extent);
+		assertThat(ShardChunks.cover(new HashSet<>(chunks.names()))).isTrue();
+		assertThat(chunks.names()).hasSizeBetween(26, 60).isEqualTo(chunks.changed());
+		assertThat(chunks.names()).map((name) -> shards.part(ShardChunks.bits(name)).size())
+			.allMatch((size) -> size <= 80)
+			.satisfies((sizes) -> assertThat(sizes.stream().mapToInt(Integer::intValue).sum()).isEqualTo(2000));
 		assertThat(chunks.bytes()).isEqualTo(2000 * 50);
 	}
 
 	@Test
 	void onlyWhatIsTouchedCounts() {
-		Chunks made = new Chunks(4000, Set.of());
-		for (int i = 0; i < 2000; i++) {
-			made.put("s" + i, 50);
-		}
-		Chunks chunks = new Chunks(4000, made.names());
-		for (int i = 0; i < 2000; i++) {
-			chunks.keep("s" + i, 50);
-		}
+		AtomicReference<ShardMap<Integer>> shards = new AtomicReference<>(shards(2000));
+		ShardChunks made = new ShardChunks(4000, Set.of(), shards.get()::extent);
+		ShardChunks chunks = new ShardChunks(4000, made.names(), (bits) -> shards.get().extent(bits));
 		assertThat(chunks.bytes()).isZero();
-		assertThat(chunks.more("s7")).isBetween(1000, 4000);
-		chunks.remove("s7");
+		int more = chunks.more("s7");
+		assertThat(more).isBetween(1000, 4000);
+		shards.set(shards.get().without("s7"));
+		chunks.change("s7");
 		assertThat(chunks.puts()).isEqualTo(1);
-		assertThat(chunks.bytes()).isBetween(1000, 3950);
+		assertThat(chunks.bytes()).isEqualTo(more - 50);
 		assertThat(chunks.more("s7")).isZero();
-		assertThat(chunks.group(List.of("s7", "s8", "s9"))).hasSize(1);
+		assertThat(chunks.changed()).hasSize(1);
 	}
 
 	@Test
 	void shardsThatAreTooLargeForOneChunkAreAloneInIt() {
-		Chunks chunks = new Chunks(10, Set.of());
-		chunks.put("a", 50);
-		chunks.put("b", 50);
+		AtomicReference<ShardMap<Integer>> shards = new AtomicReference<>(shards(2));
+		ShardChunks chunks = new ShardChunks(10, Set.of(), (bits) -> shards.get().extent(bits));
 		assertThat(chunks.puts()).isEqualTo(2);
-		chunks.remove("a");
+		shards.set(shards.get().without("s1"));
+		chunks.change("s1");
 		assertThat(chunks.puts()).isEqualTo(1);
+	}
+
+	private static ShardMap<Integer> shards(int count) {
+		ShardMap<Integer> shards = ShardMap.empty((shard, size) -> size);
+		for (int i = 0; i < count; i++) {
+			shards = shards.with("s" + i, 50);
+		}
+		return shards;
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "b0", "b0 b10", "b0 b1 b11", "b0 b1 x", "b0 b2", "b b0",
 			"b0 b10000000000000000000000000", "c0 c1" })
 	void namesThatAreNotAllChunksOfADocumentAreRefused(String names) {
-		assertThat(Chunks.cover(new HashSet<>(List.of(names.split(" "))))).isFalse();
+		assertThat(ShardChunks.cover(new HashSet<>(List.of(names.split(" "))))).isFalse();
 	}
 
 	@Test

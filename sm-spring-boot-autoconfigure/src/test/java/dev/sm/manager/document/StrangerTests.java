@@ -1,8 +1,10 @@
-package dev.sm.manager;
+package dev.sm.manager.document;
 
 import java.time.Duration;
 import java.util.Set;
 
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.state.ScriptedCluster;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,21 +29,21 @@ class StrangerTests {
 
 	@Test
 	void lostCounterGoesOnAboveAllThatWasSeen() {
-		this.cluster.write("epoch", Documents.epoch(HIGH));
+		this.cluster.write("epoch", DocumentCodec.epoch(HIGH));
 		this.cluster.delete("epoch");
 		assertThat(add("s9")).isGreaterThan(HIGH);
 	}
 
 	@Test
 	void olderCounterGoesOnAboveAllThatWasSeen() {
-		this.cluster.write("epoch", Documents.epoch(HIGH));
-		this.cluster.write("epoch", Documents.epoch(7));
+		this.cluster.write("epoch", DocumentCodec.epoch(HIGH));
+		this.cluster.write("epoch", DocumentCodec.epoch(7));
 		assertThat(add("s9")).isGreaterThan(HIGH);
 	}
 
 	@Test
 	void counterThatCannotBeCountedOnIsNotRead() {
-		this.cluster.write("epoch", Documents.epoch(Long.MAX_VALUE));
+		this.cluster.write("epoch", DocumentCodec.epoch(Long.MAX_VALUE));
 		assertThat(add("s9")).isBetween(1L, HIGH);
 	}
 
@@ -119,17 +121,27 @@ class StrangerTests {
 	}
 
 	@Test
+	void instanceThatHasReadNothingKnowsTheLossFromThatOfItsSession() {
+		ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 2));
+		ScriptedCluster.Member p3 = cluster.startAfterLoss("p3");
+		cluster.pass(Duration.ofMillis(1900));
+		assertThat(p3.heldShards()).isEmpty();
+		cluster.pass(Duration.ofMillis(200));
+		assertThat(p3.heldShards()).containsExactly("0", "1");
+	}
+
+	@Test
 	void participantTellsTheControllerWhatTheStoreHasLost() {
 		this.cluster.wipe();
 		this.cluster.write("participants/p0",
-				new Registration("s77", null, "", 1, null, Set.of(), true, HIGH, false).encode());
+				new Registration("s77", null, "", 1, null, Set.of(), true, HIGH, false, 64).encode());
 		this.p1.openSession();
 		this.cluster.pass(Duration.ofSeconds(3));
 		assertThat(this.p1.machine().assignment().owners().get("0").epoch()).isGreaterThan(HIGH);
 	}
 
 	private long add(String shard) {
-		this.cluster.write("specs/" + shard, Wishes.spec(ShardSpec.of(shard)));
+		this.cluster.write("specs/" + shard, UserRequests.spec(ShardSpec.of(shard)));
 		this.cluster.pass(Duration.ofSeconds(3));
 		return this.p1.machine().assignment().owners().get(shard).epoch();
 	}

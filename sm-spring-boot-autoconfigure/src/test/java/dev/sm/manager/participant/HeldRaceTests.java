@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -8,14 +8,16 @@ import java.util.function.BooleanSupplier;
 
 import dev.sm.membership.Incarnation;
 import dev.sm.membership.SessionEvent;
-import dev.sm.membership.SessionMachine;
+import dev.sm.membership.SessionStateMachine;
 import dev.sm.race.Races;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whoever has been told that a shard is not held is never told again that it is, whatever
  * happens to the session or the shard at that instant.
  */
+@Tag("full")
 class HeldRaceTests {
 
 	private static final Duration TTL = Duration.ofNanos(1000);
@@ -24,7 +26,7 @@ class HeldRaceTests {
 	void aRenewalThatComesLateRevivesNothing() {
 		Races.holds("held, renewed late", () -> {
 			AtomicLong clock = new AtomicLong();
-			SessionMachine machine = new SessionMachine(TTL);
+			SessionStateMachine machine = new SessionStateMachine(TTL);
 			machine.on(new SessionEvent.Start(), 0);
 			machine.on(new SessionEvent.Opened("s", TTL, 0), 0);
 			Incarnation life = machine.incarnation().orElseThrow();
@@ -37,7 +39,7 @@ class HeldRaceTests {
 	@Test
 	void aSessionThatEndsTakesItsShardsForEver() {
 		Races.holds("held, session lost", () -> {
-			SessionMachine machine = new SessionMachine(TTL);
+			SessionStateMachine machine = new SessionStateMachine(TTL);
 			machine.on(new SessionEvent.Start(), 0);
 			machine.on(new SessionEvent.Opened("s", TTL, 0), 0);
 			Incarnation life = machine.incarnation().orElseThrow();

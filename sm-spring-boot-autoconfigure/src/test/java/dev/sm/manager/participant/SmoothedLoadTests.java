@@ -1,8 +1,9 @@
-package dev.sm.manager;
+package dev.sm.manager.participant;
 
 import java.time.Duration;
 import java.util.Random;
 
+import dev.sm.manager.LoadTrackingSettings;
 import dev.sm.shard.ShardLoad;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,7 @@ import static org.assertj.core.api.Assertions.within;
 
 class SmoothedLoadTests {
 
-	private final LoadSettings settings = LoadSettings.defaults();
+	private final LoadTrackingSettings settings = LoadTrackingSettings.defaults();
 
 	private final SmoothedLoad load = new SmoothedLoad(this.settings);
 
@@ -48,7 +49,8 @@ class SmoothedLoadTests {
 
 	@Test
 	void withoutAHalfLifeTheLastMeasurementCounts() {
-		SmoothedLoad raw = new SmoothedLoad(new LoadSettings(Duration.ZERO, Duration.ofMinutes(5), Duration.ZERO));
+		SmoothedLoad raw = new SmoothedLoad(
+				new LoadTrackingSettings(Duration.ZERO, Duration.ofMinutes(5), Duration.ZERO));
 		raw.measured(ShardLoad.of(1), 0);
 		raw.measured(ShardLoad.of(9), 1);
 		assertThat(raw.load().value()).isEqualTo(9);

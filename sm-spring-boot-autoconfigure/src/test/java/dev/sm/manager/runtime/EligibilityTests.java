@@ -1,9 +1,9 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.Set;
 
-import dev.sm.shard.Participant;
 import dev.sm.shard.ShardSpec;
+import dev.sm.shard.planner.Participant;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,9 +38,9 @@ class EligibilityTests {
 	@Test
 	void participantWithoutWeightOrRoomTakesNothing() {
 		assertThat(Eligibility.reasonAgainst(ShardSpec.of("s"), new Participant("p1", "", 0, null, Set.of(), false)))
-			.contains("not to hold");
+			.contains("cannot own");
 		assertThat(Eligibility.reasonAgainst(ShardSpec.of("s"), new Participant("p1", "", 1, 0, Set.of(), false)))
-			.contains("not to hold");
+			.contains("cannot own");
 	}
 
 }

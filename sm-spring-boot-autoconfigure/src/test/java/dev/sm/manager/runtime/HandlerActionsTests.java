@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,6 +6,11 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.ShardCallback;
+import dev.sm.manager.TestShard;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 import org.junit.jupiter.api.Test;
@@ -31,7 +36,7 @@ class HandlerActionsTests {
 			throw new RejectedExecutionException("full");
 		}).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), null));
 		assertThat(this.posted)
-			.containsExactly(new ServiceEvent.InvocationDone(42, "the executor of handlers refused the call: full"));
+			.containsExactly(new ServiceEvent.InvocationDone(42, "the executor rejected the handler call: full"));
 	}
 
 	@Test
@@ -43,7 +48,7 @@ class HandlerActionsTests {
 		assertThat(this.posted).isEmpty();
 		waiting.forEach(Runnable::run);
 		assertThat(this.calls).isEmpty();
-		assertThat(this.posted).containsExactly(new ServiceEvent.InvocationDone(42, "given up before it began"));
+		assertThat(this.posted).containsExactly(new ServiceEvent.InvocationDone(42, "cancelled before it started"));
 	}
 
 	@Test

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.manager.ShardCallback;
+import dev.sm.manager.TestShard;
+import dev.sm.manager.state.ServiceAction;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -82,7 +85,7 @@ class InvocationTests {
 		});
 		invocation.interrupt();
 		invocation.run();
-		assertThat(this.done).containsExactly("given up before it began");
+		assertThat(this.done).containsExactly("cancelled before it started");
 	}
 
 	@Test

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +12,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import dev.sm.manager.ShardCallback;
+import dev.sm.manager.TestShard;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 import org.awaitility.Awaitility;

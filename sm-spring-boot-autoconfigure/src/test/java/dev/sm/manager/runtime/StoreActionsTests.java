@@ -1,12 +1,14 @@
-package dev.sm.manager;
+package dev.sm.manager.runtime;
 
-import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.local.LocalCoordinationStore;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.testkit.SwitchableStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +23,8 @@ class StoreActionsTests {
 
 	private final List<ServiceEvent> posted = Collections.synchronizedList(new ArrayList<>());
 
-	private final StoreActions actions = new StoreActions(this.store, this.posted::add);
+	private final StoreActions actions = new StoreActions(this.store, this.posted::add, (refusal) -> {
+	});
 
 	@AfterEach
 	void close() {

@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,6 +11,8 @@ import java.util.TreeSet;
 
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.UserRequests;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
@@ -23,13 +25,13 @@ class ChunkedDocumentTests {
 
 	private static final int SHARDS = 24;
 
-	private final Deque<Rules> planted = new ArrayDeque<>();
+	private final Deque<SafetyInvariants> planted = new ArrayDeque<>();
 
-	private final ScriptedCluster cluster = cluster(300);
+	private final ScriptedCluster cluster = cluster(160);
 
 	private ScriptedCluster cluster(int documentBytes) {
 		return new ScriptedCluster(ServiceSettings.of("orders", SHARDS).withDocumentBytes(documentBytes),
-				() -> this.planted.isEmpty() ? new Rules() : this.planted.poll());
+				() -> this.planted.isEmpty() ? new SafetyInvariants() : this.planted.poll());
 	}
 
 	@Test
@@ -62,10 +64,36 @@ class ChunkedDocumentTests {
 	void oneChangeWritesOneChunk() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		p1.said().clear();
-		this.cluster.write("specs/s9", Wishes.spec(ShardSpec.of("s9")));
+		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
 		assertThat(p1.heldShards()).contains("s9");
 		assertThat(writes(p1, "/sm/orders/assignments/p1/")).hasSizeBetween(1, 2);
 		assertThat(this.cluster.keys("assignments/p1").size()).isGreaterThan(5);
+	}
+
+	@Test
+	void oneChangeOfAStatusWritesOneChunk() {
+		ScriptedCluster.Member p1 = this.cluster.start("p1");
+		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
+		this.cluster.pass(Duration.ofSeconds(1));
+		p1.said().clear();
+		this.cluster.delete("specs/s9");
+		this.cluster.pass(Duration.ofSeconds(1));
+		assertThat(p1.heldShards()).hasSize(SHARDS);
+		assertThat(writes(p1, "/sm/orders/status/p1/").stream().map(Operation.Put::key).distinct()).hasSize(1);
+		assertThat(this.cluster.keys("status/p1").size()).isGreaterThan(3);
+		assertThat(p1.machine().describe().shards()).hasSize(SHARDS).allMatch((shard) -> shard.state().equals("HELD"));
+	}
+
+	@Test
+	void aStatusThatLostAChunkIsWrittenAgain() {
+		ScriptedCluster.Member p1 = this.cluster.start("p1");
+		String chunk = this.cluster.keys("status/p1").get(1);
+		String before = this.cluster.read(chunk);
+		this.cluster.delete(chunk);
+		this.cluster.pass(Duration.ofSeconds(2));
+		assertThat(this.cluster.read(chunk)).isEqualTo(before);
+		assertThat(p1.heldShards()).hasSize(SHARDS);
+		assertThat(p1.machine().unreadableKeys()).isEmpty();
 	}
 
 	@Test
@@ -88,7 +116,7 @@ class ChunkedDocumentTests {
 		this.cluster.trace();
 		this.cluster.delete(this.cluster.keys("assignments/p1").get(1));
 		assertThat(warnings(p1)).anyMatch((warning) -> warning.contains("is missing"));
-		assertThat(this.cluster.trace()).hasSize(2 * SHARDS).startsWith("p1 DROP 0");
+		assertThat(this.cluster.trace()).hasSize(2 * SHARDS).contains("p1 DROP 0", "p1 ADD 0 held");
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(p1.heldShards()).hasSize(SHARDS);
 		assertThat(p1.machine().unreadableKeys()).isEmpty();
@@ -104,7 +132,7 @@ class ChunkedDocumentTests {
 			.orElseThrow();
 		String before = this.cluster.read(chunk);
 		for (int i = 100; this.cluster.read(chunk).equals(before); i++) {
-			this.cluster.write("specs/s" + i, Wishes.spec(ShardSpec.of("s" + i)));
+			this.cluster.write("specs/s" + i, UserRequests.spec(ShardSpec.of("s" + i)));
 		}
 		int held = p1.heldShards().size();
 		this.cluster.write(chunk, before);
@@ -129,7 +157,7 @@ class ChunkedDocumentTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		this.cluster.write("assignments/p1/b000000000001", "rubbish");
 		this.cluster.write("status/gone/b0", "v2\tchunk\nH\t0\t5\tNaN");
-		this.cluster.write("specs/s9", Wishes.spec(ShardSpec.of("s9")));
+		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(this.cluster.keys("assignments/p1")).noneMatch((key) -> key.endsWith("b000000000001"));
 		assertThat(this.cluster.keys("status/gone")).isEmpty();
@@ -138,7 +166,7 @@ class ChunkedDocumentTests {
 
 	@Test
 	void statusThatIsTooLargeForOneTransactionReflectsNothingUntilItIsComplete() {
-		ScriptedCluster.Member p1 = cluster(120).start("p1");
+		ScriptedCluster.Member p1 = cluster(60).start("p1");
 		List<Long> reflected = new ArrayList<>();
 		writes(p1, "/sm/orders/status/p1").stream()
 			.filter((put) -> put.key().equals("/sm/orders/status/p1") && put.value().startsWith("v2"))

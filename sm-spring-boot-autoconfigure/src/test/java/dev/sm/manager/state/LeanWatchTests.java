@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
+import dev.sm.manager.ServiceSettings;
 import dev.sm.shard.Ownership;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -43,7 +44,7 @@ class LeanWatchTests {
 				(sum(lean, ScriptedCluster.Member::bytesTold) - beforeBytes) / others);
 		assertThat(told).isLessThan(toldAll / 4.0);
 		assertThat(looker.machine().assignment().owners()).hasSize(4 * PARTICIPANTS);
-		assertThat(lean.get(1).machine().isWhole()).isFalse();
+		assertThat(lean.get(1).machine().isFullySynced()).isFalse();
 	}
 
 	@Test
@@ -58,12 +59,12 @@ class LeanWatchTests {
 	@Test
 	void controllerKnowsAllAndItsSuccessorAfterIt() {
 		List<ScriptedCluster.Member> members = join();
-		assertThat(members.get(0).machine().isWhole()).isTrue();
+		assertThat(members.get(0).machine().isFullySynced()).isTrue();
 		this.cluster.endSession(members.get(0).crash());
 		this.cluster.pass(Duration.ofSeconds(1));
 		List<ScriptedCluster.Member> whole = this.cluster.members()
 			.stream()
-			.filter((member) -> member.machine().isWhole())
+			.filter((member) -> member.machine().isFullySynced())
 			.toList();
 		assertThat(whole).hasSize(1);
 		assertThat(whole.get(0).machine().assignment().owners()).hasSize(4 * PARTICIPANTS);
@@ -74,7 +75,7 @@ class LeanWatchTests {
 		List<ScriptedCluster.Member> members = join();
 		members.get(3).tell(new ServiceEvent.Look());
 		this.cluster.run();
-		assertThat(members.get(3).machine().isWhole()).isTrue();
+		assertThat(members.get(3).machine().isFullySynced()).isTrue();
 		assertThat(members.get(3).machine().assignment().owners()).hasSize(4 * PARTICIPANTS);
 		this.cluster.endSession(members.get(5).crash());
 		this.cluster.pass(Duration.ofSeconds(1));

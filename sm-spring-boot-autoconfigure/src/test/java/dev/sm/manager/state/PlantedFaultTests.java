@@ -1,16 +1,19 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import dev.sm.membership.SessionMachine;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.runtime.OwnershipStateMachine;
 import dev.sm.membership.SessionMachines;
+import dev.sm.membership.SessionStateMachine;
 import dev.sm.testkit.OwnershipSimulation;
 import dev.sm.testkit.SimulatedMachines;
 import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,9 +24,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The simulation is not blind: without any one of the rules that ownership rests on, some
  * seed violates a guarantee.
  */
+@Tag("full")
 class PlantedFaultTests {
 
-	private static final int MAX_SEEDS = 1000;
+	private static final int MAX_SEEDS = 2000;
 
 	/** Where one rule covers for another, it is safe without that one. */
 	@ParameterizedTest
@@ -36,7 +40,9 @@ class PlantedFaultTests {
 	}
 
 	static Stream<Arguments> isSafeWithout() {
-		return Stream.of(Arguments.of(Named.of("current registrations, if they are compared", new Lagging(Rules::new))),
+		return Stream.of(
+				Arguments
+					.of(Named.of("current registrations, if they are compared", new Lagging(SafetyInvariants::new))),
 				Arguments.of(Named.of("knowing chunks, in some instances", new MixedVersions())),
 				Arguments.of(Named.of("compares of the term", planted(PlantedRules::termNotCompared))),
 				Arguments.of(Named.of("reading anew after the election", planted(PlantedRules::earlyReadCompared))));
@@ -71,6 +77,7 @@ class PlantedFaultTests {
 				rules("passed on by an order that was changed", PlantedRules::orderNotCompared, "O1|O2"),
 				rules("heir's epoch used twice", PlantedRules::heirsEpochUsedTwice, "O2"),
 				rules("taken before it is prepared", PlantedRules::takenBeforePrepared, "O5"),
+				rules("given to an heir that prepares no longer", PlantedRules::heirsDocumentNotCompared, "O5"),
 				rules("more moves than the budget allows", PlantedRules::budgetIgnored, "O6"),
 				rules("a standby takes itself for the owner", PlantedRules::standbyOwns, "O1|O2|O3"),
 				rules("hung drop is handed over and held on", PlantedRules::hungDropIsHeldOn, "O1"),
@@ -93,23 +100,16 @@ class PlantedFaultTests {
 				fault("no margin", margin(-0.02), "O1"));
 	}
 
-	/** A fault that takes a lost answer and a death within it; few seeds have both. */
-	@Test
-	void orderToGiveToWhoPreparesNoLongerIsCaught() {
-		assertThat(OwnershipSimulation.run(202682, planted(PlantedRules::heirsDocumentNotCompared)).violation())
-			.startsWith("O5: ");
-	}
-
-	private static Arguments rules(String name, Supplier<Rules> rules, String guarantees) {
+	private static Arguments rules(String name, Supplier<SafetyInvariants> rules, String guarantees) {
 		return fault(name, planted(rules), guarantees);
 	}
 
-	static SimulatedMachines planted(Supplier<Rules> rules) {
+	static SimulatedMachines planted(Supplier<SafetyInvariants> rules) {
 		return new Planted(rules);
 	}
 
 	/** In worlds all of which have chunks. */
-	static SimulatedMachines chunked(Supplier<Rules> rules) {
+	static SimulatedMachines chunked(Supplier<SafetyInvariants> rules) {
 		return new Planted(rules) {
 			@Override
 			public boolean smallDocuments(long seed) {
@@ -126,7 +126,7 @@ class PlantedFaultTests {
 	static SimulatedMachines countedFromAnswer() {
 		return new SimulatedMachines() {
 			@Override
-			public SessionMachine session(Duration ttl) {
+			public SessionStateMachine session(Duration ttl) {
 				return SessionMachines.withMargin(ttl, 0.02);
 			}
 
@@ -145,7 +145,7 @@ class PlantedFaultTests {
 	static SimulatedMachines margin(double margin) {
 		return new SimulatedMachines() {
 			@Override
-			public SessionMachine session(Duration ttl) {
+			public SessionStateMachine session(Duration ttl) {
 				return SessionMachines.withMargin(ttl, margin);
 			}
 		};
@@ -153,15 +153,15 @@ class PlantedFaultTests {
 
 	private static class Planted implements SimulatedMachines {
 
-		private final Supplier<Rules> rules;
+		private final Supplier<SafetyInvariants> rules;
 
-		Planted(Supplier<Rules> rules) {
+		Planted(Supplier<SafetyInvariants> rules) {
 			this.rules = rules;
 		}
 
 		@Override
-		public ServiceMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
-			return new ServiceMachine(settings, service, true, clock, this.rules.get());
+		public OwnershipStateMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
+			return new OwnershipStateMachine(settings, service, true, clock, this.rules.get());
 		}
 
 	}
@@ -177,9 +177,9 @@ class PlantedFaultTests {
 		}
 
 		@Override
-		public ServiceMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
-			return new ServiceMachine(settings, service, true, clock,
-					(++this.made % 3 == 0) ? PlantedRules.withoutChunks() : new Rules());
+		public OwnershipStateMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
+			return new OwnershipStateMachine(settings, service, true, clock,
+					(++this.made % 3 == 0) ? PlantedRules.withoutChunks() : new SafetyInvariants());
 		}
 
 	}
@@ -187,7 +187,7 @@ class PlantedFaultTests {
 	/** Over a store whose lists say late who is registered. */
 	private static final class Lagging extends Planted {
 
-		Lagging(Supplier<Rules> rules) {
+		Lagging(Supplier<SafetyInvariants> rules) {
 			super(rules);
 		}
 

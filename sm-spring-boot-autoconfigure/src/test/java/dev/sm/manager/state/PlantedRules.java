@@ -1,7 +1,10 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import dev.sm.coordination.Transaction;
-import dev.sm.manager.AssignmentDocument.Item;
+import dev.sm.manager.document.AssignmentDocument;
+import dev.sm.manager.document.AssignmentDocument.Item;
+import dev.sm.manager.document.StatusDocument;
+import dev.sm.manager.document.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,28 +15,28 @@ final class PlantedRules {
 	private PlantedRules() {
 	}
 
-	static Rules documentsWithoutIncarnation() {
-		return new Rules() {
+	static SafetyInvariants documentsWithoutIncarnation() {
+		return new SafetyInvariants() {
 			@Override
-			boolean addressed(AssignmentDocument document, @Nullable String incarnation) {
+			public boolean addressed(AssignmentDocument document, @Nullable String incarnation) {
 				return true;
 			}
 		};
 	}
 
-	static Rules statusWithoutDocRevision() {
-		return new Rules() {
+	static SafetyInvariants statusWithoutDocRevision() {
+		return new SafetyInvariants() {
 			@Override
-			boolean reflects(StatusDocument status, Versioned<AssignmentDocument> document) {
+			public boolean reflects(StatusDocument status, Versioned<AssignmentDocument> document) {
 				return true;
 			}
 		};
 	}
 
-	static Rules giveBeforeDrop() {
-		return new Rules() {
+	static SafetyInvariants giveBeforeDrop() {
+		return new SafetyInvariants() {
 			@Override
-			boolean dropped(String shard, Versioned<AssignmentDocument> document, @Nullable String registered,
+			public boolean dropped(String shard, Versioned<AssignmentDocument> document, @Nullable String registered,
 					StatusDocument status) {
 				AssignmentDocument.Item item = document.value().entries().get(shard);
 				return item != null && item.mark() == AssignmentDocument.Mark.DROP;
@@ -42,168 +45,168 @@ final class PlantedRules {
 	}
 
 	/** Entries go when a shard is taken, and are not kept until it was dropped. */
-	static Rules entryDeleted() {
-		return new Rules() {
+	static SafetyInvariants entryDeleted() {
+		return new SafetyInvariants() {
 			@Override
-			@Nullable Item taken(Item item) {
+			public @Nullable Item taken(Item item) {
 				return null;
 			}
 		};
 	}
 
 	/** An owner passes a shard on before its handler has returned. */
-	static Rules passedOnBeforeDrop() {
-		return new Rules() {
+	static SafetyInvariants passedOnBeforeDrop() {
+		return new SafetyInvariants() {
 			@Override
-			boolean passesOn(String shard, StatusDocument status) {
+			public boolean passesOn(String shard, StatusDocument status) {
 				return true;
 			}
 		};
 	}
 
 	/** An owner passes a shard on although the order to do so was changed. */
-	static Rules orderNotCompared() {
-		return new Rules() {
+	static SafetyInvariants orderNotCompared() {
+		return new SafetyInvariants() {
 			@Override
-			void compareOrder(Transaction.Builder transaction, String key, long revision) {
+			public void compareOrder(Transaction.Builder transaction, String key, long revision) {
 			}
 		};
 	}
 
 	/** The heir's epoch is the one that was handed out last. */
-	static Rules heirsEpochUsedTwice() {
-		return new Rules() {
+	static SafetyInvariants heirsEpochUsedTwice() {
+		return new SafetyInvariants() {
 			@Override
-			long reserved(long epoch) {
+			public long reserved(long epoch) {
 				return epoch - 1;
 			}
 		};
 	}
 
-	static Rules takenBeforePrepared() {
-		return new Rules() {
+	static SafetyInvariants takenBeforePrepared() {
+		return new SafetyInvariants() {
 			@Override
-			boolean waitsForPrepare() {
+			public boolean waitsForPrepare() {
 				return false;
 			}
 		};
 	}
 
-	static Rules budgetIgnored() {
-		return new Rules() {
+	static SafetyInvariants budgetIgnored() {
+		return new SafetyInvariants() {
 			@Override
-			int budget(int budget) {
+			public int budget(int budget) {
 				return Integer.MAX_VALUE;
 			}
 		};
 	}
 
-	static Rules standbyOwns() {
-		return new Rules() {
+	static SafetyInvariants standbyOwns() {
+		return new SafetyInvariants() {
 			@Override
-			boolean owns(Item item) {
+			public boolean owns(Item item) {
 				return item.mark() == AssignmentDocument.Mark.OWN || item.mark() == AssignmentDocument.Mark.STANDBY;
 			}
 		};
 	}
 
-	static Rules hungDropIsHeldOn() {
-		return new Rules() {
+	static SafetyInvariants hungDropIsHeldOn() {
+		return new SafetyInvariants() {
 			@Override
-			boolean releasesHung() {
+			public boolean releasesHung() {
 				return false;
 			}
 		};
 	}
 
-	static Rules heldBeyondTheSession() {
-		return new Rules() {
+	static SafetyInvariants heldBeyondTheSession() {
+		return new SafetyInvariants() {
 			@Override
-			boolean endsWithSession() {
+			public boolean endsWithSession() {
 				return false;
 			}
 		};
 	}
 
-	static Rules droppingNotTold() {
-		return new Rules() {
+	static SafetyInvariants droppingNotTold() {
+		return new SafetyInvariants() {
 			@Override
-			boolean tellsDropping() {
+			public boolean tellsDropping() {
 				return false;
 			}
 		};
 	}
 
-	static Rules gapIgnored() {
-		return new Rules() {
+	static SafetyInvariants gapIgnored() {
+		return new SafetyInvariants() {
 			@Override
-			boolean readsAfterGap() {
+			public boolean readsAfterGap() {
 				return false;
 			}
 		};
 	}
 
-	static Rules anyStateIsHandedOn() {
-		return new Rules() {
+	static SafetyInvariants anyStateIsHandedOn() {
+		return new SafetyInvariants() {
 			@Override
-			boolean handsOn(long stateEpoch, long lastEpoch) {
+			public boolean handsOn(long stateEpoch, long lastEpoch) {
 				return true;
 			}
 		};
 	}
 
-	static Rules nothingCompared() {
+	static SafetyInvariants nothingCompared() {
 		return new WithoutReads() {
 			@Override
-			void compareTerm(Transaction.Builder transaction, String key, long term) {
+			public void compareTerm(Transaction.Builder transaction, String key, long term) {
 			}
 		};
 	}
 
-	static Rules termNotCompared() {
-		return new Rules() {
+	static SafetyInvariants termNotCompared() {
+		return new SafetyInvariants() {
 			@Override
-			void compareTerm(Transaction.Builder transaction, String key, long term) {
+			public void compareTerm(Transaction.Builder transaction, String key, long term) {
 			}
 		};
 	}
 
-	static Rules readsNotCompared() {
+	static SafetyInvariants readsNotCompared() {
 		return new WithoutReads();
 	}
 
 	/** What is known when the election is noticed is acted on. */
-	static Rules earlyRead() {
+	static SafetyInvariants earlyRead() {
 		return new WithoutReads() {
 			@Override
-			boolean readsAgain() {
+			public boolean readsAgain() {
 				return false;
 			}
 		};
 	}
 
-	static Rules earlyReadCompared() {
-		return new Rules() {
+	static SafetyInvariants earlyReadCompared() {
+		return new SafetyInvariants() {
 			@Override
-			boolean readsAgain() {
+			public boolean readsAgain() {
 				return false;
 			}
 		};
 	}
 
 	/** An order to give is written though the heir may be to prepare no longer. */
-	static Rules heirsDocumentNotCompared() {
-		return new Rules() {
+	static SafetyInvariants heirsDocumentNotCompared() {
+		return new SafetyInvariants() {
 			@Override
-			void compareRead(Transaction.Builder transaction, String key, long revision) {
+			public void compareRead(Transaction.Builder transaction, String key, long revision) {
 			}
 		};
 	}
 
-	static Rules registrationsNotCompared() {
-		return new Rules() {
+	static SafetyInvariants registrationsNotCompared() {
+		return new SafetyInvariants() {
 			@Override
-			void compareRegistration(Transaction.Builder transaction, String key, long revision) {
+			public void compareRegistration(Transaction.Builder transaction, String key, long revision) {
 			}
 		};
 	}
@@ -212,23 +215,23 @@ final class PlantedRules {
 	 * The counter is taken as this instance remembers it, and the term is not compared;
 	 * all else is.
 	 */
-	static Rules counterFromMemory() {
-		return new Rules() {
+	static SafetyInvariants counterFromMemory() {
+		return new SafetyInvariants() {
 			@Override
-			void compareTerm(Transaction.Builder transaction, String key, long term) {
+			public void compareTerm(Transaction.Builder transaction, String key, long term) {
 			}
 
 			@Override
-			void compareEpoch(Transaction.Builder transaction, String key, long revision) {
+			public void compareEpoch(Transaction.Builder transaction, String key, long revision) {
 			}
 		};
 	}
 
 	/** The counter is taken as this instance remembers it; all else is compared. */
-	static Rules epochNotCompared() {
-		return new Rules() {
+	static SafetyInvariants epochNotCompared() {
+		return new SafetyInvariants() {
 			@Override
-			void compareEpoch(Transaction.Builder transaction, String key, long revision) {
+			public void compareEpoch(Transaction.Builder transaction, String key, long revision) {
 			}
 		};
 	}
@@ -236,40 +239,40 @@ final class PlantedRules {
 	/**
 	 * What was known before the election is acted on; all but the counter is compared.
 	 */
-	static Rules earlyReadWithoutEpoch() {
-		return new Rules() {
+	static SafetyInvariants earlyReadWithoutEpoch() {
+		return new SafetyInvariants() {
 			@Override
-			boolean readsAgain() {
+			public boolean readsAgain() {
 				return false;
 			}
 
 			@Override
-			void compareEpoch(Transaction.Builder transaction, String key, long revision) {
+			public void compareEpoch(Transaction.Builder transaction, String key, long revision) {
 			}
 		};
 	}
 
 	/** The counter is taken as this instance remembers it. */
-	static Rules counterFromMemoryWithoutTerm() {
-		return new Rules() {
+	static SafetyInvariants counterFromMemoryWithoutTerm() {
+		return new SafetyInvariants() {
 			@Override
-			void compareTerm(Transaction.Builder transaction, String key, long term) {
+			public void compareTerm(Transaction.Builder transaction, String key, long term) {
 			}
 
 			@Override
-			void compareEpoch(Transaction.Builder transaction, String key, long revision) {
+			public void compareEpoch(Transaction.Builder transaction, String key, long revision) {
 			}
 
 			@Override
-			void compareDocument(Transaction.Builder transaction, String key, long revision) {
+			public void compareDocument(Transaction.Builder transaction, String key, long revision) {
 			}
 		};
 	}
 
-	static Rules epochFromDocuments() {
-		return new Rules() {
+	static SafetyInvariants epochFromDocuments() {
+		return new SafetyInvariants() {
 			@Override
-			Long lastEpoch(ServiceState state) {
+			public Long lastEpoch(ServiceState state) {
 				return state.assignments()
 					.values()
 					.stream()
@@ -280,25 +283,25 @@ final class PlantedRules {
 			}
 
 			@Override
-			long highestSeen(ServiceState state) {
+			public long highestSeen(ServiceState state) {
 				return 0;
 			}
 		};
 	}
 
 	/** What a lost store no longer knows of is given at once. */
-	static Rules lossNotNoticed() {
-		return new Rules() {
+	static SafetyInvariants lossNotNoticed() {
+		return new SafetyInvariants() {
 			@Override
-			boolean lost(ServiceState state) {
+			public boolean lost(ServiceState state, boolean afterLoss) {
 				return false;
 			}
 		};
 	}
 
 	/** A chunk is taken for what a document lists, whatever it is. */
-	static Rules chunksNotCompared() {
-		return new Rules() {
+	static SafetyInvariants chunksNotCompared() {
+		return new SafetyInvariants() {
 			@Override
 			boolean matches(String hash, String listed) {
 				return true;
@@ -307,8 +310,8 @@ final class PlantedRules {
 	}
 
 	/** A status of which only a part is written says that it is all there is. */
-	static Rules partTakenForWhole() {
-		return new Rules() {
+	static SafetyInvariants partTakenForWhole() {
+		return new SafetyInvariants() {
 			@Override
 			long reflectedByPart(StatusDocument status) {
 				return status.docRevision();
@@ -317,41 +320,41 @@ final class PlantedRules {
 	}
 
 	/** As versions were that have no chunks. */
-	static Rules withoutChunks() {
-		return new Rules() {
+	static SafetyInvariants withoutChunks() {
+		return new SafetyInvariants() {
 			@Override
-			boolean knowsChunks() {
+			public boolean knowsChunks() {
 				return false;
 			}
 		};
 	}
 
-	static Rules registrationOverwrites() {
-		return new Rules() {
+	static SafetyInvariants registrationOverwrites() {
+		return new SafetyInvariants() {
 			@Override
-			void compareUnregistered(Transaction.Builder transaction, String key) {
+			public void compareUnregistered(Transaction.Builder transaction, String key) {
 			}
 
 			@Override
-			boolean waitsForOther() {
+			public boolean waitsForOther() {
 				return false;
 			}
 		};
 	}
 
 	/** Compares the term only, which is enough where reads are never stale. */
-	private static class WithoutReads extends Rules {
+	private static class WithoutReads extends SafetyInvariants {
 
 		@Override
-		void compareDocument(Transaction.Builder transaction, String key, long revision) {
+		public void compareDocument(Transaction.Builder transaction, String key, long revision) {
 		}
 
 		@Override
-		void compareRegistration(Transaction.Builder transaction, String key, long revision) {
+		public void compareRegistration(Transaction.Builder transaction, String key, long revision) {
 		}
 
 		@Override
-		void compareEpoch(Transaction.Builder transaction, String key, long revision) {
+		public void compareEpoch(Transaction.Builder transaction, String key, long revision) {
 		}
 
 	}

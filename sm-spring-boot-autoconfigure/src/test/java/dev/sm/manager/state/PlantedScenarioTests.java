@@ -1,10 +1,12 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.UserRequests;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
@@ -57,15 +59,15 @@ class PlantedScenarioTests {
 	}
 
 	/** A give of a deposed controller arrives when the shard was given to another. */
-	private static List<String> lateGive(Supplier<Rules> rules) {
+	private static List<String> lateGive(Supplier<SafetyInvariants> rules) {
 		ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 3), rules);
 		ScriptedCluster.Member p1 = cluster.start("p1");
 		ScriptedCluster.Member p2 = cluster.start("p2");
 		ScriptedCluster.Member p3 = cluster.start("p3");
-		cluster.write("moves/s9", Wishes.move("p2"));
+		cluster.write("moves/s9", UserRequests.move("p2"));
 		p1.writeLate();
-		cluster.write("specs/s9", Wishes.spec(ShardSpec.of("s9")));
-		cluster.write("moves/s9", Wishes.move("p3"));
+		cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
+		cluster.write("moves/s9", UserRequests.move("p3"));
 		cluster.delete("controller");
 		assertThat(p3.heldShards()).contains("s9");
 		p1.arrive();
@@ -79,7 +81,7 @@ class PlantedScenarioTests {
 	}
 
 	/** A new controller gives at once. */
-	private static TreeSet<String> heldTwice(Supplier<Rules> rules) {
+	private static TreeSet<String> heldTwice(Supplier<SafetyInvariants> rules) {
 		ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 6), rules);
 		ScriptedCluster.Member p1 = cluster.start("p1");
 		ScriptedCluster.Member p2 = cluster.start("p2");

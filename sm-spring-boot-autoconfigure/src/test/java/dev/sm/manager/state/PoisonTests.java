@@ -1,8 +1,11 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.UserRequests;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +31,9 @@ class PoisonTests {
 		this.cluster.pass(Duration.ofSeconds(30));
 		assertThat(tries()).as("tries while it is quarantined").isZero();
 		assertThat(describe().state()).isEqualTo("QUARANTINED");
-		assertThat(describe().reason()).contains("its handler failed on 3 participants");
+		assertThat(describe().reason()).contains("its handler failed on 3 participants", "IllegalStateException")
+			.as("an exception may name passwords")
+			.doesNotContain("planted");
 	}
 
 	@Test
@@ -43,7 +48,7 @@ class PoisonTests {
 	void resumedShardIsTriedAgain() {
 		poison();
 		this.members.forEach((member) -> member.succeed("ADD a"));
-		this.cluster.write("resumes/a", Wishes.resume());
+		this.cluster.write("resumes/a", UserRequests.resume());
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(describe().state()).isEqualTo("HELD");
 		assertThat(this.cluster.read("resumes/a")).isEmpty();
@@ -51,7 +56,7 @@ class PoisonTests {
 
 	@Test
 	void standbysPrepareAndTheFirstOfThemTakesOver() {
-		this.cluster.write("specs/a", Wishes.spec(ShardSpec.builder("a").standbys(2).build()));
+		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.builder("a").standbys(2).build()));
 		List<String> standbys = describe().standbys();
 		assertThat(standbys).hasSize(2).doesNotContain(describe().owner());
 		String owner = describe().owner();
@@ -64,10 +69,10 @@ class PoisonTests {
 
 	@Test
 	void standbyThatIsNotWantedAnyMoreDiscardsItsCopy() {
-		this.cluster.write("specs/a", Wishes.spec(ShardSpec.builder("a").standbys(1).build()));
+		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.builder("a").standbys(1).build()));
 		String standby = describe().standbys().get(0);
 		this.cluster.trace();
-		this.cluster.write("specs/a", Wishes.spec(ShardSpec.of("a")));
+		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.of("a")));
 		assertThat(this.cluster.trace()).containsExactly(standby + " DISCARD a");
 		assertThat(describe().standbys()).isEmpty();
 	}
@@ -75,7 +80,7 @@ class PoisonTests {
 	private void poison() {
 		this.members.forEach((member) -> member.fail("ADD a"));
 		this.cluster.trace();
-		this.cluster.write("specs/a", Wishes.spec(ShardSpec.of("a")));
+		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.of("a")));
 		this.cluster.pass(Duration.ofSeconds(20));
 	}
 

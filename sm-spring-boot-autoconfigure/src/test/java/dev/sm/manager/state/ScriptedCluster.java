@@ -1,4 +1,4 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,23 +18,26 @@ import dev.sm.coordination.Operation;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.runtime.OwnershipStateMachine;
 import dev.sm.membership.Incarnation;
 import dev.sm.membership.SessionAction;
 import dev.sm.membership.SessionEvent;
-import dev.sm.membership.SessionMachine;
+import dev.sm.membership.SessionStateMachine;
 import dev.sm.shard.Shard;
 
 /**
  * A few instances over a store that answers at once, and a trace of what their handlers
  * are told. Time stands still unless a test lets it pass.
  */
-final class ScriptedCluster {
+public final class ScriptedCluster {
 
-	static final String ROOT = "/sm/orders";
+	public static final String ROOT = "/sm/orders";
 
 	private final ServiceSettings settings;
 
-	private final Supplier<Rules> rules;
+	private final Supplier<SafetyInvariants> rules;
 
 	private final TreeMap<String, Entry> store = new TreeMap<>();
 
@@ -50,21 +53,30 @@ final class ScriptedCluster {
 
 	private int lastSession;
 
-	ScriptedCluster(ServiceSettings settings) {
-		this(settings, Rules::new);
+	public ScriptedCluster(ServiceSettings settings) {
+		this(settings, SafetyInvariants::new);
 	}
 
-	ScriptedCluster(ServiceSettings settings, Supplier<Rules> rules) {
+	ScriptedCluster(ServiceSettings settings, Supplier<SafetyInvariants> rules) {
 		this.settings = settings;
 		this.rules = rules;
 	}
 
-	Member start(String id) {
+	public Member start(String id) {
 		return start(id, false);
 	}
 
+	/** Starts an instance that is configured with another number of fixed shards. */
+	public Member start(String id, int count) {
+		return start(id, ServiceSettings.of(this.settings.service(), count), false);
+	}
+
 	Member start(String id, boolean looking) {
-		Member member = new Member(id);
+		return start(id, this.settings, looking);
+	}
+
+	private Member start(String id, ServiceSettings settings, boolean looking) {
+		Member member = new Member(id, settings);
 		this.members.put(id, member);
 		if (looking) {
 			member.tell(new ServiceEvent.Look());
@@ -75,12 +87,26 @@ final class ScriptedCluster {
 		return member;
 	}
 
+	/** Starts an instance whose first session is lost before it has read anything. */
+	public Member startAfterLoss(String id) {
+		Member member = new Member(id, this.settings);
+		this.members.put(id, member);
+		member.openSession();
+		String first = member.incarnation().id();
+		member.session.on(new SessionEvent.Lost(first), this.now);
+		member.tell(new ServiceEvent.SessionEnded(first, "lost"));
+		member.tell(new ServiceEvent.Start());
+		member.reopenSession();
+		run();
+		return member;
+	}
+
 	List<Member> members() {
 		return List.copyOf(this.members.values());
 	}
 
 	/** Lets everything happen that needs no time. */
-	void run() {
+	public void run() {
 		for (int i = 0; !this.todo.isEmpty(); i++) {
 			if (i > 100_000) {
 				throw new IllegalStateException("does not come to rest");
@@ -89,7 +115,7 @@ final class ScriptedCluster {
 		}
 	}
 
-	void pass(Duration time) {
+	public void pass(Duration time) {
 		long until = this.now + time.toNanos();
 		while (this.now < until) {
 			this.now = Math.min(until, this.now + 50_000_000L);
@@ -99,37 +125,37 @@ final class ScriptedCluster {
 		}
 	}
 
-	List<String> trace() {
+	public List<String> trace() {
 		List<String> seen = List.copyOf(this.trace);
 		this.trace.clear();
 		return seen;
 	}
 
-	void write(String key, String value) {
+	public void write(String key, String value) {
 		commit(Transaction.builder().put(ROOT + "/" + key, value).build());
 		run();
 	}
 
 	/** Before anybody starts, the store has what others have left in it. */
-	void restore(List<Entry> entries) {
+	public void restore(List<Entry> entries) {
 		for (Entry entry : entries) {
 			this.store.put(entry.key(), entry);
 			this.revision = Math.max(this.revision, entry.revision());
 		}
 	}
 
-	void delete(String key) {
+	public void delete(String key) {
 		commit(Transaction.builder().delete(ROOT + "/" + key).build());
 		run();
 	}
 
-	String read(String key) {
+	public String read(String key) {
 		Entry entry = this.store.get(ROOT + "/" + key);
 		return (entry != null) ? entry.value() : "";
 	}
 
 	/** The keys below one, without the root. */
-	List<String> keys(String prefix) {
+	public List<String> keys(String prefix) {
 		return this.store.keySet()
 			.stream()
 			.filter((key) -> key.startsWith(ROOT + "/" + prefix + "/"))
@@ -137,7 +163,7 @@ final class ScriptedCluster {
 			.toList();
 	}
 
-	void endSession(String session) {
+	public void endSession(String session) {
 		List<WatchEvent> gone = new ArrayList<>();
 		this.revision++;
 		this.store.values().removeIf((entry) -> {
@@ -152,7 +178,7 @@ final class ScriptedCluster {
 	}
 
 	/** The store loses all it has; who is not cut off takes notice. */
-	void wipe() {
+	public void wipe() {
 		this.store.clear();
 		this.revision++;
 		for (Member member : this.members.values()) {
@@ -204,11 +230,11 @@ final class ScriptedCluster {
 	}
 
 	/** One instance. */
-	final class Member {
+	public final class Member {
 
 		private final String id;
 
-		private final ServiceMachine machine;
+		private final OwnershipStateMachine machine;
 
 		private final Map<Long, String> watches = new TreeMap<>();
 
@@ -222,7 +248,7 @@ final class ScriptedCluster {
 
 		private final List<Shard> given = new ArrayList<>();
 
-		private SessionMachine session = new SessionMachine(Duration.ofSeconds(2));
+		private SessionStateMachine session = new SessionStateMachine(Duration.ofSeconds(2));
 
 		private long eventsTold;
 
@@ -240,16 +266,20 @@ final class ScriptedCluster {
 
 		private int commits;
 
-		Member(String id) {
+		Member(String id, ServiceSettings settings) {
 			this.id = id;
-			this.machine = new ServiceMachine(OwnershipSettings.of("/sm", id), ScriptedCluster.this.settings, true,
+			this.machine = new OwnershipStateMachine(OwnershipSettings.of("/sm", id), settings, true,
 					() -> ScriptedCluster.this.now, ScriptedCluster.this.rules.get());
 		}
 
-		void openSession() {
-			String id = "s" + ++ScriptedCluster.this.lastSession;
-			this.session = new SessionMachine(Duration.ofSeconds(2));
+		public void openSession() {
+			this.session = new SessionStateMachine(Duration.ofSeconds(2));
 			this.session.on(new SessionEvent.Start(), now());
+			reopenSession();
+		}
+
+		private void reopenSession() {
+			String id = "s" + ++ScriptedCluster.this.lastSession;
 			this.session.on(new SessionEvent.Opened(id, Duration.ofSeconds(2), now()), now());
 			this.alive = true;
 			tell(new ServiceEvent.SessionBegan(incarnation(), 1000));
@@ -259,7 +289,7 @@ final class ScriptedCluster {
 			return this.id;
 		}
 
-		Incarnation incarnation() {
+		public Incarnation incarnation() {
 			return this.session.incarnation().orElseThrow();
 		}
 
@@ -299,7 +329,7 @@ final class ScriptedCluster {
 			return this.bytesTold;
 		}
 
-		void cutOff(boolean cutOff) {
+		public void cutOff(boolean cutOff) {
 			this.cutOff = cutOff;
 		}
 
@@ -318,22 +348,22 @@ final class ScriptedCluster {
 		}
 
 		/** The process is gone; its session lives on in the store. */
-		String crash() {
+		public String crash() {
 			ScriptedCluster.this.members.remove(this.id);
 			return incarnation().id();
 		}
 
-		void stop(Duration budget) {
+		public void stop(Duration budget) {
 			tell(new ServiceEvent.StopRequested(budget));
 			run();
 		}
 
 		/** Lets calls of a shard's handler hang. */
-		void holdBack(String call) {
+		public void holdBack(String call) {
 			this.heldBack.add(call);
 		}
 
-		void fail(String call) {
+		public void fail(String call) {
 			this.failing.add(call);
 		}
 
@@ -341,14 +371,14 @@ final class ScriptedCluster {
 			this.failing.remove(call);
 		}
 
-		void letReturn(String call) {
+		public void letReturn(String call) {
 			this.heldBack.remove(call);
 			tell(new ServiceEvent.InvocationDone(this.held.remove(call), null,
 					call.startsWith("DROP") ? left(ServiceAction.Call.DROP) : null));
 			run();
 		}
 
-		List<ServiceAction> said() {
+		public List<ServiceAction> said() {
 			return this.said;
 		}
 
@@ -356,11 +386,11 @@ final class ScriptedCluster {
 			return this.given;
 		}
 
-		List<String> heldShards() {
-			return this.machine.owned().stream().filter(Shard::held).map(Shard::id).toList();
+		public List<String> heldShards() {
+			return this.machine.owned().values().stream().filter(Shard::held).map(Shard::id).sorted().toList();
 		}
 
-		ServiceMachine machine() {
+		public OwnershipStateMachine machine() {
 			return this.machine;
 		}
 
@@ -402,7 +432,7 @@ final class ScriptedCluster {
 		}
 
 		/** How many transactions it has sent. */
-		int commits() {
+		public int commits() {
 			return this.commits;
 		}
 
@@ -412,7 +442,7 @@ final class ScriptedCluster {
 		}
 
 		/** Lets drops leave something for the next owner. */
-		void leaveStates() {
+		public void leaveStates() {
 			this.leaving = true;
 		}
 
@@ -432,7 +462,7 @@ final class ScriptedCluster {
 			}
 			else {
 				tell(new ServiceEvent.InvocationDone(invoke.invocationId(),
-						this.failing.contains(call) ? "planted" : null, left(invoke.call())));
+						this.failing.contains(call) ? "IllegalStateException: planted" : null, left(invoke.call())));
 			}
 		}
 

@@ -1,9 +1,13 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.OwnershipMode;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.UserRequests;
 import dev.sm.membership.Incarnation;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.Test;
@@ -14,9 +18,10 @@ class ServiceMachineTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-	private ScriptedCluster cluster = new ScriptedCluster(settings(2, OwnershipMode.EXCLUSIVE, HungDrop.FENCE));
+	private ScriptedCluster cluster = new ScriptedCluster(
+			settings(2, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 
-	private static ServiceSettings settings(int count, OwnershipMode mode, HungDrop hungDrop) {
+	private static ServiceSettings settings(int count, OwnershipMode mode, DropTimeoutPolicy hungDrop) {
 		return new ServiceSettings("orders", count, mode, TIMEOUT, hungDrop, null, 0.1, Duration.ZERO, true);
 	}
 
@@ -63,7 +68,7 @@ class ServiceMachineTests {
 	@Test
 	void removedAndAddedShardGetsAHigherEpoch() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		String spec = Wishes.spec(dev.sm.shard.ShardSpec.of("s9"));
+		String spec = UserRequests.spec(dev.sm.shard.ShardSpec.of("s9"));
 		this.cluster.write("specs/s9", spec);
 		long first = p1.machine().assignment().owners().get("s9").epoch();
 		this.cluster.delete("specs/s9");
@@ -115,8 +120,18 @@ class ServiceMachineTests {
 	}
 
 	@Test
+	void callsThatHangAreInterruptedHoweverManyTheyAre() {
+		this.cluster = new ScriptedCluster(settings(1100, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
+		ScriptedCluster.Member p1 = this.cluster.start("p1");
+		p1.heldShards().forEach((shard) -> p1.holdBack("DROP " + shard));
+		p1.cutOff(true);
+		this.cluster.pass(Duration.ofSeconds(25));
+		assertThat(p1.said()).filteredOn(ServiceAction.Interrupt.class::isInstance).hasSize(1000);
+	}
+
+	@Test
 	void affinityKeepsServingWithoutTheStore() {
-		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, HungDrop.FENCE));
+		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		p1.cutOff(true);
 		this.cluster.pass(Duration.ofSeconds(3));
@@ -125,7 +140,7 @@ class ServiceMachineTests {
 
 	@Test
 	void affinityGivesUpWhatWasGivenElsewhereMeanwhile() {
-		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, HungDrop.FENCE));
+		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		String session = p1.incarnation().id();
@@ -141,14 +156,14 @@ class ServiceMachineTests {
 
 	@Test
 	void affinityGivesUpAllWhenItIsGivenNothingAgain() {
-		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, HungDrop.FENCE));
+		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		String session = p1.incarnation().id();
 		p1.cutOff(true);
 		this.cluster.pass(Duration.ofSeconds(3));
 		this.cluster.endSession(session);
-		this.cluster.write("drains/p1", Wishes.drain());
+		this.cluster.write("drains/p1", UserRequests.drain());
 		p1.cutOff(false);
 		p1.openSession();
 		this.cluster.run();
@@ -163,8 +178,8 @@ class ServiceMachineTests {
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		p2.fail("ADD 7");
 		p1.fail("ADD 8");
-		this.cluster.write("specs/7", Wishes.spec(dev.sm.shard.ShardSpec.of("7")));
-		this.cluster.write("specs/8", Wishes.spec(dev.sm.shard.ShardSpec.of("8")));
+		this.cluster.write("specs/7", UserRequests.spec(dev.sm.shard.ShardSpec.of("7")));
+		this.cluster.write("specs/8", UserRequests.spec(dev.sm.shard.ShardSpec.of("8")));
 		this.cluster.pass(Duration.ofSeconds(10));
 		assertThat(p1.heldShards()).contains("7").doesNotContain("8");
 		assertThat(p2.heldShards()).contains("8").doesNotContain("7");
@@ -183,7 +198,7 @@ class ServiceMachineTests {
 
 	@Test
 	void hungDropIsWaitedForIfSoConfigured() {
-		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.EXCLUSIVE, HungDrop.WAIT));
+		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.WAIT));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		List.of("0", "1").forEach((shard) -> p1.holdBack("DROP " + shard));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
@@ -194,7 +209,7 @@ class ServiceMachineTests {
 
 	@Test
 	void hungDropEndsTheSessionIfSoConfigured() {
-		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.EXCLUSIVE, HungDrop.EXIT));
+		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.EXIT));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		List.of("0", "1").forEach((shard) -> p1.holdBack("DROP " + shard));
 		this.cluster.start("p2");
@@ -258,7 +273,7 @@ class ServiceMachineTests {
 	void drainedParticipantKeepsNothing() {
 		this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		this.cluster.write("drains/p2", Wishes.drain());
+		this.cluster.write("drains/p2", UserRequests.drain());
 		assertThat(p2.heldShards()).isEmpty();
 		this.cluster.delete("drains/p2");
 		assertThat(p2.heldShards()).hasSize(1);
@@ -268,8 +283,8 @@ class ServiceMachineTests {
 	void movedShardGoesWhereItWasWished() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		this.cluster.write("moves/0", Wishes.move("p2"));
-		this.cluster.write("moves/1", Wishes.move("p2"));
+		this.cluster.write("moves/0", UserRequests.move("p2"));
+		this.cluster.write("moves/1", UserRequests.move("p2"));
 		assertThat(p2.heldShards()).containsExactly("0", "1");
 		this.cluster.endSession(p2.crash());
 		assertThat(p1.heldShards()).containsExactly("0", "1");
@@ -285,7 +300,7 @@ class ServiceMachineTests {
 	@Test
 	void unreadableSpecLeavesItsShardWhereItIs() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		this.cluster.write("specs/s9", Wishes.spec(dev.sm.shard.ShardSpec.of("s9")));
+		this.cluster.write("specs/s9", UserRequests.spec(dev.sm.shard.ShardSpec.of("s9")));
 		this.cluster.write("specs/s9", "v2\twhat");
 		assertThat(p1.heldShards()).contains("s9");
 		assertThat(p1.machine().unreadableKeys()).containsKey("/sm/orders/specs/s9");
@@ -303,9 +318,10 @@ class ServiceMachineTests {
 
 	@Test
 	void shardsThatFitIntoNoDocumentAreReported() {
-		this.cluster = new ScriptedCluster(settings(8000, OwnershipMode.EXCLUSIVE, HungDrop.FENCE),
+		this.cluster = new ScriptedCluster(settings(8000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE),
 				PlantedRules::withoutChunks);
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
+		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(p1.heldShards()).hasSizeBetween(5000, 7999);
 		assertThat(p1.machine().describe().shards()).filteredOn((shard) -> shard.state().equals("UNPLACED"))
 			.isNotEmpty()
@@ -313,9 +329,24 @@ class ServiceMachineTests {
 	}
 
 	@Test
-	void documentsGrowBeyondOneKey() {
-		this.cluster = new ScriptedCluster(settings(20_000, OwnershipMode.EXCLUSIVE, HungDrop.FENCE));
+	void instancesThatStartTogetherShareManyShardsWithoutMoves() {
+		this.cluster = new ScriptedCluster(settings(8000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
+		this.cluster.pass(Duration.ofMillis(200));
+		ScriptedCluster.Member p2 = this.cluster.start("p2");
+		this.cluster.pass(Duration.ofMillis(200));
+		assertThat(p1.heldShards()).isEmpty();
+		this.cluster.pass(Duration.ofMillis(100));
+		assertThat(p1.heldShards()).hasSize(4000);
+		assertThat(p2.heldShards()).hasSize(4000);
+		assertThat(this.cluster.trace()).noneMatch((line) -> line.contains("DROP"));
+	}
+
+	@Test
+	void documentsGrowBeyondOneKey() {
+		this.cluster = new ScriptedCluster(settings(20_000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
+		ScriptedCluster.Member p1 = this.cluster.start("p1");
+		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(p1.heldShards()).hasSize(20_000);
 		assertThat(this.cluster.read("status/p1")).startsWith("v2\t");
 	}

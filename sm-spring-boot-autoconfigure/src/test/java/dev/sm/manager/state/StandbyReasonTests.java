@@ -1,7 +1,10 @@
-package dev.sm.manager;
+package dev.sm.manager.state;
 
 import java.time.Duration;
 
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.document.UserRequests;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +32,7 @@ class StandbyReasonTests {
 		this.cluster.start("p3");
 		askForStandby();
 		String standby = info().standbys().get(0);
-		this.cluster.write("drains/" + standby, Wishes.drain());
+		this.cluster.write("drains/" + standby, UserRequests.drain());
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(info().standbys()).hasSize(1).doesNotContain(standby);
 		assertThat(reason()).contains("standby on '" + info().standbys().get(0) + "' instead of '" + standby + "': '"
@@ -40,14 +43,14 @@ class StandbyReasonTests {
 	void reasonGoesWithTheLastStandby() {
 		this.cluster.start("p2");
 		askForStandby();
-		this.cluster.write("specs/0", Wishes.spec(ShardSpec.of("0")));
+		this.cluster.write("specs/0", UserRequests.spec(ShardSpec.of("0")));
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(info().standbys()).isEmpty();
 		assertThat(reason()).doesNotContain("standby on");
 	}
 
 	private String askForStandby() {
-		this.cluster.write("specs/0", Wishes.spec(ShardSpec.builder("0").standbys(1).build()));
+		this.cluster.write("specs/0", UserRequests.spec(ShardSpec.builder("0").standbys(1).build()));
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(info().standbys()).hasSize(1);
 		return String.valueOf(info().owner());

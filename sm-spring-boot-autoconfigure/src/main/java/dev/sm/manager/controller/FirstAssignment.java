@@ -1,0 +1,72 @@
+package dev.sm.manager.controller;
+
+import java.time.Duration;
+
+import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delay before the first assignment of many shards. Instances that start together then
+ * get their shares at once, instead of moving most shards a moment later.
+ */
+final class FirstAssignment {
+
+	/** The number of shards that move so quickly that nobody has to wait. */
+	private static final int FEW = 5000;
+
+	/** How long to wait for another instance, for each shard. */
+	private static final long PER_SHARD = Duration.ofNanos(30_000).toNanos();
+
+	/** How many times that long to wait if others keep joining. */
+	private static final int MAX = 3;
+
+	private final ServiceState state;
+
+	private int participants;
+
+	private @Nullable Long since;
+
+	private @Nullable Long joinedAt;
+
+	FirstAssignment(ServiceState state) {
+		this.state = state;
+	}
+
+	/**
+	 * Whether to wait for more instances.
+	 * @param shards the number of shards to assign
+	 */
+	boolean waits(int shards, long now) {
+		if (shards <= FEW || isAssigned()) {
+			this.since = null;
+			this.joinedAt = null;
+			return false;
+		}
+		if (this.since == null) {
+			this.since = now;
+		}
+		if (this.joinedAt == null || this.participants != this.state.registrations().size()) {
+			this.participants = this.state.registrations().size();
+			this.joinedAt = now;
+		}
+		long wait = PER_SHARD * shards;
+		return now - this.joinedAt - wait < 0 && now - this.since - MAX * wait < 0;
+	}
+
+	/** Whether a running instance has shards already. */
+	private boolean isAssigned() {
+		return this.state.assignments()
+			.entrySet()
+			.stream()
+			.anyMatch((document) -> !document.getValue().value().entries().isEmpty()
+					&& document.getValue().value().incarnation().equals(this.state.incarnation(document.getKey())));
+	}
+
+	void wake(NextDeadline wakeUp, int shards) {
+		if (this.joinedAt != null) {
+			wakeUp.at(this.joinedAt + PER_SHARD * shards);
+		}
+	}
+
+}
