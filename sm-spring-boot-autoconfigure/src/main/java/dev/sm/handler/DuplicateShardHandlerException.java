@@ -3,7 +3,7 @@ package dev.sm.handler;
 import java.util.List;
 
 /**
- * Two handlers want the shards of one service.
+ * Thrown when a service has more than one shard handler.
  */
 @SuppressWarnings("serial")
 public class DuplicateShardHandlerException extends IllegalStateException {
@@ -23,7 +23,7 @@ public class DuplicateShardHandlerException extends IllegalStateException {
 	}
 
 	/**
-	 * The handlers.
+	 * Returns the handlers.
 	 * @return each as bean name and class
 	 */
 	public List<String> getHandlers() {

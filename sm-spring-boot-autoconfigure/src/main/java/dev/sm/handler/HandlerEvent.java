@@ -1,7 +1,10 @@
 package dev.sm.handler;
 
+import java.io.OutputStream;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.concurrent.Future;
 
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
@@ -10,7 +13,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * What a handler's method can be called for.
+ * Event for which sm calls a handler's method.
  */
 enum HandlerEvent {
 
@@ -20,7 +23,11 @@ enum HandlerEvent {
 
 	DROP(OnShardDrop.class),
 
-	LOAD(OnShardLoad.class);
+	SNAPSHOT(OnShardSnapshot.class),
+
+	LOAD(OnShardLoad.class),
+
+	IDS(ShardIds.class);
 
 	private final Class<? extends Annotation> annotation;
 
@@ -28,37 +35,44 @@ enum HandlerEvent {
 		this.annotation = annotation;
 	}
 
-	Class<? extends Annotation> annotation() {
-		return this.annotation;
-	}
-
 	boolean accepts(Class<?> returnType) {
 		return switch (this) {
 			case LOAD -> isLoad(ClassUtils.resolvePrimitiveIfNecessary(returnType));
-			case DROP -> returnType == void.class || isState(returnType);
+			case DROP, SNAPSHOT ->
+				!AutoCloseable.class.isAssignableFrom(returnType) && !Future.class.isAssignableFrom(returnType);
+			case ADD -> returnType == void.class || Companions.accepts(returnType);
+			case IDS -> Collection.class.isAssignableFrom(returnType);
 			default -> returnType == void.class;
 		};
 	}
 
-	/** Whether a method takes a shard in a way that it can be given. */
+	/** Whether a method has valid parameters for this event. */
 	boolean takes(Class<?>[] parameters) {
 		return switch (parameters.length) {
 			case 0 -> true;
-			case 1 -> isShard(parameters[0]);
-			case 2 -> this == ADD && isShard(parameters[0]) && isState(parameters[1]);
+			case 1 -> this != IDS && isShard(parameters[0]);
+			case 2 -> isShard(parameters[0]) && takesState(parameters[1]);
 			default -> false;
 		};
 	}
 
 	String expectedParameters() {
-		return "a dev.sm.shard.Shard, its id as a String, or nothing"
-				+ ((this == ADD) ? "; after the shard, what its last owner has left as a byte[] or a String" : "");
+		if (this == IDS) {
+			return "nothing";
+		}
+		return "a dev.sm.shard.Shard, its id as a String, or nothing" + ((this == ADD)
+				? "; after the shard, the last owner's state as an InputStream, a byte[], a String or a value"
+				: (this == DROP || this == SNAPSHOT) ? "; after the shard, an OutputStream for its state" : "");
 	}
 
 	String expectedReturn() {
 		return switch (this) {
 			case LOAD -> "a number, such as double, or a dev.sm.shard.ShardLoad";
-			case DROP -> "nothing, or what the next owner is to get as a byte[] or a String";
+			case DROP, SNAPSHOT -> "nothing, or the state for the next owner as a byte[], a String or a value";
+			case ADD ->
+				"nothing, or a resource for the time of the ownership: an AutoCloseable, a Lifecycle, a DisposableBean or a"
+						+ " Collection of these";
+			case IDS -> "a Collection of ids or of dev.sm.shard.ShardSpec";
 			default -> "nothing";
 		};
 	}
@@ -76,8 +90,9 @@ enum HandlerEvent {
 		return type == Shard.class || type == String.class;
 	}
 
-	private static boolean isState(Class<?> type) {
-		return type == byte[].class || type == String.class;
+	private boolean takesState(Class<?> type) {
+		return this == ADD && type != OutputStream.class && !type.isPrimitive()
+				|| (this == DROP || this == SNAPSHOT) && type == OutputStream.class;
 	}
 
 	private static boolean isLoad(Class<?> type) {

@@ -1,11 +1,10 @@
 package dev.sm.handler;
 
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.util.ClassUtils;
 
 /**
- * Makes executors for handlers: a thread per call, since handlers may block and must not
- * wait for each other.
+ * Factory for executors of handlers, which use a thread per call, because handlers may
+ * block and must not wait for each other.
  */
 public final class HandlerExecutors {
 
@@ -13,14 +12,14 @@ public final class HandlerExecutors {
 	}
 
 	/**
-	 * An executor with virtual threads where the JVM has them, else with platform daemon
-	 * threads.
-	 * @param threadNamePrefix the start of the threads' names
-	 * @return the executor, without limit
+	 * Creates an executor without a limit, whose threads do not keep the JVM alive.
+	 * @param threadNamePrefix the prefix of the threads' names
+	 * @param virtual whether to use virtual threads, which need Java 21
+	 * @return the executor
 	 */
-	public static SimpleAsyncTaskExecutor create(String threadNamePrefix) {
+	public static SimpleAsyncTaskExecutor create(String threadNamePrefix, boolean virtual) {
 		SimpleAsyncTaskExecutor executor = new SimpleAsyncTaskExecutor(threadNamePrefix);
-		if (ClassUtils.hasMethod(Thread.class, "ofVirtual")) {
+		if (virtual) {
 			executor.setVirtualThreads(true);
 		}
 		else {

@@ -2,36 +2,34 @@ package dev.sm.handler;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.nio.charset.StandardCharsets;
+import java.lang.reflect.Type;
+import java.lang.reflect.UndeclaredThrowableException;
 
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * One method of a bean, called with a shard as it wants it.
+ * Method of a handler bean, which sm calls with the arguments that it declares.
+ *
+ * @param bean the handler, or its proxy
+ * @param method the method
  */
-final class HandlerMethod {
+record HandlerMethod(Object bean, Method method) {
 
-	private final Object bean;
-
-	private final Method method;
-
-	HandlerMethod(Object bean, Method method) {
-		this.bean = bean;
-		this.method = method;
+	HandlerMethod {
 		ReflectionUtils.makeAccessible(method);
 	}
 
 	/**
-	 * Calls it.
-	 * @param shard the shard
-	 * @param state what its last owner has left, if the method wants that, or
-	 * {@code null}
-	 * @return what it returned
+	 * Calls the method.
+	 * @param shard the shard, or {@code null} if the method takes none
+	 * @param state the argument after the shard, or {@code null}
+	 * @return the result
 	 */
-	@Nullable Object invoke(Shard shard, byte @Nullable [] state) throws Exception {
+	@Nullable Object invoke(@Nullable Shard shard, @Nullable Object state) throws Exception {
 		try {
 			return this.method.invoke(this.bean, arguments(shard, state));
 		}
@@ -40,14 +38,42 @@ final class HandlerMethod {
 		}
 	}
 
-	private @Nullable Object[] arguments(Shard shard, byte @Nullable [] state) {
+	/** Calls the method for a shard and ignores the result. */
+	void run(Shard shard) {
+		try {
+			invoke(shard, null);
+		}
+		catch (RuntimeException ex) {
+			throw ex;
+		}
+		catch (Exception ex) {
+			throw new UndeclaredThrowableException(ex, name() + " failed: " + ex);
+		}
+	}
+
+	/** The type of the state parameter, or {@code null} if there is none. */
+	@Nullable Type stateType() {
+		Type[] types = this.method.getGenericParameterTypes();
+		return (types.length > 1) ? types[1] : null;
+	}
+
+	/** Whether the method returns or writes a state. */
+	boolean leavesState() {
+		return this.method.getReturnType() != void.class || stateType() != null;
+	}
+
+	String name() {
+		return AopUtils.getTargetClass(this.bean).getName() + "." + this.method.getName();
+	}
+
+	private @Nullable Object[] arguments(@Nullable Shard shard, @Nullable Object state) {
 		Class<?>[] types = this.method.getParameterTypes();
 		@Nullable Object[] arguments = new @Nullable Object[types.length];
 		if (types.length > 0) {
-			arguments[0] = (types[0] == String.class) ? shard.id() : shard;
+			arguments[0] = (types[0] == String.class && shard != null) ? shard.id() : shard;
 		}
-		if (types.length > 1 && state != null) {
-			arguments[1] = (types[1] == String.class) ? new String(state, StandardCharsets.UTF_8) : state;
+		if (types.length > 1) {
+			arguments[1] = state;
 		}
 		return arguments;
 	}

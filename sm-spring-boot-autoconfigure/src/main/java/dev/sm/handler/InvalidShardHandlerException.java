@@ -3,7 +3,7 @@ package dev.sm.handler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard handler's methods cannot be called as they are written.
+ * Thrown when a method of a shard handler has an invalid signature.
  */
 @SuppressWarnings("serial")
 public class InvalidShardHandlerException extends IllegalStateException {
@@ -27,15 +27,15 @@ public class InvalidShardHandlerException extends IllegalStateException {
 	}
 
 	/**
-	 * The method that is wrong.
-	 * @return its name and parameter types, or {@code null} if it is the class
+	 * Returns the invalid method.
+	 * @return its name and parameter types, or {@code null} if the class is invalid
 	 */
 	public @Nullable String getMethod() {
 		return this.method;
 	}
 
 	/**
-	 * What is wrong and what it must be.
+	 * Returns the problem and the valid form.
 	 * @return the reason, without class and method
 	 */
 	public String getReason() {

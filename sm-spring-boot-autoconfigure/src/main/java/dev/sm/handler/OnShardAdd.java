@@ -9,13 +9,15 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks the method of a {@link ShardHandler} that is called when a shard is owned, from
- * here on. If it throws it is called again after a while, then the shard goes elsewhere.
+ * Annotation for the method of a {@link ShardHandler} that sm calls when this instance
+ * becomes the owner of a shard. If it throws, sm retries it after a while, then tries
+ * another instance.
  * <p>
  * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing, and must
- * not be private. After the shard it may take a {@code byte[]} or a {@code String}: what
- * {@link OnShardDrop} has returned at the last owner. That is {@code null} if there was
- * no owner before, it returned nothing, or it did not live to hand it over.
+ * not be private. After the shard it may take the state that {@link OnShardDrop} has
+ * returned on the last owner: as a {@code byte[]}, a {@code String}, a value, or an
+ * {@link java.io.InputStream}, which is closed after the call. The state is {@code null}
+ * if there was no earlier owner, it returned no state, or it failed before the handoff.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -9,14 +9,14 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks the method of a {@link ShardHandler} that is called when a shard stops being
- * owned: nothing may be done for it once the method has returned. What it throws is
- * logged, and the shard counts as dropped.
+ * Annotation for the method of a {@link ShardHandler} that sm calls when this instance
+ * stops owning a shard. All work for the shard must end before it returns. An exception
+ * is logged, and the shard counts as dropped.
  * <p>
  * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing, and must
- * not be private. It may return a {@code byte[]} or a {@code String} of at most 32 KiB,
- * which {@link OnShardAdd} gets at the next owner. What cannot be handed over (it is
- * larger, the session is over, nobody takes the shard) is logged as lost.
+ * not be private. It may hand the state of the shard, of any size, to {@link OnShardAdd}
+ * on the next owner: it returns a {@code byte[]}, a {@code String} or a value, or writes
+ * to an {@link java.io.OutputStream} that it takes after the shard.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -9,12 +9,12 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks the method of a {@link ShardHandler} that is called now and then to measure a
- * shard that is held. It returns a number, 0 or more, or a {@link dev.sm.shard.ShardLoad}
- * of several metrics: the load that the balance looks at. Loads compare with each other
- * within a service; their unit is free. They are smoothed
- * ({@code sm.balance.load-half-life}), so a method returns what it sees at present. A
- * measurement may overlap other calls for the shard, also its drop.
+ * Annotation for the method of a {@link ShardHandler} that returns the current load of a
+ * shard, which sm uses for load balancing. It returns a number, 0 or more, or a
+ * {@link dev.sm.shard.ShardLoad} with several metrics. Loads are compared within a
+ * service only; their unit is free. sm smooths them ({@code sm.balance.load-half-life}),
+ * so the method returns the current value. A measurement may overlap other calls for the
+ * shard, also its drop.
  * <p>
  * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing, and must
  * not be private.

@@ -9,9 +9,10 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks the method of a {@link ShardHandler} that is called when a shard will be owned
- * soon. It may load what the shard needs, and may not act for it: another participant
- * still does. What it throws is logged, and the shard is added all the same.
+ * Annotation for the method of a {@link ShardHandler} that sm calls before this instance
+ * becomes the owner of a shard. It may load data for the shard, but must not act on it,
+ * because another participant still owns it. An exception is logged, and the shard is
+ * added all the same.
  * <p>
  * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing, and must
  * not be private.

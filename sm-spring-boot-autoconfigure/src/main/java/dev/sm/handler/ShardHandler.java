@@ -10,10 +10,10 @@ import org.springframework.core.annotation.AliasFor;
 import org.springframework.stereotype.Component;
 
 /**
- * Marks a bean that acts on the shards of a service: its methods marked
+ * Annotation for a bean that handles the shards of a service. sm calls its methods with
  * {@link OnShardPrepare}, {@link OnShardAdd}, {@link OnShardDrop} and {@link OnShardLoad}
- * are called as shards come and go. Calls for one shard never overlap and come in order;
- * calls for different shards come in parallel, on other threads than those of requests.
+ * when ownership changes. Calls for one shard are ordered and never overlap; calls for
+ * different shards run in parallel, on other threads than those of requests.
  * <p>
  * Found by component scanning; {@link #value()} is the service, not a bean name.
  */
@@ -31,7 +31,7 @@ public @interface ShardHandler {
 	String value() default "";
 
 	/**
-	 * The service whose shards this bean acts on; {@code sm.service} by default.
+	 * Returns the service whose shards this bean handles; {@code sm.service} by default.
 	 * @return the name of the service
 	 */
 	@AliasFor("value")

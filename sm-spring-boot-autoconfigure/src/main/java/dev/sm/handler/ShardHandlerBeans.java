@@ -15,7 +15,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds the beans that are handlers, and what their annotation says.
+ * Finder for the beans with {@link ShardHandler}, which also reads their annotation.
  */
 final class ShardHandlerBeans {
 
@@ -54,8 +54,8 @@ final class ShardHandlerBeans {
 	}
 
 	/**
-	 * The type that a factory knows of a singleton behind a JDK proxy is the proxy's,
-	 * which has none of the annotations of the class behind it.
+	 * Adds singletons behind a JDK proxy. For these, the bean factory only knows the type
+	 * of the proxy, which lacks the annotations of the class.
 	 */
 	private void addProxied(Set<String> names) {
 		if (this.beanFactory instanceof ConfigurableListableBeanFactory factory) {
@@ -69,8 +69,8 @@ final class ShardHandlerBeans {
 		}
 	}
 
-	private @Nullable String resolve(String value) {
-		return (this.beanFactory instanceof ConfigurableListableBeanFactory factory)
+	@Nullable String resolve(@Nullable String value) {
+		return (value != null && this.beanFactory instanceof ConfigurableListableBeanFactory factory)
 				? factory.resolveEmbeddedValue(value) : value;
 	}
 

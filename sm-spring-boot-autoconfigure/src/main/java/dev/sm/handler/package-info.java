@@ -1,5 +1,5 @@
 /**
- * The annotations of beans that own shards, and what reads them.
+ * Annotations for beans that handle shards, and the code that calls these beans.
  */
 @NullMarked
 package dev.sm.handler;

@@ -1,13 +1,27 @@
 package dev.sm.handler;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.json.JsonCacheCodec;
+import dev.sm.handler.state.KeptStates;
+import dev.sm.handler.state.ShardStates;
+import dev.sm.handler.state.StateValues;
 import dev.sm.manager.ShardCallback;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
 import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,8 +39,8 @@ class HandedOverStateTests {
 	@Test
 	void textGoesFromDropToAdd() throws Exception {
 		ShardCallback callback = callback(new Texts(this.calls));
-		assertThat(callback.release(ShardHandlersTests.SHARD)).isEqualTo(STATE);
 		callback.add(ShardHandlersTests.SHARD, STATE);
+		assertThat(callback.release(ShardHandlersTests.SHARD)).isEqualTo(STATE);
 		callback.add(ShardHandlersTests.SHARD);
 		assertThat(this.calls).containsExactly("add 7 läuft", "add 7 null");
 	}
@@ -34,31 +48,94 @@ class HandedOverStateTests {
 	@Test
 	void bytesGoFromDropToAdd() throws Exception {
 		ShardCallback callback = callback(new Bytes(this.calls));
-		assertThat(callback.release(ShardHandlersTests.SHARD)).isEqualTo(STATE);
 		callback.add(ShardHandlersTests.SHARD, STATE);
+		assertThat(callback.release(ShardHandlersTests.SHARD)).isEqualTo(STATE);
 		assertThat(this.calls).containsExactly("add 7 6");
+	}
+
+	@Test
+	void valuesGoFromDropToAdd() throws Exception {
+		ShardCallback callback = callback(new Values(this.calls));
+		callback.add(ShardHandlersTests.SHARD);
+		callback.add(ShardHandlersTests.SHARD, callback.release(ShardHandlersTests.SHARD));
+		assertThat(this.calls).containsExactly("add null", "add {a=[Item[name=b]]}");
+	}
+
+	@Test
+	void streamsGoFromDropToAdd() throws Exception {
+		ShardCallback callback = callback(new Streams(this.calls));
+		callback.add(ShardHandlersTests.SHARD);
+		callback.add(ShardHandlersTests.SHARD, callback.release(ShardHandlersTests.SHARD));
+		assertThat(this.calls).containsExactly("add nothing", "add läuft");
 	}
 
 	@Test
 	void anAddThatWantsNoneIsCalledAllTheSame() throws Exception {
 		ShardCallback callback = callback(new Plain(this.calls));
-		assertThat(callback.release(ShardHandlersTests.SHARD)).isNull();
 		callback.add(ShardHandlersTests.SHARD, STATE);
+		assertThat(callback.release(ShardHandlersTests.SHARD)).isNull();
 		assertThat(this.calls).containsExactly("add 7");
 	}
 
 	@Test
-	void anythingElseIsRefused() {
-		assertThatExceptionOfType(InvalidShardHandlerException.class).isThrownBy(() -> callback(new Numbers()))
-			.withMessageContaining("@OnShardDrop must return nothing, or what the next owner is to get as a byte[]");
+	void whatWasNeverAddedLeavesNothing() throws Exception {
+		assertThat(callback(new Texts(this.calls)).release(ShardHandlersTests.SHARD)).isNull();
+	}
+
+	@Test
+	void whatCannotBeAStateIsRefused() {
+		assertThatExceptionOfType(InvalidShardHandlerException.class).isThrownBy(() -> callback(new Futures()))
+			.withMessageContaining("@OnShardDrop must return nothing, or the state for the next owner as a byte[]");
 	}
 
 	private static ShardCallback callback(Object handler) {
 		try (GenericApplicationContext context = new GenericApplicationContext()) {
 			context.getBeanFactory().registerSingleton("handler", handler);
 			context.refresh();
-			return ShardHandlers.of(context, "orders").callbacks().get("orders");
+			ShardStates states = new ShardStates(() -> {
+				throw new IllegalStateException("nobody else is there");
+			}, new StateValues(() -> new JsonCacheCodec(new JsonMapper())), new KeptStates(() -> null, Duration.ZERO));
+			return ShardHandlers.of(context, "orders", (service) -> {
+				throw new IllegalStateException("nothing is scheduled");
+			}, states).callbacks().get("orders");
 		}
+	}
+
+	record Item(String name) {
+
+	}
+
+	@ShardHandler
+	record Values(List<String> calls) {
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable Map<String, List<Item>> state) {
+			this.calls.add("add " + state);
+		}
+
+		@OnShardDrop
+		Map<String, List<Item>> drop() {
+			return Map.of("a", List.of(new Item("b")));
+		}
+
+	}
+
+	@ShardHandler
+	record Streams(List<String> calls) {
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable InputStream state) throws IOException {
+			this.calls
+				.add("add " + ((state != null) ? new String(state.readAllBytes(), StandardCharsets.UTF_8) : "nothing"));
+		}
+
+		@OnShardDrop
+		void drop(Shard shard, OutputStream state) throws IOException {
+			try (Writer writer = new OutputStreamWriter(state, StandardCharsets.UTF_8)) {
+				writer.write("läuft");
+			}
+		}
+
 	}
 
 	@ShardHandler
@@ -106,15 +183,11 @@ class HandedOverStateTests {
 	}
 
 	@ShardHandler
-	record Numbers() {
-
-		@OnShardAdd
-		void add() {
-		}
+	record Futures() {
 
 		@OnShardDrop
-		int drop() {
-			return 7;
+		CompletableFuture<String> drop() {
+			return CompletableFuture.completedFuture("late");
 		}
 
 	}

@@ -2,26 +2,23 @@ package dev.sm.handler;
 
 import java.util.concurrent.CompletableFuture;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class HandlerExecutorsTests {
 
-	@Test
-	void threadsDoNotKeepTheJvmAlive() {
-		Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, HandlerExecutors.create("sm-test-"))
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void threadsDoNotKeepTheJvmAlive(boolean virtual) {
+		assumeTrue(!virtual || Runtime.version().feature() >= 21);
+		Thread thread = CompletableFuture
+			.supplyAsync(Thread::currentThread, HandlerExecutors.create("sm-test-", virtual))
 			.join();
 		assertThat(thread.isDaemon()).isTrue();
 		assertThat(thread.getName()).startsWith("sm-test-");
-	}
-
-	@Test
-	void threadsAreVirtualWhereTheJvmHasThem() {
-		String kind = CompletableFuture
-			.supplyAsync(() -> Thread.currentThread().getClass().getSimpleName(), HandlerExecutors.create("sm-test-"))
-			.join();
-		assertThat(kind).isEqualTo((Runtime.version().feature() >= 21) ? "VirtualThread" : "Thread");
 	}
 
 }

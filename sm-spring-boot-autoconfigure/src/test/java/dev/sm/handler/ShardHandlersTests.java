@@ -183,8 +183,10 @@ class ShardHandlersTests {
 	}
 
 	@Test
-	void handlerWithoutAddIsRefused() {
-		assertRefused(() -> contextWith(WithoutAdd.class), WithoutAdd.class, null, "must have a method marked");
+	void everyMethodIsOptional() throws Exception {
+		try (GenericApplicationContext context = contextWith(WithoutAdd.class)) {
+			callback(context).add(SHARD);
+		}
 	}
 
 	@Test

@@ -21,10 +21,10 @@ import org.springframework.boot.json.JsonParserFactory;
 import org.springframework.boot.json.JsonWriter;
 
 /**
- * Passes on to a program, by HTTP, what a shard handler is told. A call takes as long as
- * the program does, and ends when its thread is interrupted. What the program answers
- * with 200 is done; everything else, and no answer, is a failure like an exception of a
- * handler. Thread-safe.
+ * Shard callback that forwards the events of a shard handler to an external process over
+ * HTTP. A call lasts until the process responds, or its thread is interrupted. Status 200
+ * means success; any other status, or no response, counts as an exception of a handler.
+ * Thread-safe.
  */
 public final class ProgramCallback implements ShardCallback {
 
@@ -45,7 +45,7 @@ public final class ProgramCallback implements ShardCallback {
 
 	/**
 	 * Creates a callback.
-	 * @param url where the program serves, without a path or with the one before
+	 * @param url the URL of the process, without a path or with the one before
 	 * {@code /sm/admin}
 	 */
 	public ProgramCallback(URI url) {
@@ -57,7 +57,10 @@ public final class ProgramCallback implements ShardCallback {
 		require(send("add-shard", shard), shard);
 	}
 
-	/** A program that does not know the shard (404) has nothing to drop. */
+	/**
+	 * Drops a shard. Status 404 counts as success, because the process does not have the
+	 * shard.
+	 */
 	@Override
 	public void drop(Shard shard) throws IOException, InterruptedException {
 		HttpResponse<byte[]> answer = send("drop-shard", shard);
@@ -66,7 +69,7 @@ public final class ProgramCallback implements ShardCallback {
 		}
 	}
 
-	/** A program need not tell loads. */
+	/** Reads the load, which the process need not support. */
 	@Override
 	public ShardLoad load(Shard shard) throws IOException, InterruptedException {
 		HttpResponse<byte[]> answer = send("load-shard", shard);
@@ -93,7 +96,8 @@ public final class ProgramCallback implements ShardCallback {
 	}
 
 	/**
-	 * What the containers of the program "sm" by entertainment-venue take, and the epoch.
+	 * The request body: the fields that containers of the program "sm" by
+	 * entertainment-venue expect, and the epoch.
 	 */
 	private static Map<String, Object> message(Shard shard) {
 		Map<String, Object> lease = new LinkedHashMap<>();
@@ -117,8 +121,8 @@ public final class ProgramCallback implements ShardCallback {
 
 	private void require(HttpResponse<byte[]> answer, Shard shard) throws IOException {
 		if (answer.statusCode() != 200) {
-			throw new IOException("the program at " + this.url + " answered " + answer.statusCode() + " for shard '"
-					+ shard.id() + "' of service '" + shard.service() + "': " + text(answer));
+			throw new IOException("the process at " + this.url + " responded with status " + answer.statusCode()
+					+ " for shard '" + shard.id() + "' of service '" + shard.service() + "': " + text(answer));
 		}
 	}
 

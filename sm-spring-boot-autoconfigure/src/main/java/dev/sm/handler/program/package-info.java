@@ -1,5 +1,5 @@
 /**
- * Shard handlers that are programs of their own, in any language.
+ * Shard handlers that are external processes, in any language.
  */
 @NullMarked
 package dev.sm.handler.program;

@@ -1,0 +1,37 @@
+package dev.sm.handler.state;
+
+import java.io.IOException;
+
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+/**
+ * Filter that serves states through the application's web server, before all other
+ * filters. A request needs the name of a state, which only another instance knows.
+ */
+public final class StateFilter implements Filter {
+
+	/** The path of states. */
+	public static final String PATH = "/sm/states";
+
+	private final StateRequests requests;
+
+	public StateFilter(ShardStates states) {
+		this.requests = new StateRequests(states);
+	}
+
+	@Override
+	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException {
+		HttpServletRequest asked = (HttpServletRequest) request;
+		StateRequests.Answer answer = this.requests.answer(asked.getMethod(), asked.getHeader("Authorization"),
+				asked.getQueryString());
+		((HttpServletResponse) response).setStatus(answer.status());
+		response.setContentLength(answer.body().length);
+		response.getOutputStream().write(answer.body());
+	}
+
+}

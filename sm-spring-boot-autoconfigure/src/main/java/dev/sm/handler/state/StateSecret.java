@@ -1,0 +1,85 @@
+package dev.sm.handler.state;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Random secret that the two instances of a state transfer share, and that is never sent.
+ * An eavesdropper sees only its name and its proof, which are derived from it, and
+ * encrypted bytes. With these, it can neither read the state nor delete it before the
+ * transfer is complete.
+ *
+ * @param text the text
+ */
+record StateSecret(String text) {
+
+	private static final SecureRandom RANDOM = new SecureRandom();
+
+	private static final int BYTES = 32;
+
+	private static final int BLOCK = 16;
+
+	static StateSecret random() {
+		byte[] random = new byte[BYTES];
+		RANDOM.nextBytes(random);
+		return new StateSecret(HexFormat.of().formatHex(random));
+	}
+
+	/** The name with which a client requests the state. */
+	String name() {
+		return HexFormat.of().formatHex(derive("name"));
+	}
+
+	/** The proof that the transfer is complete. */
+	String proof() {
+		return HexFormat.of().formatHex(derive("arrived"));
+	}
+
+	boolean isProof(String proof) {
+		return MessageDigest.isEqual(proof.getBytes(StandardCharsets.UTF_8), proof().getBytes(StandardCharsets.UTF_8));
+	}
+
+	/**
+	 * Encrypts or decrypts a part of the state.
+	 * @param bytes the part
+	 * @param from the number of bytes before it
+	 */
+	byte[] crypt(byte[] bytes, long from) {
+		try {
+			Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
+			byte[] counter = ByteBuffer.allocate(BLOCK).putLong(Long.BYTES, from / BLOCK).array();
+			cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(derive("key"), "AES"), new IvParameterSpec(counter));
+			cipher.update(new byte[(int) (from % BLOCK)]);
+			return cipher.doFinal(bytes);
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException("every JVM must have AES", ex);
+		}
+	}
+
+	private byte[] derive(String purpose) {
+		try {
+			Mac mac = Mac.getInstance("HmacSHA256");
+			mac.init(new SecretKeySpec(this.text.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+			return mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException("every JVM must have HmacSHA256", ex);
+		}
+	}
+
+	@Override
+	public String toString() {
+		return "the state " + name();
+	}
+
+}
