@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * The verbs of {@link ShardedOperations} without waiting. Arguments are checked at once;
- * everything else that fails completes the future with what the waiting verb would have
- * thrown. Futures may complete on a thread of a client library: continue with an executor
- * of your own before you block. Loaders run on the executor that the pools were given.
+ * Asynchronous variant of {@link ShardedOperations}. Arguments are checked at once; any
+ * other failure completes the future with the exception that the blocking method throws.
+ * Futures may complete on a thread of a client library: switch to your own executor
+ * before you block. Loaders run on the executor that the pools are configured with.
  * Implementations are thread-safe.
  */
 public interface AsyncShardedOperations {

@@ -3,9 +3,9 @@ package dev.sm.cache;
 import java.lang.reflect.Type;
 
 /**
- * Turns values into bytes and back. {@code byte[]} and {@code String} values never reach
- * it. A bean of this type replaces the default, JSON. Implementations are thread-safe,
- * and keep a whole number readable for any client: as decimal digits.
+ * Converter between values and bytes. {@code byte[]} and {@code String} values never
+ * reach it. A bean of this type replaces the default, JSON. Implementations are
+ * thread-safe, and encode whole numbers as decimal digits, which any client can read.
  */
 public interface CacheCodec {
 
@@ -18,9 +18,23 @@ public interface CacheCodec {
 	byte[] encode(Object value);
 
 	/**
+	 * Encodes a value that will be decoded as a given type.
+	 * @param value the value
+	 * @param type the type
+	 * @return its bytes
+	 * @throws CacheCodecException if it cannot be encoded, or would change when it is
+	 * decoded
+	 */
+	default byte[] encode(Object value, Type type) {
+		byte[] bytes = encode(value);
+		decode(bytes, type);
+		return bytes;
+	}
+
+	/**
 	 * Decodes a value.
 	 * @param bytes the bytes
-	 * @param type the type to make of them
+	 * @param type the type to decode them as
 	 * @param <T> the type of the value
 	 * @return the value
 	 * @throws CacheCodecException if they are not a value of that type

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.InvalidDataAccessResourceUsageException;
 
 /**
- * A value cannot be turned into bytes, or bytes cannot be turned into a value of the type
- * that was asked for. The message tells the type, never the value.
+ * Thrown when a value cannot be encoded, or when bytes cannot be decoded as the requested
+ * type. The message contains the type, never the value.
  */
 @SuppressWarnings("serial")
 public class CacheCodecException extends InvalidDataAccessResourceUsageException {

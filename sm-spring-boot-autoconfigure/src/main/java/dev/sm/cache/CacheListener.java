@@ -3,88 +3,99 @@ package dev.sm.cache;
 import java.util.Map;
 
 /**
- * Is told what became of the commands that pools send, for metrics. Called on the thread
- * that sees the answer; must be thread-safe, must not block and must not throw.
+ * Listener for the results of the commands that pools send to nodes, used for metrics.
+ * Called on the thread that receives the response; implementations must be thread-safe,
+ * must not block and must not throw.
  */
 @FunctionalInterface
 public interface CacheListener {
 
-	/** Is told nothing, and costs nothing. */
+	/** A listener that does nothing. */
 	CacheListener NONE = (pool, node, operation, outcome, nanos) -> {
 	};
 
 	/**
-	 * A node answered, or failed to.
+	 * Called when a command has ended.
 	 * @param pool the pool
 	 * @param node the node
-	 * @param operation the verb, such as {@code get}
-	 * @param outcome what became of it
-	 * @param nanos how long it took, in nanoseconds
+	 * @param operation the operation, such as {@code get}
+	 * @param outcome the outcome of the command
+	 * @param nanos its duration in nanoseconds
 	 */
 	void onCommand(String pool, String node, String operation, Outcome outcome, long nanos);
 
 	/**
-	 * Something happened to a node, or was done because of it.
+	 * Called when the state of a node changes, or when a node is repaired.
 	 * @param pool the pool
 	 * @param node the node
-	 * @param event what happened
+	 * @param event the event
 	 */
 	default void onEvent(String pool, String node, Event event) {
 	}
 
 	/**
-	 * A pool has come to another step of a migration, or to other weights.
+	 * Called when a pool enters another step of a migration, or uses other weights.
 	 * @param pool the pool
-	 * @param migration the number of the migration
-	 * @param step the step, as in the pool's status; {@code STABLE} if none runs
-	 * @param weights the weights of its nodes, those to come while a migration runs
+	 * @param migration the id of the migration
+	 * @param step the step, as in the pool's status; {@code STABLE} if no migration is
+	 * running
+	 * @param weights the weights of its nodes; during a migration, the target weights
 	 */
 	default void onStep(String pool, long migration, String step, Map<String, Integer> weights) {
 	}
 
-	/** What happens to nodes. */
+	/** Event of a node. */
 	enum Event {
 
-		/** It left so many operations unanswered that it is left alone. */
+		/** The node's circuit breaker has opened after too many failures. */
 		OPENED,
 
-		/** It answers again. */
+		/** The node has recovered, and its circuit breaker has closed. */
 		CLOSED,
 
-		/** It was asked since another node of a replicated pool was slow. */
+		/**
+		 * A read was sent to the node because another node of a replicated pool was slow.
+		 */
 		HEDGED,
 
-		/** It has missed a write to a replicated pool. */
+		/** The node has missed a write to a replicated pool. */
 		MISSED,
 
-		/** Keys of missed writes were removed from it. */
+		/** Keys of missed writes were removed from the node. */
 		REPLAYED,
 
-		/** It lacked a value, which was copied from another node. */
+		/** The node lacked a value, which was copied from another node. */
 		REPAIRED,
 
-		/** It was given a value before it is read from again. */
-		WARMED
+		/** The node received a value before reads are sent to it again. */
+		WARMED,
+
+		/**
+		 * The node had a value that this version of the application cannot decode and has
+		 * loaded again.
+		 */
+		UNREADABLE
 
 	}
 
-	/** What became of a command. */
+	/** Outcome of a command. */
 	enum Outcome {
 
 		/** The node executed it. */
 		SUCCESS,
 
-		/** No answer came. */
+		/** The node did not respond. */
 		UNAVAILABLE,
 
 		/** The node has seen a higher epoch. */
 		STALE_EPOCH,
 
-		/** The node answered that it cannot. */
+		/** The node responded with an error. */
 		ERROR,
 
 		/**
-		 * The node was not asked: it has not answered before, or too much waits for it.
+		 * The command was not sent: the circuit breaker is open, or too many commands are
+		 * in flight.
 		 */
 		REFUSED
 

@@ -3,8 +3,8 @@ package dev.sm.cache;
 import org.springframework.dao.DataRetrievalFailureException;
 
 /**
- * A loader failed; its exception is the cause. Everybody who waited for this load is told
- * so, and the next call loads anew.
+ * Thrown when a loader fails; the cause is the loader's exception. All callers that wait
+ * for this load get the exception, and the next call loads again.
  */
 @SuppressWarnings("serial")
 public class CacheLoadException extends DataRetrievalFailureException {

@@ -3,15 +3,13 @@ package dev.sm.cache;
 import java.time.Duration;
 
 /**
- * What stands in for nodes of a pool that are left alone. Immutable.
+ * Settings of the failover pool, which takes the keys of nodes whose circuit breaker is
+ * open. Immutable.
  *
- * @param pool the name of the pool that has their keys meanwhile
- * @param ttl how long it keeps them at most, 1ms or more
+ * @param pool the name of the failover pool
+ * @param ttl the maximum TTL of values in it, 1ms or more
  */
 public record GutterSettings(String pool, Duration ttl) {
-
-	/** How long values live in a gutter that is told nothing else. */
-	public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
 	public GutterSettings {
 		if (pool.isBlank()) {

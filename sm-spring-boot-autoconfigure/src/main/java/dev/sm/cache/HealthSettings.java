@@ -3,19 +3,19 @@ package dev.sm.cache;
 import java.time.Duration;
 
 /**
- * When a node of a pool is left alone. Immutable.
+ * Settings of a node's circuit breaker and bulkhead. Immutable.
  *
- * @param failures how many operations in a row a node may leave without an answer before
- * it is left alone, 1 or more
- * @param probeInterval how long after that it is first asked whether it answers again;
- * the pauses double from there
- * @param maxProbeInterval the longest pause between two probes
- * @param maxInFlight how many operations may wait for one node at most, 1 or more; while
- * it is slow, a sixteenth of that
+ * @param failures the number of consecutive failed operations that open the circuit
+ * breaker, 1 or more
+ * @param probeInterval the delay before the first probe; it doubles with every failed
+ * probe
+ * @param maxProbeInterval the longest delay between two probes
+ * @param maxInFlight the maximum number of operations in flight to one node, 1 or more; a
+ * sixteenth of that while the node is slow
  */
 public record HealthSettings(int failures, Duration probeInterval, Duration maxProbeInterval, int maxInFlight) {
 
-	/** What a pool does that is told nothing else. */
+	/** The default settings. */
 	public static final HealthSettings DEFAULT = new HealthSettings(5, Duration.ofMillis(200), Duration.ofSeconds(5),
 			1024);
 

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * A pool asks for a continuum algorithm that does not exist.
+ * Thrown when a pool names an unknown continuum algorithm.
  */
 @SuppressWarnings("serial")
-public class UnknownAlgorithmException extends InvalidPoolException {
+public class InvalidAlgorithmException extends InvalidPoolException {
 
 	private final String algorithm;
 
 	private final List<String> known;
 
-	public UnknownAlgorithmException(String pool, String algorithm, Collection<String> known) {
+	public InvalidAlgorithmException(String pool, String algorithm, Collection<String> known) {
 		super(pool, "'continuum' is '" + algorithm + "'; it must be one of " + String.join(", ", new TreeSet<>(known)));
 		this.algorithm = algorithm;
 		this.known = List.copyOf(new TreeSet<>(known));

@@ -3,7 +3,7 @@ package dev.sm.cache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool cannot be made of its configuration.
+ * Thrown when the configuration of a pool is invalid.
  */
 @SuppressWarnings("serial")
 public class InvalidPoolException extends IllegalArgumentException {

@@ -5,30 +5,32 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a pool loads what is missing. With the defaults a value is loaded when it is
- * absent, and nothing else is kept of it.
+ * Settings for loading missing values. By default, a value is loaded only when it is
+ * absent, and no metadata is stored with it.
  *
- * @param deadline how long a load may take before another instance may replace it, and
- * how long it may keep others waiting
- * @param staleTtl how long a loaded value may still be read after its time to live, while
- * it is loaded anew in the background; zero for not at all
- * @param earlyRefresh how eagerly a loaded value is loaded anew before its time to live
- * is over, the more likely the nearer that is and the longer the load takes: 0 for never,
- * 1 is usual, more is earlier (XFetch, by Vattani, Chierichetti and Lowenstein, "Optimal
- * Probabilistic Cache Stampede Prevention", VLDB 2015)
- * @param negativeTtl how long it is remembered that a loader made no value, or
- * {@code null} for not at all
+ * @param deadline the time after which another instance may take over a load, and the
+ * longest time that callers wait for it
+ * @param staleTtl how long a loaded value may still be read after its TTL, while it is
+ * reloaded in the background; zero to disable
+ * @param earlyRefresh how eagerly a value is reloaded before it expires: the closer its
+ * expiry and the longer its load takes, the more likely. 0 disables it, 1 is usual, more
+ * is earlier (XFetch, by Vattani, Chierichetti and Lowenstein, "Optimal Probabilistic
+ * Cache Stampede Prevention", VLDB 2015)
+ * @param negativeTtl how long to remember that the loader returned no value, or {@code
+ * null} to disable negative caching
  */
 public record LoadSettings(Duration deadline, Duration staleTtl, double earlyRefresh, @Nullable Duration negativeTtl) {
 
-	/** The largest eagerness. */
+	/** The maximum of {@code earlyRefresh}. */
 	public static final double MAX_EARLY_REFRESH = 100;
 
-	/** The deadline is ten seconds, and nothing else is done. */
+	/**
+	 * The default settings: a deadline of ten seconds, and all other features disabled.
+	 */
 	public static final LoadSettings DEFAULT = within(Duration.ofSeconds(10));
 
 	/**
-	 * Loads what is absent, and nothing else.
+	 * Returns settings with a deadline, and all other features disabled.
 	 * @param deadline how long a load may take
 	 * @return the settings
 	 */
@@ -36,8 +38,8 @@ public record LoadSettings(Duration deadline, Duration staleTtl, double earlyRef
 		return new LoadSettings(deadline, Duration.ZERO, 0, null);
 	}
 
-	/** Whether a note is kept of what was loaded. */
-	boolean notes() {
+	/** Whether metadata is stored with loaded values. */
+	public boolean notes() {
 		return !this.staleTtl.isZero() || this.earlyRefresh > 0;
 	}
 

@@ -1,12 +1,15 @@
 package dev.sm.cache;
 
-/** How keys move during a migration. */
+/** Mode of a migration: how keys reach their new nodes. */
 public enum MigrationMode {
 
-	/** Values are copied. */
+	/** Values are copied to their new nodes. */
 	ACTIVE,
 
-	/** Values expire where they were; reads and writes of the meantime are kept. */
+	/**
+	 * Values expire on their old nodes; those that are read or written during the
+	 * migration are moved.
+	 */
 	PASSIVE
 
 }

@@ -6,10 +6,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a migration would move. Immutable.
+ * Estimate of what a migration would move. Immutable.
  *
  * @param share the share of the key space that moves: 0 to 1
- * @param moves the same per pair of nodes
+ * @param moves the estimate for each pair of nodes
  */
 public record MigrationPlan(double share, List<Move> moves) {
 
@@ -18,16 +18,16 @@ public record MigrationPlan(double share, List<Move> moves) {
 	}
 
 	/**
-	 * How many keys move in all, estimated.
-	 * @return the sum, or {@code null} if a node did not tell
+	 * Returns the estimated number of keys that move.
+	 * @return the sum, or {@code null} if the size of a node is unknown
 	 */
 	public @Nullable Long keys() {
 		return sum(Move::keys);
 	}
 
 	/**
-	 * How many bytes these take, estimated.
-	 * @return the sum, or {@code null} if a node did not tell
+	 * Returns the estimated number of bytes that move.
+	 * @return the sum, or {@code null} if the size of a node is unknown
 	 */
 	public @Nullable Long bytes() {
 		return sum(Move::bytes);
@@ -46,14 +46,14 @@ public record MigrationPlan(double share, List<Move> moves) {
 	}
 
 	/**
-	 * What moves between two nodes.
+	 * Estimate of what moves from one node to another.
 	 *
-	 * @param from the node that holds it now
-	 * @param to the node that holds it afterwards
+	 * @param from the old node
+	 * @param to the new node
 	 * @param share its share of the key space: 0 to 1
-	 * @param keys how many keys that is, estimated; {@code null} if the node that holds
-	 * them did not tell in time
-	 * @param bytes how many bytes these take, estimated; {@code null} if unknown
+	 * @param keys the estimated number of keys; {@code null} if the old node did not
+	 * return it in time
+	 * @param bytes their estimated size in bytes; {@code null} if unknown
 	 */
 	public record Move(String from, String to, double share, @Nullable Long keys, @Nullable Long bytes) {
 

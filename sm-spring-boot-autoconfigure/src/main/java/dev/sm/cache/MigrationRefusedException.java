@@ -1,7 +1,7 @@
 package dev.sm.cache;
 
 /**
- * What was asked of a migration cannot be done; nothing was changed.
+ * Thrown when a request for a migration is rejected. Nothing was changed.
  */
 @SuppressWarnings("serial")
 public class MigrationRefusedException extends RuntimeException {
@@ -14,8 +14,8 @@ public class MigrationRefusedException extends RuntimeException {
 	}
 
 	/**
-	 * Whether the pool does not exist.
-	 * @return whether it is unknown
+	 * Returns whether the request was rejected because the pool does not exist.
+	 * @return whether the pool is unknown
 	 */
 	public boolean isUnknownPool() {
 		return this.unknownPool;

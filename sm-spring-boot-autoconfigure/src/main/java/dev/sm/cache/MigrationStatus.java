@@ -6,16 +6,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a pool's migration stands. Immutable.
+ * Status of a pool's migration. Immutable.
  *
- * @param phase {@code STABLE} if none runs
- * @param mode how keys move, or {@code null} if none runs
- * @param from the weights before
- * @param to the weights afterwards; those of now if none runs
- * @param moved how many keys have moved
- * @param remaining how many are yet to move, or {@code null} while that is unknown
+ * @param phase the phase; {@code STABLE} if no migration is running
+ * @param mode the mode, or {@code null} if no migration is running
+ * @param from the weights before the migration
+ * @param to the weights after the migration; the current weights if none is running
+ * @param moved the number of keys that have moved
+ * @param remaining the number of keys that have yet to move, or {@code null} while it is
+ * unknown
  * @param share the share of the key space that moves: 0 to 1
- * @param startedAt when it began, or {@code null} if none runs
+ * @param startedAt when the migration started, or {@code null} if none is running
  */
 public record MigrationStatus(String phase, @Nullable MigrationMode mode, Map<String, Integer> from,
 		Map<String, Integer> to, long moved, @Nullable Long remaining, double share, @Nullable Instant startedAt) {

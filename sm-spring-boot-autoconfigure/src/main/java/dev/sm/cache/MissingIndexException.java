@@ -1,7 +1,7 @@
 package dev.sm.cache;
 
 /**
- * An algorithm numbers its nodes, and a node has no number.
+ * Thrown when a continuum algorithm needs numbered nodes, and a node has no index.
  */
 @SuppressWarnings("serial")
 public class MissingIndexException extends InvalidPoolException {

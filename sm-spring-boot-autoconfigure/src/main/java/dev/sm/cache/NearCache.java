@@ -8,63 +8,63 @@ import dev.sm.storage.TrackingStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps values of one pool's nodes inside this instance. Implementations are thread-safe.
+ * Near cache for the nodes of one pool. Implementations are thread-safe.
  */
-public interface NearCaching {
+public interface NearCache {
 
 	/**
-	 * A node some of whose reads are answered from memory.
-	 * @param node the node; it must not have been used yet
-	 * @return the node to use in its place, which closes it
+	 * Wraps a node so that some of its reads are answered from memory.
+	 * @param node the node, which must not have been used yet
+	 * @return the node to use instead; closing it closes the given one
 	 */
 	NearStorage of(TrackingStorage node);
 
 	/**
-	 * What was done so far.
-	 * @return the numbers
+	 * Returns the statistics since the start.
+	 * @return the statistics
 	 */
 	Counts counts();
 
-	/** Makes what keeps values, for each pool that asks for it. */
+	/** Factory of near caches, called for each pool that has one. */
 	@FunctionalInterface
 	interface Factory {
 
 		/**
-		 * Makes one.
-		 * @param settings how much is kept
-		 * @param clock tells nanoseconds from an arbitrary origin
-		 * @return what keeps the values of one pool
+		 * Creates a near cache.
+		 * @param settings its settings
+		 * @param clock returns nanoseconds from an arbitrary origin
+		 * @return the near cache of one pool
 		 */
-		NearCaching create(NearSettings settings, LongSupplier clock);
+		NearCache create(NearSettings settings, LongSupplier clock);
 
 	}
 
-	/** A node some of whose reads are answered from memory. */
+	/** Node with a near cache. */
 	interface NearStorage extends NodeStorage {
 
 		/**
-		 * The same node, asked for each read. What is written here is forgotten in memory
-		 * all the same.
-		 * @return the node
+		 * Returns a view of this node that reads only from the node itself. Its writes
+		 * still invalidate the near cache.
+		 * @return the view
 		 */
 		NodeStorage direct();
 
 		/**
-		 * The same node, asked for each read. What it answers is kept, so that
-		 * {@link #kept} finds it.
-		 * @return the node
+		 * Returns a view of this node that reads from the node itself and caches the
+		 * response, so that {@link #kept} finds it.
+		 * @return the view
 		 */
 		NodeStorage through();
 
 		/**
-		 * Looks into memory, without a word to the node.
+		 * Returns cached values without a request to the node.
 		 * @param keys the keys
-		 * @return the value of each, or {@code null} for what is not in memory
+		 * @return the value of each key, or {@code null} if it is not cached
 		 */
 		List<byte @Nullable []> kept(List<byte[]> keys);
 
 		/**
-		 * Forgets a value, and one that is being read.
+		 * Invalidates a key, also if it is being read.
 		 * @param key the key
 		 */
 		void forget(byte[] key);
@@ -72,13 +72,13 @@ public interface NearCaching {
 	}
 
 	/**
-	 * What was done.
+	 * Statistics of a near cache.
 	 *
-	 * @param hits reads that were answered from memory
-	 * @param misses reads that were not
-	 * @param invalidations keys that nodes told of
-	 * @param losses how often all values of a node were dropped, because something may
-	 * have been missed
+	 * @param hits the number of reads that were answered from memory
+	 * @param misses the number of reads that went to the node
+	 * @param invalidations the number of keys that nodes have invalidated
+	 * @param losses how often all values of a node were dropped, because an invalidation
+	 * may have been missed
 	 */
 	record Counts(long hits, long misses, long invalidations, long losses) {
 

@@ -1,7 +1,7 @@
 package dev.sm.cache;
 
 /**
- * Works with a node's own operations.
+ * Callback that uses the native operations of a node's client.
  *
  * @param <T> the type of the result
  */
@@ -9,10 +9,10 @@ package dev.sm.cache;
 public interface NodeCallback<T> {
 
 	/**
-	 * Does the work.
-	 * @param key the key as the node stores it
-	 * @param operations the node's own operations: a {@code RedisOperations}, a
-	 * {@code Map}, ...
+	 * Uses the native operations.
+	 * @param key the key as it is stored on the node
+	 * @param operations the native operations: a {@code RedisOperations}, a {@code Map},
+	 * ...
 	 * @return the result
 	 */
 	T doInNode(String key, Object operations);

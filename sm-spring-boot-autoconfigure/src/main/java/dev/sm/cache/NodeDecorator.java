@@ -5,22 +5,22 @@ import java.time.Duration;
 import dev.sm.storage.NodeStorage;
 
 /**
- * Puts something around the nodes of pools, for telemetry. Thread-safe.
+ * Decorator of cache nodes, for observability. Thread-safe.
  */
 @FunctionalInterface
 public interface NodeDecorator {
 
-	/** Puts nothing around them. */
+	/** A decorator that returns every node as it is. */
 	NodeDecorator NONE = (pool, node, timeout, storage) -> storage;
 
 	/**
 	 * Decorates a node.
 	 * @param pool the name of its pool
-	 * @param node its id
-	 * @param timeout how long the pool waits for an answer
-	 * @param storage the node
-	 * @return a node that does the same, and is a {@link dev.sm.storage.TrackingStorage}
-	 * if the given one is
+	 * @param node the id of the node
+	 * @param timeout the pool's timeout for responses
+	 * @param storage the node to decorate
+	 * @return the decorated node, which is a {@link dev.sm.storage.TrackingStorage} if
+	 * the given one is
 	 */
 	NodeStorage decorate(String pool, String node, Duration timeout, NodeStorage storage);
 

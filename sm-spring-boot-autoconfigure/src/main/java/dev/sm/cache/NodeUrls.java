@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What may be told of a node's URL.
+ * Utility that removes secrets from the URLs of nodes.
  */
 final class NodeUrls {
 
@@ -14,8 +14,8 @@ final class NodeUrls {
 	}
 
 	/**
-	 * The scheme of a URL, or nothing if what stands before the first colon may be a
-	 * user.
+	 * Returns the scheme of a URL, or an empty string if the part before the first colon
+	 * may be a user name.
 	 */
 	static String scheme(String url) {
 		int colon = url.indexOf(':');

@@ -8,7 +8,8 @@ import java.util.Set;
 import org.springframework.dao.TransientDataAccessException;
 
 /**
- * Some nodes of a multi-key operation failed. Carries what the others answered.
+ * Thrown when an operation on several keys fails on some nodes. Contains the results of
+ * the other nodes.
  */
 @SuppressWarnings("serial")
 public class PartialResultException extends TransientDataAccessException {
@@ -24,8 +25,8 @@ public class PartialResultException extends TransientDataAccessException {
 	}
 
 	/**
-	 * What the nodes that did not fail answered: values for a read, {@code true} for each
-	 * key that was written or removed.
+	 * Returns the results of the nodes that did not fail: values for a read, {@code true}
+	 * for each key that was written or removed.
 	 * @return the results by key
 	 */
 	public Map<String, Object> getResults() {
@@ -33,7 +34,7 @@ public class PartialResultException extends TransientDataAccessException {
 	}
 
 	/**
-	 * The keys that failed.
+	 * Returns the keys that failed.
 	 * @return the keys
 	 */
 	public Set<String> getFailedKeys() {
@@ -41,7 +42,7 @@ public class PartialResultException extends TransientDataAccessException {
 	}
 
 	/**
-	 * Why each key failed.
+	 * Returns the reason for each key that failed.
 	 * @return the reason by key
 	 */
 	public Map<String, Throwable> getFailures() {

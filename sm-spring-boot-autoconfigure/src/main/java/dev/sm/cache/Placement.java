@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where a key is placed, and why. Immutable.
+ * Placement of a key, with an explanation. Immutable.
  *
  * @param key the key
- * @param node the node that it is placed on
- * @param nodes the nodes in the order of preference, the first being {@code node}
- * @param why what decided it: names and strings, numbers or booleans
+ * @param node the node that the key is placed on
+ * @param nodes the nodes in order of preference, starting with {@code node}
+ * @param why the explanation: names with strings, numbers or booleans
  */
 public record Placement(String key, String node, List<String> nodes, Map<String, Object> why) {
 

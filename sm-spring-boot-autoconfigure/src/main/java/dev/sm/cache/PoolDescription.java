@@ -3,12 +3,12 @@ package dev.sm.cache;
 import java.util.List;
 
 /**
- * What there is to see of a pool. Immutable.
+ * Description of a pool: its nodes with their state, weights and shares. Immutable.
  *
- * @param name the pool
- * @param algorithm how keys are placed
+ * @param name the name of the pool
+ * @param algorithm the continuum algorithm
  * @param nodes its nodes
- * @param unserved the share of the keys that cannot be served now: 0 to 1
+ * @param unserved the share of the keys that is currently unavailable: 0 to 1
  */
 public record PoolDescription(String name, String algorithm, List<NodeInfo> nodes, double unserved) {
 
@@ -17,34 +17,38 @@ public record PoolDescription(String name, String algorithm, List<NodeInfo> node
 	}
 
 	/**
-	 * A node.
+	 * Description of a node.
 	 *
 	 * @param name its id
 	 * @param weight its weight
 	 * @param share its share of the key space: 0 to 1
-	 * @param up whether it answered when it was last used or probed
-	 * @param state what it is used for now
+	 * @param up whether it responded to the last operation or probe
+	 * @param state the node's state
 	 */
 	public record NodeInfo(String name, int weight, double share, boolean up, NodeState state) {
 
 	}
 
-	/** What a node is used for. */
+	/** State of a node. */
 	public enum NodeState {
 
-		/** Everything. */
+		/** The node serves reads and writes. */
 		SERVING,
 
-		/** Nothing: it has not answered, and is only probed. */
-		LEFT_ALONE,
+		/**
+		 * The circuit breaker is open: the node serves nothing and is probed until it
+		 * recovers.
+		 */
+		CIRCUIT_OPEN,
 
 		/**
-		 * What it missed is removed before it is read from. In a replicated pool it is
-		 * written to; in one with a gutter it is not.
+		 * The keys of missed writes are removed before the node serves reads again. In a
+		 * replicated pool, the node receives writes; in a pool with a failover pool, it
+		 * does not.
 		 */
 		CATCHING_UP,
 
-		/** It is written to, and filled before it is read from. */
+		/** The node receives writes, and is filled before it serves reads again. */
 		WARMING
 
 	}

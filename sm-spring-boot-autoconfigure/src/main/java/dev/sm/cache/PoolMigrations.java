@@ -2,52 +2,84 @@ package dev.sm.cache;
 
 import java.util.Map;
 
+import dev.sm.continuum.ContinuumSpec;
+import org.jspecify.annotations.Nullable;
+
 /**
- * The migrations of the pools. Nodes are named as in the configuration; a node that is
- * left out holds nothing afterwards. Thread-safe.
+ * Operations to start, end and observe the migrations of pools. Nodes have the names of
+ * the configuration; a node that is omitted holds no keys afterwards. Thread-safe.
  */
 public interface PoolMigrations {
 
 	/**
-	 * Tells what a migration would move.
+	 * Estimates what a migration would move.
 	 * @param pool the pool
 	 * @param weights the weight of each node afterwards
-	 * @return the share of the key space per pair of nodes
-	 * @throws MigrationRefusedException if it cannot be done
+	 * @return the estimate, with the share of the key space per pair of nodes
+	 * @throws MigrationRefusedException if the migration is not possible
 	 */
-	MigrationPlan plan(String pool, Map<String, Integer> weights);
+	default MigrationPlan plan(String pool, Map<String, Integer> weights) {
+		return plan(pool, weights, null);
+	}
 
 	/**
-	 * Begins a migration.
+	 * Estimates what a migration to another continuum would move.
+	 * @param pool the pool
+	 * @param weights the weight of each node afterwards; empty for the current weights
+	 * @param continuum the new algorithm, hash and hash tag, without nodes, or {@code
+	 * null} for the current ones
+	 * @return the estimate, with the share of the key space per pair of nodes
+	 * @throws MigrationRefusedException if the migration is not possible
+	 */
+	MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum);
+
+	/**
+	 * Starts a migration.
 	 * @param pool the pool
 	 * @param weights the weight of each node afterwards
-	 * @param mode how keys move
-	 * @return where it stands
-	 * @throws MigrationRefusedException if it cannot be done
+	 * @param mode the mode of the migration
+	 * @return the status
+	 * @throws MigrationRefusedException if the migration is not possible
 	 */
-	MigrationStatus begin(String pool, Map<String, Integer> weights, MigrationMode mode);
+	default MigrationStatus begin(String pool, Map<String, Integer> weights, MigrationMode mode) {
+		return begin(pool, weights, null, mode);
+	}
+
+	/**
+	 * Starts a migration to another continuum, such as {@code
+	 * ContinuumSpec.of("weighted")}.
+	 * @param pool the pool
+	 * @param weights the weight of each node afterwards; empty for the current weights
+	 * @param continuum the new algorithm, hash and hash tag, without nodes, or {@code
+	 * null} for the current ones
+	 * @param mode the mode of the migration
+	 * @return the status
+	 * @throws MigrationRefusedException if the migration is not possible
+	 */
+	MigrationStatus begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum,
+			MigrationMode mode);
 
 	/**
 	 * Ends a migration.
 	 * @param pool the pool
-	 * @return where it stands
-	 * @throws MigrationRefusedException if it cannot be done
+	 * @return the status
+	 * @throws MigrationRefusedException if it cannot end now
 	 */
 	MigrationStatus end(String pool);
 
 	/**
-	 * Takes a migration back.
+	 * Aborts a migration and moves the keys back.
 	 * @param pool the pool
-	 * @return where it stands
-	 * @throws MigrationRefusedException if it cannot be done
+	 * @return the status
+	 * @throws MigrationRefusedException if it cannot be aborted now
 	 */
 	MigrationStatus abort(String pool);
 
 	/**
-	 * Tells where a pool's migration stands.
+	 * Returns the status of a pool's migration.
 	 * @param pool the pool
-	 * @return where it stands; phase {@code STABLE} if none runs
-	 * @throws MigrationRefusedException if there is no such pool
+	 * @return the status, with phase {@code STABLE} if no migration is running
+	 * @throws MigrationRefusedException if the pool does not exist
 	 */
 	MigrationStatus status(String pool);
 

@@ -5,45 +5,44 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the configuration of pools again while they are in use. Implementations are
- * thread-safe.
+ * Refresh of the pools' configuration at runtime. Implementations are thread-safe.
  */
 public interface PoolRefresh {
 
 	/**
-	 * Reads the configuration. Of a pool, nodes may come, nodes that hold nothing may go,
-	 * and weights and {@code on-change} may change; {@code on-change} says what becomes
-	 * of other weights than the stored ones. A pool that is refused stays as it is. The
-	 * {@linkplain PrefixRules rules} that say which pool a key belongs to are replaced.
-	 * @return what became of each pool that is configured or in use
-	 * @throws RuntimeException if the configuration cannot be bound, or the rules cannot
-	 * be; nothing has changed
+	 * Reads the configuration again and applies it. You can add nodes, remove nodes that
+	 * hold no keys, and change weights and {@code on-change}, which decides whether
+	 * changed weights start a migration. A pool whose new configuration is rejected stays
+	 * as it is. The {@linkplain PrefixRules prefix rules} are replaced.
+	 * @return the outcome for each pool that is configured or in use
+	 * @throws RuntimeException if the configuration cannot be bound, or if the prefix
+	 * rules are invalid; then nothing has changed
 	 */
 	Map<String, Outcome> refresh();
 
 	/**
-	 * What became of a pool.
+	 * Outcome of a refresh for one pool.
 	 *
 	 * @param result the result
-	 * @param reason for people, or {@code null} if there is nothing to say
+	 * @param reason the reason for operators, or {@code null} if there is none
 	 */
 	record Outcome(Result result, @Nullable String reason) {
 
 	}
 
-	/** What may become of a pool. */
+	/** Result of a refresh for one pool. */
 	enum Result {
 
-		/** It is as it was. */
+		/** Nothing has changed. */
 		UNCHANGED,
 
-		/** Nodes have come, or weights were read that are kept for later. */
+		/** Nodes were added, or changed weights were noted for a later migration. */
 		KEPT,
 
-		/** It migrates to the configured weights. */
+		/** The pool migrates to the configured weights. */
 		MIGRATING,
 
-		/** What was read cannot be; the pool is as it was. */
+		/** The new configuration is invalid; the pool stays as it is. */
 		REFUSED
 
 	}

@@ -5,52 +5,53 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool as it is configured. Immutable; {@link #toString()} tells no secret. Made by
- * {@link #named(String)}.
+ * Settings of a pool. Immutable; {@link #toString()} contains no secrets. Create them
+ * with {@link #named(String)}.
  *
  * @param name the pool's name
  * @param type how its nodes are used
- * @param algorithm how keys are placed: the name of a continuum algorithm
- * @param hash the hash function, for algorithms that take one, or {@code null} for theirs
- * @param hashTag two characters that enclose the part of a key that is placed, empty for
- * none, or {@code null} for what goes with the algorithm: none for those that read what
- * memcached clients, ShardedKV and dynamic-sharding placed, otherwise <code>{}</code>, as
- * in Redis Cluster
- * @param keyPrefix what is put before every key; may be empty
- * @param defaultTtl how long values live that are written without a time to live, or
- * {@code null} for ever
- * @param timeout how long an operation may take at most
- * @param load how values are loaded that are missing
+ * @param algorithm the name of the continuum algorithm, which places keys
+ * @param hash the hash function, for algorithms that accept one, or {@code null} for
+ * their default
+ * @param hashTag two characters that enclose the part of a key that is hashed, empty for
+ * none, or {@code null} for the algorithm's default: <code>{}</code>, as in Redis
+ * Cluster, for {@code weighted}, {@code jump} and {@code redis-cluster}, otherwise none
+ * @param keyPrefix the prefix of every stored key; may be empty
+ * @param defaultTtl the TTL of values that are written without one, or {@code null} if
+ * they do not expire
+ * @param timeout the timeout of an operation
+ * @param load the settings for loading missing values
  * @param onChange what to do if the stored weights differ from the configured ones
- * @param migrationRate most keys that a migration moves in a second, or {@code null} for
- * no limit
- * @param migrationFence what keeps commands of an earlier phase from being executed
- * @param health when a node is left alone
- * @param replicas how a replicated pool writes and reads
- * @param near how much is kept inside this instance, or {@code null} for nothing
- * @param gutter what stands in for nodes that are left alone, or {@code null} for nothing
- * @param values how large values may be, and which are compressed
- * @param nodes the nodes; their order means nothing
+ * @param migrationRate the maximum number of keys that a migration moves per second, or
+ * {@code null} for no limit
+ * @param migrationFence the protection against late commands of an earlier migration
+ * phase
+ * @param health the settings of the circuit breakers
+ * @param replicas the settings for writes and reads of a replicated pool
+ * @param near the settings of the near cache, or {@code null} for none
+ * @param gutter the settings of the failover pool, or {@code null} for none
+ * @param values the settings for the size and compression of values
+ * @param nodes the nodes, in any order
  */
 public record PoolSettings(String name, Type type, String algorithm, @Nullable String hash, @Nullable String hashTag,
 		String keyPrefix, @Nullable Duration defaultTtl, Duration timeout, LoadSettings load, OnChange onChange,
 		@Nullable Integer migrationRate, MigrationFence migrationFence, HealthSettings health, ReplicaSettings replicas,
 		@Nullable NearSettings near, @Nullable GutterSettings gutter, ValueSettings values, List<NodeSettings> nodes) {
 
-	/** The algorithms of clients that know no hash tags, or none unless told. */
-	private static final Set<String> UNTAGGED = Set.of("libketama", "sharded-kv", "libmemcached-ketama",
-			"spymemcached-ketama", "twemproxy-ketama", "static", "dynamic-sharding");
+	/** The algorithms that use hash tags by default; all others hash whole keys. */
+	private static final Set<String> TAGGED = Set.of("weighted", "jump", "redis-cluster");
 
 	public PoolSettings {
 		nodes = List.copyOf(nodes);
 		checkName(name, name, "pool name");
 		check(!algorithm.isBlank(), name, "'continuum' must name an algorithm (was empty)");
-		String tag = (hashTag != null) ? hashTag : UNTAGGED.contains(algorithm) ? "" : "{}";
+		String tag = (hashTag != null) ? hashTag : standardTag(algorithm);
 		check(tag.isEmpty() || (tag.length() == 2 && tag.chars().allMatch((ch) -> ch > ' ' && ch < 0x7f)), name,
 				"'hash-tag' must be two printable ASCII characters, such as '{}', or empty for none (was '" + hashTag
 						+ "')");
@@ -73,7 +74,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 	}
 
 	/**
-	 * Starts the settings of a pool.
+	 * Starts to build the settings of a pool.
 	 * @param name the pool's name
 	 * @return a builder with the defaults
 	 */
@@ -81,11 +82,30 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 		return new Builder(name);
 	}
 
-	/** These settings with other nodes. */
-	PoolSettings withNodes(List<NodeSettings> others) {
+	/** Returns these settings with other nodes. */
+	public PoolSettings withNodes(List<NodeSettings> others) {
 		return new PoolSettings(this.name, this.type, this.algorithm, this.hash, this.hashTag, this.keyPrefix,
 				this.defaultTtl, this.timeout, this.load, this.onChange, this.migrationRate, this.migrationFence,
 				this.health, this.replicas, this.near, this.gutter, this.values, others);
+	}
+
+	/**
+	 * Returns these settings with another continuum.
+	 * @param other the name of its algorithm
+	 * @param itsHash its hash function, or {@code null} for the algorithm's default
+	 * @param itsTag its hash tag, or {@code null} for the configured one, if any, and
+	 * otherwise the algorithm's default
+	 */
+	public PoolSettings withContinuum(String other, @Nullable String itsHash, @Nullable String itsTag) {
+		String tag = (itsTag != null || Objects.equals(this.hashTag, standardTag(this.algorithm))) ? itsTag
+				: this.hashTag;
+		return new PoolSettings(this.name, this.type, other, itsHash, tag, this.keyPrefix, this.defaultTtl,
+				this.timeout, this.load, this.onChange, this.migrationRate, this.migrationFence, this.health,
+				this.replicas, this.near, this.gutter, this.values, this.nodes);
+	}
+
+	private static String standardTag(String algorithm) {
+		return TAGGED.contains(algorithm) ? "{}" : "";
 	}
 
 	private static void checkLoad(String pool, LoadSettings load) {
@@ -107,8 +127,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 				"'near-cache.max-staleness' must be " + NearSettings.MIN_STALENESS.toMillis() + "ms or more");
 		check(near == null || fence == MigrationFence.CONNECTION, pool,
 				"'near-cache.enabled' needs 'migration.fence' to be 'connection' (was '"
-						+ fence.name().toLowerCase(Locale.ROOT)
-						+ "'): reads by scripts are answered by the node always");
+						+ fence.name().toLowerCase(Locale.ROOT) + "'): near caches do not support scripts");
 	}
 
 	private static void checkCopies(String pool, Type type, @Nullable NearSettings near, List<NodeSettings> nodes) {
@@ -117,24 +136,22 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 			for (String url : node.readFrom()) {
 				check(!NodeUrls.scheme(url).isEmpty(), pool, key + "must have URLs that start with a scheme");
 			}
-			check(node.readFrom().isEmpty() || type == Type.SHARDED, pool,
-					key + "needs 'type' to be 'sharded': the nodes of a replicated pool are each other's copies");
+			check(node.readFrom().isEmpty() || type == Type.SHARDED, pool, key + "needs 'type' to be 'sharded'");
 			check(node.readFrom().isEmpty() || near == null, pool,
-					key + "cannot be used beside 'near-cache.enabled': copies do not tell of changes in time");
+					key + "does not work with 'near-cache.enabled': replicas invalidate values too late");
 		}
 	}
 
 	private static void checkGutter(String pool, Type type, @Nullable GutterSettings gutter, MigrationFence fence) {
-		check(gutter == null || type == Type.SHARDED, pool,
-				"'gutter' needs 'type' to be 'sharded': other nodes of a replicated pool have the keys anyway");
+		check(gutter == null || type == Type.SHARDED, pool, "'gutter' needs 'type' to be 'sharded'");
 		check(gutter == null || !gutter.pool().equals(pool), pool, "'gutter' must name another pool than itself");
 		check(gutter == null || fence == MigrationFence.CONNECTION, pool,
 				"'gutter' needs 'migration.fence' to be 'connection' (was '" + fence.name().toLowerCase(Locale.ROOT)
-						+ "'): a pool that stands in knows nothing of the phases that scripts compare");
+						+ "'): failover pools do not support scripts");
 	}
 
 	private static void checkNodes(String pool, List<NodeSettings> nodes) {
-		check(!nodes.isEmpty(), pool, "must have a node at least");
+		check(!nodes.isEmpty(), pool, "must have at least one node");
 		Set<String> ids = new HashSet<>();
 		Set<String> names = new HashSet<>();
 		boolean holds = false;
@@ -149,7 +166,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 			check(!node.scheme().isEmpty(), pool, "'url' of node '" + node.id() + "' must start with a scheme");
 			holds |= node.weight() > 0;
 		}
-		check(holds, pool, "a node at least must have a weight above 0");
+		check(holds, pool, "at least one node must have a weight above 0");
 	}
 
 	private static void checkName(String pool, String name, String what) {
@@ -165,18 +182,18 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 		}
 	}
 
-	/** How a pool uses its nodes. */
+	/** Type of a pool: sharded or replicated. */
 	public enum Type {
 
-		/** Each key is on one node. */
+		/** Each key is stored on one node. */
 		SHARDED,
 
-		/** Each key is on every node. */
+		/** Each key is stored on every node. */
 		REPLICATED
 
 	}
 
-	/** What to do if the stored weights differ from the configured ones. */
+	/** Action to take if the stored weights differ from the configured ones. */
 	public enum OnChange {
 
 		/** Use the stored weights and warn. */
@@ -185,26 +202,30 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 		/** Migrate to the configured weights. */
 		MIGRATE,
 
-		/** Fail the start. */
+		/** Fail startup. */
 		FAIL
 
 	}
 
 	/**
-	 * What keeps commands that were sent in an earlier phase from being executed late.
+	 * Protection against commands of an earlier migration phase that a node receives
+	 * late.
 	 */
 	public enum MigrationFence {
 
-		/** The connections of who did not follow are ended at the server. */
+		/**
+		 * The server closes the connections of instances that have not confirmed the new
+		 * phase.
+		 */
 		CONNECTION,
 
-		/** Every command is a script that compares the number of the migration. */
+		/** Every command is a script that compares the id of the migration. */
 		SCRIPT
 
 	}
 
 	/**
-	 * Collects the settings of a pool. Not thread-safe.
+	 * Builder of a pool's settings. Not thread-safe.
 	 */
 	public static final class Builder {
 
@@ -340,7 +361,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 		/**
 		 * Builds the settings.
 		 * @return the settings
-		 * @throws InvalidPoolException if they contradict themselves
+		 * @throws InvalidPoolException if they are invalid
 		 */
 		public PoolSettings build() {
 			return new PoolSettings(this.name, this.type, this.algorithm, this.hash, this.hashTag, this.keyPrefix,

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The stored weights of a pool differ from the configured ones, and
- * {@code on-change: fail} says that this must not be.
+ * Thrown when the stored weights of a pool differ from the configured ones, and {@code
+ * on-change} is {@code fail}.
  */
 @SuppressWarnings("serial")
 public class PoolWeightsChangedException extends InvalidPoolException {

@@ -1,16 +1,16 @@
 package dev.sm.cache;
 
 /**
- * Says to which pool keys go that begin with a prefix. Immutable.
+ * Rule that assigns keys with a prefix to a pool. Immutable.
  *
- * @param name the rule's name, for people
- * @param prefix what the user's keys begin with, without the pool's own prefix: 1 to 256
- * characters
+ * @param name the rule's name, for messages
+ * @param prefix the prefix of the application's keys, without the pool's own key prefix:
+ * 1 to 256 characters
  * @param pool the name of the pool
  */
 public record PrefixRule(String name, String prefix, String pool) {
 
-	/** The longest prefix, in characters. */
+	/** The maximum length of a prefix, in characters. */
 	public static final int MAX_PREFIX = 256;
 
 	public PrefixRule {
@@ -19,16 +19,16 @@ public record PrefixRule(String name, String prefix, String pool) {
 		}
 		if (prefix.isEmpty() || prefix.length() > MAX_PREFIX) {
 			throw new IllegalArgumentException("the prefix of rule '" + name + "' must have 1 to " + MAX_PREFIX
-					+ " characters (had " + prefix.length() + "); what has no prefix goes to the default pool");
+					+ " characters (had " + prefix.length() + "); use 'default-pool' for keys without a prefix");
 		}
 		if (pool.isBlank()) {
 			throw new IllegalArgumentException("rule '" + name + "' must name a pool (was empty)");
 		}
 	}
 
-	/** For messages. */
-	String shown() {
-		return "rule '" + PoolKeys.shown(this.name) + "'";
+	/** Returns the rule as text for messages. */
+	public String shown() {
+		return "rule '" + KeyText.abbreviate(this.name) + "'";
 	}
 
 }

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pool a key belongs to: that of the rule with the longest prefix that the key
- * begins with, else the default one. The order of rules means nothing. Immutable.
+ * Set of rules that choose the pool of a key: the rule with the longest matching prefix
+ * applies, otherwise the default pool. The order of the rules is irrelevant. Immutable.
  */
 public final class PrefixRules {
 
@@ -28,22 +28,22 @@ public final class PrefixRules {
 			PrefixRule same = sorted.put(rule.prefix(), rule);
 			if (same != null) {
 				throw new IllegalArgumentException("the rules '" + same.name() + "' and '" + rule.name()
-						+ "' have the same prefix '" + PoolKeys.shown(rule.prefix()) + "'");
+						+ "' have the same prefix '" + KeyText.abbreviate(rule.prefix()) + "'");
 			}
 			if (!names.add(rule.name())) {
 				throw new IllegalArgumentException("there are two rules named '" + rule.name() + "'");
 			}
 		}
-		// in this order a rule that is more general stands before those below it
+		// in this order, a more general rule precedes the more specific ones
 		sorted.forEach((prefix, rule) -> this.byPrefix.put(prefix, new Known(rule, known(prefix))));
 	}
 
 	/**
-	 * Makes rules.
-	 * @param defaultPool the pool of keys that no rule is for
+	 * Creates a set of rules.
+	 * @param defaultPool the pool of keys that match no rule
 	 * @param rules the rules, in any order
 	 * @return the rules
-	 * @throws IllegalArgumentException if two have the same prefix or name
+	 * @throws IllegalArgumentException if two rules have the same prefix or name
 	 */
 	public static PrefixRules of(String defaultPool, Collection<PrefixRule> rules) {
 		if (defaultPool.isBlank()) {
@@ -53,9 +53,9 @@ public final class PrefixRules {
 	}
 
 	/**
-	 * Finds the rule that a key is under.
-	 * @param key the user's key
-	 * @return the rule with the longest prefix, or {@code null} if no rule is for the key
+	 * Returns the rule that applies to a key.
+	 * @param key the application's key
+	 * @return the rule with the longest matching prefix, or {@code null} if none matches
 	 */
 	public @Nullable PrefixRule ruleOf(String key) {
 		Known known = known(key);
@@ -63,9 +63,9 @@ public final class PrefixRules {
 	}
 
 	/**
-	 * Whatever stands between a rule's prefix and a key that begins with it, in their
-	 * order, begins with that prefix too; so the rule is the nearest one below the key,
-	 * or one that the nearest one is under.
+	 * All prefixes that are sorted between a rule's prefix and a matching key start with
+	 * that prefix too. So the rule is the nearest one below the key, or a parent of the
+	 * nearest one.
 	 */
 	private @Nullable Known known(String key) {
 		NavigableMap.Entry<String, Known> nearest = this.byPrefix.floorEntry(key);
@@ -77,8 +77,8 @@ public final class PrefixRules {
 	}
 
 	/**
-	 * Finds the pool that a key belongs to.
-	 * @param key the user's key
+	 * Returns the pool of a key.
+	 * @param key the application's key
 	 * @return the name of the pool
 	 */
 	public String poolOf(String key) {
@@ -86,8 +86,8 @@ public final class PrefixRules {
 		return (rule != null) ? rule.pool() : this.defaultPool;
 	}
 
-	/** The pools that keys with a prefix may belong to. */
-	Set<String> poolsBelow(String prefix) {
+	/** Returns the pools that may contain keys with a prefix. */
+	public Set<String> poolsBelow(String prefix) {
 		Set<String> pools = new TreeSet<>();
 		pools.add(poolOf(prefix));
 		for (String longer : this.byPrefix.tailMap(prefix, false).keySet()) {
@@ -100,7 +100,7 @@ public final class PrefixRules {
 	}
 
 	/**
-	 * The pool of keys that no rule is for.
+	 * Returns the pool of keys that match no rule.
 	 * @return its name
 	 */
 	public String defaultPool() {
@@ -108,8 +108,8 @@ public final class PrefixRules {
 	}
 
 	/**
-	 * The rules.
-	 * @return the rules in the order of their prefixes
+	 * Returns the rules.
+	 * @return the rules, sorted by prefix
 	 */
 	public List<PrefixRule> rules() {
 		return this.byPrefix.values().stream().map(Known::rule).toList();
@@ -132,10 +132,10 @@ public final class PrefixRules {
 	}
 
 	/**
-	 * A rule among others.
+	 * Rule with its parent rule.
 	 *
 	 * @param rule the rule
-	 * @param above the one with the next longest prefix of its prefix
+	 * @param above the rule with the longest prefix of this rule's prefix
 	 */
 	private record Known(PrefixRule rule, @Nullable Known above) {
 

@@ -1,89 +1,35 @@
 package dev.sm.cache;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.function.Supplier;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 /**
- * The operations of several pools in one: each key goes to the pool that
- * {@link PrefixRules} name, and what concerns several keys is split. Made by
- * {@link Pools}. Thread-safe.
+ * Template that sends each key to the pool that {@link PrefixRules} assign, and splits
+ * operations on several keys by pool. Thread-safe.
  */
-public final class PrefixTemplate extends PrefixOperations {
-
-	private static final Logger logger = LoggerFactory.getLogger(PrefixTemplate.class);
-
-	private final Current current;
-
-	private final Map<String, Pool> pools;
-
-	PrefixTemplate(PrefixRules rules, Map<String, Pool> pools) {
-		this(new Current(new PrefixRoutes(rules, pools)), pools);
-	}
-
-	private PrefixTemplate(Current current, Map<String, Pool> pools) {
-		super(current, null);
-		this.current = current;
-		this.pools = pools;
-	}
+public interface PrefixTemplate extends ShardedOperations {
 
 	/**
-	 * The rules that count now.
+	 * Returns the current rules.
 	 * @return the rules
 	 */
-	public PrefixRules rules() {
-		return this.current.get().rules();
-	}
+	PrefixRules rules();
 
 	/**
-	 * Explains where a key goes.
-	 * @param key the key
-	 * @return its placement, with the pool and the rule
+	 * Replaces the rules for operations that start from now on.
+	 * @param next the new rules
 	 */
-	public Placement explain(String key) {
-		PrefixRoutes.Route route = this.current.get().of(key);
-		Placement there = new ShardedTemplate(route.pool()).explain(key);
-		Map<String, Object> why = new LinkedHashMap<>();
-		PrefixRule rule = route.rule();
-		why.put("pool", route.pool().name());
-		why.put("rule", (rule != null) ? rule.name() : "");
-		why.put("prefix", (rule != null) ? rule.prefix() : "");
-		why.putAll(there.why());
-		return new Placement(key, there.node(), there.nodes(), why);
-	}
+	void rules(PrefixRules next);
 
-	/** Lets other rules count, for operations that begin from here on. */
-	void rules(PrefixRules next) {
-		PrefixRules before = rules();
-		if (!next.equals(before)) {
-			this.current.routes = new PrefixRoutes(next, this.pools);
-			logger.warn("Other rules count for keys from now on: {} instead of {}. Keys that have come to another pool"
-					+ " are missing there until they are written", next, before);
-		}
-	}
+	/**
+	 * Returns the name of the pool that a key belongs to.
+	 * @param key the key
+	 * @return the name of the pool
+	 */
+	String poolFor(String key);
 
-	@Override
-	public String toString() {
-		return "PrefixTemplate[" + rules() + "]";
-	}
-
-	/** What counts now; one value, swapped at once. */
-	private static final class Current implements Supplier<PrefixRoutes> {
-
-		private volatile PrefixRoutes routes;
-
-		private Current(PrefixRoutes routes) {
-			this.routes = routes;
-		}
-
-		@Override
-		public PrefixRoutes get() {
-			return this.routes;
-		}
-
-	}
+	/**
+	 * Explains the placement of a key.
+	 * @param key the key
+	 * @return its placement, including the pool and the rule
+	 */
+	Placement explain(String key);
 
 }

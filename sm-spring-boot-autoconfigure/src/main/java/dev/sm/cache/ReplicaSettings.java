@@ -6,23 +6,24 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a replicated pool writes to its nodes and reads from them. Immutable.
+ * Settings for writes and reads of a replicated pool. Immutable.
  *
- * @param write when a write is acknowledged
- * @param hedgeBudget which part of reads may be sent to a second node because the first
- * is slow: 0 to 1
- * @param askOthers whether other nodes are asked for what one does not have
- * @param repairTtl how long a value lives that was copied to a node that lacked it, 1ms
- * or more
- * @param warmUp how long a node that answers again is filled before it is read from, at
- * most
- * @param maxMissed most keys of missed writes that are remembered for one node, 1 or more
- * @param directory where they are kept, or {@code null} for in memory alone
+ * @param write the number of nodes that must acknowledge a write
+ * @param hedgeBudget the maximum share of reads that may be sent to a second node because
+ * the first is slow: 0 to 1
+ * @param askOthers whether to ask other nodes when a node lacks a key
+ * @param repairTtl the TTL of a value that is copied to a node that lacked it, 1ms or
+ * more
+ * @param warmUp the maximum time for which a recovered node is filled before it serves
+ * reads
+ * @param maxMissed the maximum number of missed writes to remember per node, 1 or more
+ * @param directory the directory that stores their keys, or {@code null} to keep them in
+ * memory only
  */
 public record ReplicaSettings(Write write, double hedgeBudget, boolean askOthers, Duration repairTtl, Duration warmUp,
 		int maxMissed, @Nullable Path directory) {
 
-	/** What a pool does that is told nothing else. */
+	/** The default settings. */
 	public static final ReplicaSettings DEFAULT = new ReplicaSettings(Write.ALL, 0.05, true, Duration.ofMinutes(1),
 			Duration.ofSeconds(10), 100_000, null);
 
@@ -34,8 +35,8 @@ public record ReplicaSettings(Write write, double hedgeBudget, boolean askOthers
 	}
 
 	/**
-	 * These settings with other acknowledgements.
-	 * @param other when a write is acknowledged
+	 * Returns these settings with another number of acknowledgements.
+	 * @param other the number of nodes that must acknowledge a write
 	 * @return the new settings
 	 */
 	public ReplicaSettings write(Write other) {
@@ -49,20 +50,20 @@ public record ReplicaSettings(Write write, double hedgeBudget, boolean askOthers
 		}
 	}
 
-	/** When a write to a replicated pool is acknowledged. */
+	/** Number of nodes that must acknowledge a write to a replicated pool. */
 	public enum Write {
 
-		/** When all nodes have it. */
+		/** All nodes. */
 		ALL,
 
-		/** When more than half of the nodes have it. */
+		/** More than half of the nodes. */
 		MAJORITY,
 
-		/** When one node has it; the others get it at the same time. */
+		/** One node; the others receive the write at the same time. */
 		ASYNC;
 
-		/** How many of so many nodes must have it. */
-		int needed(int nodes) {
+		/** Returns how many nodes must acknowledge a write. */
+		public int needed(int nodes) {
 			return switch (this) {
 				case ALL -> nodes;
 				case MAJORITY -> nodes / 2 + 1;
@@ -71,10 +72,10 @@ public record ReplicaSettings(Write write, double hedgeBudget, boolean askOthers
 		}
 
 		/**
-		 * How many nodes must lack a key before it can be said that nobody wrote it: so
-		 * many that they have a node in common with those that acknowledged.
+		 * Returns how many nodes must lack a key before it counts as absent: enough to
+		 * overlap with every set of nodes that acknowledged a write.
 		 */
-		int missesNeeded(int nodes) {
+		public int missesNeeded(int nodes) {
 			return (this == MAJORITY) ? nodes - needed(nodes) + 1 : 1;
 		}
 

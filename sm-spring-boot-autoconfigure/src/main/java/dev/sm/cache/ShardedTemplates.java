@@ -3,21 +3,21 @@ package dev.sm.cache;
 import java.util.Set;
 
 /**
- * The pools of an application, by name. Thread-safe.
+ * Registry of the application's pools, by name. Thread-safe.
  */
 public interface ShardedTemplates {
 
 	/**
-	 * The names of the pools.
+	 * Returns the names of the pools.
 	 * @return the names
 	 */
 	Set<String> names();
 
 	/**
-	 * The template of a pool.
+	 * Returns the template of a pool.
 	 * @param pool the name of the pool
 	 * @return its template
-	 * @throws IllegalArgumentException if there is no such pool
+	 * @throws IllegalArgumentException if the pool does not exist
 	 */
 	ShardedTemplate get(String pool);
 

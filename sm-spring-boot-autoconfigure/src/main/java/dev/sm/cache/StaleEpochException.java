@@ -3,8 +3,8 @@ package dev.sm.cache;
 import org.springframework.dao.NonTransientDataAccessException;
 
 /**
- * A node refused a fenced write, because it has seen a higher epoch of the shard:
- * somebody else owns it now. Nothing was changed.
+ * Thrown when a node rejects a fenced write because it has seen a higher epoch: the shard
+ * has a new owner. Nothing was changed.
  */
 @SuppressWarnings("serial")
 public class StaleEpochException extends NonTransientDataAccessException {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * No node factory knows the scheme of a node's URL.
+ * Thrown when no node factory supports the scheme of a node's URL.
  */
 @SuppressWarnings("serial")
 public class UnknownNodeSchemeException extends InvalidPoolException {

@@ -3,16 +3,16 @@ package dev.sm.cache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How large values may be, and which are compressed. Immutable.
+ * Settings for the maximum size and the compression of values. Immutable.
  *
- * @param maxBytes most bytes that a value may have as it is stored, 1 or more, or
- * {@code null} for no limit
- * @param compressAbove how many bytes a value must have more than to be compressed, 0 or
- * more, or {@code null} to compress none
+ * @param maxBytes the maximum size of a stored value in bytes, 1 or more, or {@code null}
+ * for no limit
+ * @param compressAbove the size in bytes above which values are compressed, 0 or more, or
+ * {@code null} to disable compression
  */
 public record ValueSettings(@Nullable Integer maxBytes, @Nullable Integer compressAbove) {
 
-	/** What a pool does that is told nothing else. */
+	/** The default settings. */
 	public static final ValueSettings DEFAULT = new ValueSettings(null, null);
 
 	public ValueSettings {

@@ -1,5 +1,5 @@
 /**
- * Pools of nodes and the operations on them.
+ * Pools of cache nodes, and the operations on their keys.
  */
 @NullMarked
 package dev.sm.cache;

@@ -1,11 +1,11 @@
 package dev.sm.hedging;
 
 /**
- * Bounds further requests for speed to a part of all requests. Thread-safe.
+ * Budget for hedged requests, as a share of all requests. Thread-safe.
  */
 public final class HedgeBudget {
 
-	/** How many may come at once after a quiet time. */
+	/** The maximum number of hedged requests in a burst. */
 	private static final double MAX_SAVED = 10;
 
 	private final double part;
@@ -14,19 +14,19 @@ public final class HedgeBudget {
 
 	/**
 	 * Creates a budget.
-	 * @param part the part of all requests: 0 to 1
+	 * @param part the share of all requests: 0 to 1
 	 */
 	public HedgeBudget(double part) {
 		this.part = part;
 	}
 
-	/** Tells of a request. */
+	/** Records a request. */
 	public synchronized void called() {
 		this.saved = Math.min(this.saved + this.part, MAX_SAVED);
 	}
 
 	/**
-	 * Asks for a further request.
+	 * Takes one hedged request from the budget.
 	 * @return whether it may be sent
 	 */
 	public synchronized boolean take() {

@@ -3,7 +3,7 @@ package dev.sm.hedging;
 import java.util.Arrays;
 
 /**
- * What most of the last requests took at most: their 95th percentile. Thread-safe.
+ * Estimator of the 95th percentile of recent latencies. Thread-safe.
  */
 public final class RecentLatencies {
 
@@ -18,18 +18,18 @@ public final class RecentLatencies {
 	private volatile long p95;
 
 	/**
-	 * Creates it.
-	 * @param first what to assume before requests have told, in nanoseconds
+	 * Creates an estimator.
+	 * @param first the assumed latency before the first request, in nanoseconds
 	 */
 	public RecentLatencies(long first) {
 		this.p95 = first;
 	}
 
 	/**
-	 * Tells of a request.
-	 * @param nanos how long it took, in nanoseconds
+	 * Records the latency of a request.
+	 * @param nanos the latency in nanoseconds
 	 */
-	public synchronized void took(long nanos) {
+	public synchronized void record(long nanos) {
 		this.last[this.count % SIZE] = nanos;
 		this.count++;
 		if (this.count % PERIOD == 0) {
@@ -40,8 +40,8 @@ public final class RecentLatencies {
 	}
 
 	/**
-	 * What 95 % of the last requests took at most.
-	 * @return the time, in nanoseconds
+	 * Returns the 95th percentile of recent latencies.
+	 * @return the latency in nanoseconds
 	 */
 	public long p95() {
 		return this.p95;

@@ -1,6 +1,5 @@
 /**
- * When to ask once more, and how often at most: what everything shares that hedges its
- * requests.
+ * Hedged requests: when to send a second request, and how often at most.
  */
 @NullMarked
 package dev.sm.hedging;

@@ -4,30 +4,30 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Decides whether a new connection to a node may be used. Between naming a connection and
- * using it, a node that is reached by connections reads the pool's record and asks; so
- * whoever slept through a change of phase, and had its connections ended for it, cannot
- * come back with commands of an older phase. Thread-safe; must not block.
+ * Guard that decides whether a new connection to a node may be used. Before a node uses a
+ * named connection, it reads the pool's record and asks this guard. So an instance that
+ * lost its connections and missed a change of phase cannot return with outdated commands.
+ * Thread-safe; must not block.
  */
 public interface ConnectionGuard {
 
 	/**
-	 * The pool whose record is read.
-	 * @return its name
+	 * Returns the pool whose record the node reads.
+	 * @return the name of the pool
 	 */
 	String pool();
 
 	/**
-	 * The name of every connection of this participant: {@code sm:{pool}:{participant}}
-	 * and something that no other life of it has.
+	 * Returns the name for every connection of this participant:
+	 * {@code sm:{pool}:{participant}} with a suffix that is unique to this run.
 	 * @return the name, without spaces
 	 */
 	String connectionName();
 
 	/**
-	 * Asks for a connection.
-	 * @param record what the node says, empty if it has no record of the pool
-	 * @return completes if the connection may be used; fails if not, and then the node
+	 * Requests permission to use a connection.
+	 * @param record the record that the node has of the pool, or empty if it has none
+	 * @return a stage that completes if the connection may be used; if it fails, the node
 	 * tries another connection later
 	 */
 	CompletionStage<Void> admit(Optional<NodeRecord> record);

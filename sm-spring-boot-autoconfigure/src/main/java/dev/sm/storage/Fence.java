@@ -1,15 +1,15 @@
 package dev.sm.storage;
 
 /**
- * The ownership under which a command is sent. A node that has seen a higher epoch of the
- * same scope refuses it.
+ * Fencing token: the ownership under which a command is sent. A node that has seen a
+ * higher epoch of the same scope rejects it.
  *
- * @param scope what is owned: the service and the shard, as in {@code orders/17}
+ * @param scope the owned resource: the service and the shard, as in {@code orders/17}
  * @param epoch the epoch of the ownership: 1 to 2<sup>53</sup>
  */
 public record Fence(String scope, long epoch) {
 
-	/** The largest epoch that every kind of node compares exactly. */
+	/** The maximum epoch that every type of node compares exactly. */
 	public static final long MAX_EPOCH = 1L << 53;
 
 	public Fence {

@@ -1,22 +1,15 @@
 package dev.sm.storage;
 
 /**
- * A node refused a fenced command, because it has seen a higher epoch of the shard:
- * somebody else owns it now. Nothing was changed.
+ * Thrown when a node rejects a fenced command because it has seen a higher epoch: the
+ * shard has a new owner. Nothing was changed.
  */
 @SuppressWarnings("serial")
 public class FencedOffException extends NodeException {
 
-	private final Fence fence;
-
 	public FencedOffException(String node, Fence fence) {
-		super("node '" + node + "' refused epoch " + fence.epoch() + " of '" + fence.scope()
+		super("node '" + node + "' rejected epoch " + fence.epoch() + " of '" + fence.scope()
 				+ "': it has seen a higher one", null);
-		this.fence = fence;
-	}
-
-	public Fence getFence() {
-		return this.fence;
 	}
 
 }

@@ -3,7 +3,7 @@ package dev.sm.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a node cannot be used.
+ * Thrown when the configuration of a node is invalid.
  */
 @SuppressWarnings("serial")
 public class InvalidNodeException extends IllegalArgumentException {

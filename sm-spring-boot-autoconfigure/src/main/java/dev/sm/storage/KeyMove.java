@@ -1,8 +1,8 @@
 package dev.sm.storage;
 
 /**
- * A key that has moved, and the token of the staging that holds its value. The array is
- * not copied.
+ * Key that has moved, with the token of the staged copy that contains its value. The
+ * array is not copied.
  *
  * @param key the key
  * @param token the token

@@ -1,33 +1,33 @@
 package dev.sm.storage;
 
 /**
- * Is told of changes of the keys that were read from a node. Called on threads of the
- * node's client, in the order of the node's answers; must be thread-safe, must not block
- * and must not throw.
+ * Listener for changes of the keys that were read from a node (client-side caching).
+ * Called on threads of the node's client, in the order of the node's responses;
+ * implementations must be thread-safe, must not block and must not throw.
  */
 public interface KeyTracking {
 
 	/**
-	 * From here on every key that is read is told of when it changes, once for each time
-	 * that it was read. Commands that are sent before the next {@link #ended()} are
-	 * covered; what was read before is not.
+	 * Called when tracking starts: from now on, the node reports when a key that was read
+	 * changes, once for each read. This covers commands that are sent before the next
+	 * {@link #onDisconnected()}, but not earlier ones.
 	 */
-	void began();
+	void onConnected();
 
 	/**
-	 * Nothing more is told: changes may have been missed.
+	 * Called when the node stops to report changes. Some may have been missed.
 	 */
-	void ended();
+	void onDisconnected();
 
 	/**
-	 * A key has changed, has expired or may have; or is not watched any more. Told before
-	 * the answer to any command that the node executed after the change.
+	 * Called when a key has or may have changed or expired, or is no longer tracked. This
+	 * happens before the response to any command that the node executed after the change.
 	 * @param key the key
 	 */
 	void changed(byte[] key);
 
 	/**
-	 * Any key may have changed.
+	 * Called when any key may have changed.
 	 */
 	void allChanged();
 

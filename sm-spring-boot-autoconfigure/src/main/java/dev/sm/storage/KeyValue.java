@@ -1,8 +1,8 @@
 package dev.sm.storage;
 
 /**
- * A key and its value, as the node stores them. The arrays are not copied; two of these
- * are equal only if they share them.
+ * Key and value as a node stores them. The arrays are not copied; two pairs are equal
+ * only if they share them.
  *
  * @param key the key
  * @param value the value

@@ -3,39 +3,50 @@ package dev.sm.storage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node can be asked while keys of a pool move from one node to another. Each is
- * one atomic step of the node for each key; those with a {@link Guard} have no effect and
- * fail with {@link PhaseMismatchException} unless the node's record agrees.
+ * Command to a node during a migration. Each is one atomic step of the node for each key.
+ * Commands with a {@link Guard} have no effect and fail with
+ * {@link PhaseMismatchException} unless the node's record matches.
  * <p>
- * During a migration a key is, at its old place, a value, or a mark that it has moved
- * under a token, or absent; at its new place it is live, or staged under a token and
- * invisible. A token is used for one staging only.
+ * During a migration, a key on its old node is a value, a mark that it has moved under a
+ * token, or absent. On its new node, it is live, or staged under a token and invisible.
+ * Each token is used for one staged copy only.
  *
- * @param <R> the type of the answer
+ * @param <R> the type of the response
  */
 public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 
-	@Override
-	default boolean idempotent() {
-		return false;
-	}
-
 	/**
-	 * What the record of a node must be.
+	 * Precondition on the record of a node.
 	 *
 	 * @param pool the pool
-	 * @param m the number of the migration
+	 * @param m the id of the migration
 	 */
 	record Guard(String pool, long m) {
 
+		/**
+		 * Checks the record of a node.
+		 * @param node the node's id
+		 * @param record the record, or {@code null} if there is none
+		 * @param allowed the stages in which the command is executed
+		 * @return the stage of the node
+		 * @throws PhaseMismatchException if the record does not match
+		 */
+		public NodeRecord.Stage check(String node, @Nullable NodeRecord record, Predicate<NodeRecord.Stage> allowed) {
+			if (record == null || record.m() != this.m || !allowed.test(record.stage())) {
+				throw new PhaseMismatchException(node, this, (record != null) ? record.format() : "none");
+			}
+			return record.stage();
+		}
+
 	}
 
 	/**
-	 * Reads the record of a pool.
+	 * Command that returns the record of a pool.
 	 *
 	 * @param pool the pool
 	 */
@@ -44,7 +55,8 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	}
 
 	/**
-	 * Raises the record of a pool, unless it is as high; answers the record that then is.
+	 * Command that raises the record of a pool unless it is higher, and returns the
+	 * current record.
 	 *
 	 * @param pool the pool
 	 * @param record the record
@@ -54,65 +66,45 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	}
 
 	/**
-	 * Executes operations on single keys, each for itself, at their old or at their new
-	 * place; the answers are in the same order.
+	 * Command that executes operations on single keys, independently of each other, on
+	 * their old or new node. The results are in the same order.
 	 *
-	 * @param guard the record; stage {@link NodeRecord.Stage#SETTLE} refuses
-	 * @param place which of the two places this node is
+	 * @param guard the expected record; rejected in stage {@link NodeRecord.Stage#SETTLE}
+	 * @param place whether this node is the old or the new one
 	 * @param operations the operations
 	 */
 	record Step(Guard guard, Place place, List<Operation> operations) implements MigrationCommand<List<StepAnswer>> {
 
 	}
 
-	/** Which of a key's two places a node is. */
+	/** Role of a node for a key that moves. */
 	enum Place {
 
-		/** The old place: it decides whether the key is still there. */
+		/** The old node, which decides whether the key is still there. */
 		SOURCE,
 
-		/** The new place. */
+		/** The new node. */
 		TARGET
 
 	}
 
 	/**
-	 * One operation on one key.
+	 * Operation on one key.
 	 *
-	 * @param command a command that names one key
-	 * @param token the token with which the old place sent it here, or {@code null}
+	 * @param command a command with exactly one key
+	 * @param token the token with which the old node redirected it, or {@code null}
 	 */
 	record Operation(NodeCommand<?> command, @Nullable String token) {
 
 		/**
-		 * The key that the command names.
+		 * Returns the key of the command.
 		 * @return the key
-		 * @throws IllegalArgumentException if it does not name exactly one
+		 * @throws IllegalArgumentException if the command does not have exactly one key
 		 */
 		public byte[] key() {
-			if (this.command instanceof Get get && get.keys().size() == 1) {
-				return get.keys().get(0);
-			}
-			if (this.command instanceof Put put && put.entries().size() == 1) {
-				return put.entries().get(0).key();
-			}
-			if (this.command instanceof PutIfAbsent put) {
-				return put.entry().key();
-			}
-			if (this.command instanceof Delete delete && delete.keys().size() == 1) {
-				return delete.keys().get(0);
-			}
-			if (this.command instanceof Increment increment) {
-				return increment.key();
-			}
-			if (this.command instanceof Expire expire) {
-				return expire.key();
-			}
-			if (this.command instanceof Replace replace) {
-				return replace.key();
-			}
-			if (this.command instanceof Look look) {
-				return look.key();
+			List<byte[]> keys = this.command.keys();
+			if (keys.size() == 1) {
+				return keys.get(0);
 			}
 			throw new IllegalArgumentException(
 					"an operation must name one key (was " + this.command.getClass().getSimpleName() + ")");
@@ -121,20 +113,21 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	}
 
 	/**
-	 * Reads what is at the old place of keys; needs stage {@link NodeRecord.Stage#RUN}.
+	 * Command that returns the state of keys on their old node; requires stage
+	 * {@link NodeRecord.Stage#RUN}.
 	 *
-	 * @param guard the record
+	 * @param guard the expected record
 	 * @param keys the keys
 	 */
-	record Peek(Guard guard, List<byte[]> keys) implements MigrationCommand<List<Peeked>> {
+	record Peek(Guard guard, List<byte[]> keys) implements MigrationCommand<List<SourceKeyState>> {
 
 	}
 
 	/**
-	 * Keeps copies at their new place, invisible until they are promoted; answers
-	 * {@code true}. A copy lives no longer than what is left of its time.
+	 * Command that stores copies on their new node, invisible until they are promoted;
+	 * returns {@code true}. A copy keeps the remaining TTL of its original.
 	 *
-	 * @param guard the record; stage {@link NodeRecord.Stage#SETTLE} refuses
+	 * @param guard the expected record; rejected in stage {@link NodeRecord.Stage#SETTLE}
 	 * @param copies the copies
 	 */
 	record Stage(Guard guard, List<Staging> copies) implements MigrationCommand<Boolean> {
@@ -142,9 +135,9 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	}
 
 	/**
-	 * A copy under a token.
+	 * Copy with its token.
 	 *
-	 * @param token the token, not used before
+	 * @param token the token, which was never used before
 	 * @param copy the copy
 	 */
 	record Staging(String token, KeyCopy copy) {
@@ -152,99 +145,101 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	}
 
 	/**
-	 * Turns values at their old place into marks, if value and expiry are still those
-	 * that were read; answers for each whether it did. Needs stage
-	 * {@link NodeRecord.Stage#RUN}: what is left in a closed place must not come back.
+	 * Command that replaces values on their old node by marks, if value and expiry are
+	 * unchanged; returns for each whether it was replaced. It requires stage
+	 * {@link NodeRecord.Stage#RUN}, so that leftovers of a closed place do not return.
 	 *
-	 * @param guard the record
-	 * @param markings what to mark
+	 * @param guard the expected record
+	 * @param markings the keys to mark
 	 */
 	record Mark(Guard guard, List<Marking> markings) implements MigrationCommand<List<Boolean>> {
 
 	}
 
 	/**
-	 * A key to be marked.
+	 * Key to mark as moved.
 	 *
 	 * @param key the key
-	 * @param seen what was read of it
-	 * @param token the token of its staging
+	 * @param seen the value that was read
+	 * @param token the token of the staged copy
 	 */
 	record Marking(byte[] key, KeyCopy seen, String token) {
 
 	}
 
 	/**
-	 * Puts staged copies in force at their new place, where they are still staged;
-	 * answers {@code true}.
+	 * Command that makes staged copies live on their new node, if they are still staged;
+	 * returns {@code true}.
 	 *
-	 * @param guard the record
-	 * @param settling whether the stage must be {@link NodeRecord.Stage#SETTLE}; else it
-	 * must be another
-	 * @param moves keys and tokens
+	 * @param guard the expected record
+	 * @param settling whether stage {@link NodeRecord.Stage#SETTLE} is required;
+	 * otherwise it is rejected
+	 * @param moves the keys and tokens
 	 */
 	record Promote(Guard guard, boolean settling, List<KeyMove> moves) implements MigrationCommand<Boolean> {
 
 	}
 
 	/**
-	 * Removes marks at the old place, if they have these tokens; answers {@code true}.
+	 * Command that removes marks on the old node, if they have these tokens; returns
+	 * {@code true}.
 	 *
-	 * @param guard the record
-	 * @param settling whether the stage must be {@link NodeRecord.Stage#SETTLE}; else it
-	 * must be another
-	 * @param moves keys and tokens
+	 * @param guard the expected record
+	 * @param settling whether stage {@link NodeRecord.Stage#SETTLE} is required;
+	 * otherwise it is rejected
+	 * @param moves the keys and tokens
 	 */
 	record Unmark(Guard guard, boolean settling, List<KeyMove> moves) implements MigrationCommand<Boolean> {
 
 	}
 
 	/**
-	 * Reads a page of what the node holds of a pool. Over all pages, everything that is
-	 * there throughout is told at least once.
+	 * Command that returns a page of everything that the node holds for a pool. All pages
+	 * together contain everything that exists during the whole scan at least once.
 	 *
 	 * @param pool the pool, whose tokens start with its name and a colon
-	 * @param cursor {@link ScanPage#START} or the cursor of the page before
-	 * @param prefix what keys start with; empty for all
-	 * @param count about how many keys to look at: 1 to 10,000
+	 * @param cursor {@link ScanPage#START} or the cursor of the previous page
+	 * @param prefix the prefix of the keys; empty for all
+	 * @param count the approximate number of keys to scan: 1 to 10,000
 	 */
 	record Survey(String pool, String cursor, byte[] prefix, int count) implements MigrationCommand<SurveyPage> {
 
 	}
 
 	/**
-	 * Estimates what the node holds, from a sample where it would take long to count.
+	 * Command that estimates the size of the node, from a sample if counting would take
+	 * long.
 	 *
-	 * @param prefix what keys start with; empty for all
+	 * @param prefix the prefix of the keys; empty for all
 	 */
 	record Measure(byte[] prefix) implements MigrationCommand<NodeSize> {
 
 	}
 
 	/**
-	 * Removes what does not belong here; answers {@code true}. Needs stage
-	 * {@link NodeRecord.Stage#PREP}.
+	 * Command that removes misplaced keys and copies; returns {@code true}. It requires
+	 * stage {@link NodeRecord.Stage#PREP}.
 	 *
-	 * @param guard the record
-	 * @param keys keys to remove, with their marks
-	 * @param tokens staged copies to remove
+	 * @param guard the expected record
+	 * @param keys the keys to remove, with their marks
+	 * @param tokens the tokens of the staged copies to remove
 	 */
 	record Discard(Guard guard, List<byte[]> keys, List<String> tokens) implements MigrationCommand<Boolean> {
 
 	}
 
 	/**
-	 * Reads a page of the epochs that the node has seen.
+	 * Command that returns a page of the epochs that the node has seen.
 	 *
-	 * @param cursor {@link ScanPage#START} or the cursor of the page before
+	 * @param cursor {@link ScanPage#START} or the cursor of the previous page
 	 */
 	record ListFences(String cursor) implements MigrationCommand<FencePage> {
 
 	}
 
 	/**
-	 * Tells the node of ownerships; those of which it has seen a higher epoch are passed
-	 * over. Answers {@code true}.
+	 * Command that raises the epochs of ownerships, except those of which the node has
+	 * seen a higher epoch. It returns {@code true}.
 	 *
 	 * @param fences the ownerships
 	 */
@@ -253,20 +248,20 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	}
 
 	/**
-	 * Ends the connections of participants that are not known to have followed a change
-	 * of phase, with whatever they have left unread; answers how many. A node without
-	 * connections answers 0.
+	 * Command that closes the connections of participants that have not confirmed a
+	 * change of phase, with all unread commands. It returns their number. A node without
+	 * connections returns 0.
 	 *
-	 * @param prefix what the names of the pool's connections start with
-	 * @param keep the names of connections that may stay
+	 * @param prefix the prefix of the names of the pool's connections
+	 * @param keep the names of the connections to keep
 	 */
 	record CutOff(String prefix, Set<String> keep) implements MigrationCommand<Long> {
 
 	}
 
 	/**
-	 * Answers {@code true} once nothing that this object has sent before can be executed
-	 * any more.
+	 * Command that returns {@code true} once no command that this object has sent before
+	 * can be executed any more.
 	 */
 	record Drain() implements MigrationCommand<Boolean> {
 

@@ -6,40 +6,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node can be asked. Keys and values are bytes as the node stores them; arrays are
- * not copied and must not be changed afterwards. A command on several keys is one trip,
- * and is atomic for each key, not for all together. A command that could not be meant is
- * refused when it is made, with an {@link IllegalArgumentException}: no keys, a time to
- * live that is not positive, a {@linkplain ReservedKeys reserved} key other than that of
- * a lease or a note.
+ * Command to a node. Keys and values are bytes as the node stores them. Arrays are not
+ * copied and must not be changed afterwards. A command with several keys is one request,
+ * and is atomic for each key, but not for all of them. Invalid commands are rejected when
+ * they are created, with an {@link IllegalArgumentException}: no keys, a TTL that is not
+ * positive, or a {@linkplain ReservedKeys reserved} key other than that of a lease or of
+ * load metadata.
  * <p>
- * Further kinds of command come with further versions. A node that does not know one
- * fails it with a {@link NodeCommandException}.
+ * Later versions may add commands. A node that does not support a command fails it with a
+ * {@link NodeCommandException}.
  *
- * @param <R> the type of the answer
+ * @param <R> the type of the response
  */
 public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetTimed, NodeCommand.Put,
 		NodeCommand.PutIfAbsent, NodeCommand.Delete, NodeCommand.Increment, NodeCommand.Expire, NodeCommand.Replace,
 		NodeCommand.Look, NodeCommand.RaiseFence, NodeCommand.Scan, NodeCommand.Ping, MigrationCommand {
 
 	/**
-	 * Whether executing it twice is the same as executing it once.
-	 * @return whether it may be sent again when no answer came
-	 */
-	default boolean idempotent() {
-		return true;
-	}
-
-	/**
-	 * The keys that it is about.
-	 * @return the keys; empty if it is about none, or is a step of a migration
+	 * Returns the keys of the command.
+	 * @return the keys; empty if it has none, or is a step of a migration
 	 */
 	default List<byte[]> keys() {
 		return List.of();
 	}
 
 	/**
-	 * Whether it may change its {@link #keys()}.
+	 * Returns whether the command may change its {@link #keys()}.
 	 * @return whether it writes
 	 */
 	default boolean writes() {
@@ -47,7 +39,7 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * The ownership under which it is executed.
+	 * Returns the ownership under which the command is executed.
 	 * @return the fence, or {@code null} if it is not fenced
 	 */
 	default @Nullable Fence fence() {
@@ -55,9 +47,9 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Reads values.
+	 * Command that reads values.
 	 *
-	 * @param keys the keys, one at least
+	 * @param keys the keys, at least one
 	 */
 	record Get(List<byte[]> keys) implements NodeCommand<List<byte @Nullable []>> {
 
@@ -66,7 +58,7 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 		}
 
 		/**
-		 * Reads one value.
+		 * Creates a command that reads one value.
 		 * @param key the key
 		 * @return the command
 		 */
@@ -77,12 +69,13 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Reads values, and how long each has to live. Of a key that changes meanwhile the
-	 * two may be of different values. Only a {@link TrackingStorage} need know it.
+	 * Command that reads values and their remaining TTL. If a key changes in the
+	 * meantime, the two may belong to different values. Only a {@link TrackingStorage}
+	 * must support it.
 	 *
-	 * @param keys the keys, one at least
+	 * @param keys the keys, at least one
 	 */
-	record GetTimed(List<byte[]> keys) implements NodeCommand<List<Looked>> {
+	record GetTimed(List<byte[]> keys) implements NodeCommand<List<ValueWithTtl>> {
 
 		public GetTimed {
 			checkKeys(keys);
@@ -91,12 +84,11 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Writes values, whether or not the keys exist.
+	 * Command that writes values, whether or not the keys exist.
 	 *
-	 * @param entries keys and values, one at least
-	 * @param ttl the time to live, positive, or {@code null} for none; it replaces one
-	 * that the key had
-	 * @param fence the ownership under which it is written, or {@code null}
+	 * @param entries the keys and values, at least one
+	 * @param ttl the new TTL, positive, or {@code null} if the values do not expire
+	 * @param fence the ownership under which the values are written, or {@code null}
 	 */
 	record Put(List<KeyValue> entries, @Nullable Duration ttl, @Nullable Fence fence) implements NodeCommand<Boolean> {
 
@@ -107,10 +99,10 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 		}
 
 		/**
-		 * Writes one value.
+		 * Creates a command that writes one value.
 		 * @param key the key
 		 * @param value the value
-		 * @return the command, without time to live and fence
+		 * @return the command, without TTL and fence
 		 */
 		public static Put of(byte[] key, byte[] value) {
 			return new Put(List.of(new KeyValue(key, value)), null, null);
@@ -129,22 +121,17 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Writes a value if the key is absent; answers whether it was.
+	 * Command that writes a value if the key is absent; returns whether it was absent.
 	 *
-	 * @param entry key and value
-	 * @param ttl the time to live, positive, or {@code null} for none
-	 * @param fence the ownership under which it is written, or {@code null}
+	 * @param entry the key and value
+	 * @param ttl the TTL, positive, or {@code null} if the value does not expire
+	 * @param fence the ownership under which the value is written, or {@code null}
 	 */
 	record PutIfAbsent(KeyValue entry, @Nullable Duration ttl, @Nullable Fence fence) implements NodeCommand<Boolean> {
 
 		public PutIfAbsent {
 			ReservedKeys.refuseOwn(entry.key());
 			TimeToLive.check(ttl);
-		}
-
-		@Override
-		public boolean idempotent() {
-			return false;
 		}
 
 		@Override
@@ -160,20 +147,15 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Removes keys; answers how many existed, a key that is named twice counting once.
+	 * Command that removes keys; returns how many existed, counting duplicates once.
 	 *
-	 * @param keys the keys, one at least
-	 * @param fence the ownership under which they are removed, or {@code null}
+	 * @param keys the keys, at least one
+	 * @param fence the ownership under which the keys are removed, or {@code null}
 	 */
 	record Delete(List<byte[]> keys, @Nullable Fence fence) implements NodeCommand<Long> {
 
 		public Delete {
 			checkKeys(keys);
-		}
-
-		@Override
-		public boolean idempotent() {
-			return false;
 		}
 
 		@Override
@@ -184,24 +166,25 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Adds to a number, which counts as 0 if the key is absent and is stored as decimal
-	 * digits; keeps the time to live of a key that exists; answers the sum. Fails with
-	 * {@link NodeCommandException} if the value is not a number or the sum overflows.
+	 * Command that adds to a number and returns the sum. An absent key counts as 0; an
+	 * existing key keeps its TTL. Numbers are stored as decimal digits. The command fails
+	 * with {@link NodeCommandException} if the value is not a number or the sum
+	 * overflows.
 	 *
 	 * @param key the key
-	 * @param delta what to add
-	 * @param ttl the time to live, positive, that the key is given if it was absent, in
-	 * the same atomic step; {@code null} for none
-	 * @param fence the ownership under which it is added, or {@code null}
+	 * @param delta the number to add
+	 * @param ttl the TTL that an absent key gets in the same atomic step, positive;
+	 * {@code null} for none
+	 * @param fence the ownership under which the number is changed, or {@code null}
 	 */
 	record Increment(byte[] key, long delta, @Nullable Duration ttl,
 			@Nullable Fence fence) implements NodeCommand<Long> {
 
 		/**
-		 * Adds without a time to live.
+		 * Creates a command without a TTL.
 		 * @param key the key
-		 * @param delta what to add
-		 * @param fence the ownership under which it is added, or {@code null}
+		 * @param delta the number to add
+		 * @param fence the ownership under which the number is changed, or {@code null}
 		 */
 		public Increment(byte[] key, long delta, @Nullable Fence fence) {
 			this(key, delta, null, fence);
@@ -210,11 +193,6 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 		public Increment {
 			ReservedKeys.refuseOwn(key);
 			TimeToLive.check(ttl);
-		}
-
-		@Override
-		public boolean idempotent() {
-			return false;
 		}
 
 		@Override
@@ -230,11 +208,11 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Sets the time to live of a key; answers whether the key exists.
+	 * Command that sets the TTL of a key; returns whether the key exists.
 	 *
 	 * @param key the key
-	 * @param ttl the time to live, positive
-	 * @param fence the ownership under which it is set, or {@code null}
+	 * @param ttl the TTL, positive
+	 * @param fence the ownership under which the TTL is set, or {@code null}
 	 */
 	record Expire(byte[] key, Duration ttl, @Nullable Fence fence) implements NodeCommand<Boolean> {
 
@@ -256,14 +234,14 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Puts another value in the place of one that was read, or removes it, if it is still
-	 * there; answers whether it was.
+	 * Command that replaces or removes a value if it is unchanged (compare-and-set);
+	 * returns whether it was.
 	 *
 	 * @param key the key
-	 * @param expected the value that must be there
-	 * @param value what is put in its place, or {@code null} to remove it
-	 * @param ttl the time to live of the new value, positive, or {@code null} for none
-	 * @param fence the ownership under which it is written, or {@code null}
+	 * @param expected the value that was read
+	 * @param value the new value, or {@code null} to remove the key
+	 * @param ttl the TTL of the new value, positive, or {@code null} for none
+	 * @param fence the ownership under which the value is written, or {@code null}
 	 */
 	record Replace(byte[] key, byte[] expected, byte @Nullable [] value, @Nullable Duration ttl,
 			@Nullable Fence fence) implements NodeCommand<Boolean> {
@@ -280,11 +258,6 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 		}
 
 		@Override
-		public boolean idempotent() {
-			return false;
-		}
-
-		@Override
 		public List<byte[]> keys() {
 			return List.of(this.key);
 		}
@@ -297,11 +270,11 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Reads a value and how long it has to live.
+	 * Command that reads a value and its remaining TTL.
 	 *
 	 * @param key the key
 	 */
-	record Look(byte[] key) implements NodeCommand<Looked> {
+	record Look(byte[] key) implements NodeCommand<ValueWithTtl> {
 
 		public Look {
 			ReservedKeys.refuseOwn(key);
@@ -315,8 +288,8 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Tells the node of an ownership, so that it refuses older ones from here on; answers
-	 * {@code true}.
+	 * Command that raises the epoch of an ownership, so that the node rejects older ones
+	 * from now on; returns {@code true}.
 	 *
 	 * @param fence the ownership
 	 */
@@ -325,17 +298,17 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Reads a page of the keys that start with a prefix. Over all pages every key that
-	 * exists throughout is told at least once. Keys that the node keeps for itself are
-	 * never told.
+	 * Command that returns a page of the keys that start with a prefix. All pages
+	 * together contain every key that exists during the whole scan at least once.
+	 * Internal keys of the node are never returned.
 	 *
-	 * @param cursor {@link ScanPage#START} or the cursor of the page before
-	 * @param prefix what keys start with; empty for all
-	 * @param count about how many keys to look at for this page: 1 to 10,000
+	 * @param cursor {@link ScanPage#START} or the cursor of the previous page
+	 * @param prefix the prefix of the keys; empty for all
+	 * @param count the approximate number of keys to scan for this page: 1 to 10,000
 	 */
 	record Scan(String cursor, byte[] prefix, int count) implements NodeCommand<ScanPage> {
 
-		/** The largest page that can be asked for. */
+		/** The maximum size of a page. */
 		public static final int MAX_COUNT = 10_000;
 
 		public Scan {
@@ -348,7 +321,7 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	}
 
 	/**
-	 * Asks whether the node answers; answers {@code true}.
+	 * Command that tests whether the node responds; returns {@code true}.
 	 */
 	record Ping() implements NodeCommand<Boolean> {
 

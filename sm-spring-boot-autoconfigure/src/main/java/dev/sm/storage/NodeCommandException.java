@@ -3,7 +3,7 @@ package dev.sm.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node answered that it cannot execute a command; trying again would not help.
+ * Thrown when a node rejects a command permanently, so that a retry would not help.
  */
 @SuppressWarnings("serial")
 public class NodeCommandException extends NodeException {

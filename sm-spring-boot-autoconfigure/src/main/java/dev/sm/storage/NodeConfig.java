@@ -8,15 +8,15 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node is and how to reach it. {@link #toString()} tells no secret.
+ * Address and connection settings of a node. {@link #toString()} contains no secrets.
  *
  * @param id the node's id in its pool, for messages
- * @param url the URL, which may carry a user and a password
- * @param username the user, or {@code null} for the URL's or none
- * @param password the password, or {@code null} for the URL's or none
- * @param timeout how long a command may take at most
- * @param ssl how to make a TLS context, or {@code null} for the JVM's own
- * @param guard decides whether a new connection may be used, or {@code null} if each may
+ * @param url the URL, which may contain a user name and a password
+ * @param username the user name, or {@code null} for the one in the URL, if any
+ * @param password the password, or {@code null} for the one in the URL, if any
+ * @param timeout the timeout of a command
+ * @param ssl supplies the TLS context, or {@code null} for the JVM's default
+ * @param guard decides whether a new connection may be used, or {@code null} to allow all
  */
 public record NodeConfig(String id, String url, @Nullable String username, @Nullable String password, Duration timeout,
 		@Nullable Supplier<SSLContext> ssl, @Nullable ConnectionGuard guard) {
@@ -31,13 +31,13 @@ public record NodeConfig(String id, String url, @Nullable String username, @Null
 	}
 
 	/**
-	 * A node whose connections may always be used.
+	 * Creates the configuration of a node without a connection guard.
 	 * @param id the node's id in its pool, for messages
 	 * @param url the URL
-	 * @param username the user, or {@code null}
+	 * @param username the user name, or {@code null}
 	 * @param password the password, or {@code null}
-	 * @param timeout how long a command may take at most
-	 * @param ssl how to make a TLS context, or {@code null}
+	 * @param timeout the timeout of a command
+	 * @param ssl supplies the TLS context, or {@code null}
 	 */
 	public NodeConfig(String id, String url, @Nullable String username, @Nullable String password, Duration timeout,
 			@Nullable Supplier<SSLContext> ssl) {

@@ -3,8 +3,8 @@ package dev.sm.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node did not do what it was asked. Messages name the node by its id, never by a URL
- * with secrets.
+ * Thrown when a node fails to execute a command. Messages name the node by its id, never
+ * by a URL with secrets.
  */
 @SuppressWarnings("serial")
 public class NodeException extends RuntimeException {

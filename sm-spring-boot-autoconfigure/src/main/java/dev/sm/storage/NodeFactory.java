@@ -3,21 +3,22 @@ package dev.sm.storage;
 import java.util.Set;
 
 /**
- * Makes nodes of one kind. A bean of this type adds URL schemes to those that sm knows.
+ * Factory for one type of node. Define a bean of this type to add URL schemes to the
+ * built-in ones.
  */
 public interface NodeFactory {
 
 	/**
-	 * The URL schemes of this kind of node.
+	 * Returns the URL schemes of this type of node.
 	 * @return the schemes, in lower case and without colon
 	 */
 	Set<String> schemes();
 
 	/**
-	 * Makes a node; does not connect yet.
-	 * @param config where the node is and how to reach it
+	 * Creates a node without connecting to it.
+	 * @param config the address and connection settings
 	 * @return the node
-	 * @throws InvalidNodeException if the configuration cannot be used
+	 * @throws InvalidNodeException if the configuration is invalid
 	 */
 	NodeStorage create(NodeConfig config);
 

@@ -3,8 +3,8 @@ package dev.sm.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node answered that it cannot take a write, for want of memory, of a disk that it can
- * write to, or of copies that it must have. Nothing was written; what it has can be read.
+ * Thrown when a node rejects a write because memory, disk or replicas are missing.
+ * Nothing was written; existing values can still be read.
  */
 @SuppressWarnings("serial")
 public final class NodeFullException extends NodeCommandException {

@@ -1,13 +1,13 @@
 package dev.sm.storage;
 
 /**
- * What a node knows of a pool's migrations. A node changes it upwards only, so that a
- * late order of an earlier migration has no effect.
+ * Record of a pool's migrations that each node stores. A node only ever raises it, so
+ * that a late command of an earlier migration has no effect.
  *
- * @param m the number of the migration: 0 to 2<sup>53</sup>; it grows with every
- * migration and with every abort
- * @param stage how far the node is in it
- * @param placement a fingerprint of the placement by which the node is filled, without
+ * @param m the id of the migration: 0 to 2<sup>53</sup>; it grows with every migration
+ * and with every abort
+ * @param stage the node's stage of the migration
+ * @param placement a fingerprint of the placement that the node is filled with, without
  * spaces; empty if unknown
  */
 public record NodeRecord(long m, Stage stage, String placement) implements Comparable<NodeRecord> {
@@ -23,7 +23,7 @@ public record NodeRecord(long m, Stage stage, String placement) implements Compa
 	}
 
 	/**
-	 * Compares how far two records are; the fingerprint does not count.
+	 * Compares the progress of two records; the fingerprint is ignored.
 	 */
 	@Override
 	public int compareTo(NodeRecord other) {
@@ -32,7 +32,7 @@ public record NodeRecord(long m, Stage stage, String placement) implements Compa
 	}
 
 	/**
-	 * The record as text: number, stage and fingerprint, separated by spaces.
+	 * Returns the record as text: id, stage and fingerprint, separated by spaces.
 	 * @return the text
 	 */
 	public String format() {
@@ -40,10 +40,10 @@ public record NodeRecord(long m, Stage stage, String placement) implements Compa
 	}
 
 	/**
-	 * Reads the text of a record.
+	 * Parses the text of a record.
 	 * @param text the text
 	 * @return the record
-	 * @throws IllegalArgumentException if it is none
+	 * @throws IllegalArgumentException if it is invalid
 	 */
 	public static NodeRecord parse(String text) {
 		String[] parts = text.split(" ", -1);
@@ -54,24 +54,24 @@ public record NodeRecord(long m, Stage stage, String placement) implements Compa
 		return new NodeRecord(Long.parseLong(parts[0]), Stage.valueOf(parts[1]), parts[2]);
 	}
 
-	/** How far a node is in a migration. */
+	/** Stage of a node in a migration. */
 	public enum Stage {
 
-		/** Nothing moves yet: the old place alone is used. */
+		/** No key moves yet: only the old node is used. */
 		PREP,
 
 		/**
-		 * The migration was turned round: nothing is executed until all marks are gone.
+		 * The migration was reversed: no command is executed until all marks are gone.
 		 */
 		SETTLE,
 
 		/**
-		 * Keys move: the old place counts as long as a key is there; none is created
+		 * Keys move: the old node decides as long as it has a key; no key is created
 		 * there.
 		 */
 		RUN,
 
-		/** What is left at the old place is not looked at any more. */
+		/** Values that are left on the old node are no longer read. */
 		CLOSED
 
 	}

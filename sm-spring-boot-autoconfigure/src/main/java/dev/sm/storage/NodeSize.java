@@ -3,11 +3,10 @@ package dev.sm.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much a node holds, as far as can be told quickly.
+ * Estimate of a node's size.
  *
- * @param keys how many keys, about
- * @param bytes how many bytes they take with their values, about; {@code null} if the
- * node does not tell
+ * @param keys the approximate number of keys
+ * @param bytes the approximate size of keys and values in bytes; {@code null} if unknown
  */
 public record NodeSize(long keys, @Nullable Long bytes) {
 

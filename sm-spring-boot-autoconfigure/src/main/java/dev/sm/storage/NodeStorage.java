@@ -3,36 +3,44 @@ package dev.sm.storage;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One storage node. Commands are values, so that whatever stands between a pool and a
- * node (time limits, retries, fences) is written once for all kinds of node.
+ * Client of one storage node. Commands are values, so that timeouts, retries and fences
+ * are implemented once for all types of node.
  * <p>
  * Implementations are thread-safe, never block the calling thread, and connect lazily, so
- * that a node that is down costs its own keys only. Stages fail with a
+ * that a node that is down only affects its own keys. Stages fail with a
  * {@link NodeException}; they may complete on a thread of the client, which must not be
  * blocked.
  */
 public interface NodeStorage extends AutoCloseable {
 
 	/**
-	 * Executes a command. A command that is not {@linkplain NodeCommand#idempotent()
-	 * idempotent} is sent at most once.
+	 * Executes a command, which takes effect at most once.
 	 * @param command the command
-	 * @param <R> the type of its answer
-	 * @return the answer; fails with {@link FencedOffException} if the command is fenced
-	 * and the node has seen a higher epoch of that shard, and with
-	 * {@link NodeUnavailableException} if no answer came
+	 * @param <R> the type of its response
+	 * @return the response; it fails with {@link FencedOffException} if the command is
+	 * fenced and the node has seen a higher epoch of that shard, and with
+	 * {@link NodeUnavailableException} if the node did not respond
 	 */
 	<R> CompletionStage<R> execute(NodeCommand<R> command);
 
 	/**
-	 * The node's own operations, for what commands do not cover: a
-	 * {@code RedisOperations}, a {@code Map}, ...
+	 * Returns the native operations of the client, for features that commands do not
+	 * cover: a {@code RedisOperations}, a {@code Map}, ...
 	 * @return an object that stays valid until the node is closed
 	 */
 	Object nativeOperations();
 
 	/**
-	 * Closes the node's connections. Commands that are under way fail.
+	 * Uses another user and password for new connections. Those that are open stay.
+	 * @param config the node's configuration, in which only the credentials have changed
+	 * @return whether the node can do this
+	 */
+	default boolean changeCredentials(NodeConfig config) {
+		return false;
+	}
+
+	/**
+	 * Closes the node's connections. Commands in progress fail.
 	 */
 	@Override
 	void close();

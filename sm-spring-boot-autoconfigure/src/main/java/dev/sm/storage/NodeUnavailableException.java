@@ -3,8 +3,8 @@ package dev.sm.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No answer came from a node: it is down, unreachable or too slow. Whether the command
- * was executed is unknown, except that it was not if the connection never stood.
+ * Thrown when a node does not respond, because it is down, unreachable or too slow. It is
+ * unknown whether the command was executed, unless no connection was ever established.
  */
 @SuppressWarnings("serial")
 public class NodeUnavailableException extends NodeException {

@@ -5,28 +5,28 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The keys that a node keeps for itself, beside those of the application: all start with
- * one of a few prefixes. A command that names such a key is refused when it is made, and
- * a scan does not tell them.
+ * Keys that sm stores on a node for internal use, next to those of the application. They
+ * all start with one of a few prefixes. Commands with such keys are rejected, and scans
+ * do not return them.
  */
 public final class ReservedKeys {
 
-	/** What the record of a node's own state starts with. */
+	/** The prefix of the node's own records. */
 	public static final String NODE = "sm:node";
 
-	/** What the highest epoch seen of a scope starts with; the scope follows. */
+	/** The prefix of the highest epoch seen of a scope, followed by the scope. */
 	public static final String FENCE = "sm:fence:";
 
-	/** What the mark of a key that has moved away starts with; the key follows. */
+	/** The prefix of the mark of a key that has moved, followed by the key. */
 	public static final String MOVED = "sm:moved:";
 
-	/** What a copy that is not yet in force starts with; its token follows. */
+	/** The prefix of a staged copy, followed by its token. */
 	public static final String STAGE = "sm:stage:";
 
-	/** What the lease of a load starts with; the key follows. */
+	/** The prefix of the lease of a load, followed by the key. */
 	public static final String LEASE = "sm:lease:";
 
-	/** What a note on a loaded value starts with; the key follows. */
+	/** The prefix of the metadata of a loaded value, followed by the key. */
 	public static final String LOADED = "sm:loaded:";
 
 	private static final int SHOWN = 64;
@@ -41,7 +41,7 @@ public final class ReservedKeys {
 	}
 
 	/**
-	 * Whether a key is one that nodes keep for themselves.
+	 * Returns whether a key is reserved.
 	 * @param key the key
 	 * @return whether it starts with a reserved prefix
 	 */
@@ -50,10 +50,10 @@ public final class ReservedKeys {
 	}
 
 	/**
-	 * The application's key that a lease or a note is about. Those move with their key,
-	 * and commands may name them.
+	 * Returns the application's key that a lease or load metadata belongs to. These move
+	 * with their key, and commands may contain them.
 	 * @param key a key
-	 * @return the key without what leases and notes start with; otherwise the key itself
+	 * @return the key without the prefix of leases and metadata; otherwise the key itself
 	 */
 	public static byte[] subject(byte[] key) {
 		if (startsWith(key, COMMON)) {
@@ -67,7 +67,7 @@ public final class ReservedKeys {
 	}
 
 	/**
-	 * Refuses an application's key that is reserved.
+	 * Rejects an application's key that is reserved.
 	 * @param key the key
 	 * @throws IllegalArgumentException if it starts with a reserved prefix
 	 */
@@ -76,7 +76,7 @@ public final class ReservedKeys {
 			String shown = new String(key, 0, Math.min(key.length, SHOWN), StandardCharsets.US_ASCII);
 			throw new IllegalArgumentException("key '" + shown.replaceAll("\\p{Cntrl}", "?") + "' must not start with "
 					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + ", " + LEASE + " or " + LOADED
-					+ ", which nodes keep for themselves");
+					+ ", which are reserved for internal use");
 		}
 	}
 

@@ -3,22 +3,23 @@ package dev.sm.storage;
 import java.util.List;
 
 /**
- * A page of keys.
+ * Page of keys.
  *
- * @param cursor where to go on, or {@link #END} after the last page
- * @param keys the keys; may be empty before the end, and may repeat those of other pages
+ * @param cursor the cursor of the next page, or {@link #END} after the last page
+ * @param keys the keys; may be empty before the last page, and may repeat those of other
+ * pages
  */
 public record ScanPage(String cursor, List<byte[]> keys) {
 
-	/** Where a scan starts. */
+	/** The cursor of the first page. */
 	public static final String START = "";
 
-	/** What the last page has as its cursor. */
+	/** The cursor after the last page. */
 	public static final String END = "";
 
 	/**
-	 * Whether there is another page.
-	 * @return whether to go on
+	 * Returns whether there is another page.
+	 * @return whether there are more pages
 	 */
 	public boolean more() {
 		return !END.equals(this.cursor);

@@ -3,14 +3,14 @@ package dev.sm.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is at a key's old place. At most one of the two is there.
+ * State of a key on its old node: a value, a mark that it has moved, or absent.
  *
  * @param copy the value, or {@code null} if there is none
  * @param token the token under which the key has moved, or {@code null} if it has not
  */
-public record Peeked(@Nullable KeyCopy copy, @Nullable String token) {
+public record SourceKeyState(@Nullable KeyCopy copy, @Nullable String token) {
 
-	/** Nothing is there. */
-	public static final Peeked ABSENT = new Peeked(null, null);
+	/** The state of an absent key. */
+	public static final SourceKeyState ABSENT = new SourceKeyState(null, null);
 
 }

@@ -5,13 +5,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one operation of a {@link MigrationCommand.Step}.
+ * Result of one operation of a {@link MigrationCommand.Step}.
  *
- * @param kind what became of it
- * @param value what the operation's command answers, if it is done
- * @param token the token under which the key has moved, if it is to be looked for at the
- * other place; {@code null} if it has not moved
- * @param failure why it failed, if it did
+ * @param kind the kind of the result
+ * @param value the response to the operation's command, if it was executed
+ * @param token the token under which the key has moved, if the new node must execute the
+ * operation; {@code null} if it has not moved
+ * @param failure the reason for the failure, or {@code null}
  */
 public record StepAnswer(Kind kind, @Nullable Object value, @Nullable String token, @Nullable NodeException failure) {
 
@@ -28,25 +28,25 @@ public record StepAnswer(Kind kind, @Nullable Object value, @Nullable String tok
 	}
 
 	/**
-	 * The answer of an operation that is done.
-	 * @param <R> the type of its command's answer
-	 * @return the answer
+	 * Returns the response to an operation that was executed.
+	 * @param <R> the type of the response
+	 * @return the response
 	 */
 	@SuppressWarnings("unchecked")
 	public <R> R answer() {
 		return (R) Objects.requireNonNull(this.value);
 	}
 
-	/** What became of an operation. */
+	/** Kind of a result. */
 	public enum Kind {
 
-		/** It was executed. */
+		/** The operation was executed. */
 		DONE,
 
-		/** Nothing was done: the new place decides. */
+		/** Nothing was done: the new node decides (redirect). */
 		GO,
 
-		/** It was refused, or cannot be done; nothing was changed. */
+		/** The operation was rejected or failed; nothing was changed. */
 		FAILED
 
 	}

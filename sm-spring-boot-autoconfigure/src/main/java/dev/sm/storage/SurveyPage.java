@@ -3,18 +3,18 @@ package dev.sm.storage;
 import java.util.List;
 
 /**
- * A page of what a node holds of a pool.
+ * Page of everything that a node holds for a pool.
  *
- * @param cursor where to go on, or {@link ScanPage#END} after the last page
- * @param keys keys with a value; they may repeat those of other pages
- * @param moved marks of keys that have moved
- * @param staged tokens of copies that are not in force
+ * @param cursor the cursor of the next page, or {@link ScanPage#END} after the last page
+ * @param keys the keys with a value; they may repeat those of other pages
+ * @param moved the marks of keys that have moved
+ * @param staged the tokens of staged copies
  */
 public record SurveyPage(String cursor, List<byte[]> keys, List<KeyMove> moved, List<String> staged) {
 
 	/**
-	 * Whether there is another page.
-	 * @return whether to go on
+	 * Returns whether there is another page.
+	 * @return whether there are more pages
 	 */
 	public boolean more() {
 		return !ScanPage.END.equals(this.cursor);

@@ -5,20 +5,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times to live as nodes count them: whole milliseconds, rounded up, so that a short time
- * never becomes none.
+ * Converter of TTLs into the whole milliseconds that nodes use, rounded up so that a
+ * short TTL never becomes zero.
  */
 public final class TimeToLive {
 
-	/** The longest time that nodes keep count of; longer ones are cut to it. */
+	/** The maximum TTL; longer ones are reduced to it. */
 	public static final Duration MAX = Duration.ofDays(36_500);
 
 	private TimeToLive() {
 	}
 
 	/**
-	 * Turns a time to live into milliseconds.
-	 * @param ttl the time to live, positive
+	 * Converts a TTL into milliseconds.
+	 * @param ttl the TTL, positive
 	 * @return the milliseconds, rounded up: 1 to {@link #MAX}
 	 */
 	public static long toMillis(Duration ttl) {

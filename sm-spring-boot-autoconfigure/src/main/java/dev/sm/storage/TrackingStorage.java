@@ -1,15 +1,15 @@
 package dev.sm.storage;
 
 /**
- * A node that can tell of changes of the keys that were read from it, and that answers
+ * Node that reports changes of the keys that were read from it, and supports
  * {@link NodeCommand.GetTimed}.
  */
 public interface TrackingStorage extends NodeStorage {
 
 	/**
-	 * Asks to be told; once, and before the first command. Where the server refuses,
-	 * {@link KeyTracking#began()} is never called.
-	 * @param tracking is told
+	 * Sets the listener. Call this once, before the first command. If the server does not
+	 * support it, {@link KeyTracking#onConnected()} is never called.
+	 * @param tracking receives the changes
 	 */
 	void track(KeyTracking tracking);
 

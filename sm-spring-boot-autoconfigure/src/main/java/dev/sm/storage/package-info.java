@@ -1,5 +1,6 @@
 /**
- * One storage node: the SPI that every kind of node implements.
+ * Service provider interface (SPI) for storage nodes, which every type of node
+ * implements.
  */
 @NullMarked
 package dev.sm.storage;

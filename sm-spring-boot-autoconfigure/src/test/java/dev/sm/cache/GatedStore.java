@@ -17,7 +17,7 @@ import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
 
 /** A store whose answers come when their receiver runs. */
-record GatedStore(CoordinationStore store, Consumer<Runnable> gate) implements CoordinationStore {
+public record GatedStore(CoordinationStore store, Consumer<Runnable> gate) implements CoordinationStore {
 
 	private <T> CompletionStage<T> gated(CompletionStage<T> stage) {
 		CompletableFuture<T> answer = new CompletableFuture<>();

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * beginning and its answer. One that was not answered may have happened at any later
  * time, or never. A value may vanish once its time to live can be over, and never before.
  */
-final class History {
+public final class History {
 
 	private static final int MAX_UNANSWERED = 7;
 
@@ -30,39 +30,39 @@ final class History {
 
 	private int undecided;
 
-	Operation begin(String client, String key, Verb verb, long argument, long ttl, long now) {
+	public Operation begin(String client, String key, Verb verb, long argument, long ttl, long now) {
 		Operation operation = new Operation(client, verb, argument, ttl, now);
 		this.operations.computeIfAbsent(key, (name) -> new ArrayList<>()).add(operation);
 		return operation;
 	}
 
-	void initially(String key, long value) {
+	public void initially(String key, long value) {
 		Operation operation = begin("before", key, Verb.SET, value, 0, -1);
 		answer(operation, 0, 0);
 	}
 
-	void answer(Operation operation, long result, long now) {
+	public void answer(Operation operation, long result, long now) {
 		operation.answered = true;
 		operation.result = result;
 		operation.end = now;
 		this.answered++;
 	}
 
-	void closed(long now) {
+	public void closed(long now) {
 		this.closed.add(now);
 	}
 
 	/** How many keys had too many operations without an answer to be decided. */
-	int undecided() {
+	public int undecided() {
 		return this.undecided;
 	}
 
-	int answered() {
+	public int answered() {
 		return this.answered;
 	}
 
 	/** What cannot be explained, or {@code null}. */
-	String violation() {
+	public String violation() {
 		for (Map.Entry<String, List<Operation>> entry : this.operations.entrySet()) {
 			String violation = check(entry.getKey(), entry.getValue());
 			if (violation != null) {
@@ -147,13 +147,13 @@ final class History {
 	}
 
 	/** What a client can ask. */
-	enum Verb {
+	public enum Verb {
 
 		GET, SET, SET_IF_ABSENT, DELETE, INCREMENT, EXPIRE
 
 	}
 
-	static final class Operation {
+	public static final class Operation {
 
 		private final String client;
 

@@ -324,7 +324,7 @@ final class LossyNode {
 		}
 
 		private void fail(Throwable cause) {
-			ended(null, new NodeUnavailableException("it did not answer", cause));
+			ended(null, new NodeUnavailableException("it did not respond", cause));
 		}
 
 		private void ended(R given, Throwable failure) {

@@ -6,7 +6,11 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 import dev.sm.cache.PoolSettings.MigrationFence;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.cache.near.CaffeineNearCaching;
+import dev.sm.cache.node.RedisServers;
+import dev.sm.cache.node.ScriptedNodes;
+import dev.sm.cache.node.TestPools;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import dev.sm.storage.redis.RedisNodeFactory;
@@ -263,7 +267,7 @@ class NearCacheTests {
 		settings = settings.withNodes(List.of(settings.nodes().get(0), settings.nodes().get(1).weight(0)));
 		return servers.keep(RedisServers.builder()
 			.pools(List.of(settings))
-			.weightsIn(store, "/near", Duration.ofSeconds(10))
+			.coordinationStore(store, "/near", Duration.ofSeconds(10))
 			.participant(participant, Duration.ofSeconds(10))
 			.build());
 	}

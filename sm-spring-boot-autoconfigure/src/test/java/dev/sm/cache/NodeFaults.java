@@ -18,13 +18,13 @@ import dev.sm.storage.MigrationCommand.Place;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeStorage;
-import dev.sm.storage.Peeked;
+import dev.sm.storage.SourceKeyState;
 
 /**
  * What is wrong with the nodes of a simulated world, or with what is sent to them: one of
  * the faults that the protocol's rules are there for, or none.
  */
-final class NodeFaults {
+public final class NodeFaults {
 
 	private final Fault fault;
 
@@ -40,13 +40,13 @@ final class NodeFaults {
 
 	private final Map<String, KeyCopy> copies = new HashMap<>();
 
-	NodeFaults(Fault fault, SimulatedTime time, Consumer<NodeRecord> raised) {
+	public NodeFaults(Fault fault, SimulatedTime time, Consumer<NodeRecord> raised) {
 		this.raised = raised;
 		this.fault = fault;
 		this.time = time;
 	}
 
-	boolean is(Fault asked) {
+	public boolean is(Fault asked) {
 		return this.fault == asked;
 	}
 
@@ -97,7 +97,7 @@ final class NodeFaults {
 	private List<Boolean> mark(NodeStorage node, MigrationCommand.Mark mark) {
 		List<Boolean> answers = new ArrayList<>();
 		for (MigrationCommand.Marking marking : mark.markings()) {
-			Peeked now = plain(node, new MigrationCommand.Peek(mark.guard(), List.of(marking.key()))).get(0);
+			SourceKeyState now = plain(node, new MigrationCommand.Peek(mark.guard(), List.of(marking.key()))).get(0);
 			KeyCopy copy = now.copy();
 			boolean sameValue = copy != null && Arrays.equals(copy.bytes(), marking.seen().bytes());
 			boolean anyway = copy != null && (is(Fault.MARK_WITHOUT_COMPARE) || sameValue);
@@ -241,7 +241,7 @@ final class NodeFaults {
 	}
 
 	/** What can be wrong. */
-	enum Fault {
+	public enum Fault {
 
 		NONE, NO_BARRIER, CONFIRM_IN_FLIGHT, NO_FENCE, MARK_WITHOUT_COMPARE, MARK_COMPARES_VALUE_ONLY, LATE_RESTORE,
 		TOKEN_IGNORED_BY_CLIENTS, PROMOTE_AFTER_UNMARK, PROMOTE_ANY_TOKEN, NO_PURGE, TOKEN_USED_TWICE, NO_CLOSED,

@@ -2,6 +2,8 @@ package dev.sm.cache;
 
 import java.util.Map;
 
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.TestPools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

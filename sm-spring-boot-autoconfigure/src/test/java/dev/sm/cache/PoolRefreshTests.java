@@ -9,6 +9,8 @@ import java.util.function.UnaryOperator;
 import dev.sm.cache.PoolRefresh.Outcome;
 import dev.sm.cache.PoolRefresh.Result;
 import dev.sm.cache.PoolSettings.OnChange;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.TestPools;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import org.junit.jupiter.api.AfterEach;
@@ -97,18 +99,18 @@ class PoolRefreshTests {
 		Pools pools = open("a", settings(100, 100));
 		assertRefused(pools, settings((pool) -> pool.timeout(Duration.ofSeconds(9)), 100, 100), "'timeout'");
 		assertRefused(pools, settings((pool) -> pool.algorithm("jump"), 100, 100), "'continuum'");
-		assertRefused(pools, without("n2", settings(100, 100)), "'n2' has the stored weight 100");
+		assertRefused(pools, without("n2", settings(100, 100)), "'n2' has a stored weight of 100");
 		assertRefused(pools, settings((pool) -> pool.node(NodeSettings.of("x", "gopher:", 1)), 100, 100), "gopher");
 		PoolSettings elsewhere = settings(100, 100);
 		assertRefused(pools,
 				elsewhere.withNodes(List.of(elsewhere.nodes().get(0), NodeSettings.of("n2", "memory:other", 100))),
-				"another node");
+				"another id");
 		assertThat(pools.refresh(List.of())).extractingByKey("p").extracting(Outcome::result).isEqualTo(Result.REFUSED);
 		PoolSettings other = PoolSettings.named("q").node(NodeSettings.of("n1", "memory:", 1)).build();
 		assertThat(pools.refresh(List.of(settings(100, 100), other))).extractingByKey("q")
 			.extracting(Outcome::reason)
 			.asString()
-			.contains("restart");
+			.contains("Restart");
 		assertThat(weights(pools)).containsOnlyKeys("n1", "n2");
 	}
 
@@ -144,7 +146,7 @@ class PoolRefreshTests {
 	private Pools open(String participant, PoolSettings settings) {
 		Pools pools = TestPools.builder()
 			.pools(List.of(settings))
-			.weightsIn(this.store, "/refresh", Duration.ofSeconds(10))
+			.coordinationStore(this.store, "/refresh", Duration.ofSeconds(10))
 			.participant(participant, Duration.ofSeconds(10))
 			.build();
 		this.opened.add(pools);

@@ -76,7 +76,7 @@ class PrefixRulesTests {
 					() -> PrefixRules.of("a", List.of(new PrefixRule("x", "p:", "a"), new PrefixRule("x", "q:", "b"))))
 			.withMessageContaining("'x'");
 		assertThatIllegalArgumentException().isThrownBy(() -> new PrefixRule("x", "", "a"))
-			.withMessageContainingAll("'x'", "default pool");
+			.withMessageContainingAll("'x'", "default-pool");
 		assertThatIllegalArgumentException().isThrownBy(() -> PrefixRules.of("", List.of()));
 	}
 

@@ -9,6 +9,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.FencedOperationsTests;
+import dev.sm.cache.node.SwitchedNodes;
+import dev.sm.cache.node.TestPools;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

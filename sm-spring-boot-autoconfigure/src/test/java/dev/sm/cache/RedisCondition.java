@@ -15,13 +15,13 @@ import org.awaitility.Awaitility;
 /**
  * What a Redis can be in that answers, and says no: how a real one gets there and back.
  */
-enum RedisCondition {
+public enum RedisCondition {
 
 	/** It was started again, and reads what it has saved. */
 	LOADING("LOADING", false, true) {
 
 		@Override
-		void begin(RedisServerFixture server) {
+		public void begin(RedisServerFixture server) {
 			server.execute("CONFIG", "SET", "rdbcompression", "no");
 			server.execute("EVAL", "for i = 1, 3000 do redis.call('SET', 'filler-' .. i, string.rep('x', 1100)) end",
 					"0");
@@ -31,7 +31,7 @@ enum RedisCondition {
 		}
 
 		@Override
-		void end(RedisServerFixture server) {
+		public void end(RedisServerFixture server) {
 			server.execute("CONFIG", "SET", "key-load-delay", "0");
 			eventually(() -> server.execute("PING").equals("+PONG"));
 		}
@@ -42,7 +42,7 @@ enum RedisCondition {
 	BUSY("BUSY", false, true) {
 
 		@Override
-		void begin(RedisServerFixture server) {
+		public void begin(RedisServerFixture server) {
 			Thread script = new Thread(() -> {
 				try {
 					server.execute("EVAL", "while true do end", "0");
@@ -57,7 +57,7 @@ enum RedisCondition {
 		}
 
 		@Override
-		void end(RedisServerFixture server) {
+		public void end(RedisServerFixture server) {
 			server.execute("SCRIPT", "KILL");
 			eventually(() -> server.execute("PING").equals("+PONG"));
 		}
@@ -70,13 +70,13 @@ enum RedisCondition {
 	MASTERDOWN("MASTERDOWN|READONLY", false, true) {
 
 		@Override
-		void begin(RedisServerFixture server) {
+		public void begin(RedisServerFixture server) {
 			server.execute("CONFIG", "SET", "replica-serve-stale-data", "no");
 			server.execute("REPLICAOF", "127.0.0.1", "1");
 		}
 
 		@Override
-		void end(RedisServerFixture server) {
+		public void end(RedisServerFixture server) {
 			server.execute("REPLICAOF", "NO", "ONE");
 			server.execute("CONFIG", "SET", "replica-serve-stale-data", "yes");
 		}
@@ -87,12 +87,12 @@ enum RedisCondition {
 	READONLY("READONLY", true, true) {
 
 		@Override
-		void begin(RedisServerFixture server) {
+		public void begin(RedisServerFixture server) {
 			server.execute("REPLICAOF", "127.0.0.1", "1");
 		}
 
 		@Override
-		void end(RedisServerFixture server) {
+		public void end(RedisServerFixture server) {
 			server.execute("REPLICAOF", "NO", "ONE");
 		}
 
@@ -102,13 +102,13 @@ enum RedisCondition {
 	CLUSTERDOWN("CLUSTERDOWN", false, true) {
 
 		@Override
-		void begin(RedisServerFixture server) {
+		public void begin(RedisServerFixture server) {
 			server.execute("CLUSTER", "DELSLOTSRANGE", "0", "16383");
 			eventually(() -> server.execute("EXISTS", "k").startsWith("-CLUSTERDOWN"));
 		}
 
 		@Override
-		void end(RedisServerFixture server) {
+		public void end(RedisServerFixture server) {
 			server.execute("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
 			eventually(() -> server.execute("EXISTS", "k").startsWith(":"));
 		}
@@ -119,12 +119,12 @@ enum RedisCondition {
 	OOM("OOM", true, false) {
 
 		@Override
-		void begin(RedisServerFixture server) {
+		public void begin(RedisServerFixture server) {
 			server.execute("CONFIG", "SET", "maxmemory", "1");
 		}
 
 		@Override
-		void end(RedisServerFixture server) {
+		public void end(RedisServerFixture server) {
 			server.execute("CONFIG", "SET", "maxmemory", "0");
 		}
 
@@ -134,7 +134,7 @@ enum RedisCondition {
 	MISCONF("MISCONF", true, false) {
 
 		@Override
-		void begin(RedisServerFixture server) {
+		public void begin(RedisServerFixture server) {
 			try {
 				Path gone = Files.createTempDirectory("sm-redis-gone");
 				server.execute("CONFIG", "SET", "dir", gone.toString());
@@ -149,7 +149,7 @@ enum RedisCondition {
 		}
 
 		@Override
-		void end(RedisServerFixture server) {
+		public void end(RedisServerFixture server) {
 			server.execute("CONFIG", "SET", "save", "");
 			server.execute("CONFIG", "SET", "dir", server.directory().toString());
 		}
@@ -160,12 +160,12 @@ enum RedisCondition {
 	NOREPLICAS("NOREPLICAS", true, false) {
 
 		@Override
-		void begin(RedisServerFixture server) {
+		public void begin(RedisServerFixture server) {
 			server.execute("CONFIG", "SET", "min-replicas-to-write", "1");
 		}
 
 		@Override
-		void end(RedisServerFixture server) {
+		public void end(RedisServerFixture server) {
 			server.execute("CONFIG", "SET", "min-replicas-to-write", "0");
 		}
 
@@ -185,7 +185,7 @@ enum RedisCondition {
 	final boolean away;
 
 	RedisCondition(String word, boolean read, boolean away) {
-		this.word = Pattern.compile("answered:? (" + word + ") ");
+		this.word = Pattern.compile("returned:? (" + word + ") ");
 		this.read = read;
 		this.away = away;
 	}
@@ -195,12 +195,12 @@ enum RedisCondition {
 	}
 
 	/** Whether it is what a message says of the server. */
-	boolean said(Throwable failure) {
+	public boolean said(Throwable failure) {
 		return this.word.matcher(failure.getMessage()).find();
 	}
 
-	abstract void begin(RedisServerFixture server);
+	public abstract void begin(RedisServerFixture server);
 
-	abstract void end(RedisServerFixture server);
+	public abstract void end(RedisServerFixture server);
 
 }

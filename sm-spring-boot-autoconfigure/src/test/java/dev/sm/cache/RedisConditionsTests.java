@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.util.List;
 
 import dev.sm.cache.ReplicaSettings.Write;
+import dev.sm.cache.node.RedisServers;
+import dev.sm.cache.node.TestPools;
 import dev.sm.testkit.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,9 +26,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * Real servers in each condition in which they say no: what reads and writes come to,
- * what a user is told, and that it is over when it is. The table of {@code docs/cache.md}
- * has a row for each.
+ * what a user is told, and that it is over when it is. The table of
+ * {@code docs/cache-failures.md} has a row for each.
  */
+@Tag("full")
 @Timeout(120)
 class RedisConditionsTests {
 

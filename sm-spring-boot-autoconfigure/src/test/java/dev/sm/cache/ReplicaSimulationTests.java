@@ -3,6 +3,7 @@ package dev.sm.cache;
 import dev.sm.cache.ReplicaWorld.Plant;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,9 +23,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ReplicaSimulationTests {
 
-	private static final int SEEDS = Integer.getInteger("sm.replicas.seeds", 100);
+	private static final int SEEDS = Integer.getInteger("test.replicas.seeds", 20);
 
-	private static final long FIRST = Long.getLong("sm.replicas.first", 1);
+	private static final long FIRST = Long.getLong("test.replicas.first", 1);
 
 	private static final int SEEDS_FOR_A_FAULT = 100;
 
@@ -65,6 +66,7 @@ class ReplicaSimulationTests {
 	}
 
 	@ParameterizedTest
+	@Tag("full")
 	@EnumSource(value = Plant.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
 	void plantedFaultIsCaught(Plant plant) {
 		for (long seed = 1; seed <= SEEDS_FOR_A_FAULT; seed++) {

@@ -11,6 +11,21 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.cache.ReplicaSettings.Write;
+import dev.sm.cache.command.PlainCodec;
+import dev.sm.cache.command.Request;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.command.ValueSerializer;
+import dev.sm.cache.node.NodeBulkhead;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.TimeoutDriver;
+import dev.sm.cache.pool.CommandDispatcher;
+import dev.sm.cache.replication.Hints;
+import dev.sm.cache.replication.Replica;
+import dev.sm.cache.replication.ReplicaFactory;
+import dev.sm.cache.topology.KeyEncoder;
+import dev.sm.cache.topology.MigratingRequest;
+import dev.sm.cache.topology.Topology;
+import dev.sm.cache.topology.TopologyHistory;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.storage.KeyValue;
@@ -265,9 +280,9 @@ final class ReplicaWorld {
 
 		private final List<Runnable> asleep = new ArrayList<>();
 
-		private PoolRunner runner;
+		private CommandDispatcher runner;
 
-		private Requests requests;
+		private RequestFactory requests;
 
 		private boolean dead;
 
@@ -289,19 +304,19 @@ final class ReplicaWorld {
 			for (int i = 0; i < NODES; i++) {
 				NodeSettings node = in.settings.nodes().get(i);
 				poolNodes.add(new PoolNode(node, i, in.nodes.get(i).client(this::receive),
-						new NodeHealth(in.settings.health(), LossyNode.TIMEOUT, in.time::now)));
+						new NodeBulkhead(in.settings.health(), LossyNode.TIMEOUT, in.time::now)));
 				weights.put(node.id(), 1);
 				spec = spec.with(node.id(), 1);
 			}
 			Topology topology = new Topology(Continuum.of(spec), poolNodes, weights);
-			Topologies topologies = new Topologies(topology, false);
-			DeadlineDriver deadlines = new DeadlineDriver(in.time::now, this::later);
-			ReplicaPlan plan = new ReplicaPlan(in.settings, poolNodes, null,
+			TopologyHistory topologies = new TopologyHistory(topology, false);
+			TimeoutDriver deadlines = new TimeoutDriver(in.time::now, this::later);
+			ReplicaFactory plan = new ReplicaFactory(in.settings, poolNodes, null,
 					(node) -> in.disks.computeIfAbsent(this.number + node.id(), (name) -> new Disk(in.plant)));
-			this.requests = new Requests("p", new PoolKeys("", null), new PoolValues(new PlainCodec()), () -> topology,
-					null, null);
-			this.runner = new PoolRunner("p", in.settings.timeout(), deadlines, CacheListener.NONE,
-					new MovingCall.Context("p", topologies, this::later, in.time::now), plan);
+			this.requests = new RequestFactory("p", new KeyEncoder(""), new ValueSerializer(new PlainCodec()),
+					() -> topology, null);
+			this.runner = new CommandDispatcher("p", in.settings.timeout(), deadlines, CacheListener.NONE,
+					new MigratingRequest.Context("p", topologies, this::later, in.time::now), plan);
 			this.runner.replicas().start();
 		}
 
@@ -382,7 +397,7 @@ final class ReplicaWorld {
 	}
 
 	/** What an instance has written down of one node; it survives the instance. */
-	private static final class Disk implements MissedKeys {
+	private static final class Disk implements Hints {
 
 		private final List<String> keys = new ArrayList<>();
 

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * What a replicated pool does whatever its nodes are: what any pool does, but for the
  * verbs that one place has to decide.
  */
-abstract class ReplicatedTemplateContractTests extends ShardedTemplateContractTests {
+public abstract class ReplicatedTemplateContractTests extends ShardedTemplateContractTests {
 
 	@Override
 	protected RandomVerbs verbs(long seed) {

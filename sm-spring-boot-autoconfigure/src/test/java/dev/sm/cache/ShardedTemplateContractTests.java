@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import dev.sm.cache.bootstrap.Pools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ import static org.assertj.core.api.Assertions.offset;
 /**
  * What a pool does whatever its nodes are. A subclass says how to make one.
  */
-abstract class ShardedTemplateContractTests {
+public abstract class ShardedTemplateContractTests {
 
 	private static final Duration LONG = Duration.ofMinutes(10);
 
@@ -269,7 +270,7 @@ abstract class ShardedTemplateContractTests {
 		return new RandomVerbs(this.template, seed);
 	}
 
-	protected final ShardedTemplate template() {
+	public final ShardedTemplate template() {
 		return this.template;
 	}
 

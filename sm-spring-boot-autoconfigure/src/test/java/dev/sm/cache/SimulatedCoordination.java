@@ -29,7 +29,7 @@ import dev.sm.coordination.WatchListener;
  * A linearizable store in simulated time; each client reaches it over a network that is
  * slow, loses answers and is away at times.
  */
-final class SimulatedCoordination {
+public final class SimulatedCoordination {
 
 	private final SimulatedTime time;
 
@@ -45,25 +45,25 @@ final class SimulatedCoordination {
 
 	private boolean away;
 
-	SimulatedCoordination(SimulatedTime time) {
+	public SimulatedCoordination(SimulatedTime time) {
 		this.time = time;
 	}
 
-	void away(boolean away) {
+	public void away(boolean away) {
 		this.away = away;
 	}
 
-	boolean isAway() {
+	public boolean isAway() {
 		return this.away;
 	}
 
-	String open() {
+	public String open() {
 		String id = "s" + ++this.lastSession;
 		this.sessions.add(id);
 		return id;
 	}
 
-	void close(String session) {
+	public void close(String session) {
 		this.sessions.remove(session);
 		List<WatchEvent> events = new ArrayList<>();
 		this.revision++;
@@ -77,11 +77,11 @@ final class SimulatedCoordination {
 		publish(events);
 	}
 
-	Entry get(String key) {
+	public Entry get(String key) {
 		return this.entries.get(key);
 	}
 
-	CommitResult commit(Transaction transaction) {
+	public CommitResult commit(Transaction transaction) {
 		for (Operation operation : transaction.operations()) {
 			if (operation instanceof Operation.Put put && put.sessionId() != null
 					&& !this.sessions.contains(put.sessionId())) {
@@ -117,7 +117,7 @@ final class SimulatedCoordination {
 	}
 
 	/** A client that is told nothing and sends nothing unless it is there. */
-	CoordinationStore client(BooleanSupplier there) {
+	public CoordinationStore client(BooleanSupplier there) {
 		return new Client(there);
 	}
 

@@ -23,7 +23,7 @@ import dev.sm.storage.NodeUnavailableException;
  * what has not arrived. A connection that broke may still deliver what was sent, until
  * the next one of the same client begins.
  */
-final class SimulatedNode {
+public final class SimulatedNode {
 
 	private final String id;
 
@@ -35,7 +35,7 @@ final class SimulatedNode {
 
 	private final Map<String, Connection> connections = new HashMap<>();
 
-	SimulatedNode(String id, SimulatedTime time, NodeStorage storage, NodeFaults faults) {
+	public SimulatedNode(String id, SimulatedTime time, NodeStorage storage, NodeFaults faults) {
 		this.id = id;
 		this.time = time;
 		this.storage = storage;
@@ -46,12 +46,12 @@ final class SimulatedNode {
 		return this.storage;
 	}
 
-	<R> R now(NodeCommand<R> command) {
+	public <R> R now(NodeCommand<R> command) {
 		return this.storage.execute(command).toCompletableFuture().join();
 	}
 
 	/** Breaks the connection of a client. */
-	void breakConnection(String name) {
+	public void breakConnection(String name) {
 		Connection connection = this.connections.get(name);
 		if (connection != null) {
 			connection.broken = true;
@@ -78,12 +78,12 @@ final class SimulatedNode {
 		return this.faults.execute(this.storage, command);
 	}
 
-	Client client(ConnectionGuard guard, Receiver receiver) {
+	public Client client(ConnectionGuard guard, Receiver receiver) {
 		return new Client(guard, receiver);
 	}
 
 	/** Whoever has asked for something. */
-	interface Receiver {
+	public interface Receiver {
 
 		/**
 		 * An answer has come.
@@ -95,7 +95,7 @@ final class SimulatedNode {
 	}
 
 	/** One client's way to the node. */
-	final class Client implements NodeStorage {
+	public final class Client implements NodeStorage {
 
 		private final ConnectionGuard guard;
 

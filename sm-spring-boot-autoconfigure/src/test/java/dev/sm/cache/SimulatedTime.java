@@ -9,7 +9,7 @@ import java.util.Random;
 /**
  * The clock of a simulated world. Everything random comes from its one seed.
  */
-final class SimulatedTime {
+public final class SimulatedTime {
 
 	private final PriorityQueue<Item> queue = new PriorityQueue<>(
 			Comparator.comparingLong(Item::at).thenComparingLong(Item::sequence));
@@ -24,20 +24,20 @@ final class SimulatedTime {
 
 	private long sequence;
 
-	SimulatedTime(long seed, boolean traced) {
+	public SimulatedTime(long seed, boolean traced) {
 		this.random = new Random(seed);
 		this.traced = traced;
 	}
 
-	long now() {
+	public long now() {
 		return this.now;
 	}
 
-	void after(long delay, Runnable task) {
+	public void after(long delay, Runnable task) {
 		this.queue.add(new Item(this.now + Math.max(0, delay), ++this.sequence, task));
 	}
 
-	void runUntil(long end) {
+	public void runUntil(long end) {
 		while (!this.queue.isEmpty() && this.queue.peek().at() <= end) {
 			Item next = this.queue.remove();
 			this.now = next.at();
@@ -46,30 +46,30 @@ final class SimulatedTime {
 		this.now = Math.max(this.now, end);
 	}
 
-	boolean chance(double probability) {
+	public boolean chance(double probability) {
 		return this.random.nextDouble() < probability;
 	}
 
-	int below(int bound) {
+	public int below(int bound) {
 		return this.random.nextInt(bound);
 	}
 
-	long between(long from, long to) {
+	public long between(long from, long to) {
 		return from + (long) (this.random.nextDouble() * (to - from));
 	}
 
 	/** Usually soon; sometimes so late that others have gone on. */
-	long delay() {
+	public long delay() {
 		return chance(0.97) ? between(50_000, 2_000_000) : between(2_000_000, 800_000_000);
 	}
 
-	void note(String who, Object what) {
+	public void note(String who, Object what) {
 		if (this.traced) {
 			this.trace.add(String.format("%9.4f %s %s", this.now / 1e9, who, String.valueOf(what).replace('\n', ' ')));
 		}
 	}
 
-	List<String> trace() {
+	public List<String> trace() {
 		return this.trace;
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.cache;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -15,13 +16,14 @@ import dev.sm.testkit.TcpProxyFixture;
 import org.springframework.dao.DataAccessException;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * One instance writes numbers that grow to one key, another one reads them, until told to
  * stop; tells how long before a read the oldest write was acknowledged that it does not
  * show.
  */
-final class StaleReads {
+public final class StaleReads {
 
 	private final AtomicBoolean stop = new AtomicBoolean();
 
@@ -33,7 +35,7 @@ final class StaleReads {
 
 	private final CompletableFuture<Void> work;
 
-	StaleReads(ShardedTemplate writer, ShardedTemplate reader) {
+	public StaleReads(ShardedTemplate writer, ShardedTemplate reader) {
 		this.reader = reader;
 		this.work = CompletableFuture.allOf(run(() -> write(writer)), run(this::read), run(this::read));
 	}
@@ -87,7 +89,7 @@ final class StaleReads {
 	 * @param node the place of that node's among them
 	 * @param kind which of these
 	 */
-	static void disturb(RedisServerFixture server, List<TcpProxyFixture> proxies, int node, int kind) {
+	public static void disturb(RedisServerFixture server, List<TcpProxyFixture> proxies, int node, int kind) {
 		LockSupport.parkNanos(150_000_000);
 		switch (kind) {
 			case 0 -> server.execute("CLIENT", "KILL", "TYPE", "normal");
@@ -110,15 +112,15 @@ final class StaleReads {
 	/**
 	 * Ends, and judges: nothing is as stale as the bound, though much came from memory.
 	 */
-	void end(String what, long bound) {
+	public void end(String what, long bound) {
+		await().atMost(Duration.ofSeconds(60)).until(() -> this.reader.near().orElseThrow().hits() > 100);
 		this.stop.set(true);
 		this.work.join();
-		NearCaching.Counts counts = this.reader.near().orElseThrow();
+		NearCache.Counts counts = this.reader.near().orElseThrow();
 		long worst = worst();
 		System.out.printf("%s: %d writes, %d reads, %s, stalest %.1f ms of %d ms%n", what, this.written.size(),
 				this.reads.size(), counts, worst / 1e6, bound / 1_000_000);
 		assertThat(worst).isLessThan(bound);
-		assertThat(counts.hits()).isGreaterThan(100);
 		assertThat(counts.losses()).isGreaterThan(5);
 	}
 

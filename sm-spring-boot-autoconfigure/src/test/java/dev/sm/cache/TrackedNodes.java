@@ -9,26 +9,26 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.storage.KeyTracking;
-import dev.sm.storage.Looked;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
 import dev.sm.storage.TrackingStorage;
+import dev.sm.storage.ValueWithTtl;
 import dev.sm.storage.memory.MemoryNodeFactory;
 
 /**
  * Makes memory nodes, with URLs such as {@code tracked:NAME} that instances share, that
  * tell of changes, unless they are told not to.
  */
-final class TrackedNodes implements NodeFactory {
+public final class TrackedNodes implements NodeFactory {
 
 	/** The ids of the nodes that do not tell. */
-	final Set<String> silent = ConcurrentHashMap.newKeySet();
+	public final Set<String> silent = ConcurrentHashMap.newKeySet();
 
 	/** The ids of the nodes that do not answer. */
-	final Set<String> down = ConcurrentHashMap.newKeySet();
+	public final Set<String> down = ConcurrentHashMap.newKeySet();
 
 	private final Map<String, List<Tracked>> byUrl = new ConcurrentHashMap<>();
 
@@ -48,7 +48,7 @@ final class TrackedNodes implements NodeFactory {
 	}
 
 	/** Ends all connections to a node. */
-	void cut(String id) {
+	public void cut(String id) {
 		this.byUrl.values().forEach((all) -> all.stream().filter((node) -> node.id.equals(id)).forEach(Tracked::again));
 	}
 
@@ -71,13 +71,13 @@ final class TrackedNodes implements NodeFactory {
 		@Override
 		public void track(KeyTracking tracking) {
 			this.told = tracking;
-			tracking.began();
+			tracking.onConnected();
 		}
 
 		private void again() {
 			if (this.told != null) {
-				this.told.ended();
-				this.told.began();
+				this.told.onDisconnected();
+				this.told.onConnected();
 			}
 		}
 
@@ -88,7 +88,7 @@ final class TrackedNodes implements NodeFactory {
 				return CompletableFuture.failedFuture(new NodeUnavailableException("it is down", null));
 			}
 			if (command instanceof NodeCommand.GetTimed get) {
-				List<Looked> found = get.keys()
+				List<ValueWithTtl> found = get.keys()
 					.stream()
 					.map((key) -> this.node.execute(new NodeCommand.Look(key)).toCompletableFuture().join())
 					.toList();

@@ -1,26 +1,34 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.util.Map;
 
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPlan;
+import dev.sm.cache.MigrationStatus;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.continuum.ContinuumSpec;
+import org.jspecify.annotations.Nullable;
+
 /**
- * The migrations of pools that may not be made yet: whoever asks for one makes them.
+ * Migrations of pools that are created on first use.
  *
  * @param pools the pools
  */
-record UnmadeMigrations(Pools pools) implements PoolMigrations {
+record LazyPoolMigrations(Pools pools) implements PoolMigrations {
 
 	private PoolMigrations migrations() {
 		return this.pools.made().migrations();
 	}
 
 	@Override
-	public MigrationPlan plan(String pool, Map<String, Integer> weights) {
-		return migrations().plan(pool, weights);
+	public MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
+		return migrations().plan(pool, weights, continuum);
 	}
 
 	@Override
-	public MigrationStatus begin(String pool, Map<String, Integer> weights, MigrationMode mode) {
-		return migrations().begin(pool, weights, mode);
+	public MigrationStatus begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum,
+			MigrationMode mode) {
+		return migrations().begin(pool, weights, continuum, mode);
 	}
 
 	@Override

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,18 +12,37 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPlan;
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.MigrationStatus;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.migration.Layout;
+import dev.sm.cache.migration.MigrationDriver;
+import dev.sm.cache.migration.MigrationParticipant;
+import dev.sm.cache.migration.Phase;
+import dev.sm.cache.migration.PhaseDocument;
+import dev.sm.cache.migration.Progress;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.pool.Pool;
+import dev.sm.cache.topology.PoolNames;
+import dev.sm.concurrent.Futures;
+import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
-import dev.sm.membership.Requests;
+import dev.sm.membership.StoreFutures;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommandException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for migrations by changing the phase of a pool in the store, if it is what it was
- * read as; whoever is elected takes it from there. So anyone may ask, and what was
- * refused has changed nothing.
+ * Migrations that start and end by a change of the pool's phase in the coordination
+ * store; the elected instance then executes them. Any instance may request one. The phase
+ * is only changed if no other instance has changed it meanwhile, so a rejected request
+ * has no effect.
  */
 final class LivePoolMigrations implements PoolMigrations {
 
@@ -45,50 +64,73 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	private final MigrationDriver driver;
 
+	private final boolean sharedStore;
+
 	LivePoolMigrations(Map<String, Pool> pools, PoolMigrationsView view, CoordinationStore store, String prefix,
-			MigrationDriver driver) {
+			MigrationDriver driver, boolean sharedStore) {
 		this.pools = pools;
 		this.view = view;
 		this.store = store;
 		this.prefix = prefix;
 		this.driver = driver;
+		this.sharedStore = sharedStore;
 	}
 
 	@Override
-	public MigrationPlan plan(String pool, Map<String, Integer> weights) {
-		return this.view.plan(pool, weights);
+	public MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
+		return this.view.plan(pool, weights, continuum);
 	}
 
 	@Override
-	public MigrationStatus begin(String pool, Map<String, Integer> weights, MigrationMode mode) {
-		Map<String, Integer> target = this.view.complete(pool, weights);
-		begin(pool, target, mode, false);
+	public MigrationStatus begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum,
+			MigrationMode mode) {
+		begin(pool, weights, continuum, mode, false);
 		await(pool, (phase) -> phase.step() != Phase.Step.PURGE);
 		return status(pool);
 	}
 
 	/**
-	 * Begins a migration that ends by itself, unless one runs or there is nothing to do.
+	 * Starts a migration that ends automatically, unless one is running or the weights
+	 * are unchanged.
 	 */
 	void beginAutomatically(String pool, Map<String, Integer> weights) {
-		begin(pool, this.view.complete(pool, weights), MigrationMode.ACTIVE, true);
+		begin(pool, weights, null, MigrationMode.ACTIVE, true);
 	}
 
-	private void begin(String pool, Map<String, Integer> target, MigrationMode mode, boolean automatic) {
+	private void begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum, MigrationMode mode,
+			boolean automatic) {
+		PoolSettings settings = this.view.known(pool).settings();
 		change(pool, (phase) -> {
 			if (phase.step() != Phase.Step.STABLE) {
-				throw refused("a migration of pool '" + pool + "' runs already (" + phase.step()
+				throw refused("a migration of pool '" + pool + "' is already running (" + phase.step()
 						+ "); end or abort it first");
 			}
-			if (phase.to().equals(target)) {
-				throw refused("pool '" + pool + "' has these weights already");
+			Layout source = (continuum != null) ? Layout.of(phase.to().apply(settings), phase.to().weights())
+					: phase.to();
+			Layout target = this.view.target(pool, source, weights, continuum);
+			if (source.equals(target)) {
+				throw refused("pool '" + pool + "' already has these weights"
+						+ ((continuum != null) ? " and this continuum" : ""));
 			}
-			checkNodes(pool, phase.to(), target);
-			return phase.begin(target, mode, automatic, this.driver.timeOfDay());
+			checkStore(this.view.known(pool));
+			checkNodes(pool, source.weights(), target.weights());
+			return phase.begin(source, target, mode, automatic, this.driver.timeOfDay());
 		});
 	}
 
-	/** Every node that holds keys before or afterwards must answer, and allow it. */
+	/** An instance that cannot read the phase looks for keys on their old nodes. */
+	private void checkStore(Pool pool) {
+		if (!this.sharedStore && !pool.settings().nodes().stream().allMatch(NodeSettings::isPrivate)) {
+			throw refused("pool '" + pool.name() + "' is on servers that other instances may use, and coordination is"
+					+ " 'local': they would not learn of the migration, nor would this instance after a restart."
+					+ " Set 'sm.coordination.type' to a store that instances share");
+		}
+	}
+
+	/**
+	 * Every node that holds keys before or after the migration must respond and support
+	 * it.
+	 */
 	private void checkNodes(String pool, Map<String, Integer> from, Map<String, Integer> to) {
 		Pool known = this.pools.get(pool);
 		if (known == null) {
@@ -109,16 +151,14 @@ final class LivePoolMigrations implements PoolMigrations {
 			checked.get(CHECK.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException ex) {
-			Throwable cause = Failures.unwrap(ex);
+			Throwable cause = Futures.unwrap(ex);
 			boolean forbidden = cause instanceof NodeCommandException && !pool.topologies().scripted();
 			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' cannot take part: "
-					+ cause.getMessage()
-					+ (forbidden
-							? ". Allow its user what docs/migration.md lists, or set " + "'migration.fence' to 'script'"
-							: ""));
+					+ cause.getMessage() + (forbidden ? ". Give its user the permissions in docs/migration.md, or set "
+							+ "'migration.fence' to 'script'" : ""));
 		}
 		catch (TimeoutException ex) {
-			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' did not answer within "
+			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' did not respond within "
 					+ CHECK.toMillis() + "ms");
 		}
 		catch (InterruptedException ex) {
@@ -137,13 +177,13 @@ final class LivePoolMigrations implements PoolMigrations {
 				return null;
 			}
 			if (phase.step() != Phase.Step.RUN) {
-				throw refused("the migration of pool '" + pool + "' has only begun (" + phase.step() + ")");
+				throw refused("the migration of pool '" + pool + "' has only started (" + phase.step() + ")");
 			}
 			Progress progress = progress(pool);
-			if (phase.copying() && !(progress.m() == phase.m() && progress.clean())) {
-				throw refused("keys of pool '" + pool + "' are yet to move ("
-						+ ((progress.m() == phase.m() && progress.remaining() != null) ? progress.remaining()
-								: "it is not known yet how many")
+			if (phase.copying() && !(progress.m() == phase.migrationId() && progress.clean())) {
+				throw refused("pool '" + pool + "' still has keys to move ("
+						+ ((progress.m() == phase.migrationId() && progress.remaining() != null) ? progress.remaining()
+								: "their number is not known yet")
 						+ ((progress.problem() != null) ? ": " + progress.problem() : "")
 						+ "); end it when 'remaining' is 0");
 			}
@@ -163,7 +203,7 @@ final class LivePoolMigrations implements PoolMigrations {
 			case CLOSED -> {
 				if (!phase.copying()) {
 					throw refused("the passive migration of pool '" + pool
-							+ "' is ending: what was left behind has been answered as a miss and must not come back");
+							+ "' is ending and can no longer be aborted. Migrate back instead");
 				}
 				yield phase.turn();
 			}
@@ -175,22 +215,22 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	@Override
 	public MigrationStatus status(String pool) {
-		PoolMember member = this.driver.member(this.view.known(pool).name());
+		MigrationParticipant member = this.driver.member(this.view.known(pool).name());
 		if (member == null) {
 			return this.view.status(pool);
 		}
-		PoolMember.Known known = member.known();
+		MigrationParticipant.Known known = member.known();
 		Phase phase = known.phase();
+		Map<String, Integer> to = this.view.complete(pool, phase.to().weights());
 		if (phase.step() == Phase.Step.STABLE) {
-			Map<String, Integer> weights = this.view.complete(pool, phase.to());
-			return new MigrationStatus("STABLE", null, weights, weights, 0, 0L, 0, null);
+			return new MigrationStatus("STABLE", null, to, to, 0, 0L, 0, null);
 		}
-		Progress progress = (known.progress().m() == phase.m()) ? known.progress() : Progress.none(phase.m());
-		Map<String, Integer> from = this.view.complete(pool, phase.from());
-		Map<String, Integer> to = this.view.complete(pool, phase.to());
+		Progress progress = (known.progress().m() == phase.migrationId()) ? known.progress()
+				: Progress.none(phase.migrationId());
+		Map<String, Integer> from = this.view.complete(pool, phase.from().weights());
 		Long remaining = (phase.mode() == MigrationMode.PASSIVE) ? null : progress.remaining();
 		return new MigrationStatus(phase.step().name(), phase.mode(), from, to, progress.moved(), remaining,
-				this.view.share(pool, from, to),
+				this.view.share(pool, phase.from(), phase.to()),
 				(phase.startedAt() > 0) ? Instant.ofEpochMilli(phase.startedAt()) : null);
 	}
 
@@ -199,7 +239,7 @@ final class LivePoolMigrations implements PoolMigrations {
 		return (entry != null) ? Progress.parse(entry.value()) : Progress.none(0);
 	}
 
-	/** Changes the phase, or does nothing if the change is {@code null}. */
+	/** Changes the phase, unless the function returns {@code null}. */
 	private void change(String pool, Function<Phase, @Nullable Phase> change) {
 		String key = PoolNames.of(this.prefix, this.view.known(pool).name()).phase();
 		for (int i = 0; i < ATTEMPTS; i++) {
@@ -221,11 +261,11 @@ final class LivePoolMigrations implements PoolMigrations {
 				return;
 			}
 		}
-		throw refused("the phase of pool '" + pool + "' is being changed by somebody else; try again");
+		throw refused("the phase of pool '" + pool + "' was changed at the same time. Try again");
 	}
 
 	private void await(String pool, Function<Phase, Boolean> condition) {
-		PoolMember member = this.driver.member(pool);
+		MigrationParticipant member = this.driver.member(pool);
 		if (member != null) {
 			this.driver.await(member.seen(condition), PATIENCE);
 		}
@@ -236,10 +276,10 @@ final class LivePoolMigrations implements PoolMigrations {
 			return request.get().get(STORE.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException ex) {
-			throw refused("the coordination store did not answer: " + Requests.reason(ex));
+			throw refused("the coordination store did not respond: " + StoreFutures.reason(ex));
 		}
 		catch (TimeoutException ex) {
-			throw refused("the coordination store did not answer within " + STORE.toMillis() + "ms");
+			throw refused("the coordination store did not respond within " + STORE.toMillis() + "ms");
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -247,9 +287,9 @@ final class LivePoolMigrations implements PoolMigrations {
 		}
 	}
 
-	/** What keeps migrations or placements from being as they should, for people. */
+	/** Returns the problems that block migrations or misplace keys, for operators. */
 	List<String> problems(String pool) {
-		PoolMember member = this.driver.member(pool);
+		MigrationParticipant member = this.driver.member(pool);
 		return (member != null) ? member.mismatches() : List.of();
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,11 +10,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import dev.sm.cache.node.PoolNode;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeSize;
 
 /**
- * Asks nodes how much they hold, all at once, and does not wait for long.
+ * Utility that measures how much the nodes of a pool hold, in parallel and with a short
+ * timeout.
  */
 final class NodeSizes {
 
@@ -24,10 +26,10 @@ final class NodeSizes {
 	}
 
 	/**
-	 * Asks nodes.
+	 * Measures nodes.
 	 * @param nodes the nodes
-	 * @param prefix what the pool's keys start with
-	 * @return what was answered in time, by the id of the node
+	 * @param prefix the prefix of the pool's keys
+	 * @return the sizes that were returned in time, by node id
 	 */
 	static Map<String, NodeSize> ask(List<PoolNode> nodes, byte[] prefix) {
 		Map<String, NodeSize> sizes = new ConcurrentHashMap<>();

@@ -1,40 +1,62 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.PoolSettings;
 import dev.sm.cache.PoolSettings.MigrationFence;
+import dev.sm.cache.migration.InitialWeights;
+import dev.sm.cache.migration.MigrationContext;
+import dev.sm.cache.migration.MigrationDriver;
+import dev.sm.cache.migration.MigrationParticipant;
+import dev.sm.cache.migration.MigrationSupport;
+import dev.sm.cache.migration.Phase;
+import dev.sm.cache.migration.PhaseDriver;
+import dev.sm.cache.node.ConfiguredNodes;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.TimeoutDriver;
+import dev.sm.cache.pool.CommandDispatcher;
+import dev.sm.cache.pool.InFlightLoads;
+import dev.sm.cache.pool.Pool;
+import dev.sm.cache.replication.ReplicaFactory;
+import dev.sm.cache.replication.Replicas;
+import dev.sm.cache.topology.MigratingRequest;
+import dev.sm.cache.topology.PoolNames;
+import dev.sm.cache.topology.Topology;
+import dev.sm.cache.topology.TopologyHistory;
 import dev.sm.continuum.Continuum;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.storage.ConnectionGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes pools.
+ * Factory of pools.
  *
- * @param factory makes continua and nodes
- * @param deadlines ends what takes too long
- * @param codec turns values into bytes
- * @param listener is told of commands
+ * @param factory creates continua and nodes
+ * @param deadlines ends operations that time out
+ * @param codec encodes and decodes values
+ * @param listener receives the results of commands
  * @param loadExecutor runs loaders
- * @param zone where this instance is, or {@code null}
+ * @param zone the availability zone of this instance, or {@code null}
  */
-record PoolMaker(PoolFactory factory, DeadlineDriver deadlines, CacheCodec codec, CacheListener listener,
+record PoolAssembler(TopologyFactory factory, TimeoutDriver deadlines, CacheCodec codec, CacheListener listener,
 		Executor loadExecutor, @Nullable String zone) {
 
-	/** How much longer than its timeout an operation may keep others from going on. */
+	/** The time after its timeout for which an operation may delay a new topology. */
 	private static final long PATIENCE = 30_000_000_000L;
 
-	/** A pool of this instance alone, with the configured weights. */
+	/** Creates a pool that uses the configured weights, without a coordination store. */
 	Pool alone(PoolSettings settings) {
-		Map<String, Integer> weights = WeightsDecision.configured(settings);
+		Map<String, Integer> weights = InitialWeights.configured(settings);
 		Continuum continuum = this.factory.continuum(settings, weights);
 		Topology topology = new Topology(continuum, this.factory.nodes(settings, null), weights);
 		boolean replicated = settings.type() == PoolSettings.Type.REPLICATED;
-		Pool pool = pool(settings, new Topologies(topology, false),
-				replicated ? new ReplicaPlan(settings, topology.nodes(), this.zone) : null);
+		Pool pool = pool(settings, new TopologyHistory(topology, false),
+				replicated ? new ReplicaFactory(settings, topology.nodes(), this.zone) : null);
 		Replicas replicas = pool.runner().replicas();
 		if (replicas != null) {
 			replicas.start();
@@ -42,35 +64,35 @@ record PoolMaker(PoolFactory factory, DeadlineDriver deadlines, CacheCodec codec
 		return pool;
 	}
 
-	/** A pool of which the store tells where it stands. */
+	/** Creates a pool whose weights and migrations are in the coordination store. */
 	Pool shared(PoolSettings settings, PhaseDriver phases, MigrationDriver driver, CoordinationStore store,
 			String prefix) {
-		// what is configured must be good even where the store has other weights
-		this.factory.continuum(settings, WeightsDecision.configured(settings));
+		// the configured weights must be valid even if the store has other ones
+		this.factory.continuum(settings, InitialWeights.configured(settings));
 		PhaseDriver.Start start = phases.phase(settings);
 		PoolNames names = PoolNames.of(prefix, settings.name());
 		MigrationDriver.Guard guard = driver.guard(names);
 		List<PoolNode> nodes = this.factory.nodes(settings, guard);
 		boolean memory = settings.nodes().stream().anyMatch((node) -> "memory".equals(node.scheme()));
 		ConfiguredNodes configured = new ConfiguredNodes(settings, nodes);
-		Parts parts = new Parts(settings.name(), names, driver.connections(names), store,
-				new Topologies(topology(configured.state(), start.phase().view()),
+		MigrationContext parts = new MigrationContext(settings.name(), names, driver.connections(names), store,
+				new TopologyHistory(topology(configured.state(), start.phase().view()),
 						settings.migrationFence() == MigrationFence.SCRIPT),
 				(view) -> topology(configured.state(), view), configured,
-				(node, weights) -> PoolFactory.fingerprint(configured.settings(), node.id(), weights),
+				(node, places) -> TopologyFactory.fingerprint(configured.settings(), node.id(), places),
 				memory ? Long.MAX_VALUE / 4 : settings.timeout().toNanos() + PATIENCE);
 		Pool pool = pool(settings, parts.topologies(), null);
 		pool.configured(configured);
-		MigrationTools tools = driver.tools(names, pool.keys(), settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
+		MigrationSupport tools = driver.tools(names, settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
 				settings.migrationRate());
-		driver.add(settings.name(), new PoolMember(parts, tools, start.phase(), start.revision(), this.listener),
-				guard);
+		driver.add(settings.name(),
+				new MigrationParticipant(parts, tools, start.phase(), start.revision(), this.listener), guard);
 		return pool;
 	}
 
-	/** Makes the nodes that have come; none is left open if the pool cannot have them. */
+	/** Creates the added nodes. If the pool cannot use them, all of them are closed. */
 	List<PoolNode> more(PoolChange change, ConfiguredNodes configured, @Nullable ConnectionGuard guard) {
-		this.factory.continuum(change.settings(), WeightsDecision.configured(change.settings()));
+		this.factory.continuum(change.settings(), InitialWeights.configured(change.settings()));
 		return this.factory.nodes(change.settings(), change.added(), configured.nodes().size(), guard);
 	}
 
@@ -78,17 +100,17 @@ record PoolMaker(PoolFactory factory, DeadlineDriver deadlines, CacheCodec codec
 		PoolSettings settings = configured.settings();
 		List<PoolNode> nodes = configured.nodes();
 		Continuum from = this.factory.continuum(settings, view.from());
-		Continuum to = view.aware() ? this.factory.continuum(settings, view.to()) : null;
-		return new Topology(view.m(), from, to, nodes, view.from(), view.to());
+		Continuum to = view.isMigrating() ? this.factory.continuum(settings, view.to()) : null;
+		return new Topology(view.migrationId(), from, to, nodes, view.from().weights(), view.to().weights());
 	}
 
-	private Pool pool(PoolSettings settings, Topologies topologies, @Nullable ReplicaPlan replicas) {
-		MovingCall.Context moving = new MovingCall.Context(PoolNames.encode(settings.name()), topologies,
+	private Pool pool(PoolSettings settings, TopologyHistory topologies, @Nullable ReplicaFactory replicas) {
+		MigratingRequest.Context moving = new MigratingRequest.Context(PoolNames.encode(settings.name()), topologies,
 				this.deadlines::later, this.deadlines.clock());
-		PoolRunner runner = new PoolRunner(settings.name(), settings.timeout(), this.deadlines, this.listener, moving,
-				replicas);
+		CommandDispatcher runner = new CommandDispatcher(settings.name(), settings.timeout(), this.deadlines,
+				this.listener, moving, replicas);
 		return new Pool(settings, topologies, this.codec, runner,
-				new Loads(settings.name(), settings.load(), this.deadlines), this.loadExecutor);
+				new InFlightLoads(settings.name(), settings.load(), this.deadlines), this.loadExecutor);
 	}
 
 }

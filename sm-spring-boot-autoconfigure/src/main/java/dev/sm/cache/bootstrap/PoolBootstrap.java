@@ -1,38 +1,50 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.GutterSettings;
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.PrefixRules;
+import dev.sm.cache.command.PlainCodec;
+import dev.sm.cache.migration.MigrationDriver;
+import dev.sm.cache.migration.PhaseDriver;
+import dev.sm.cache.node.TimeoutDriver;
+import dev.sm.cache.pool.Pool;
+import dev.sm.cache.template.PrefixRoutes;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.coordination.CoordinationStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes pools of what a builder has collected.
+ * Startup of an application's pools, from the settings of a {@link PoolsBuilder}.
  */
-final class PoolsStart {
+final class PoolBootstrap {
 
 	private final PoolsBuilder given;
 
-	private final DeadlineDriver deadlines;
+	private final TimeoutDriver deadlines;
 
 	private final NearPools near;
 
-	private final PoolFactory factory;
+	private final TopologyFactory factory;
 
-	private final PoolMaker maker;
+	private final PoolAssembler maker;
 
-	PoolsStart(PoolsBuilder given) {
+	PoolBootstrap(PoolsBuilder given) {
 		this.given = given;
-		this.deadlines = new DeadlineDriver(given.clock);
+		this.deadlines = new TimeoutDriver(given.clock);
 		this.near = new NearPools(given.near, this.deadlines.clock());
-		this.factory = new PoolFactory(new ContinuumAlgorithms(given.algorithms), given.factories,
+		this.factory = new TopologyFactory(new ContinuumAlgorithms(given.algorithms), given.factories,
 				this.deadlines.clock(), this.near, given.decorator);
-		this.maker = new PoolMaker(this.factory, this.deadlines, (given.codec != null) ? given.codec : new PlainCodec(),
-				given.listener, given.loadExecutor, given.zone);
+		this.maker = new PoolAssembler(this.factory, this.deadlines,
+				(given.codec != null) ? given.codec : new PlainCodec(), given.listener, given.loadExecutor, given.zone);
 	}
 
-	MadePools pools() {
+	PoolRegistry pools() {
 		CoordinationStore store = this.given.store;
 		MigrationDriver driver = (store != null)
 				? new MigrationDriver(store, this.given.participant, this.given.sessionTtl) : null;
@@ -50,11 +62,17 @@ final class PoolsStart {
 			pools.values().forEach(Pool::close);
 			throw ex;
 		}
-		MadePools made = new MadePools(pools, beside(pools, driver, store));
+		PoolRegistry made = new PoolRegistry(pools, beside(pools, driver, store));
 		pools.values().forEach((pool) -> pool.near(this.near.of(pool.name())));
 		pools.values().forEach((pool) -> pool.standIns(pools));
-		pools.values().forEach(Pool::warmUp);
+		CompletableFuture<Void> ready = CompletableFuture
+			.allOf(pools.values().stream().map(Pool::warmUp).toArray(CompletableFuture<?>[]::new));
 		made.migrateToConfigured();
+		if (this.given.lazy) {
+			// an operation waits for the pools: loading the client must not use up its
+			// time
+			ready.join();
+		}
 		return made;
 	}
 
@@ -79,7 +97,8 @@ final class PoolsStart {
 			return new Beside(view, this.deadlines, driver, null, this.given.rules);
 		}
 		driver.start();
-		LivePoolMigrations live = new LivePoolMigrations(pools, view, store, this.given.storePrefix, driver);
+		LivePoolMigrations live = new LivePoolMigrations(pools, view, store, this.given.storePrefix, driver,
+				this.given.sharedStore);
 		return new Beside(live, this.deadlines, driver, new PoolRefresher(live, driver, this.maker), this.given.rules);
 	}
 
@@ -100,15 +119,15 @@ final class PoolsStart {
 	}
 
 	/**
-	 * What pools have beside themselves.
+	 * Components that the pools share.
 	 *
-	 * @param migrations their migrations
-	 * @param deadlines ends what takes too long
+	 * @param migrations the migrations of the pools
+	 * @param deadlines ends operations that time out
 	 * @param driver takes part in migrations, or {@code null} without a store
-	 * @param refresher applies what was read again, or {@code null} without a store
-	 * @param rules which pool a key belongs to, or {@code null} if nothing says so
+	 * @param refresher applies reloaded configuration, or {@code null} without a store
+	 * @param rules the prefix rules, or {@code null} for none
 	 */
-	record Beside(PoolMigrations migrations, DeadlineDriver deadlines, @Nullable MigrationDriver driver,
+	record Beside(PoolMigrations migrations, TimeoutDriver deadlines, @Nullable MigrationDriver driver,
 			@Nullable PoolRefresher refresher, @Nullable PrefixRules rules) {
 
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
@@ -9,31 +9,44 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.migration.InitialWeights;
+import dev.sm.cache.migration.Phase;
 
 /**
- * What becomes of a pool whose configuration is read again while it is in use. Pure.
+ * Difference between the current and the reloaded configuration of a pool. Pure.
  *
- * @param settings the settings from now on: those that were read, and the nodes that are
- * not configured any more, without weight
- * @param added the nodes that are new
- * @param weights what is to be decided about the weights
+ * @param settings the new settings, including the nodes that are no longer configured,
+ * with weight 0
+ * @param added the new nodes
+ * @param weights the decision about the weights
  */
-record PoolChange(PoolSettings settings, List<NodeSettings> added, WeightsDecision weights) {
+record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeights weights) {
 
-	/** What may change while a pool is in use. */
+	/** The settings that may change at runtime. */
 	private static final Set<String> CHANGEABLE = Set.of("onChange", "nodes");
 
 	/**
-	 * Compares.
-	 * @param now the settings in use
-	 * @param next the settings that were read
-	 * @param phase where the pool stands
-	 * @throws InvalidPoolException if the pool cannot be so while it is in use
+	 * The settings that the coordination store decides once a pool has migrated to
+	 * another continuum.
+	 */
+	private static final Set<String> OF_THE_CONTINUUM = Set.of("algorithm", "hash", "hashTag");
+
+	/**
+	 * Compares two configurations of a pool.
+	 * @param now the current settings
+	 * @param next the reloaded settings
+	 * @param phase the migration phase of the pool
+	 * @throws InvalidPoolException if a setting cannot change at runtime
 	 */
 	static PoolChange of(PoolSettings now, PoolSettings next, Phase phase) {
-		refuseOthers(now, next);
-		WeightsDecision.refuseMissing(next, phase.from());
-		WeightsDecision.refuseMissing(next, phase.to());
+		refuseOthers(now, next, phase.to().algorithm() != null);
+		InitialWeights.refuseMissing(next, phase.from().weights());
+		InitialWeights.refuseMissing(next, phase.to().weights());
 		Map<String, NodeSettings> known = new LinkedHashMap<>();
 		now.nodes().forEach((node) -> known.put(node.id(), node));
 		List<NodeSettings> added = new ArrayList<>();
@@ -49,22 +62,38 @@ record PoolChange(PoolSettings settings, List<NodeSettings> added, WeightsDecisi
 		List<NodeSettings> all = new ArrayList<>(next.nodes());
 		known.values().forEach((gone) -> all.add(gone.weight(0)));
 		PoolSettings settings = next.withNodes(all);
-		return new PoolChange(settings, added, WeightsDecision.of(settings, phase.to()));
+		return new PoolChange(settings, added, InitialWeights.of(settings, phase.to().weights()));
 	}
 
-	/** Whether the configured weights are the stored ones. */
+	/**
+	 * Checks the changes of a pool without a coordination store.
+	 * @param now the settings in use
+	 * @param next the settings that were read
+	 * @throws InvalidPoolException if more than credentials has changed
+	 */
+	static void refuseAllButCredentials(PoolSettings now, PoolSettings next) {
+		refuseOthers(now, next, false);
+		Set<NodeSettings> before = now.nodes().stream().map(NodeCredentials::strip).collect(Collectors.toSet());
+		if (!before.equals(next.nodes().stream().map(NodeCredentials::strip).collect(Collectors.toSet()))) {
+			throw new InvalidPoolException(next.name(), "its nodes can only change their credentials at runtime,"
+					+ " because it has no coordination store. Restart the instances");
+		}
+	}
+
+	/** Whether the configured weights equal the stored ones. */
 	boolean isSettled() {
-		return this.weights.weights().equals(WeightsDecision.configured(this.settings));
+		return this.weights.weights().equals(InitialWeights.configured(this.settings));
 	}
 
-	private static void refuseOthers(PoolSettings now, PoolSettings next) {
+	private static void refuseOthers(PoolSettings now, PoolSettings next, boolean migrated) {
 		for (RecordComponent component : PoolSettings.class.getRecordComponents()) {
 			if (!CHANGEABLE.contains(component.getName())
+					&& !(migrated && OF_THE_CONTINUUM.contains(component.getName()))
 					&& !Objects.equals(value(component, now), value(component, next))) {
 				throw new InvalidPoolException(next.name(),
-						"'" + dashed(component.getName()) + "' cannot change while the pool is in use: it was '"
+						"'" + dashed(component.getName()) + "' cannot change at runtime: it was '"
 								+ value(component, now) + "' and is '" + value(component, next)
-								+ "'. Restart the instances, or set it as it was");
+								+ "'. Restart the instances, or restore the old value");
 			}
 		}
 	}
@@ -82,13 +111,12 @@ record PoolChange(PoolSettings settings, List<NodeSettings> added, WeightsDecisi
 		return name.equals("algorithm") ? "continuum" : name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
 	}
 
-	/** Another address has other keys, whatever the weights say. */
+	/** A node at another address holds other keys, whatever its weight. */
 	private static void refuseMoved(String pool, NodeSettings before, NodeSettings now) {
-		if (!before.weight(0).ssl(null).equals(now.weight(0).ssl(null))) {
+		if (!NodeCredentials.strip(before).weight(0).equals(NodeCredentials.strip(now).weight(0))) {
 			throw new InvalidPoolException(pool, "node '" + now.id()
-					+ "' cannot change but for its weight while the pool is in use: a node at another place, or of"
-					+ " another label or index, is another node. Configure it under another id, or restart the"
-					+ " instances");
+					+ "' can only change its weight and credentials at runtime. To move it to another server, or to"
+					+ " change its label or index, configure a node with another id, or restart the instances");
 		}
 	}
 

@@ -1,41 +1,57 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-import dev.sm.continuum.Continuum;
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.KeyText;
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPlan;
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.MigrationStatus;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.migration.Layout;
+import dev.sm.cache.migration.Phase;
+import dev.sm.cache.pool.Pool;
+import dev.sm.cache.topology.Topology;
 import dev.sm.continuum.ContinuumDiff;
+import dev.sm.continuum.ContinuumSpec;
 import dev.sm.storage.NodeSize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells what a migration would move. Runs none.
+ * Read-only view of migrations, which only estimates what they would move. It is used by
+ * pools without a coordination store.
  */
 final class PoolMigrationsView implements PoolMigrations {
 
 	private final Map<String, Pool> pools;
 
-	private final PoolFactory factory;
+	private final TopologyFactory factory;
 
 	private final Map<String, Share> shares = new ConcurrentHashMap<>();
 
-	PoolMigrationsView(Map<String, Pool> pools, PoolFactory factory) {
+	PoolMigrationsView(Map<String, Pool> pools, TopologyFactory factory) {
 		this.pools = pools;
 		this.factory = factory;
 	}
 
 	@Override
-	public MigrationPlan plan(String pool, Map<String, Integer> weights) {
+	public MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
 		Pool known = known(pool);
 		Topology topology = known.topology();
-		ContinuumDiff diff = ContinuumDiff.between(topology.continuum(), target(known, weights));
+		Layout target = target(pool, present(topology), weights, continuum);
+		ContinuumDiff diff = ContinuumDiff.between(topology.continuum(),
+				this.factory.continuum(known.settings(), target));
 		Map<String, Double> shares = topology.continuum().shares();
 		Set<String> sources = diff.moves().stream().map(ContinuumDiff.Move::from).collect(Collectors.toSet());
 		Map<String, NodeSize> sizes = NodeSizes.ask(sources.stream().map(topology::named).toList(),
@@ -57,8 +73,9 @@ final class PoolMigrationsView implements PoolMigrations {
 	}
 
 	@Override
-	public MigrationStatus begin(String pool, Map<String, Integer> weights, MigrationMode mode) {
-		target(known(pool), weights);
+	public MigrationStatus begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum,
+			MigrationMode mode) {
+		target(pool, present(known(pool).topology()), weights, continuum);
 		throw refused("a migration of pool '" + pool + "' cannot begin: these pools have no coordination store");
 	}
 
@@ -81,16 +98,16 @@ final class PoolMigrationsView implements PoolMigrations {
 	}
 
 	/**
-	 * What a migration between weights moves of the key space: 0 to 1. Pages that show
-	 * one ask often, and it takes milliseconds.
+	 * Returns the share of the key space that a migration moves: 0 to 1. The result is
+	 * cached, because it takes milliseconds and status pages request it often.
 	 */
-	double share(String pool, Map<String, Integer> from, Map<String, Integer> to) {
+	double share(String pool, Layout from, Layout to) {
 		Pool known = known(pool);
 		Share last = this.shares.get(pool);
 		if (last == null || !last.from().equals(from) || !last.to().equals(to)) {
 			ContinuumDiff diff = ContinuumDiff.between(this.factory.continuum(known.settings(), from),
 					this.factory.continuum(known.settings(), to));
-			last = new Share(Map.copyOf(from), Map.copyOf(to), diff.share());
+			last = new Share(from, to, diff.share());
 			this.shares.put(pool, last);
 		}
 		return last.share();
@@ -99,46 +116,69 @@ final class PoolMigrationsView implements PoolMigrations {
 	Pool known(String pool) {
 		Pool known = this.pools.get(pool);
 		if (known == null) {
-			throw new MigrationRefusedException("there is no pool '" + PoolKeys.shown(pool) + "'; there are "
+			throw new MigrationRefusedException("there is no pool '" + KeyText.abbreviate(pool) + "'; there are "
 					+ String.join(", ", new TreeSet<>(this.pools.keySet())), true);
 		}
 		return known;
 	}
 
-	/** Weights of all configured nodes, checked. */
+	/** Returns the weights of all configured nodes. */
 	Map<String, Integer> complete(String pool, Map<String, Integer> weights) {
-		Pool known = known(pool);
-		target(known, weights);
 		Map<String, Integer> complete = new LinkedHashMap<>();
-		known.topology().nodes().forEach((node) -> complete.put(node.id(), weights.getOrDefault(node.id(), 0)));
+		known(pool).topology().nodes().forEach((node) -> complete.put(node.id(), weights.getOrDefault(node.id(), 0)));
 		return complete;
 	}
 
-	private Continuum target(Pool pool, Map<String, Integer> weights) {
-		Map<String, Integer> complete = new LinkedHashMap<>();
-		pool.topology().nodes().forEach((node) -> complete.put(node.id(), 0));
-		weights.forEach((node, weight) -> {
-			if (complete.replace(node, weight) == null) {
-				throw refused("node '" + PoolKeys.shown(node) + "' is not configured in pool '" + pool.name()
-						+ "'; configured are " + String.join(", ", new TreeMap<>(pool.topology().weights()).keySet()));
-			}
-			if (weight < 0 || weight > NodeSettings.MAX_WEIGHT) {
-				throw refused("the weight of node '" + node + "' must be between 0 and " + NodeSettings.MAX_WEIGHT
-						+ " (was " + weight + ")");
-			}
-		});
-		if (complete.values().stream().noneMatch((weight) -> weight > 0)) {
-			throw refused("a node of pool '" + pool.name() + "' at least must have a weight above 0");
+	private static Layout present(Topology topology) {
+		ContinuumSpec now = topology.continuum().spec();
+		return new Layout(topology.weights(), now.algorithm(), now.hash(),
+				Objects.requireNonNullElse(now.hashTag(), ""));
+	}
+
+	/**
+	 * Returns the layout after a migration.
+	 * @param pool the pool
+	 * @param now the current layout
+	 * @param weights the requested weights; empty for the current ones if the continuum
+	 * changes
+	 * @param continuum the requested continuum, or {@code null}
+	 * @throws MigrationRefusedException if the request is invalid
+	 */
+	Layout target(String pool, Layout now, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
+		PoolSettings settings = known(pool).settings();
+		Map<String, Integer> complete = complete(pool,
+				(weights.isEmpty() && continuum != null) ? now.weights() : weights);
+		check(pool, complete.keySet(), weights);
+		if (Phase.holding(complete).isEmpty()) {
+			throw refused("at least one node of pool '" + pool + "' must have a weight above 0");
 		}
 		try {
-			return this.factory.continuum(pool.settings(), complete);
+			Layout target = (continuum == null) ? now.weights(complete) : Layout.of(
+					now.apply(settings).withContinuum(continuum.algorithm(), continuum.hash(), continuum.hashTag()),
+					complete);
+			this.factory.continuum(settings, target);
+			return target;
 		}
 		catch (InvalidPoolException ex) {
 			throw refused(String.valueOf(ex.getMessage()));
 		}
 	}
 
-	private record Share(Map<String, Integer> from, Map<String, Integer> to, double share) {
+	private static void check(String pool, Set<String> nodes, Map<String, Integer> weights) {
+		weights.forEach((node, weight) -> {
+			if (!nodes.contains(node)) {
+				throw refused("node '" + KeyText.abbreviate(node) + "' is not configured in pool '" + pool
+						+ "'; configured are " + String.join(", ", new TreeSet<>(nodes)));
+			}
+			if (weight < 0 || weight > NodeSettings.MAX_WEIGHT) {
+				throw refused("the weight of node '" + node + "' must be between 0 and " + NodeSettings.MAX_WEIGHT
+						+ " (was " + weight + ")");
+			}
+		});
+	}
+
+	/** Cached share of the key space that moves between two layouts. */
+	private record Share(Layout from, Layout to, double share) {
 
 	}
 

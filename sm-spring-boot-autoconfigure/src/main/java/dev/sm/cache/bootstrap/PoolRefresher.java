@@ -1,17 +1,26 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.PoolRefresh.Outcome;
 import dev.sm.cache.PoolRefresh.Result;
+import dev.sm.cache.PoolSettings;
 import dev.sm.cache.PoolSettings.OnChange;
+import dev.sm.cache.migration.InitialWeights;
+import dev.sm.cache.migration.MigrationDriver;
+import dev.sm.cache.migration.MigrationParticipant;
+import dev.sm.cache.node.ConfiguredNodes;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.pool.Pool;
 import dev.sm.storage.InvalidNodeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies what was read of the configuration to pools that are in use.
+ * Component that applies reloaded configuration to running pools.
  */
 final class PoolRefresher {
 
@@ -21,24 +30,25 @@ final class PoolRefresher {
 
 	private final MigrationDriver driver;
 
-	private final PoolMaker maker;
+	private final PoolAssembler maker;
 
-	PoolRefresher(LivePoolMigrations migrations, MigrationDriver driver, PoolMaker maker) {
+	PoolRefresher(LivePoolMigrations migrations, MigrationDriver driver, PoolAssembler maker) {
 		this.migrations = migrations;
 		this.driver = driver;
 		this.maker = maker;
 	}
 
 	Outcome apply(Pool pool, PoolSettings next) {
-		PoolMember member = this.driver.member(pool.name());
+		MigrationParticipant member = this.driver.member(pool.name());
 		ConfiguredNodes configured = pool.configured();
 		if (member == null || configured == null) {
-			return refused(pool.name(), "it has no coordination store");
+			return applyCredentials(pool, next);
 		}
 		PoolChange change;
 		List<PoolNode> added = new ArrayList<>();
 		try {
 			change = PoolChange.of(configured.settings(), next, member.known().phase());
+			NodeCredentials.apply(configured.settings(), next, configured.nodes());
 			added.addAll(this.maker.more(change, configured, this.driver.guardOf(pool.name())));
 		}
 		catch (InvalidPoolException | InvalidNodeException ex) {
@@ -50,6 +60,18 @@ final class PoolRefresher {
 		return decide(pool.name(), change);
 	}
 
+	/** Applies what may change in a pool without a coordination store. */
+	static Outcome applyCredentials(Pool pool, PoolSettings next) {
+		try {
+			PoolChange.refuseAllButCredentials(pool.settings(), next);
+			NodeCredentials.apply(pool.settings(), next, pool.topology().nodes());
+			return new Outcome(Result.UNCHANGED, null);
+		}
+		catch (InvalidPoolException | InvalidNodeException ex) {
+			return refused(pool.name(), String.valueOf(ex.getMessage()));
+		}
+	}
+
 	private Outcome decide(String pool, PoolChange change) {
 		if (change.isSettled()) {
 			return new Outcome(change.added().isEmpty() ? Result.UNCHANGED : Result.KEPT, null);
@@ -59,18 +81,18 @@ final class PoolRefresher {
 			return new Outcome(Result.KEPT, String.join("; ", change.weights().warnings()));
 		}
 		try {
-			this.migrations.beginAutomatically(pool, WeightsDecision.configured(change.settings()));
+			this.migrations.beginAutomatically(pool, InitialWeights.configured(change.settings()));
 			return new Outcome(Result.MIGRATING, null);
 		}
 		catch (MigrationRefusedException ex) {
-			String reason = "it does not migrate to its configured weights now: " + ex.getMessage();
+			String reason = "it cannot migrate to its configured weights now: " + ex.getMessage();
 			logger.warn("Pool '{}': {}", pool, reason);
 			return new Outcome(Result.KEPT, reason);
 		}
 	}
 
 	static Outcome refused(String pool, String reason) {
-		logger.error("The configuration of pool '{}' was read again and is refused: {}", pool, reason);
+		logger.error("The changed configuration of pool '{}' is invalid: {}", pool, reason);
 		return new Outcome(Result.REFUSED, reason);
 	}
 

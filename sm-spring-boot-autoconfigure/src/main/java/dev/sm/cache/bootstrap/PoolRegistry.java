@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -8,14 +8,28 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.PoolRefresh;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.PrefixRules;
+import dev.sm.cache.PrefixTemplate;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.migration.InitialWeights;
+import dev.sm.cache.migration.MigrationDriver;
+import dev.sm.cache.node.TimeoutDriver;
+import dev.sm.cache.pool.Pool;
+import dev.sm.cache.template.DefaultPrefixTemplate;
+import dev.sm.cache.template.DefaultShardedTemplate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pools that are made, and what they have beside themselves. Thread-safe.
+ * Registry of the pools that an application has created, with their shared components.
+ * Thread-safe.
  */
-final class MadePools {
+final class PoolRegistry {
 
 	private static final Logger logger = LoggerFactory.getLogger(Pools.class);
 
@@ -25,7 +39,7 @@ final class MadePools {
 
 	private final PoolMigrations migrations;
 
-	private final DeadlineDriver deadlines;
+	private final TimeoutDriver deadlines;
 
 	private final @Nullable MigrationDriver driver;
 
@@ -33,14 +47,14 @@ final class MadePools {
 
 	private final @Nullable PrefixTemplate byPrefix;
 
-	MadePools(Map<String, Pool> pools, PoolsStart.Beside parts) {
+	PoolRegistry(Map<String, Pool> pools, PoolBootstrap.Beside parts) {
 		this.pools = pools;
 		this.migrations = parts.migrations();
 		this.deadlines = parts.deadlines();
 		this.driver = parts.driver();
 		this.refresher = parts.refresher();
-		this.byPrefix = (parts.rules() != null) ? new PrefixTemplate(parts.rules(), pools) : null;
-		pools.forEach((name, pool) -> this.templates.put(name, new ShardedTemplate(pool)));
+		this.byPrefix = (parts.rules() != null) ? new DefaultPrefixTemplate(parts.rules(), pools) : null;
+		pools.forEach((name, pool) -> this.templates.put(name, new DefaultShardedTemplate(pool)));
 	}
 
 	ShardedTemplate template(String pool) {
@@ -55,36 +69,38 @@ final class MadePools {
 		return this.migrations;
 	}
 
-	/** As {@link Pools#refresh(Collection)} has it. */
+	/** Applies reloaded settings, see {@link Pools#refresh(Collection)}. */
 	synchronized Map<String, PoolRefresh.Outcome> refresh(Collection<PoolSettings> settings) {
 		Map<String, PoolRefresh.Outcome> outcomes = new LinkedHashMap<>();
 		Set<String> gone = new TreeSet<>(this.pools.keySet());
 		for (PoolSettings next : settings) {
 			Pool pool = this.pools.get(next.name());
 			gone.remove(next.name());
-			outcomes.put(next.name(),
-					(pool != null && this.refresher != null) ? this.refresher.apply(pool, next)
-							: PoolRefresher.refused(next.name(), (pool != null) ? "it has no coordination store"
-									: "it is new, and pools are made at the start only: restart the instances"));
+			outcomes.put(next.name(), (pool != null) ? refresh(pool, next)
+					: PoolRefresher.refused(next.name(), "it is new. Restart the instances to create it"));
 		}
 		gone.forEach((name) -> outcomes.put(name, PoolRefresher.refused(name,
-				"it is not configured any more, and pools end with the instance only: restart the instances")));
+				"it was removed from the configuration. Restart the instances to remove it")));
 		return outcomes;
 	}
 
-	/** As {@link Pools#refresh(PrefixRules)} has it. */
+	private PoolRefresh.Outcome refresh(Pool pool, PoolSettings next) {
+		return (this.refresher != null) ? this.refresher.apply(pool, next) : PoolRefresher.applyCredentials(pool, next);
+	}
+
+	/** Applies reloaded prefix rules, see {@link Pools#refresh(PrefixRules)}. */
 	synchronized void refresh(@Nullable PrefixRules rules) {
 		PrefixTemplate template = this.byPrefix;
 		if ((template != null) != (rules != null)) {
-			throw new IllegalArgumentException("rules for keys cannot " + ((rules != null) ? "come" : "go")
-					+ " while the pools are in use: restart the instances");
+			throw new IllegalArgumentException("'sm.cache.prefixes' cannot be "
+					+ ((rules != null) ? "added" : "removed") + " at runtime. Restart the instances");
 		}
 		if (template != null && rules != null) {
 			template.rules(rules);
 		}
 	}
 
-	/** Begins what {@code on-change} asks for. */
+	/** Starts the migrations of pools whose {@code on-change} is {@code migrate}. */
 	void migrateToConfigured() {
 		if (!(this.migrations instanceof LivePoolMigrations live)) {
 			return;
@@ -95,10 +111,10 @@ final class MadePools {
 			.filter((pool) -> pool.settings().type() == PoolSettings.Type.SHARDED)
 			.forEach((pool) -> {
 				try {
-					live.beginAutomatically(pool.name(), WeightsDecision.configured(pool.settings()));
+					live.beginAutomatically(pool.name(), InitialWeights.configured(pool.settings()));
 				}
 				catch (MigrationRefusedException ex) {
-					logger.info("Pool '{}' does not migrate to its configured weights now: {}", pool.name(),
+					logger.info("Pool '{}' cannot migrate to its configured weights now: {}", pool.name(),
 							ex.getMessage());
 				}
 			});

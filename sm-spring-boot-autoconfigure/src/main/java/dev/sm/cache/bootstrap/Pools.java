@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,48 +11,55 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.PoolRefresh;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.PrefixRules;
+import dev.sm.cache.PrefixTemplate;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pools of an application: makes them of their settings and closes them. Thread-safe.
+ * Container that creates and closes the pools of an application. Thread-safe.
  */
 public final class Pools implements ShardedTemplates, AutoCloseable {
 
 	private final Set<String> names;
 
-	private final Supplier<MadePools> start;
+	private final Supplier<PoolRegistry> start;
 
 	private final List<Runnable> waiting = new ArrayList<>();
 
-	private volatile @Nullable MadePools made;
+	private volatile @Nullable PoolRegistry made;
 
 	private boolean closed;
 
 	/**
-	 * Creates pools that are not made before one of them is asked for.
+	 * Creates a container that creates its pools on first use.
 	 */
-	Pools(Collection<String> names, Supplier<MadePools> start) {
+	Pools(Collection<String> names, Supplier<PoolRegistry> start) {
 		this.names = Collections.unmodifiableSet(new LinkedHashSet<>(names));
 		this.start = start;
 	}
 
 	/**
-	 * Starts to collect what pools are made of.
-	 * @return a builder
+	 * Returns a new builder.
+	 * @return the builder
 	 */
 	public static PoolsBuilder builder() {
 		return new PoolsBuilder();
 	}
 
-	/** Makes the pools, unless they are made. */
-	MadePools made() {
-		MadePools pools = this.made;
+	/** Returns the pools, and creates them first if necessary. */
+	PoolRegistry made() {
+		PoolRegistry pools = this.made;
 		return (pools != null) ? pools : make();
 	}
 
-	private MadePools make() {
+	private PoolRegistry make() {
 		List<Runnable> told;
-		MadePools pools;
+		PoolRegistry pools;
 		synchronized (this) {
 			if (this.made != null) {
 				return this.made;
@@ -70,11 +77,11 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	}
 
 	/**
-	 * Runs a task once the pools are made: at once if they are, else on the thread that
-	 * asks for one first, which waits for it.
+	 * Runs a task once the pools exist: at once if they do, otherwise on the thread that
+	 * creates them, before it continues.
 	 * @param task the task
 	 */
-	public void onceMade(Runnable task) {
+	public void whenInitialized(Runnable task) {
 		synchronized (this) {
 			if (this.made == null) {
 				this.waiting.add(task);
@@ -82,6 +89,14 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 			}
 		}
 		task.run();
+	}
+
+	/**
+	 * Returns whether the pools have been created.
+	 * @return {@code false} until a pool is first used
+	 */
+	public boolean inUse() {
+		return this.made != null;
 	}
 
 	@Override
@@ -99,55 +114,54 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	}
 
 	/**
-	 * The operations on all pools in one, if there are rules that say which of them a key
-	 * belongs to.
-	 * @return the operations; empty without rules
+	 * Returns a template for all pools, if there are prefix rules that assign keys to
+	 * them.
+	 * @return the template; empty without rules
 	 */
 	public Optional<PrefixTemplate> byPrefix() {
 		return Optional.ofNullable(made().byPrefix());
 	}
 
 	/**
-	 * The migrations of these pools.
+	 * Returns the migrations of these pools.
 	 * @return the migrations
 	 */
 	public PoolMigrations migrations() {
-		MadePools pools = this.made;
-		return (pools != null) ? pools.migrations() : new UnmadeMigrations(this);
+		PoolRegistry pools = this.made;
+		return (pools != null) ? pools.migrations() : new LazyPoolMigrations(this);
 	}
 
 	/**
-	 * Applies settings that were read again, as {@link PoolRefresh} has it.
+	 * Applies reloaded settings, see {@link PoolRefresh}.
 	 * @param settings the settings of all pools
-	 * @return what became of each pool
+	 * @return the outcome for each pool
 	 */
 	public Map<String, PoolRefresh.Outcome> refresh(Collection<PoolSettings> settings) {
 		return made().refresh(settings);
 	}
 
 	/**
-	 * Applies rules that were read again, for operations that begin from here on. Keys
-	 * that come to another pool by that are missing there.
+	 * Applies reloaded prefix rules to operations that start from now on. Keys that now
+	 * belong to another pool are absent there.
 	 * @param rules the rules, or {@code null} for none
-	 * @throws IllegalArgumentException if they cannot be while the pools are in use;
-	 * nothing has changed
+	 * @throws IllegalArgumentException if they cannot change at runtime; nothing has
+	 * changed
 	 */
 	public void refresh(@Nullable PrefixRules rules) {
 		made().refresh(rules);
 	}
 
 	/**
-	 * What keeps a pool's nodes from being what they should be.
+	 * Returns the problems of a pool's nodes.
 	 * @param pool the name of the pool
-	 * @return for people; empty if all is well
+	 * @return the problems, for operators; empty if there are none
 	 */
 	public List<String> problems(String pool) {
 		return made().problems(pool);
 	}
 
 	/**
-	 * Closes all nodes. Operations that are under way fail, as does whatever is asked
-	 * afterwards.
+	 * Closes all nodes. Operations in flight fail, as do all later ones.
 	 */
 	@Override
 	public synchronized void close() {

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,13 +8,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.LongSupplier;
 
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.InvalidPrefixRuleException;
+import dev.sm.cache.NearCache;
+import dev.sm.cache.NodeDecorator;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.PrefixRules;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.storage.NodeFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what pools are made of. Not thread-safe.
+ * Builder of an application's pools. Not thread-safe.
  */
 public final class PoolsBuilder {
 
@@ -28,7 +36,7 @@ public final class PoolsBuilder {
 
 	CacheListener listener = CacheListener.NONE;
 
-	NearCaching.@Nullable Factory near;
+	NearCache.@Nullable Factory near;
 
 	NodeDecorator decorator = NodeDecorator.NONE;
 
@@ -50,7 +58,9 @@ public final class PoolsBuilder {
 
 	@Nullable PrefixRules rules;
 
-	private boolean whenUsed;
+	boolean lazy;
+
+	boolean sharedStore = true;
 
 	PoolsBuilder() {
 	}
@@ -66,7 +76,8 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Adds kinds of node. The first factory that knows a scheme is used for it.
+	 * Adds factories for types of nodes. The first factory that supports a URL's scheme
+	 * is used.
 	 * @param factories the factories
 	 * @return this
 	 */
@@ -76,8 +87,8 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Adds algorithms to those that sm knows.
-	 * @param algorithms the algorithms, with names of their own
+	 * Adds continuum algorithms to the built-in ones.
+	 * @param algorithms the algorithms, with unique names
 	 * @return this
 	 */
 	public PoolsBuilder algorithms(Collection<? extends ContinuumAlgorithm> algorithms) {
@@ -86,8 +97,8 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets how values other than {@code byte[]} and {@code String} are stored; without
-	 * one, only those and whole numbers can be.
+	 * Sets the codec for values other than {@code byte[]} and {@code String}. Without a
+	 * codec, only those, numbers and booleans can be stored.
 	 * @param codec the codec
 	 * @return this
 	 */
@@ -97,7 +108,7 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets who is told of commands.
+	 * Sets the listener for the results of commands.
 	 * @param listener the listener
 	 * @return this
 	 */
@@ -107,18 +118,18 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets what keeps values inside this instance, for pools that ask for it.
-	 * @param near makes it
+	 * Sets the factory of near caches, for pools that have one.
+	 * @param near the factory
 	 * @return this
 	 */
-	public PoolsBuilder near(NearCaching.@Nullable Factory near) {
+	public PoolsBuilder near(NearCache.@Nullable Factory near) {
 		this.near = near;
 		return this;
 	}
 
 	/**
-	 * Sets what is put around all nodes; nothing by default.
-	 * @param decorator puts it there
+	 * Sets the decorator of all nodes. By default, nodes are not decorated.
+	 * @param decorator the decorator
 	 * @return this
 	 */
 	public PoolsBuilder decorator(NodeDecorator decorator) {
@@ -127,13 +138,14 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets where the weights are stored; without a store the configured ones are used.
-	 * @param store the store; it is not closed with the pools
+	 * Sets the coordination store for weights and migrations. Without a store, the
+	 * configured weights are used.
+	 * @param store the store, which is not closed with the pools
 	 * @param prefix the prefix of all of sm's keys, such as {@code /sm}
-	 * @param timeout how long the start waits for the store at most
+	 * @param timeout the maximum time that startup waits for the store
 	 * @return this
 	 */
-	public PoolsBuilder weightsIn(CoordinationStore store, String prefix, Duration timeout) {
+	public PoolsBuilder coordinationStore(CoordinationStore store, String prefix, Duration timeout) {
 		this.store = store;
 		this.storePrefix = prefix;
 		this.startTimeout = timeout;
@@ -141,9 +153,20 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets as whom this instance takes part in migrations.
-	 * @param id the participant's id, for people
-	 * @param sessionTtl how long it counts as alive after it was last heard of
+	 * Sets whether other processes share the store, which is the default. If they do not,
+	 * pools on servers that other processes may use reject migrations.
+	 * @param shared whether the store is shared
+	 * @return this
+	 */
+	public PoolsBuilder sharedStore(boolean shared) {
+		this.sharedStore = shared;
+		return this;
+	}
+
+	/**
+	 * Sets the participant that this instance is in migrations.
+	 * @param id the participant's id, for messages
+	 * @param sessionTtl the TTL of its session
 	 * @return this
 	 */
 	public PoolsBuilder participant(String id, Duration sessionTtl) {
@@ -153,8 +176,7 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets what runs the loaders of asynchronous loads; without one they run on a thread
-	 * of the common pool.
+	 * Sets the executor for asynchronous loads. By default, they run on the common pool.
 	 * @param executor the executor
 	 * @return this
 	 */
@@ -164,8 +186,8 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets the clock; without one it is the JVM's.
-	 * @param clock tells nanoseconds from an arbitrary origin, never going back
+	 * Sets the clock. By default, it is the JVM's.
+	 * @param clock returns nanoseconds from an arbitrary origin and never goes back
 	 * @return this
 	 */
 	public PoolsBuilder clock(LongSupplier clock) {
@@ -174,7 +196,8 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets where this instance is: replicated pools read from nodes in the same zone.
+	 * Sets the availability zone of this instance. Replicated pools prefer to read from
+	 * nodes in the same zone.
 	 * @param zone the zone, or {@code null}
 	 * @return this
 	 */
@@ -184,7 +207,7 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets which of the pools a key belongs to, for {@link Pools#byPrefix}.
+	 * Sets the prefix rules that assign keys to pools, for {@link Pools#byPrefix}.
 	 * @param rules the rules, or {@code null} for none
 	 * @return this
 	 */
@@ -194,33 +217,32 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets when pools are made: by {@link #build}, which is the default, or when one of
-	 * them is asked for, so that pools that nobody uses cost nothing. What is wrong with
-	 * them is found only then.
-	 * @param whenUsed whether they are made when one is asked for
+	 * Sets whether pools are created on first use, so that unused pools cost nothing. By
+	 * default, {@link #build} creates them. Errors in the settings are then only found on
+	 * first use.
+	 * @param whenUsed whether to create them on first use
 	 * @return this
 	 */
-	public PoolsBuilder whenUsed(boolean whenUsed) {
-		this.whenUsed = whenUsed;
+	public PoolsBuilder lazy(boolean whenUsed) {
+		this.lazy = whenUsed;
 		return this;
 	}
 
 	/**
-	 * Makes the pools. Waits for the store, not for the nodes: each of those is asked
-	 * whether it answers, so that it connects and loads its client before the first
-	 * operation, whose time that would cost. The listener is not told of it.
+	 * Creates the pools. Waits for the store, but not for the nodes. Each node gets a
+	 * ping, so that it connects and loads its client before the first operation. The
+	 * listener is not notified of these pings.
 	 * @return the pools
-	 * @throws InvalidPoolException if one cannot be made of its settings
-	 * @throws InvalidPrefixRuleException if a rule names a pool that there is not
-	 * @throws dev.sm.storage.InvalidNodeException if a node cannot be made of its
-	 * settings
-	 * @throws dev.sm.coordination.CoordinationException if the store did not answer in
+	 * @throws InvalidPoolException if the settings of a pool are invalid
+	 * @throws InvalidPrefixRuleException if a rule names an unknown pool
+	 * @throws dev.sm.storage.InvalidNodeException if the settings of a node are invalid
+	 * @throws dev.sm.coordination.CoordinationException if the store did not respond in
 	 * time
 	 */
 	public Pools build() {
 		Pools pools = new Pools(this.settings.stream().map(PoolSettings::name).toList(),
-				() -> new PoolsStart(this).pools());
-		if (!this.whenUsed) {
+				() -> new PoolBootstrap(this).pools());
+		if (!this.lazy) {
 			pools.made();
 		}
 		return pools;

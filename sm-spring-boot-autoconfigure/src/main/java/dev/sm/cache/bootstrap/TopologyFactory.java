@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -11,11 +11,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
+import dev.sm.cache.InvalidAlgorithmException;
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.MissingIndexException;
+import dev.sm.cache.NodeDecorator;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.UnknownNodeSchemeException;
+import dev.sm.cache.migration.Layout;
+import dev.sm.cache.migration.Phase;
+import dev.sm.cache.migration.PlacementDocument;
+import dev.sm.cache.node.NodeBulkhead;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.PoolNames;
+import dev.sm.cache.topology.TaggedContinuum;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.continuum.ContinuumSpec;
@@ -26,18 +39,19 @@ import dev.sm.storage.NodeStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes continua and nodes of a pool's settings.
+ * Factory of continua and nodes from a pool's settings.
  */
-final class PoolFactory {
+public final class TopologyFactory {
 
 	/**
-	 * Matters where points of a ring coincide; whoever knows the original order says it.
+	 * Relevant where points of a hash ring coincide: {@code index} restores the original
+	 * order.
 	 */
 	private static final Comparator<NodeSettings> UNNUMBERED = Comparator
 		.comparing((NodeSettings node) -> (node.index() != null) ? node.index() : Integer.MAX_VALUE)
 		.thenComparing(NodeSettings::continuumName);
 
-	/** Begins the schemes that are for sm itself and that nobody is told of. */
+	/** Schemes for internal use, which error messages do not list. */
 	private static final String OWN_SCHEMES = "sm-";
 
 	private final ContinuumAlgorithms algorithms;
@@ -50,12 +64,12 @@ final class PoolFactory {
 
 	private final NodeDecorator decorator;
 
-	PoolFactory(ContinuumAlgorithms algorithms, Collection<NodeFactory> factories, LongSupplier clock) {
+	public TopologyFactory(ContinuumAlgorithms algorithms, Collection<NodeFactory> factories, LongSupplier clock) {
 		this(algorithms, factories, clock, new NearPools(null, clock), NodeDecorator.NONE);
 	}
 
-	PoolFactory(ContinuumAlgorithms algorithms, Collection<NodeFactory> factories, LongSupplier clock, NearPools near,
-			NodeDecorator decorator) {
+	TopologyFactory(ContinuumAlgorithms algorithms, Collection<NodeFactory> factories, LongSupplier clock,
+			NearPools near, NodeDecorator decorator) {
 		this.near = near;
 		this.decorator = decorator;
 		this.clock = clock;
@@ -64,23 +78,38 @@ final class PoolFactory {
 	}
 
 	/**
-	 * Makes the continuum of a pool.
+	 * Creates the continuum of a pool.
 	 * @param settings the pool
 	 * @param weights the weight of each node by id
-	 * @throws InvalidPoolException if the algorithm cannot make one
+	 * @throws InvalidPoolException if the algorithm does not accept the settings
 	 */
-	Continuum continuum(PoolSettings settings, Map<String, Integer> weights) {
+	public Continuum continuum(PoolSettings settings, Map<String, Integer> weights) {
 		if (!this.algorithms.names().contains(settings.algorithm())) {
-			throw new UnknownAlgorithmException(settings.name(), settings.algorithm(), this.algorithms.names());
+			throw new InvalidAlgorithmException(settings.name(), settings.algorithm(), this.algorithms.names());
 		}
 		Map<String, Integer> named = new LinkedHashMap<>();
 		ordered(settings).forEach((node) -> named.put(node.continuumName(), weights.getOrDefault(node.id(), 0)));
 		try {
-			return this.algorithms.create(new ContinuumSpec(settings.algorithm(), named, settings.hash(), null));
+			return create(settings, new ContinuumSpec(settings.algorithm(), named, settings.hash(), null));
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidPoolException(settings.name(), String.valueOf(ex.getMessage()), ex);
 		}
+	}
+
+	private Continuum create(PoolSettings settings, ContinuumSpec spec) {
+		String tag = settings.hashTag();
+		if (tag == null || tag.isEmpty()) {
+			return this.algorithms.create(spec);
+		}
+		boolean knowsTags = ContinuumAlgorithms.builtIn().names().contains(spec.algorithm());
+		return knowsTags ? this.algorithms.create(spec.hashTag(tag))
+				: new TaggedContinuum(this.algorithms.create(spec), tag);
+	}
+
+	/** Creates the continuum of a pool before or after a migration. */
+	public Continuum continuum(PoolSettings settings, Layout places) {
+		return continuum(places.apply(settings), places.weights());
 	}
 
 	private List<NodeSettings> ordered(PoolSettings settings) {
@@ -105,14 +134,15 @@ final class PoolFactory {
 	}
 
 	/**
-	 * Tells by which placement a node is filled.
+	 * Returns the fingerprint of the placement of a node's keys.
 	 * @param settings the pool
 	 * @param node the node
-	 * @param weights the weight of each node by id
+	 * @param places the layout of the pool
 	 */
-	static String fingerprint(PoolSettings settings, String node, Map<String, Integer> weights) {
-		StringBuilder text = new StringBuilder(PlacementDocument.format(settings, Phase.holding(weights)));
-		new TreeMap<>(weights).forEach((id, weight) -> {
+	static String fingerprint(PoolSettings settings, String node, Layout places) {
+		StringBuilder text = new StringBuilder(
+				PlacementDocument.format(places.apply(settings), Phase.holding(places.weights())));
+		places.weights().forEach((id, weight) -> {
 			if (weight > 0) {
 				text.append(id).append('=').append(weight).append('\n');
 			}
@@ -127,14 +157,14 @@ final class PoolFactory {
 		}
 	}
 
-	/** Makes the nodes of a pool; none is left open if one cannot be made. */
+	/** Creates the nodes of a pool. If one fails, all of them are closed. */
 	List<PoolNode> nodes(PoolSettings settings, @Nullable ConnectionGuard guard) {
 		return nodes(settings, settings.nodes(), 0, guard);
 	}
 
 	/**
-	 * Makes some nodes of a pool; none is left open if one cannot be made.
-	 * @param position the position of the first
+	 * Creates some nodes of a pool. If one fails, all of them are closed.
+	 * @param position the position of the first node
 	 */
 	List<PoolNode> nodes(PoolSettings settings, List<NodeSettings> wanted, int position,
 			@Nullable ConnectionGuard guard) {
@@ -161,8 +191,8 @@ final class PoolFactory {
 		return IntStream.range(0, node.readFrom().size()).mapToObj(node::copy).toList();
 	}
 
-	private NodeHealth health(PoolSettings settings) {
-		return new NodeHealth(settings.health(), settings.timeout().toNanos(), this.clock);
+	private NodeBulkhead health(PoolSettings settings) {
+		return new NodeBulkhead(settings.health(), settings.timeout().toNanos(), this.clock);
 	}
 
 	private NodeStorage storage(PoolSettings settings, NodeSettings node, @Nullable ConnectionGuard guard) {

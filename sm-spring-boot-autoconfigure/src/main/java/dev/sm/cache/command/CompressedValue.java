@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -6,22 +6,24 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
+import dev.sm.cache.CacheCodecException;
+
 /**
- * Values that are stored compressed: four bytes that mark them, their length, and what
- * DEFLATE (RFC 1951) makes of them. A value that begins like that by itself is marked
- * too, so that whoever reads need not know whether the writer compresses.
+ * Format of compressed values: four marker bytes, the length, and DEFLATE data (RFC
+ * 1951). A plain value that starts with the marker is marked too, so readers need not
+ * know the writer's settings.
  */
 final class CompressedValue {
 
-	/** The longest value that is compressed, and that is made of what was. */
+	/** The maximum length of a value before compression and after decompression. */
 	static final int MAX_BYTES = 64 * 1024 * 1024;
 
-	/** No text begins with it. */
+	/** No UTF-8 text starts with these bytes. */
 	private static final byte[] MARK = { 0, (byte) 0xff, 's', 'z' };
 
 	private static final int HEADER = MARK.length + Integer.BYTES;
 
-	/** DEFLATE makes no more of a byte. */
+	/** The maximum compression ratio of DEFLATE. */
 	private static final int MAX_RATIO = 1032;
 
 	private CompressedValue() {
@@ -31,7 +33,10 @@ final class CompressedValue {
 		return stored.length >= MARK.length && Arrays.equals(stored, 0, MARK.length, MARK, 0, MARK.length);
 	}
 
-	/** What is stored of a value: itself, if it would not be shorter otherwise. */
+	/**
+	 * Returns the bytes to store: compressed if that is shorter, otherwise the value
+	 * itself.
+	 */
 	static byte[] compress(byte[] value) {
 		if (value.length > MAX_BYTES) {
 			return value;
@@ -62,8 +67,8 @@ final class CompressedValue {
 	}
 
 	/**
-	 * The value of what is stored.
-	 * @throws CacheCodecException if it is marked and cannot have been made of a value
+	 * Returns the value of stored bytes.
+	 * @throws CacheCodecException if they are marked as compressed and are invalid
 	 */
 	static byte[] value(byte[] stored) {
 		if (!marked(stored)) {
@@ -71,7 +76,7 @@ final class CompressedValue {
 		}
 		int length = (stored.length >= HEADER) ? ByteBuffer.wrap(stored, MARK.length, Integer.BYTES).getInt() : -1;
 		if (length < 0 || length > MAX_BYTES || length > (long) MAX_RATIO * (stored.length - HEADER + 1)) {
-			throw broken("it says that it has " + length + " bytes");
+			throw broken("its header specifies " + length + " bytes");
 		}
 		Inflater inflater = new Inflater(true);
 		try {
@@ -83,7 +88,7 @@ final class CompressedValue {
 			}
 			boolean ended = inflater.finished() || (inflater.inflate(new byte[1]) == 0 && inflater.finished());
 			if (read != length || !ended || inflater.getRemaining() > 0) {
-				throw broken("it does not have the " + length + " bytes that it says");
+				throw broken("it does not have the specified " + length + " bytes");
 			}
 			return value;
 		}

@@ -1,21 +1,22 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.cache.node.PoolNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one operation that are placed on one node.
+ * Group of an operation's keys that are placed on the same node.
  *
  * @param node the node
- * @param placed what is placed of the only key, if that may be at two places; else
- * {@code null}
- * @param keys the user's keys
+ * @param placed the stored form of the only key, if that key may be on two nodes;
+ * otherwise {@code null}
+ * @param keys the application's keys
  * @param stored the same keys as the node stores them
- * @param positions where these keys stand among all keys of the operation
+ * @param positions the positions of these keys among all keys of the operation
  */
-record KeyGroup(PoolNode node, byte @Nullable [] placed, List<String> keys, List<byte[]> stored,
+public record KeyGroup(PoolNode node, byte @Nullable [] placed, List<String> keys, List<byte[]> stored,
 		List<Integer> positions) {
 
 	KeyGroup(PoolNode node, byte @Nullable [] placed, int size) {

@@ -1,22 +1,24 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
+import dev.sm.cache.CacheCodecException;
+import dev.sm.cache.PartialResultException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one result of several nodes' answers, or one exception that carries what there
- * is.
+ * Utility that merges the responses of several nodes into one result, or into one
+ * exception with the partial result.
  */
 final class MultiAnswers {
 
 	private MultiAnswers() {
 	}
 
-	/** The values in the order in which they were asked for. */
+	/** Returns the values in the order of the requested keys. */
 	static <T> Map<String, T> values(String pool, List<String> asked, List<NodeAnswer<List<byte @Nullable []>>> answers,
 			BiFunction<String, byte[], T> decode) {
 		@Nullable Object[] found = new Object[asked.size()];
@@ -60,7 +62,7 @@ final class MultiAnswers {
 	}
 
 	/**
-	 * Demands that no node failed.
+	 * Checks that no node failed.
 	 * @throws PartialResultException if one did
 	 */
 	static void check(String verb, String pool, List<? extends NodeAnswer<?>> answers) {

@@ -1,46 +1,48 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
+import dev.sm.cache.KeyText;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.Topology;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command on each node that some of the keys are placed on.
+ * Request for several keys, with one command for each node that holds some of them.
  *
- * @param <R> the type of a node's answer
+ * @param <R> the type of a node's response
  * @param <T> the type of the result
- * @param verb what the user asked for
- * @param keys the user's keys
+ * @param verb the operation
+ * @param keys the application's keys
  * @param stored the same keys as nodes store them
- * @param placed what is placed of each
- * @param command what a node is asked of its keys
- * @param fence the ownership that nodes are to be told of first, or {@code null}
- * @param merge makes the result of all nodes' answers
+ * @param command creates the command for a group of keys
+ * @param fence the ownership whose epoch the nodes must know first, or {@code null}
+ * @param merge merges the responses of all nodes into the result
  */
-record MultiRequest<R, T>(String verb, List<String> keys, List<byte[]> stored, Function<byte[], byte[]> placed,
+public record MultiRequest<R, T>(String verb, List<String> keys, List<byte[]> stored,
 		Function<KeyGroup, NodeCommand<R>> command, @Nullable Fence fence, Function<List<NodeAnswer<R>>, T> merge) {
 
 	/**
-	 * The keys of each node, in the order of their first key. A key that may be at two
-	 * places is on its own. All commands are made before the first is sent, since one of
-	 * them may be refused.
-	 * @param topology where keys are
-	 * @param alone whether each key is on its own
+	 * Groups the keys by node, in the order of their first key. A key that may be on two
+	 * nodes gets a group of its own. All commands are created before the first is sent,
+	 * because one of them may be invalid.
+	 * @param topology the topology
+	 * @param alone whether each key gets a group of its own
 	 * @param together whether all keys are on every node
 	 */
-	List<Part<R>> parts(Topology topology, boolean alone, boolean together) {
+	public List<Part<R>> parts(Topology topology, boolean alone, boolean together) {
 		@Nullable KeyGroup[] byNode = new KeyGroup[topology.nodes().size()];
 		List<KeyGroup> groups = new ArrayList<>(byNode.length);
 		for (int i = 0; i < this.keys.size(); i++) {
-			byte[] place = this.placed.apply(this.stored.get(i));
-			PoolNode node = (together && !groups.isEmpty()) ? groups.get(0).node() : topology.owner(place);
+			byte[] key = this.stored.get(i);
+			PoolNode node = (together && !groups.isEmpty()) ? groups.get(0).node() : topology.owner(key);
 			KeyGroup group = byNode[node.position()];
-			if (alone || topology.destination(place, node) != null) {
-				group = new KeyGroup(node, place, 1);
+			if (alone || topology.destination(key, node) != null) {
+				group = new KeyGroup(node, key, 1);
 				groups.add(group);
 			}
 			else if (group == null) {
@@ -48,28 +50,28 @@ record MultiRequest<R, T>(String verb, List<String> keys, List<byte[]> stored, F
 				byNode[node.position()] = group;
 				groups.add(group);
 			}
-			group.add(this.keys.get(i), this.stored.get(i), i);
+			group.add(this.keys.get(i), key, i);
 		}
 		List<Part<R>> parts = new ArrayList<>(groups.size());
 		groups.forEach((group) -> parts.add(new Part<>(group, this.command.apply(group))));
 		return parts;
 	}
 
-	/** For messages. */
-	String what(KeyGroup group) {
+	/** Describes a group for messages. */
+	public String what(KeyGroup group) {
 		int size = group.keys().size();
-		String first = "key '" + PoolKeys.shown(group.keys().get(0)) + "'";
+		String first = "key '" + KeyText.abbreviate(group.keys().get(0)) + "'";
 		return this.verb + " of " + ((size == 1) ? first : size + " keys, the first being " + first + ",");
 	}
 
 	/**
-	 * What one node is asked.
+	 * Part of a request that is sent to one node.
 	 *
-	 * @param <R> the type of its answer
+	 * @param <R> the type of its response
 	 * @param group the keys
 	 * @param command the command
 	 */
-	record Part<R>(KeyGroup group, NodeCommand<R> command) {
+	public record Part<R>(KeyGroup group, NodeCommand<R> command) {
 
 	}
 

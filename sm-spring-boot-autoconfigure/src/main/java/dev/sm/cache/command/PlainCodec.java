@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
@@ -7,10 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Function;
 
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.CacheCodecException;
+
 /**
- * What can be stored without a codec bean and without Jackson: numbers and booleans.
+ * Codec for numbers and booleans, used if there is neither a codec bean nor Jackson.
  */
-final class PlainCodec implements CacheCodec {
+public final class PlainCodec implements CacheCodec {
 
 	private static final Map<Type, Function<String, Object>> READERS = Map.ofEntries(
 			Map.entry(Long.class, Long::valueOf), Map.entry(long.class, Long::valueOf),
@@ -52,9 +55,8 @@ final class PlainCodec implements CacheCodec {
 	}
 
 	private static CacheCodecException unknown(Type type) {
-		return new CacheCodecException(
-				"values of type " + type.getTypeName()
-						+ " need a CacheCodec bean, or Jackson (tools.jackson.core:jackson-databind) on the class path",
+		return new CacheCodecException("values of type " + type.getTypeName()
+				+ " need Jackson: add org.springframework.boot:spring-boot-starter-jackson to the dependencies, or a CacheCodec bean",
 				null);
 	}
 

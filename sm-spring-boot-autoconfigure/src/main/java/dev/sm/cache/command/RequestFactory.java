@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -10,6 +10,9 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.KeyEncoder;
+import dev.sm.cache.topology.Topology;
 import dev.sm.storage.Fence;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
@@ -18,16 +21,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Makes requests of what the user asks: checks the arguments, encodes, and places the
- * keys.
+ * Factory of requests: validates arguments, encodes values, and places keys.
  */
-final class Requests {
+public final class RequestFactory {
 
 	private static final Duration MAX_TTL = Duration.ofDays(36_500);
 
-	private final PoolKeys keys;
+	private final KeyEncoder keys;
 
-	private final PoolValues values;
+	private final ValueSerializer values;
 
 	private final Supplier<Topology> topology;
 
@@ -39,12 +41,12 @@ final class Requests {
 
 	private final @Nullable String rule;
 
-	Requests(String pool, PoolKeys keys, PoolValues values, Supplier<Topology> topology, @Nullable Duration defaultTtl,
-			@Nullable Fence fence) {
-		this(pool, keys, values, topology, defaultTtl, fence, null);
+	public RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, Supplier<Topology> topology,
+			@Nullable Duration defaultTtl) {
+		this(pool, keys, values, topology, defaultTtl, null, null);
 	}
 
-	private Requests(String pool, PoolKeys keys, PoolValues values, Supplier<Topology> topology,
+	private RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, Supplier<Topology> topology,
 			@Nullable Duration defaultTtl, @Nullable Fence fence, @Nullable String rule) {
 		this.rule = rule;
 		this.pool = pool;
@@ -55,88 +57,90 @@ final class Requests {
 		this.fence = fence;
 	}
 
-	Requests fencedBy(Fence fence) {
-		return new Requests(this.pool, this.keys, this.values, this.topology, this.defaultTtl, fence, this.rule);
+	public RequestFactory fencedBy(Fence fence) {
+		return new RequestFactory(this.pool, this.keys, this.values, this.topology, this.defaultTtl, fence, this.rule);
 	}
 
-	/** Requests whose failures tell by which rule their key has come to this pool. */
-	Requests by(String rule) {
-		return new Requests(this.pool, this.keys, this.values, this.topology, this.defaultTtl, this.fence, rule);
+	/**
+	 * Returns a factory of requests whose errors name the rule that selected this pool.
+	 */
+	public RequestFactory by(String rule) {
+		return new RequestFactory(this.pool, this.keys, this.values, this.topology, this.defaultTtl, this.fence, rule);
 	}
 
-	@Nullable String rule() {
+	public @Nullable String rule() {
 		return this.rule;
 	}
 
-	@Nullable Fence fence() {
+	public @Nullable Fence fence() {
 		return this.fence;
 	}
 
-	<T> Request<List<byte @Nullable []>, @Nullable T> get(String key, Type type) {
+	public <T> Request<List<byte @Nullable []>, @Nullable T> get(String key, Type type) {
 		checkType(type);
 		return getRaw(key, (bytes) -> this.values.decode(key, bytes, type));
 	}
 
-	/** Reads a value; {@code decode} is not asked for an absent one. */
-	<T> Request<List<byte @Nullable []>, @Nullable T> getRaw(String key, Function<byte[], T> decode) {
-		byte[] stored = this.keys.stored(key);
+	/** Reads a value; {@code decode} is not called for an absent one. */
+	public <T> Request<List<byte @Nullable []>, @Nullable T> getRaw(String key, Function<byte[], T> decode) {
+		byte[] stored = this.keys.encode(key);
 		return request("get", key, stored, NodeCommand.Get.of(stored), (answer) -> {
 			byte[] bytes = answer.get(0);
 			return (bytes != null) ? decode.apply(bytes) : null;
 		});
 	}
 
-	Request<Boolean, @Nullable Void> set(String key, Object value) {
+	public Request<Boolean, @Nullable Void> set(String key, Object value) {
 		return put(key, value, this.defaultTtl);
 	}
 
-	Request<Boolean, @Nullable Void> set(String key, Object value, Duration ttl) {
+	public Request<Boolean, @Nullable Void> set(String key, Object value, Duration ttl) {
 		return put(key, value, checkedTtl(ttl));
 	}
 
 	private Request<Boolean, @Nullable Void> put(String key, Object value, @Nullable Duration ttl) {
-		byte[] stored = this.keys.stored(key);
+		byte[] stored = this.keys.encode(key);
 		KeyValue entry = new KeyValue(stored, this.values.encode(key, value));
 		return request("set", key, stored, new NodeCommand.Put(List.of(entry), ttl, this.fence), (answer) -> null);
 	}
 
-	Request<Boolean, Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
+	public Request<Boolean, Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
 		return setIfAbsentRaw(key, this.values.encode(key, value), ttl);
 	}
 
 	Request<Boolean, Boolean> setIfAbsentRaw(String key, byte[] value, @Nullable Duration ttl) {
-		byte[] stored = this.keys.stored(key);
+		byte[] stored = this.keys.encode(key);
 		KeyValue entry = new KeyValue(stored, value);
 		return request("setIfAbsent", key, stored, new NodeCommand.PutIfAbsent(entry, ttl(ttl), this.fence),
 				Function.identity());
 	}
 
-	Request<Long, Boolean> delete(String key) {
-		byte[] stored = this.keys.stored(key);
+	public Request<Long, Boolean> delete(String key) {
+		byte[] stored = this.keys.encode(key);
 		return request("delete", key, stored, new NodeCommand.Delete(List.of(stored), this.fence),
 				(existed) -> existed > 0);
 	}
 
-	Request<Long, Long> increment(String key, long delta) {
-		byte[] stored = this.keys.stored(key);
+	public Request<Long, Long> increment(String key, long delta) {
+		byte[] stored = this.keys.encode(key);
 		return request("increment", key, stored, new NodeCommand.Increment(stored, delta, this.defaultTtl, this.fence),
 				Function.identity());
 	}
 
-	Request<Boolean, Boolean> expire(String key, Duration ttl) {
-		byte[] stored = this.keys.stored(key);
+	public Request<Boolean, Boolean> expire(String key, Duration ttl) {
+		byte[] stored = this.keys.encode(key);
 		return request("expire", key, stored, new NodeCommand.Expire(stored, checkedTtl(ttl), this.fence),
 				Function.identity());
 	}
 
-	<T> MultiRequest<List<byte @Nullable []>, Map<String, T>> multiGet(Collection<String> asked, Type type) {
+	public <T> MultiRequest<List<byte @Nullable []>, Map<String, T>> multiGet(Collection<String> asked, Type type) {
 		checkType(type);
-		List<String> all = checked(asked, "keys");
+		List<String> all = checkedKeys(asked);
 		return multi("multiGet", all, (group) -> new NodeCommand.Get(group.stored()), (answers) -> MultiAnswers
 			.values(this.pool, all, answers, (key, bytes) -> this.values.<T>decode(key, bytes, type)));
 	}
 
-	MultiRequest<Boolean, @Nullable Void> multiSet(Map<String, ?> entries, @Nullable Duration ttl) {
+	public MultiRequest<Boolean, @Nullable Void> multiSet(Map<String, ?> entries, @Nullable Duration ttl) {
 		if (entries == null) {
 			throw new IllegalArgumentException("'values' must not be null");
 		}
@@ -150,44 +154,44 @@ final class Requests {
 				});
 	}
 
-	MultiRequest<Long, Long> multiDelete(Collection<String> asked) {
-		return multi("multiDelete", new ArrayList<>(new LinkedHashSet<>(checked(asked, "keys"))),
+	public MultiRequest<Long, Long> multiDelete(Collection<String> asked) {
+		return multi("multiDelete", new ArrayList<>(new LinkedHashSet<>(checkedKeys(asked))),
 				(group) -> new NodeCommand.Delete(group.stored(), this.fence), (answers) -> {
 					MultiAnswers.check("multiDelete", this.pool, answers);
 					return MultiAnswers.sum(answers);
 				});
 	}
 
-	byte[] stored(String key) {
-		return this.keys.stored(key);
+	public byte[] stored(String key) {
+		return this.keys.encode(key);
 	}
 
-	PoolNode owner(byte[] stored) {
-		return this.topology.get().owner(this.keys.placed(stored));
+	public PoolNode owner(byte[] stored) {
+		return this.topology.get().owner(stored);
 	}
 
-	byte[] encode(String key, Object value) {
-		return this.values.encode(key, value);
+	public byte[] encode(String key, Object value, Type type) {
+		return this.values.encode(key, value, type);
 	}
 
-	<T> T decode(String key, byte[] bytes, Type type) {
+	public <T> T decode(String key, byte[] bytes, Type type) {
 		return this.values.decode(key, bytes, type);
 	}
 
-	static void checkType(@Nullable Type type) {
+	public static void checkType(@Nullable Type type) {
 		if (type == null) {
 			throw new IllegalArgumentException("'type' must not be null");
 		}
 	}
 
-	static Type typeOf(@Nullable ParameterizedTypeReference<?> type) {
+	public static Type typeOf(@Nullable ParameterizedTypeReference<?> type) {
 		if (type == null) {
 			throw new IllegalArgumentException("'type' must not be null");
 		}
 		return type.getType();
 	}
 
-	static Duration checkedTtl(@Nullable Duration ttl) {
+	public static Duration checkedTtl(@Nullable Duration ttl) {
 		if (ttl == null) {
 			throw new IllegalArgumentException("'ttl' must not be null");
 		}
@@ -202,16 +206,16 @@ final class Requests {
 		return (ttl != null) ? checkedTtl(ttl) : this.defaultTtl;
 	}
 
-	<R, T> Request<R, T> request(String verb, String key, byte[] stored, NodeCommand<R> command,
+	public <R, T> Request<R, T> request(String verb, String key, byte[] stored, NodeCommand<R> command,
 			Function<R, T> answer) {
-		return new Request<>(verb, key, this.keys.placed(stored), null, command, this.fence, answer, this.rule);
+		return new Request<>(verb, key, stored, null, command, this.fence, answer, this.rule);
 	}
 
 	private <R, T> MultiRequest<R, T> multi(String verb, List<String> all, Function<KeyGroup, NodeCommand<R>> command,
 			Function<List<NodeAnswer<R>>, T> merge) {
 		List<byte[]> stored = new ArrayList<>(all.size());
-		all.forEach((key) -> stored.add(this.keys.stored(key)));
-		return new MultiRequest<>(verb, all, stored, this.keys::placed, command, this.fence, merge);
+		all.forEach((key) -> stored.add(this.keys.encode(key)));
+		return new MultiRequest<>(verb, all, stored, command, this.fence, merge);
 	}
 
 	private static List<KeyValue> entries(KeyGroup group, List<byte[]> values) {
@@ -222,9 +226,9 @@ final class Requests {
 		return entries;
 	}
 
-	private static List<String> checked(@Nullable Collection<String> keys, String name) {
+	public static List<String> checkedKeys(@Nullable Collection<String> keys) {
 		if (keys == null) {
-			throw new IllegalArgumentException("'" + name + "' must not be null");
+			throw new IllegalArgumentException("'keys' must not be null");
 		}
 		return new ArrayList<>(keys);
 	}

@@ -1,52 +1,88 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.CacheCodecException;
+import dev.sm.cache.KeyText;
+import dev.sm.cache.ValueSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 
 /**
- * Values and their bytes: {@code byte[]} and {@code String} as they are, whole numbers as
- * decimal digits (so that a node can add to them, whatever the codec), everything else by
- * the codec.
+ * Serializer of values. {@code byte[]} and {@code String} are stored as they are, and
+ * whole numbers as decimal digits, so that a node can add to them. The codec encodes all
+ * other types.
  */
-final class PoolValues {
+public final class ValueSerializer {
 
 	private final CacheCodec codec;
 
 	private final ValueSettings settings;
 
-	PoolValues(CacheCodec codec) {
+	public ValueSerializer(CacheCodec codec) {
 		this(codec, ValueSettings.DEFAULT);
 	}
 
-	PoolValues(CacheCodec codec, ValueSettings settings) {
+	public ValueSerializer(CacheCodec codec, ValueSettings settings) {
 		this.codec = codec;
 		this.settings = settings;
 	}
 
 	/**
-	 * The bytes to store.
-	 * @throws InvalidDataAccessApiUsageException if they are too many
+	 * Returns the bytes to store.
+	 * @throws InvalidDataAccessApiUsageException if the value is too large
 	 */
 	byte[] encode(String key, @Nullable Object value) {
-		byte[] plain = plain(key, value);
+		return stored(key, plain(key, value, null));
+	}
+
+	/**
+	 * Returns the bytes to store for a value that will be decoded as a given type.
+	 * @throws CacheCodecException if it would change when it is decoded
+	 */
+	byte[] encode(String key, @Nullable Object value, Type type) {
+		byte[] plain = plain(key, value, type);
+		if (value != null && value.getClass() != type && isPlain(value) && !comesBack(key, value, plain, type)) {
+			throw new CacheCodecException(
+					"the value of key '" + KeyText.abbreviate(key) + "' is a " + value.getClass().getTypeName()
+							+ " and cannot be read again as " + type.getTypeName() + ": request the stored type",
+					null);
+		}
+		return stored(key, plain);
+	}
+
+	private byte[] stored(String key, byte[] plain) {
 		Integer above = this.settings.compressAbove();
 		boolean compress = (above != null && plain.length > above) || CompressedValue.marked(plain);
 		byte[] stored = compress ? CompressedValue.compress(plain) : plain;
 		Integer most = this.settings.maxBytes();
 		if (most != null && stored.length > most) {
-			throw new InvalidDataAccessApiUsageException("the value of key '" + PoolKeys.shown(key) + "' has "
+			throw new InvalidDataAccessApiUsageException("the value of key '" + KeyText.abbreviate(key) + "' has "
 					+ stored.length + " bytes as it is stored; the pool's 'values.max-size' is " + most);
 		}
 		return stored;
 	}
 
-	private byte[] plain(String key, @Nullable Object value) {
+	private boolean comesBack(String key, Object value, byte[] plain, Type type) {
+		try {
+			return Objects.deepEquals(value, decode(key, plain, type));
+		}
+		catch (CacheCodecException ex) {
+			return false;
+		}
+	}
+
+	private static boolean isPlain(Object value) {
+		return value instanceof String || value instanceof byte[] || value instanceof Long || value instanceof Integer;
+	}
+
+	private byte[] plain(String key, @Nullable Object value, @Nullable Type type) {
 		if (value == null) {
-			throw new IllegalArgumentException("the value of key '" + PoolKeys.shown(key) + "' must not be null");
+			throw new IllegalArgumentException("the value of key '" + KeyText.abbreviate(key) + "' must not be null");
 		}
 		if (value instanceof String text) {
 			return text.getBytes(StandardCharsets.UTF_8);
@@ -58,10 +94,10 @@ final class PoolValues {
 			return value.toString().getBytes(StandardCharsets.UTF_8);
 		}
 		try {
-			return this.codec.encode(value);
+			return (type != null) ? this.codec.encode(value, type) : this.codec.encode(value);
 		}
 		catch (RuntimeException ex) {
-			throw failed("the value of key '" + PoolKeys.shown(key) + "' cannot be encoded", ex);
+			throw failed("the value of key '" + KeyText.abbreviate(key) + "' cannot be encoded", ex);
 		}
 	}
 
@@ -72,7 +108,7 @@ final class PoolValues {
 		catch (CacheCodecException ex) {
 			String message = String.valueOf(ex.getMessage());
 			throw message.startsWith("the value of key") ? ex
-					: failed("the value of key '" + PoolKeys.shown(key) + "' cannot be read", ex);
+					: failed("the value of key '" + KeyText.abbreviate(key) + "' cannot be read", ex);
 		}
 	}
 
@@ -94,17 +130,18 @@ final class PoolValues {
 			value = this.codec.decode(bytes, type);
 		}
 		catch (RuntimeException ex) {
-			throw failed("the value of key '" + PoolKeys.shown(key) + "' cannot be read as " + type.getTypeName(), ex);
+			throw failed("the value of key '" + KeyText.abbreviate(key) + "' cannot be read as " + type.getTypeName(),
+					ex);
 		}
 		if (value == null) {
-			throw new CacheCodecException("the value of key '" + PoolKeys.shown(key) + "' cannot be read as "
-					+ type.getTypeName() + ": it stands for null", null);
+			throw new CacheCodecException("the value of key '" + KeyText.abbreviate(key) + "' cannot be read as "
+					+ type.getTypeName() + ": it decodes to null", null);
 		}
 		return value;
 	}
 
 	private static CacheCodecException failed(String message, RuntimeException cause) {
-		// another library's message may quote the value: it is neither told nor kept
+		// another library's message may quote the value, so it is dropped
 		String reason = (cause instanceof CacheCodecException) ? cause.getMessage() : cause.getClass().getName();
 		return new CacheCodecException(message + ": " + reason, null);
 	}
@@ -119,7 +156,7 @@ final class PoolValues {
 			return isLong ? (Object) Long.valueOf(digits) : (Object) Integer.valueOf(digits);
 		}
 		catch (NumberFormatException ex) {
-			// not digits: the codec may know better
+			// not digits: the codec may support it
 			return null;
 		}
 	}

@@ -9,23 +9,23 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Stores values as JSON. Whole numbers become decimal digits. Thread-safe.
+ * Codec that stores values as JSON. Whole numbers become decimal digits. Thread-safe.
  */
 public final class JsonCacheCodec implements CacheCodec {
 
 	private final JsonMapper mapper;
 
 	public JsonCacheCodec(JsonMapper mapper) {
-		this.mapper = mapper;
+		this.mapper = Lossless.dates(mapper).build();
 	}
 
 	/**
-	 * A codec whose values tell their types, so that they can be decoded as
-	 * {@code Object}. It makes objects only of types that it trusts, since whoever can
-	 * write to a node chooses what is read: values and collections of the JDK, enums, and
-	 * the types of some packages.
+	 * Returns a codec that stores type names, so that values can be decoded as {@code
+	 * Object}. It only creates objects of trusted types, because anyone who can write to
+	 * a node chooses the types: values and collections of the JDK, enums, and the types
+	 * of some packages.
 	 * @param mapper the mapper to start from
-	 * @param trusted the packages, with all below them
+	 * @param trusted the trusted packages, including their subpackages
 	 * @return the codec
 	 */
 	public static CacheCodec typed(JsonMapper mapper, Collection<String> trusted) {
@@ -41,6 +41,18 @@ public final class JsonCacheCodec implements CacheCodec {
 			throw new CacheCodecException("a value of type " + value.getClass().getName()
 					+ " cannot be written as JSON (" + ex.getClass().getSimpleName() + ")", null);
 		}
+	}
+
+	@Override
+	public byte[] encode(Object value, Type type) {
+		byte[] bytes = encode(value);
+		String changed = SameValue.difference(value, decode(bytes, type));
+		if (changed != null) {
+			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
+					+ " changes when it is read as " + type.getTypeName() + ": Jackson changes or omits " + changed
+					+ ((type == Object.class) ? "; request the stored type" : ""), null);
+		}
+		return bytes;
 	}
 
 	@Override

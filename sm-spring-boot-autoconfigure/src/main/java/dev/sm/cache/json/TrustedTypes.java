@@ -1,5 +1,8 @@
 package dev.sm.cache.json;
 
+import java.net.URI;
+import java.sql.Time;
+import java.sql.Timestamp;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Currency;
@@ -19,13 +22,16 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.jsontype.PolymorphicTypeValidator;
 
 /**
- * The types of which objects are made because stored bytes say so.
+ * Validator that only allows trusted types to be created from stored type names.
  */
 final class TrustedTypes extends PolymorphicTypeValidator {
 
 	private static final Set<Class<?>> VALUES = Set.of(UUID.class, Date.class, Locale.class, Currency.class,
 			Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class, BitSet.class, String.class,
-			Boolean.class, Character.class, Object.class);
+			Boolean.class, Character.class, Object.class, URI.class, Timestamp.class, java.sql.Date.class, Time.class);
+
+	private static final Set<String> OF_SPRING = Set.of("org.springframework.data.domain.PageImpl",
+			"org.springframework.util.LinkedCaseInsensitiveMap");
 
 	private static final Set<String> COLLECTIONS = Set.of("java.util", "java.util.concurrent");
 
@@ -52,12 +58,13 @@ final class TrustedTypes extends PolymorphicTypeValidator {
 		return trusted(type.getRawClass()) ? Validity.ALLOWED : Validity.DENIED;
 	}
 
-	private boolean trusted(Class<?> type) {
+	boolean trusted(Class<?> type) {
 		if (type.isArray()) {
 			return trusted(type.getComponentType());
 		}
 		String name = type.getPackageName();
-		if (type.isPrimitive() || VALUES.contains(type) || PACKAGES.contains(name)) {
+		if (type.isPrimitive() || VALUES.contains(type) || PACKAGES.contains(name)
+				|| OF_SPRING.contains(type.getName())) {
 			return true;
 		}
 		if (name.equals("java.lang")) {

@@ -1,5 +1,5 @@
 /**
- * The default codec: JSON.
+ * Default codec, which stores values as JSON.
  */
 @NullMarked
 package dev.sm.cache.json;

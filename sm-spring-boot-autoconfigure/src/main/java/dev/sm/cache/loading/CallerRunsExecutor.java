@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -9,9 +9,10 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks on the thread that waits for their result. For one wait.
+ * Executor that runs tasks on the thread that waits for their result. It is used for a
+ * single wait.
  */
-final class CallerThread implements Executor {
+final class CallerRunsExecutor implements Executor {
 
 	private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
@@ -20,12 +21,12 @@ final class CallerThread implements Executor {
 	@Override
 	public synchronized void execute(Runnable task) {
 		if (this.closed) {
-			throw new RejectedExecutionException("the thread that was to run it does not wait any more");
+			throw new RejectedExecutionException("the calling thread no longer waits for it");
 		}
 		this.tasks.add(task);
 	}
 
-	/** Waits, and runs whatever is to be run meanwhile. */
+	/** Waits for the result, and runs submitted tasks in the meantime. */
 	<T extends @Nullable Object> T await(CompletableFuture<T> result) throws ExecutionException, InterruptedException {
 		result.whenComplete((value, failure) -> this.tasks.add(() -> {
 		}));
@@ -40,7 +41,7 @@ final class CallerThread implements Executor {
 		}
 	}
 
-	/** What was accepted is run, so that nobody waits for it in vain. */
+	/** Accepted tasks still run, so that no caller waits in vain. */
 	private void close() {
 		synchronized (this) {
 			this.closed = true;

@@ -1,16 +1,17 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
+import dev.sm.concurrent.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load of an absent key by one instance, for all of them. Whoever puts its token under
- * the key's lease loads, and writes what it has loaded if the key is still absent. The
- * others look for the value again and again. The lease ends by itself after the pool's
- * load deadline, so that a loader that died is replaced then; from that time on, by its
- * own clock, a loader that is late writes nothing any more.
+ * Load of an absent key by only one of all instances. The instance that acquires the
+ * lease of the key loads the value, and writes it if the key is still absent. The others
+ * poll for the value. The lease expires after the pool's load deadline, so that another
+ * instance can take over from a dead one. After that time, by its own clock, a late
+ * loader no longer writes its value.
  * <p>
  * Completes with the encoded value, or {@code null} if there is none.
  */
@@ -32,9 +33,9 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 
 	/**
 	 * Creates a load.
-	 * @param steps its steps
-	 * @param deadline when to give up waiting for another instance
-	 * @param loading told until when this instance may load, once it may
+	 * @param steps the steps of the load
+	 * @param deadline when to stop waiting for another instance
+	 * @param loading receives the end of the lease, once this instance has acquired it
 	 */
 	LeasedLoad(LoadSteps steps, long deadline, LongConsumer loading) {
 		this.steps = steps;
@@ -44,7 +45,7 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 		this.pause = Math.min(FIRST_PAUSE, this.maxPause);
 	}
 
-	/** Begins; the key was absent just now. */
+	/** Starts the load of a key that was just absent. */
 	LeasedLoad start() {
 		proceed(claim());
 		return this;
@@ -53,7 +54,7 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 	private void proceed(CompletableFuture<Outcome> outcome) {
 		outcome.whenComplete((result, failure) -> {
 			if (failure != null) {
-				completeExceptionally(Failures.unwrap(failure));
+				completeExceptionally(Futures.unwrap(failure));
 			}
 			else if (result != Outcome.OTHERS) {
 				complete(result.value());
@@ -79,7 +80,7 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 					: this.steps.nothing().thenApply((nothing) -> nothing ? Outcome.NOTHING : Outcome.OTHERS));
 	}
 
-	/** Another load may have ended between the last look and the claim. */
+	/** Another load may have ended between the last read and the claim. */
 	private CompletableFuture<Outcome> loadUntil(long end) {
 		this.loading.accept(end);
 		return this.steps.read()
@@ -92,7 +93,7 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 	private CompletableFuture<Outcome> load(long end) {
 		long began = this.steps.now();
 		if (began - end >= 0) {
-			// the answers took so long that somebody else may have the lease by now
+			// the responses took so long that another instance may have the lease by now
 			return CompletableFuture.completedFuture(Outcome.OTHERS);
 		}
 		return this.steps.loader().get().thenCompose((value) -> {
@@ -113,21 +114,21 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 	}
 
 	/**
-	 * How far it came.
+	 * Outcome of an attempt.
 	 *
 	 * @param value the value, or {@code null}
 	 */
 	private record Outcome(byte @Nullable [] value) {
 
-		/** Somebody else loads. */
+		/** Another instance loads the value. */
 		private static final Outcome OTHERS = new Outcome(null);
 
-		/** There is nothing to load. */
+		/** The loader returned no value. */
 		private static final Outcome NOTHING = new Outcome(null);
 
 	}
 
-	/** No value came in time. */
+	/** Thrown when no value was loaded in time. */
 	@SuppressWarnings("serial")
 	static final class TooSlow extends RuntimeException {
 

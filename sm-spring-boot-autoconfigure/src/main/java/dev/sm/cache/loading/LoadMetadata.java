@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -7,20 +7,22 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of a loaded value, beside it on its node. It names the value by a check
- * sum, so that it says nothing of one that was written since, by whatever client; and it
- * has no time of day, which instances need not agree on: what the node says is left of
- * the value's time is what counts.
+ * Metadata of a loaded value, stored next to it on its node. It identifies the value by a
+ * checksum, so that it does not apply to a value that any client has written since. It
+ * contains no time of day, because clocks of instances may differ: the remaining TTL on
+ * the node is what counts.
  *
- * @param sum names the value
- * @param took how long the load took, in milliseconds
- * @param stale how many of the last milliseconds of the value are after its time to live
- * @param load names the load, so that two of one value can be told apart; without spaces
+ * @param sum the checksum of the value
+ * @param took the duration of the load in milliseconds
+ * @param stale the last part of the value's time on the node in which it is stale, in
+ * milliseconds
+ * @param load the id of the load, which distinguishes two loads of one value; without
+ * spaces
  */
-record LoadNote(String sum, long took, long stale, String load) {
+public record LoadMetadata(String sum, long took, long stale, String load) {
 
-	static LoadNote of(byte[] value, long tookNanos, Duration stale, String load) {
-		return new LoadNote(sum(value), Math.max(1, tookNanos / 1_000_000), stale.toMillis(), load);
+	static LoadMetadata of(byte[] value, long tookNanos, Duration stale, String load) {
+		return new LoadMetadata(sum(value), Math.max(1, tookNanos / 1_000_000), stale.toMillis(), load);
 	}
 
 	private static String sum(byte[] value) {
@@ -29,12 +31,12 @@ record LoadNote(String sum, long took, long stale, String load) {
 		return Long.toHexString(sum.getValue()) + "." + value.length;
 	}
 
-	/** Reads a note; one that cannot be read is none. */
-	static @Nullable LoadNote parse(byte @Nullable [] bytes) {
+	/** Parses metadata; returns {@code null} if it is absent or invalid. */
+	static public @Nullable LoadMetadata parse(byte @Nullable [] bytes) {
 		String[] parts = (bytes != null) ? new String(bytes, StandardCharsets.US_ASCII).split(" ", -1) : new String[0];
 		try {
 			return (parts.length == 4)
-					? new LoadNote(parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2]), parts[3]) : null;
+					? new LoadMetadata(parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2]), parts[3]) : null;
 		}
 		catch (NumberFormatException ex) {
 			return null;
@@ -46,13 +48,14 @@ record LoadNote(String sum, long took, long stale, String load) {
 	}
 
 	/**
-	 * Whether a value is to be loaded anew: after its time to live, or before, by chance.
+	 * Whether to reload a value: always after its TTL, and earlier at random.
 	 * @param value the value
-	 * @param remaining how long the node keeps it, in milliseconds; negative for ever
-	 * @param eagerness how early to load anew; 0 for not before its time to live is over
-	 * @param random evenly distributed, above 0 and at most 1
+	 * @param remaining the remaining time on the node in milliseconds; negative if it
+	 * does not expire
+	 * @param eagerness how early to reload; 0 for not before the TTL has passed
+	 * @param random a uniform random number, above 0 and at most 1
 	 */
-	boolean due(byte[] value, long remaining, double eagerness, double random) {
+	public boolean due(byte[] value, long remaining, double eagerness, double random) {
 		if (remaining < 0 || !this.sum.equals(sum(value))) {
 			return false;
 		}

@@ -1,29 +1,33 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
+import dev.sm.cache.command.Request;
+import dev.sm.cache.command.RequestFactory;
 import dev.sm.storage.KeyValue;
-import dev.sm.storage.Looked;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.ReservedKeys;
+import dev.sm.storage.ValueWithTtl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a load asks of the node of its key. A lease and a note are keys of their own, on
- * the same node: they are placed, and move in a migration, as the key that they are
- * about, each for itself.
+ * Factory of the requests that a load sends to the key's node. A lease and the metadata
+ * have keys of their own on the same node. They are placed like the key that they belong
+ * to, and each moves on its own in a migration.
  */
 final class LoadRequests {
 
 	private static final String VERB = "getOrLoad";
 
-	/** What a lease is for as long as a load that made nothing is remembered. */
+	/**
+	 * The content of a lease while it is remembered that the loader returned no value.
+	 */
 	private static final byte[] NOTHING = { '-' };
 
-	private final Requests requests;
+	private final RequestFactory requests;
 
 	private final String key;
 
@@ -37,11 +41,11 @@ final class LoadRequests {
 
 	/**
 	 * Creates requests for one load.
-	 * @param requests makes other requests
-	 * @param key the user's key
-	 * @param token names the load, without spaces; no other ever has it
+	 * @param requests creates other requests
+	 * @param key the application's key
+	 * @param token the unique id of the load, without spaces
 	 */
-	LoadRequests(Requests requests, String key, String token) {
+	LoadRequests(RequestFactory requests, String key, String token) {
 		this.requests = requests;
 		this.key = key;
 		this.stored = requests.stored(key);
@@ -62,16 +66,16 @@ final class LoadRequests {
 		return request(NodeCommand.Get.of(this.stored), (answer) -> answer.get(0));
 	}
 
-	Request<Looked, Looked> look() {
+	Request<ValueWithTtl, ValueWithTtl> look() {
 		return request(new NodeCommand.Look(this.stored), Function.identity());
 	}
 
-	Request<List<byte @Nullable []>, @Nullable LoadNote> note() {
-		return request(NodeCommand.Get.of(this.note), (answer) -> LoadNote.parse(answer.get(0)));
+	Request<List<byte @Nullable []>, @Nullable LoadMetadata> note() {
+		return request(NodeCommand.Get.of(this.note), (answer) -> LoadMetadata.parse(answer.get(0)));
 	}
 
 	Request<Boolean, Boolean> writeNote(byte[] value, long took, Duration stale, Duration ttl) {
-		LoadNote written = LoadNote.of(value, took, stale, this.token);
+		LoadMetadata written = LoadMetadata.of(value, took, stale, this.token);
 		return request(
 				new NodeCommand.Put(List.of(new KeyValue(this.note, written.format())), ttl, this.requests.fence()),
 				Function.identity());
@@ -81,13 +85,13 @@ final class LoadRequests {
 		return this.token.getBytes(StandardCharsets.UTF_8);
 	}
 
-	/** Takes the lease, if nobody has it. */
+	/** Acquires the lease if it is free. */
 	Request<Boolean, Boolean> claim(Duration ttl) {
 		return request(new NodeCommand.PutIfAbsent(new KeyValue(this.lease, holder()), ttl, this.requests.fence()),
 				Function.identity());
 	}
 
-	/** Whether it is remembered that there is nothing to load. */
+	/** Whether it is remembered that the loader returned no value. */
 	Request<List<byte @Nullable []>, Boolean> nothing() {
 		return request(NodeCommand.Get.of(this.lease), (answer) -> {
 			byte[] holder = answer.get(0);
@@ -95,13 +99,15 @@ final class LoadRequests {
 		});
 	}
 
-	/** Gives the lease back, if this load still has it. */
+	/** Releases the lease if this load still holds it. */
 	Request<Boolean, Boolean> release() {
 		return request(new NodeCommand.Replace(this.lease, holder(), null, null, this.requests.fence()),
 				Function.identity());
 	}
 
-	/** Remembers that there is nothing, if this load still has the lease. */
+	/**
+	 * Remembers that the loader returned no value, if this load still holds the lease.
+	 */
 	Request<Boolean, Boolean> remember(Duration ttl) {
 		return request(new NodeCommand.Replace(this.lease, holder(), NOTHING, ttl, this.requests.fence()),
 				Function.identity());
@@ -112,7 +118,13 @@ final class LoadRequests {
 				Function.identity());
 	}
 
-	/** Writes a value in the place of the one that was seen, or removes that. */
+	/** Removes a value that cannot be decoded, if it is still there. */
+	Request<Boolean, Boolean> remove(byte[] seen) {
+		return request(new NodeCommand.Replace(this.stored, seen, null, null, this.requests.fence()),
+				Function.identity());
+	}
+
+	/** Replaces the value that was read, or removes it if there is no new one. */
 	Request<Boolean, Boolean> replace(byte[] seen, byte @Nullable [] value, Duration ttl) {
 		return request(
 				new NodeCommand.Replace(this.stored, seen, value, (value != null) ? ttl : null, this.requests.fence()),

@@ -1,26 +1,29 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import dev.sm.storage.Looked;
+import dev.sm.cache.LoadSettings;
+import dev.sm.cache.command.Request;
+import dev.sm.cache.node.Scheduler;
+import dev.sm.storage.ValueWithTtl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of one load: what is asked of the node, and the loader.
+ * Steps of one load: requests to the node, and the call of the loader.
  *
- * @param requests what is asked of the node
- * @param sender sends it
+ * @param requests creates the requests
+ * @param sender sends them
  * @param loader runs the loader, and completes with the encoded value, or {@code null}
- * @param settings how the pool loads
- * @param ttl how long a loaded value lives
- * @param later does something later
- * @param clock tells nanoseconds
+ * @param settings the pool's settings for loading
+ * @param ttl the TTL of a loaded value
+ * @param later schedules tasks
+ * @param clock returns nanoseconds
  */
 record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFuture<byte @Nullable []>> loader,
-		LoadSettings settings, Duration ttl, Later later, LongSupplier clock) {
+		LoadSettings settings, Duration ttl, Scheduler later, LongSupplier clock) {
 
 	private static final CompletableFuture<Boolean> NO = CompletableFuture.completedFuture(false);
 
@@ -32,11 +35,11 @@ record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFutur
 		return this.sender.send(this.requests.read());
 	}
 
-	CompletableFuture<Looked> look() {
+	CompletableFuture<ValueWithTtl> look() {
 		return this.sender.send(this.requests.look());
 	}
 
-	CompletableFuture<@Nullable LoadNote> note() {
+	CompletableFuture<@Nullable LoadMetadata> note() {
 		return this.sender.send(this.requests.note());
 	}
 
@@ -53,7 +56,9 @@ record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFutur
 		return noted(value, took).thenCompose((noted) -> this.sender.send(this.requests.writeIfAbsent(value, keep())));
 	}
 
-	/** Writes a value if the one that was seen is still there, or nothing is. */
+	/**
+	 * Writes a value if the one that was read is still there, or if the key is absent.
+	 */
 	CompletableFuture<Boolean> replace(byte[] seen, byte @Nullable [] value, long took) {
 		if (value == null) {
 			return this.sender.send(this.requests.replace(seen, null, keep()));
@@ -64,7 +69,7 @@ record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFutur
 	}
 
 	/**
-	 * The note comes first: a value without one would be kept, unnoticed, until it
+	 * The metadata is written first: a value without it would not be reloaded before it
 	 * expires.
 	 */
 	private CompletableFuture<Boolean> noted(byte[] value, long took) {
@@ -78,19 +83,19 @@ record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFutur
 		return this.ttl.plus(this.settings.staleTtl());
 	}
 
-	/** Gives the lease back; if that fails it ends by itself. */
+	/** Releases the lease; if that fails, it expires. */
 	CompletableFuture<Boolean> release() {
 		return this.sender.send(this.requests.release()).exceptionally((failure) -> false);
 	}
 
-	/** Gives the lease back, and keeps in mind that there was nothing. */
+	/** Releases the lease, and remembers that the loader returned no value. */
 	CompletableFuture<Boolean> releaseEmpty() {
 		Duration negative = this.settings.negativeTtl();
 		return (negative != null) ? this.sender.send(this.requests.remember(negative)).exceptionally((failure) -> false)
 				: release();
 	}
 
-	/** Sends requests. */
+	/** Sender of requests. */
 	interface Sender {
 
 		<R, T> CompletableFuture<T> send(Request<R, T> request);

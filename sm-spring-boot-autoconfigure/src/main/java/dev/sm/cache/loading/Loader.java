@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the user's loader on an executor, and encodes what it made. For one load.
+ * Single call of the application's loader on an executor, whose result is encoded.
  *
  * @param <T> the type of the value
  */
@@ -64,7 +64,7 @@ final class Loader<T> implements Supplier<CompletableFuture<byte @Nullable []>> 
 		}
 	}
 
-	/** Whether these very bytes are what was made here. */
+	/** Whether these are the encoded bytes of the value that was loaded here. */
 	boolean made(byte @Nullable [] bytes) {
 		return bytes != null && bytes == this.encoded;
 	}
@@ -73,7 +73,7 @@ final class Loader<T> implements Supplier<CompletableFuture<byte @Nullable []>> 
 		return this.value;
 	}
 
-	/** What the loader threw, or {@code null}. */
+	/** Returns the loader's exception, or {@code null}. */
 	@Nullable Throwable failure() {
 		return this.failure;
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -8,7 +8,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-import dev.sm.storage.Looked;
+import dev.sm.cache.CacheCodecException;
+import dev.sm.cache.CacheLoadException;
+import dev.sm.cache.KeyText;
+import dev.sm.cache.command.Request;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.node.Failures;
+import dev.sm.cache.pool.CommandDispatcher;
+import dev.sm.cache.pool.InFlightLoads;
+import dev.sm.cache.pool.Load;
+import dev.sm.cache.pool.Pool;
+import dev.sm.concurrent.Futures;
+import dev.sm.storage.ValueWithTtl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,19 +28,21 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
- * Reads through: a value that is absent is loaded once, by whoever of all instances comes
- * first, and written if it is still absent then, so that a load never replaces what was
- * written meanwhile. Callers of one instance share its part in that.
+ * Read-through operation: reads a value, or loads it if it is absent. Only one of all
+ * instances loads. The loaded value never replaces one that was written in the meantime.
+ * Concurrent callers in one instance share the load.
  *
  * @param <T> the type of the value
  */
-final class Loading<T> {
+public final class ReadThroughLoad<T> {
 
-	private static final Logger logger = LoggerFactory.getLogger(Loading.class);
+	private static final int ATTEMPTS = 3;
+
+	private static final Logger logger = LoggerFactory.getLogger(ReadThroughLoad.class);
 
 	private final Pool pool;
 
-	private final Requests requests;
+	private final RequestFactory requests;
 
 	private final String key;
 
@@ -39,8 +52,9 @@ final class Loading<T> {
 
 	private final Callable<? extends @Nullable T> loader;
 
-	Loading(Pool pool, Requests requests, String key, Type type, Duration ttl, Callable<? extends @Nullable T> loader) {
-		Requests.checkType(type);
+	public ReadThroughLoad(Pool pool, RequestFactory requests, String key, Type type, Duration ttl,
+			Callable<? extends @Nullable T> loader) {
+		RequestFactory.checkType(type);
 		if (loader == null) {
 			throw new IllegalArgumentException("'loader' must not be null");
 		}
@@ -48,23 +62,38 @@ final class Loading<T> {
 		this.requests = requests;
 		this.key = key;
 		this.type = type;
-		this.ttl = Requests.checkedTtl(ttl);
+		this.ttl = RequestFactory.checkedTtl(ttl);
 		this.loader = loader;
 	}
 
-	@Nullable T await() {
-		T present = this.pool.loads().settings().notes() ? decoded(waitFor(seen()))
-				: this.pool.runner().await(this.requests.<T>get(this.key, this.type));
+	public @Nullable T await() {
+		Failures.checkMayWait(() -> Request.describe("getOrLoad", this.key, this.requests.rule()));
+		for (int attempt = 1;; attempt++) {
+			try {
+				return attempt();
+			}
+			catch (UnreadableException ex) {
+				if (attempt == ATTEMPTS) {
+					throw ex.reason();
+				}
+				this.pool.runner().await(remove(ex));
+			}
+		}
+	}
+
+	private @Nullable T attempt() {
+		T present = decoded(this.pool.loads().settings().notes() ? waitFor(seen())
+				: this.pool.runner().await(this.requests.getRaw(this.key, (bytes) -> bytes)));
 		if (present != null) {
 			return present;
 		}
-		Loads.Ticket ticket = this.pool.loads().begin(name(false), Thread.currentThread());
-		return ticket.mine() ? loadHere(ticket.load()) : join(ticket.load());
+		InFlightLoads.Ticket ticket = this.pool.loads().begin(name(false), Thread.currentThread());
+		return ticket.isLeader() ? loadHere(ticket.load()) : join(ticket.load());
 	}
 
-	/** On this thread, whose own value need not be decoded. */
+	/** Loads on this thread, which then need not decode its own value. */
 	private @Nullable T loadHere(Load load) {
-		CallerThread caller = new CallerThread();
+		CallerRunsExecutor caller = new CallerRunsExecutor();
 		Loader<T> here = loader(caller);
 		LeasedLoad leased = leased(load, here);
 		try {
@@ -77,50 +106,65 @@ final class Loading<T> {
 			throw failure;
 		}
 		catch (ExecutionException ex) {
-			if (Failures.unwrap(ex) instanceof CacheLoadException && here.failure() instanceof Error error) {
+			if (Futures.unwrap(ex) instanceof CacheLoadException && here.failure() instanceof Error error) {
 				throw error;
 			}
-			throw translated(Failures.unwrap(ex));
+			throw translated(Futures.unwrap(ex));
 		}
 	}
 
 	private @Nullable T join(Load load) {
 		if (load.ownedBy(Thread.currentThread())) {
 			throw new IllegalStateException(
-					"the loader of key '" + PoolKeys.shown(this.key) + "' must not load the same key");
+					"the loader of key '" + KeyText.abbreviate(this.key) + "' must not load the same key");
 		}
 		return decoded(this.pool.loads().await(load, name(false)));
 	}
 
-	CompletableFuture<@Nullable T> async(Executor executor) {
-		CompletableFuture<@Nullable T> result = new CompletableFuture<>();
+	/**
+	 * A value that this version of the application cannot decode is replaced by one that
+	 * it can.
+	 */
+	private Request<Boolean, Boolean> remove(UnreadableException found) {
+		String node = this.requests.owner(this.requests.stored(this.key)).id();
+		this.pool.runner().unreadable(node, found.reason());
+		return new LoadRequests(this.requests, this.key, "").remove(found.value());
+	}
+
+	public CompletableFuture<@Nullable T> async(Executor executor) {
+		return Futures.map(async(executor, 1), (value) -> value);
+	}
+
+	private CompletableFuture<@Nullable T> async(Executor executor, int attempt) {
+		return attempt(executor).exceptionallyCompose((failure) -> {
+			if (!(Futures.unwrap(failure) instanceof UnreadableException found)) {
+				return CompletableFuture.failedFuture(Futures.unwrap(failure));
+			}
+			return (attempt == ATTEMPTS) ? CompletableFuture.failedFuture(found.reason())
+					: this.pool.runner().async(remove(found)).thenCompose((removed) -> async(executor, attempt + 1));
+		});
+	}
+
+	private CompletableFuture<@Nullable T> attempt(Executor executor) {
 		CompletableFuture<byte @Nullable []> present = this.pool.loads().settings().notes() ? seen()
 				: this.pool.runner().async(this.requests.getRaw(this.key, (bytes) -> bytes));
-		present.thenCompose((value) -> {
+		return present.thenCompose((value) -> {
 			if (value != null) {
 				return CompletableFuture.completedFuture(value);
 			}
-			Loads.Ticket ticket = this.pool.loads().begin(name(false), null);
-			if (ticket.mine()) {
+			InFlightLoads.Ticket ticket = this.pool.loads().begin(name(false), null);
+			if (ticket.isLeader()) {
 				leased(ticket.load(), loader(executor));
 			}
 			return ticket.load();
-		}).thenApply(this::decoded).whenComplete((value, failure) -> {
-			if (failure != null) {
-				result.completeExceptionally(Failures.unwrap(failure));
-			}
-			else {
-				result.complete(value);
-			}
-		});
-		return result;
+		}).thenApply(this::decoded);
 	}
 
 	private LeasedLoad leased(Load load, Loader<T> here) {
 		LeasedLoad leased = new LeasedLoad(steps(here), load.deadline(), load::until);
 		leased.whenComplete((value, failure) -> {
 			if (failure != null) {
-				load.failed(translated(Failures.unwrap(failure)));
+				load.failed(translated(Futures.unwrap(failure)));
 			}
 			else {
 				load.loaded(value);
@@ -129,7 +173,7 @@ final class Loading<T> {
 		return leased.start();
 	}
 
-	/** What is there; loaded anew in the background if it is time. */
+	/** Reads the value, and reloads it in the background if it is due. */
 	private CompletableFuture<byte @Nullable []> seen() {
 		LoadSteps steps = steps(loader(this.pool.loadExecutor()));
 		return steps.look().thenCombine(steps.note(), (looked, note) -> {
@@ -141,37 +185,38 @@ final class Loading<T> {
 		});
 	}
 
-	private boolean due(Looked looked, byte[] value, LoadNote note) {
-		Loads loads = this.pool.loads();
+	private boolean due(ValueWithTtl looked, byte[] value, LoadMetadata note) {
+		InFlightLoads loads = this.pool.loads();
 		return note.due(value, looked.remaining(), loads.settings().earlyRefresh(), loads.random());
 	}
 
-	private void reload(LoadSteps steps, byte[] value, LoadNote note) {
-		Loads.Ticket ticket = this.pool.loads().begin(name(true), null);
-		if (ticket.mine()) {
-			new Reload(steps, value, note).start().whenComplete((done, failure) -> {
+	private void reload(LoadSteps steps, byte[] value, LoadMetadata note) {
+		InFlightLoads.Ticket ticket = this.pool.loads().begin(name(true), null);
+		if (ticket.isLeader()) {
+			new RefreshAhead(steps, value, note).start().whenComplete((done, failure) -> {
 				ticket.load().loaded(null);
 				if (failure != null) {
-					logger.warn("The value of key '{}' in pool '{}' could not be loaded anew: {}",
-							PoolKeys.shown(this.key), this.pool.name(), Failures.unwrap(failure).toString());
+					logger.warn("Could not reload the value of key '{}' in pool '{}': {}", KeyText.abbreviate(this.key),
+							this.pool.name(), Futures.unwrap(failure).toString());
 				}
 			});
 		}
 	}
 
 	private LoadSteps steps(Loader<T> here) {
-		PoolRunner runner = this.pool.runner();
+		CommandDispatcher runner = this.pool.runner();
 		LoadRequests own = new LoadRequests(this.requests, this.key, this.pool.loads().token());
 		return new LoadSteps(own, runner::async, here, this.pool.loads().settings(), this.ttl, runner::later,
 				runner::clock);
 	}
 
 	private Loader<T> loader(Executor executor) {
-		return new Loader<>(this.loader, (value) -> this.requests.encode(this.key, value), executor, this::failed);
+		return new Loader<>(this.loader, (value) -> this.requests.encode(this.key, value, this.type), executor,
+				this::failed);
 	}
 
-	private Loads.Key name(boolean again) {
-		return new Loads.Key(this.key, this.requests.fence(), again);
+	private InFlightLoads.Key name(boolean again) {
+		return new InFlightLoads.Key(this.key, this.requests.fence(), again);
 	}
 
 	private byte @Nullable [] waitFor(CompletableFuture<byte @Nullable []> value) {
@@ -179,7 +224,7 @@ final class Loading<T> {
 			return value.get();
 		}
 		catch (ExecutionException ex) {
-			throw translated(Failures.unwrap(ex));
+			throw translated(Futures.unwrap(ex));
 		}
 		catch (InterruptedException ex) {
 			throw interrupted();
@@ -187,12 +232,17 @@ final class Loading<T> {
 	}
 
 	private @Nullable T decoded(byte @Nullable [] value) {
-		return (value != null) ? this.requests.decode(this.key, value, this.type) : null;
+		try {
+			return (value != null) ? this.requests.decode(this.key, value, this.type) : null;
+		}
+		catch (CacheCodecException ex) {
+			throw new UnreadableException(value, ex);
+		}
 	}
 
 	private RuntimeException interrupted() {
 		Thread.currentThread().interrupt();
-		return new DataAccessResourceFailureException("the load of key '" + PoolKeys.shown(this.key) + "' in pool '"
+		return new DataAccessResourceFailureException("the load of key '" + KeyText.abbreviate(this.key) + "' in pool '"
 				+ this.pool.name() + "' was interrupted");
 	}
 
@@ -209,12 +259,12 @@ final class Loading<T> {
 		}
 		if (failure instanceof RejectedExecutionException) {
 			return new DataAccessResourceFailureException(
-					"the executor of loads refused to load key '" + PoolKeys.shown(this.key) + "'", failure);
+					"the executor rejected the load of key '" + KeyText.abbreviate(this.key) + "'", failure);
 		}
 		if (failure instanceof InterruptedException) {
 			Thread.currentThread().interrupt();
 		}
-		return new CacheLoadException("the loader of key '" + PoolKeys.shown(this.key) + "' in pool '"
+		return new CacheLoadException("the loader of key '" + KeyText.abbreviate(this.key) + "' in pool '"
 				+ this.pool.name() + "' failed: " + failure, failure);
 	}
 

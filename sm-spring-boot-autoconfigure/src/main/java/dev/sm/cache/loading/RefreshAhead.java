@@ -1,38 +1,39 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a value anew while it can still be read. Under the same lease as other loads, and
- * only if nobody else has it. What was loaded is written in the place of the value that
- * was seen, so that it never replaces a newer one. A reload that fails keeps its lease,
- * so that the next one waits for the pool's load deadline.
+ * Background reload of a value that can still be read. It uses the same lease as other
+ * loads, and only runs if the lease is free. The new value only replaces the one that was
+ * read, never a newer one. A failed reload keeps its lease, so that the next one waits
+ * for the pool's load deadline.
  */
-final class Reload {
+final class RefreshAhead {
 
 	private final LoadSteps steps;
 
 	private final byte[] seen;
 
-	private final LoadNote note;
+	private final LoadMetadata note;
 
 	/**
 	 * Creates a reload.
 	 * @param steps its steps
-	 * @param seen the value that is to be replaced
-	 * @param note what was kept of it
+	 * @param seen the value to replace
+	 * @param note its metadata
 	 */
-	Reload(LoadSteps steps, byte[] seen, LoadNote note) {
+	RefreshAhead(LoadSteps steps, byte[] seen, LoadMetadata note) {
 		this.steps = steps;
 		this.seen = seen;
 		this.note = note;
 	}
 
 	/**
-	 * Begins.
-	 * @return completes once it is over; fails if the loader or the node does
+	 * Starts the reload.
+	 * @return a future that completes when the reload has ended, and fails if the loader
+	 * or the node fails
 	 */
 	CompletableFuture<Boolean> start() {
 		long claimed = this.steps.now();
@@ -41,7 +42,7 @@ final class Reload {
 					: CompletableFuture.completedFuture(false));
 	}
 
-	/** Another reload may have ended between the look at the note and the claim. */
+	/** Another reload may have ended between the read of the metadata and the claim. */
 	private CompletableFuture<Boolean> claimed(long end) {
 		return this.steps.note().thenCompose((now) -> this.note.equals(now) ? load(end) : this.steps.release());
 	}

@@ -1,13 +1,13 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a participant has written of itself: no operation that it began in an earlier
- * phase is under way.
+ * Confirmation by a participant that none of its operations from an earlier phase is
+ * still in progress.
  *
- * @param m the number of its phase
- * @param aware whether keys may be at two places in it
+ * @param m the id of its migration
+ * @param aware whether keys may be on their old or on their new node
  * @param connections the name of its connections
  */
 record Confirmation(long m, boolean aware, String connections) {
@@ -16,7 +16,7 @@ record Confirmation(long m, boolean aware, String connections) {
 		return "sm-participant 1 " + this.m + " " + (this.aware ? "AWARE" : "PLAIN") + " " + this.connections;
 	}
 
-	/** Reads the text; one that cannot be read confirms nothing. */
+	/** Parses a confirmation; returns {@code null} if it is invalid. */
 	static @Nullable Confirmation parse(String text) {
 		String[] words = text.split(" ");
 		if (words.length != 5 || !text.startsWith("sm-participant 1 ") || !words[2].matches("[0-9]{1,16}")) {
@@ -25,9 +25,10 @@ record Confirmation(long m, boolean aware, String connections) {
 		return new Confirmation(Long.parseLong(words[2]), "AWARE".equals(words[3]), words[4]);
 	}
 
-	/** Whether it has reached a view, or is past it. */
+	/** Whether the participant has reached a view, or a later one. */
 	boolean reached(Phase.View view) {
-		return this.m > view.m() || (this.m == view.m() && (this.aware == view.aware() || !this.aware));
+		return this.m > view.migrationId()
+				|| (this.m == view.migrationId() && (this.aware == view.isMigrating() || !this.aware));
 	}
 
 }

@@ -1,67 +1,73 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.Set;
 
 import dev.sm.coordination.Transaction;
 
 /**
- * What the machine wants done that takes a pool through its migrations.
+ * Output of the state machine that executes a pool's migrations.
  */
 sealed interface ControllerAction {
 
-	/** Commit a transaction; answer with {@link ControllerEvent.Answered}. */
+	/**
+	 * Request to commit a transaction, answered with {@link ControllerEvent.Answered}.
+	 */
 	record Commit(Transaction transaction) implements ControllerAction {
 
 	}
 
 	/**
-	 * Do a job; answer with {@link ControllerEvent.Done} or
+	 * Request to run a job, answered with {@link ControllerEvent.Done} or
 	 * {@link ControllerEvent.Failed}.
 	 *
-	 * @param kind what to do
-	 * @param phase the phase that it is for
-	 * @param keep the names of connections that may stay
+	 * @param kind the kind of the job
+	 * @param phase the phase of the migration
+	 * @param keep the names of connections that must not be closed
 	 */
 	record Job(Kind kind, Phase phase, Set<String> keep) implements ControllerAction {
 
 	}
 
-	/** End the copying that is under way. */
+	/** Request to stop the copying in progress. */
 	record StopCopying() implements ControllerAction {
 
 	}
 
-	/** What is to be done. */
+	/** Kind of a job. */
 	enum Kind {
 
-		/** Let every node have a record at rest. */
+		/** Write the record of a stable pool to every node. */
 		RECORDS,
 
-		/** Remove what has been left behind. */
+		/** Remove leftovers of the last migration. */
 		SWEEP,
 
-		/** Free new places, and let records know of the migration. */
+		/**
+		 * Remove leftovers from the new nodes, and write the migration to the records.
+		 */
 		PURGE,
 
-		/** End the connections of whoever has not confirmed, and copy fences. */
+		/**
+		 * Close the connections of instances that have not confirmed, and copy fences.
+		 */
 		OPEN,
 
-		/** Let records say that keys move. */
+		/** Write to the records that keys move. */
 		RUN,
 
-		/** Copy. */
+		/** Copy keys. */
 		COPY,
 
-		/** Let records say that old places are closed. */
+		/** Write to the records that the old places are closed. */
 		CLOSE,
 
-		/** Let records be at rest after a migration. */
+		/** Write to the records that the migration has ended. */
 		FINISH,
 
-		/** Let records be past a migration that was taken back. */
+		/** Write to the records that the migration was aborted. */
 		CANCEL,
 
-		/** Stop everybody on all nodes, and put in force what is marked. */
+		/** Block all writers on all nodes, and activate the marked keys. */
 		SETTLE
 
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.Map;
 
@@ -6,61 +6,63 @@ import dev.sm.coordination.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the machine is told that takes a pool through its migrations.
+ * Input of the state machine that executes a pool's migrations.
  */
 sealed interface ControllerEvent {
 
-	/** A session has begun. */
+	/** Start of a session. */
 	record Began(String session) implements ControllerEvent {
 
 	}
 
-	/** The session is over. */
+	/** End of the session. */
 	record Ended() implements ControllerEvent {
 
 	}
 
 	/**
-	 * The documents of the pool are known.
+	 * Current documents of the pool.
 	 *
-	 * @param revision the revision at which they were as told
-	 * @param phase the phase, or {@code null} if there is none that can be read
+	 * @param revision the revision at which they were read
+	 * @param phase the phase, or {@code null} if there is no valid one
 	 * @param phaseRevision the revision of its document
 	 * @param controller the key of the election, or {@code null}
-	 * @param confirmations what participants have confirmed, by their keys
+	 * @param confirmations the confirmations of participants, by their keys
 	 */
 	record Seen(long revision, @Nullable Phase phase, long phaseRevision, @Nullable Entry controller,
 			Map<String, Confirmation> confirmations) implements ControllerEvent {
 
 	}
 
-	/** A claim or a commit was answered, or not; what it led to is seen. */
+	/**
+	 * Response to a claim or a commit, or its failure; {@link Seen} shows the effect.
+	 */
 	record Answered() implements ControllerEvent {
 
 	}
 
-	/** A job is done. */
+	/** Success of a job. */
 	record Done(ControllerAction.Job job) implements ControllerEvent {
 
 	}
 
-	/** A job has failed. */
-	record Failed(ControllerAction.Job job, String reason) implements ControllerEvent {
+	/** Failure of a job. */
+	record Failed(ControllerAction.Job job) implements ControllerEvent {
 
 	}
 
 	/**
-	 * At rest, a node has the record of a later migration to the same placement: the
-	 * store has forgotten it.
+	 * Discovery that a node of a stable pool has the record of a later migration to the
+	 * same placement, which the store has lost.
 	 *
-	 * @param phase the phase at which that was seen
-	 * @param m the number of that migration
+	 * @param phase the phase in which this was discovered
+	 * @param m the id of that migration
 	 */
 	record Behind(Phase phase, long m) implements ControllerEvent {
 
 	}
 
-	/** Time has passed. */
+	/** Passage of time. */
 	record Tick() implements ControllerEvent {
 
 	}

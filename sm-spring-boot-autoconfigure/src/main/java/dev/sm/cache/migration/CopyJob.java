@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,16 +8,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.Topology;
 import dev.sm.storage.KeyMove;
+import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.SurveyPage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies all keys of a migration, pass after pass over all old places, until two passes
- * in a row have found nothing. (One would not do: while it looks, somebody else may mark
- * a key behind it. Nothing is created at an old place any more, so what the second does
- * not find is not there.) All on one thread.
+ * Job that copies all keys of a migration. It scans all old nodes repeatedly, until two
+ * scans in a row have found nothing. (One scan is not enough, because another instance
+ * may mark a key that it has passed. But no key is created on an old node any more, so a
+ * key that the second scan does not find does not exist.) Runs on a single thread.
  */
 final class CopyJob {
 
@@ -27,11 +31,11 @@ final class CopyJob {
 
 	private final Topology topology;
 
-	private final MigrationTools tools;
+	private final MigrationSupport tools;
 
 	private final Consumer<Progress> progress;
 
-	private final Pacer pacer;
+	private final CopyRateLimiter pacer;
 
 	private long counted;
 
@@ -43,22 +47,23 @@ final class CopyJob {
 
 	private volatile boolean stopped;
 
-	CopyJob(Topology topology, MigrationTools tools, Consumer<Progress> progress) {
-		this.m = topology.m();
+	CopyJob(Topology topology, MigrationSupport tools, Consumer<Progress> progress) {
+		this.m = topology.migrationId();
 		this.topology = topology;
 		this.tools = tools;
 		this.progress = progress;
-		this.pacer = new Pacer(tools.rate());
+		this.pacer = new CopyRateLimiter(tools.rate());
 	}
 
-	/** Lets it end soon; what is under way may still be done. */
+	/** Stops the job soon; steps in progress may still complete. */
 	void stop() {
 		this.stopped = true;
 	}
 
 	/**
-	 * Copies everything.
-	 * @return completes once nothing is left; fails if a node refuses or does not answer
+	 * Copies all keys.
+	 * @return a future that completes when no key is left, and fails if a node rejects a
+	 * step or does not respond
 	 */
 	CompletableFuture<Void> run() {
 		return sources(this::count).thenCompose((counted) -> {
@@ -80,7 +85,9 @@ final class CopyJob {
 			if (nothing && clean == 1) {
 				return CompletableFuture.completedFuture(null);
 			}
-			return pause(nothing ? 0 : 1_000_000L).thenCompose((paused) -> pass(nothing ? clean + 1 : 0));
+			return this.tools.later()
+				.pause(nothing ? 0 : 1_000_000L)
+				.thenCompose((paused) -> pass(nothing ? clean + 1 : 0));
 		});
 	}
 
@@ -110,18 +117,12 @@ final class CopyJob {
 			return CompletableFuture.failedFuture(new IllegalStateException("stopped"));
 		}
 		Map<PoolNode, List<byte[]>> byTarget = new LinkedHashMap<>();
-		for (byte[] key : page.keys()) {
+		Stream.concat(page.keys().stream(), page.moved().stream().map(KeyMove::key)).forEach((key) -> {
 			PoolNode target = target(source, key);
 			if (target != null) {
 				byTarget.computeIfAbsent(target, (node) -> new ArrayList<>()).add(key);
 			}
-		}
-		for (KeyMove mark : page.moved()) {
-			PoolNode target = target(source, mark.key());
-			if (target != null) {
-				byTarget.computeIfAbsent(target, (node) -> new ArrayList<>()).add(mark.key());
-			}
-		}
+		});
 		List<CompletableFuture<?>> all = new ArrayList<>();
 		byTarget.forEach((target, keys) -> {
 			this.found += keys.size();
@@ -134,7 +135,7 @@ final class CopyJob {
 	}
 
 	private @Nullable PoolNode target(PoolNode source, byte[] key) {
-		byte[] placed = this.tools.keys().placedFound(key);
+		byte[] placed = ReservedKeys.subject(key);
 		return (this.topology.owner(placed) == source) ? this.topology.destination(placed, source) : null;
 	}
 
@@ -143,13 +144,7 @@ final class CopyJob {
 				clean, this.problem));
 	}
 
-	private CompletableFuture<Void> pause(long nanos) {
-		CompletableFuture<Void> paused = new CompletableFuture<>();
-		this.tools.later().run(nanos, () -> paused.complete(null));
-		return paused;
-	}
-
-	/** The keys of one page that go from one node to another, batch after batch. */
+	/** Keys of one page that move from one node to another, in batches. */
 	private final class Batches {
 
 		private final PoolNode source;
@@ -176,7 +171,7 @@ final class CopyJob {
 			this.from = to;
 			long delay = job.pacer.delay(batch.size(), job.tools.clock().getAsLong());
 			Supplier<CompletableFuture<Void>> send = () -> send(batch);
-			return ((delay > 0) ? pause(delay).thenCompose((paused) -> send.get()) : send.get());
+			return ((delay > 0) ? job.tools.later().pause(delay).thenCompose((paused) -> send.get()) : send.get());
 		}
 
 		private CompletableFuture<Void> send(List<byte[]> batch) {

@@ -1,21 +1,21 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how fast keys are copied: by the rate that is allowed, and by how long nodes
- * take to answer. Passive; used by one thread at a time.
+ * Rate limiter for copying keys, which considers the configured rate and the response
+ * times of the nodes. Passive; used by one thread at a time.
  */
-final class Pacer {
+final class CopyRateLimiter {
 
 	static final int MIN_BATCH = 8;
 
 	static final int MAX_BATCH = 128;
 
-	/** Batches that take longer than this get smaller: 20 ms. */
+	/** The duration in nanoseconds above which batches get smaller: 20 ms. */
 	private static final long SLOW = 20_000_000;
 
-	/** A limited rate is spread over at least so many batches a second. */
+	/** The minimum number of batches per second over which a limited rate is spread. */
 	private static final int BATCHES_PER_SECOND = 400;
 
 	private final @Nullable Integer rate;
@@ -26,21 +26,21 @@ final class Pacer {
 
 	private boolean started;
 
-	Pacer(@Nullable Integer rate) {
+	CopyRateLimiter(@Nullable Integer rate) {
 		this.rate = rate;
 		this.batch = (rate != null) ? Math.max(MIN_BATCH, Math.min(MAX_BATCH, rate / BATCHES_PER_SECOND)) : MAX_BATCH;
 	}
 
-	/** How many keys the next batch may have. */
+	/** Returns the maximum size of the next batch. */
 	int batch() {
 		return this.batch;
 	}
 
 	/**
-	 * Takes a batch into account.
-	 * @param keys its keys
-	 * @param now the time, in nanoseconds
-	 * @return how long to wait before it is sent, in nanoseconds
+	 * Reserves a batch.
+	 * @param keys the number of its keys
+	 * @param now the time in nanoseconds
+	 * @return the delay before the batch may be sent, in nanoseconds
 	 */
 	long delay(int keys, long now) {
 		if (!this.started || this.nextAt - now < 0) {
@@ -55,9 +55,9 @@ final class Pacer {
 	}
 
 	/**
-	 * Takes note of an answer.
-	 * @param nanos how long the batch took
-	 * @param now the time, in nanoseconds
+	 * Records the response to a batch.
+	 * @param nanos the duration of the batch in nanoseconds
+	 * @param now the time in nanoseconds
 	 */
 	void answered(long nanos, long now) {
 		if (nanos > SLOW) {

@@ -1,26 +1,26 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 /**
- * What the machine of an instance wants done that follows the phases of a pool.
+ * Output of the state machine with which an instance follows the phases of a pool.
  */
 sealed interface FollowerAction {
 
-	/** Begin every operation in this view from here on. */
+	/** Request to start every operation in this view from now on. */
 	record Adopt(Phase.View view) implements FollowerAction {
 
 	}
 
 	/**
-	 * Wait until nothing that was begun in an earlier view can have an effect; answer
-	 * with {@link FollowerEvent.Drained} or {@link FollowerEvent.Failed}.
+	 * Request to wait until no operation from an earlier view can have an effect,
+	 * answered with {@link FollowerEvent.Drained} or {@link FollowerEvent.Failed}.
 	 */
 	record Drain(Phase.View view) implements FollowerAction {
 
 	}
 
 	/**
-	 * Write what is confirmed, bound to the session, if the phase's document is at a
-	 * revision; answer with {@link FollowerEvent.Written} or
+	 * Request to write the confirmation, bound to the session, if the phase's document is
+	 * unchanged; answered with {@link FollowerEvent.Written} or
 	 * {@link FollowerEvent.Failed}.
 	 */
 	record Confirm(String session, Phase.View view, long revision) implements FollowerAction {

@@ -1,22 +1,22 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 /**
- * What the machine of an instance is told that follows the phases of a pool.
+ * Input of the state machine with which an instance follows the phases of a pool.
  */
 sealed interface FollowerEvent {
 
-	/** A session has begun. */
+	/** Start of a session. */
 	record Began(String session) implements FollowerEvent {
 
 	}
 
-	/** The session is over. */
+	/** End of the session. */
 	record Ended() implements FollowerEvent {
 
 	}
 
 	/**
-	 * The phase is known.
+	 * Current phase of the pool.
 	 *
 	 * @param phase the phase
 	 * @param revision the revision of its document
@@ -25,26 +25,29 @@ sealed interface FollowerEvent {
 
 	}
 
-	/** Nothing that was begun before a view was adopted can have an effect any more. */
+	/**
+	 * Notification that no operation from before the adoption of a view can have an
+	 * effect any more.
+	 */
 	record Drained(Phase.View view) implements FollowerEvent {
 
 	}
 
 	/**
-	 * A confirmation was answered.
+	 * Response to a confirmation.
 	 *
-	 * @param applied whether it was written; if not, the phase is another one
+	 * @param applied whether it was written; if not, the phase has changed
 	 */
 	record Written(boolean applied) implements FollowerEvent {
 
 	}
 
-	/** Something was not answered. */
+	/** Failure of a request. */
 	record Failed() implements FollowerEvent {
 
 	}
 
-	/** Time has passed. */
+	/** Passage of time. */
 	record Tick() implements FollowerEvent {
 
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,11 +7,11 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the phases of a pool in one instance: adopts a view as soon as it is known, and
- * confirms it once nothing that was begun before can have an effect. Passive. An instance
- * without a session goes on in the view that it has, and confirms nothing.
+ * State machine with which an instance follows the phases of a pool. It adopts a view as
+ * soon as it is known, and confirms it once no earlier operation can have an effect.
+ * Passive. An instance without a session keeps its view, and confirms nothing.
  */
-final class FollowerMachine {
+final class FollowerStateMachine {
 
 	private static final long RETRY = 100_000_000;
 
@@ -38,11 +38,11 @@ final class FollowerMachine {
 	private long retryAt;
 
 	/**
-	 * Creates a machine.
+	 * Creates a state machine.
 	 * @param first the view in which the instance starts
-	 * @param revision the revision of the phase that it is of
+	 * @param revision the revision of the phase that the view belongs to
 	 */
-	FollowerMachine(Phase.View first, long revision) {
+	FollowerStateMachine(Phase.View first, long revision) {
 		this.adopted = first;
 		this.drained = first;
 		this.revision = revision;
@@ -50,11 +50,6 @@ final class FollowerMachine {
 
 	Phase.View adopted() {
 		return this.adopted;
-	}
-
-	/** Whether the present view is confirmed in the present session. */
-	boolean isConfirmed() {
-		return this.adopted.equals(this.confirmed);
 	}
 
 	List<FollowerAction> on(FollowerEvent event, long now) {

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -6,53 +6,57 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.PoolSettings;
 import dev.sm.cache.PoolSettings.OnChange;
+import dev.sm.cache.PoolWeightsChangedException;
 
 /**
- * Which weights a pool starts with. The store owns them: what is configured is what the
- * first start writes, and after that what is compared. Pure.
+ * Decision about the weights that a pool starts with. The coordination store owns the
+ * weights. The first start writes the configured ones, and every later start compares
+ * them. Pure.
  *
  * @param weights the weight of each configured node
- * @param warnings what an operator should know
+ * @param warnings warnings for operators
  */
-record WeightsDecision(Map<String, Integer> weights, List<String> warnings) {
+public record InitialWeights(Map<String, Integer> weights, List<String> warnings) {
 
 	/**
 	 * Decides between stored and configured weights.
 	 * @throws InvalidPoolException if the pool must not start
 	 */
-	static WeightsDecision of(PoolSettings settings, Map<String, Integer> stored) {
+	public static InitialWeights of(PoolSettings settings, Map<String, Integer> stored) {
 		Map<String, Integer> configured = configured(settings);
 		refuseMissing(settings, stored);
 		Map<String, Integer> weights = new LinkedHashMap<>();
 		configured.keySet().forEach((node) -> weights.put(node, stored.getOrDefault(node, 0)));
 		if (weights.equals(configured)) {
-			return new WeightsDecision(weights, List.of());
+			return new InitialWeights(weights, List.of());
 		}
 		if (settings.onChange() == OnChange.FAIL) {
 			throw new PoolWeightsChangedException(settings.name(), stored, configured);
 		}
 		if (settings.onChange() == OnChange.MIGRATE) {
-			return new WeightsDecision(weights, List.of());
+			return new InitialWeights(weights, List.of());
 		}
-		return new WeightsDecision(weights, warnings(settings.name(), stored, configured));
+		return new InitialWeights(weights, warnings(settings.name(), stored, configured));
 	}
 
-	static Map<String, Integer> configured(PoolSettings settings) {
+	public static Map<String, Integer> configured(PoolSettings settings) {
 		Map<String, Integer> weights = new LinkedHashMap<>();
 		settings.nodes().forEach((node) -> weights.put(node.id(), node.weight()));
 		return weights;
 	}
 
-	/** Refuses a start without a node that holds keys. */
-	static void refuseMissing(PoolSettings settings, Map<String, Integer> stored) {
+	/** Rejects a configuration without a node that holds keys. */
+	public static void refuseMissing(PoolSettings settings, Map<String, Integer> stored) {
 		String pool = settings.name();
 		Map<String, Integer> configured = configured(settings);
 		stored.forEach((node, weight) -> {
 			if (weight > 0 && !configured.containsKey(node)) {
 				throw new InvalidPoolException(pool,
-						"node '" + node + "' has the stored weight " + weight
-								+ ", so that it holds keys, and must be configured; configured are "
+						"node '" + node + "' has a stored weight of " + weight
+								+ ", so it holds keys and must be configured. Configured nodes: "
 								+ new TreeMap<>(configured).keySet());
 			}
 		});
@@ -61,11 +65,11 @@ record WeightsDecision(Map<String, Integer> weights, List<String> warnings) {
 	private static List<String> warnings(String pool, Map<String, Integer> stored, Map<String, Integer> configured) {
 		List<String> warnings = new ArrayList<>();
 		warnings.add("Pool '" + pool + "' keeps its stored weights " + new TreeMap<>(stored)
-				+ ", though other weights are configured: " + new TreeMap<>(configured));
+				+ ", which differ from the configured weights " + new TreeMap<>(configured));
 		configured.forEach((node, weight) -> {
 			if (!stored.containsKey(node)) {
 				warnings.add("Node '" + node + "' of pool '" + pool
-						+ "' is configured, but has no stored weight: it holds nothing");
+						+ "' has no stored weight, so it holds no keys. Start a migration to use it");
 			}
 		});
 		return warnings;

@@ -1,47 +1,49 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.Scheduler;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.ScanPage;
 import dev.sm.storage.SurveyPage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at everything that a node holds of a pool, page after page.
+ * Scan of all keys that a node holds for a pool, page by page.
  *
- * @param pool the pool, as its nodes know it
- * @param prefix what its keys start with
- * @param page about how many keys a page has
- * @param gap how long is waited after a page, in nanoseconds
- * @param later waits
+ * @param pool the encoded name of the pool
+ * @param prefix the prefix of its keys
+ * @param page the approximate number of keys per page
+ * @param gap the delay after a page, in nanoseconds
+ * @param later schedules the next page
  */
-record Survey(String pool, byte[] prefix, int page, long gap, Later later) {
+record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler later) {
 
 	private static final int PAGE = 1000;
 
 	private static final int PACED_PAGE = 100;
 
-	/** What is looked at costs a node so many times less than what moves. */
+	/** The cost of a moved key for a node, relative to that of a scanned one. */
 	private static final long LOOKS_PER_MOVE = 64;
 
 	/**
-	 * A survey that leaves a node time for others if the rate of moves is limited, as
-	 * whoever limits it wants. (A whole keyspace takes a node only as long as some
-	 * thousand moves, but all at once.)
-	 * @param rate most keys moved a second, or {@code null}
+	 * Returns a scan that leaves the node time for other commands if the rate of moves is
+	 * limited. (A scan of all keys takes as long as some thousand moves, but without a
+	 * break.)
+	 * @param rate the maximum number of keys to move per second, or {@code null}
 	 */
-	static Survey of(String pool, byte[] prefix, @Nullable Integer rate, Later later) {
-		return (rate == null) ? new Survey(pool, prefix, PAGE, 0, later)
-				: new Survey(pool, prefix, PACED_PAGE, PACED_PAGE * 1_000_000_000L / (LOOKS_PER_MOVE * rate), later);
+	static KeyspaceScan of(String pool, byte[] prefix, @Nullable Integer rate, Scheduler later) {
+		return (rate == null) ? new KeyspaceScan(pool, prefix, PAGE, 0, later) : new KeyspaceScan(pool, prefix,
+				PACED_PAGE, PACED_PAGE * 1_000_000_000L / (LOOKS_PER_MOVE * rate), later);
 	}
 
 	/**
-	 * Looks at a node.
+	 * Scans a node.
 	 * @param node the node
-	 * @param each takes a page; the next is asked for when its stage is complete
-	 * @return completes after the last page
+	 * @param each handles a page; the next one is read when its future completes
+	 * @return a future that completes after the last page
 	 */
 	CompletableFuture<Void> of(PoolNode node, Function<SurveyPage, CompletableFuture<?>> each) {
 		return from(node, ScanPage.START, each);
@@ -55,13 +57,8 @@ record Survey(String pool, byte[] prefix, int page, long gap, Later later) {
 						: CompletableFuture.completedFuture(null)));
 	}
 
-	private CompletableFuture<Void> pause() {
-		if (this.gap == 0) {
-			return CompletableFuture.completedFuture(null);
-		}
-		CompletableFuture<Void> paused = new CompletableFuture<>();
-		this.later.run(this.gap, () -> paused.complete(null));
-		return paused;
+	private CompletableFuture<Boolean> pause() {
+		return (this.gap == 0) ? CompletableFuture.completedFuture(true) : this.later.pause(this.gap);
 	}
 
 }

@@ -1,20 +1,21 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
-import java.util.Optional;
 
+import dev.sm.cache.topology.KeyMover;
+import dev.sm.cache.topology.PoolNames;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.membership.EventLoopDriver;
 import dev.sm.membership.Incarnation;
-import dev.sm.membership.LoopDriver;
 import dev.sm.membership.MembershipDriver;
 import dev.sm.membership.MembershipListener;
 import dev.sm.storage.ConnectionGuard;
@@ -22,17 +23,17 @@ import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the thread, the clock and the session with which the pools of an instance take
- * part in migrations.
+ * Driver of migrations, with the thread, the clock and the session that all pools of an
+ * instance use to take part.
  */
-final class MigrationDriver implements AutoCloseable {
+public final class MigrationDriver implements AutoCloseable {
 
-	/** How long is waited for what only takes a turn of the loop. */
-	static final Duration PATIENCE = Duration.ofSeconds(10);
+	/** The maximum time to wait for a step that takes only one turn of the loop. */
+	public static final Duration PATIENCE = Duration.ofSeconds(10);
 
 	private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	private final LoopDriver loop = new LoopDriver("sm-pools");
+	private final EventLoopDriver loop = new EventLoopDriver("sm-pools");
 
 	private final String participant;
 
@@ -40,43 +41,42 @@ final class MigrationDriver implements AutoCloseable {
 
 	private final MembershipDriver membership;
 
-	private final Map<String, PoolMember> members = new LinkedHashMap<>();
+	private final Map<String, MigrationParticipant> members = new LinkedHashMap<>();
 
 	private final Map<String, Guard> guards = new LinkedHashMap<>();
 
-	MigrationDriver(CoordinationStore store, String participant, Duration sessionTtl) {
+	public MigrationDriver(CoordinationStore store, String participant, Duration sessionTtl) {
 		this.participant = participant;
 		this.membership = new MembershipDriver(store, sessionTtl, this.loop);
 	}
 
-	/** The name of this instance's connections to the nodes of a pool. */
-	String connections(PoolNames names) {
+	/** Returns the name of this instance's connections to the nodes of a pool. */
+	public String connections(PoolNames names) {
 		return names.connections() + PoolNames.encode(this.participant) + ":" + this.incarnation;
 	}
 
-	/** A guard that admits everything until its pool has a member. */
-	Guard guard(PoolNames names) {
+	/**
+	 * Returns a connection guard, which rejects connections until its pool has a
+	 * participant.
+	 */
+	public Guard guard(PoolNames names) {
 		return new Guard(names.encoded(), connections(names));
 	}
 
-	MigrationTools tools(PoolNames names, PoolKeys keys, byte[] prefix, @Nullable Integer rate) {
+	public MigrationSupport tools(PoolNames names, byte[] prefix, @Nullable Integer rate) {
 		KeyMover mover = new KeyMover(names.encoded(), this.incarnation);
-		Survey survey = Survey.of(names.encoded(), prefix, rate, this::later);
-		return new MigrationTools(names.encoded(), keys, mover, survey, rate, this.loop, this::later, this.loop::now);
+		KeyspaceScan survey = KeyspaceScan.of(names.encoded(), prefix, rate, this.loop::later);
+		return new MigrationSupport(names.encoded(), mover, survey, rate, this.loop, this.loop::later, this.loop::now);
 	}
 
-	private void later(long nanos, Runnable task) {
-		this.loop.execute(() -> this.loop.wakeUp(task).set(OptionalLong.of(this.loop.now() + nanos), 0));
-	}
-
-	void add(String pool, PoolMember member, Guard guard) {
+	public void add(String pool, MigrationParticipant member, Guard guard) {
 		this.members.put(pool, member);
 		this.guards.put(pool, guard);
 		guard.member = member;
 	}
 
-	void start() {
-		this.members.values().forEach(PoolMember::start);
+	public void start() {
+		this.members.values().forEach(MigrationParticipant::start);
 		this.membership.addListener(new MembershipListener() {
 
 			@Override
@@ -86,31 +86,31 @@ final class MigrationDriver implements AutoCloseable {
 
 			@Override
 			public void ended(Incarnation incarnation, String reason) {
-				MigrationDriver.this.members.values().forEach(PoolMember::ended);
+				MigrationDriver.this.members.values().forEach(MigrationParticipant::ended);
 			}
 
 		});
 		this.membership.start();
 	}
 
-	@Nullable PoolMember member(String pool) {
+	public @Nullable MigrationParticipant member(String pool) {
 		return this.members.get(pool);
 	}
 
-	@Nullable Guard guardOf(String pool) {
+	public @Nullable Guard guardOf(String pool) {
 		return this.guards.get(pool);
 	}
 
-	/** The time of day, for people. */
-	long timeOfDay() {
+	/** Returns the time of day, for operators. */
+	public long timeOfDay() {
 		return System.currentTimeMillis();
 	}
 
 	/**
-	 * Waits, not for long, until something is seen of a pool.
-	 * @return whether it was
+	 * Waits briefly until a future completes.
+	 * @return whether it has completed
 	 */
-	boolean await(CompletableFuture<?> seen, Duration patience) {
+	public boolean await(CompletableFuture<?> seen, Duration patience) {
 		try {
 			seen.get(patience.toMillis(), TimeUnit.MILLISECONDS);
 			return true;
@@ -126,19 +126,22 @@ final class MigrationDriver implements AutoCloseable {
 
 	@Override
 	public void close() {
-		this.loop.execute(() -> this.members.values().forEach(PoolMember::stop));
+		this.loop.execute(() -> this.members.values().forEach(MigrationParticipant::stop));
 		await(this.membership.stop().toCompletableFuture(), Duration.ofNanos(CLOSE_NANOS));
 		this.loop.close(CLOSE_NANOS);
 	}
 
-	/** Asks the member of a pool. */
-	static final class Guard implements ConnectionGuard {
+	/**
+	 * Guard of connections, which asks the pool's participant whether a connection may be
+	 * used.
+	 */
+	public static final class Guard implements ConnectionGuard {
 
 		private final String pool;
 
 		private final String name;
 
-		private volatile @Nullable PoolMember member;
+		private volatile @Nullable MigrationParticipant member;
 
 		private Guard(String pool, String name) {
 			this.pool = pool;
@@ -157,7 +160,7 @@ final class MigrationDriver implements AutoCloseable {
 
 		@Override
 		public CompletionStage<Void> admit(Optional<NodeRecord> record) {
-			PoolMember asked = this.member;
+			MigrationParticipant asked = this.member;
 			return (asked != null) ? asked.admit(record)
 					: CompletableFuture.failedFuture(new IllegalStateException("the pool has not started"));
 		}

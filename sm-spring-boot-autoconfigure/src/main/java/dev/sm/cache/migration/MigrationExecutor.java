@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.Collection;
 import java.util.List;
@@ -7,9 +7,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.Topology;
+import dev.sm.concurrent.Futures;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
-import dev.sm.membership.Requests;
+import dev.sm.membership.StoreFutures;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
@@ -18,26 +21,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what the machine decides that takes a pool through its migrations. On the
- * loop.
+ * Executor of the actions that the state machine of a pool's migrations returns. Runs on
+ * the event loop.
  */
-final class PoolController {
+final class MigrationExecutor {
 
-	private static final Logger logger = LoggerFactory.getLogger(PoolController.class);
+	private static final Logger logger = LoggerFactory.getLogger(MigrationExecutor.class);
 
 	private static final long TELL_EVERY = 500_000_000;
 
-	private final Parts parts;
+	private final MigrationContext parts;
 
-	private final MigrationTools tools;
+	private final MigrationSupport tools;
 
 	private final MigrationJobs jobs;
 
-	private final ControllerMachine machine;
+	private final MigrationStateMachine machine;
 
 	private final Map<String, String> mismatches = new ConcurrentHashMap<>();
 
-	/** What the mismatches are of. */
+	/** The phase that the mismatches belong to. */
 	private @Nullable Phase phase;
 
 	private @Nullable CopyJob copying;
@@ -52,11 +55,11 @@ final class PoolController {
 
 	private String lastFailure = "";
 
-	PoolController(Parts parts, MigrationTools tools, MigrationJobs jobs) {
+	MigrationExecutor(MigrationContext parts, MigrationSupport tools, MigrationJobs jobs) {
 		this.parts = parts;
 		this.tools = tools;
 		this.jobs = jobs;
-		this.machine = new ControllerMachine(parts.names(), parts.connections(), parts.patience());
+		this.machine = new MigrationStateMachine(parts.names(), parts.connections(), parts.patience());
 	}
 
 	void on(ControllerEvent event) {
@@ -92,14 +95,14 @@ final class PoolController {
 		}
 	}
 
-	/** The nodes that are filled by another placement, with what is known of it. */
+	/** Returns descriptions of the nodes that were used with another placement. */
 	Collection<String> mismatches() {
 		return this.mismatches.values();
 	}
 
 	private void perform(ControllerAction action) {
 		if (action instanceof ControllerAction.Commit commit) {
-			Requests.send(() -> this.parts.store().commit(commit.transaction()))
+			StoreFutures.send(() -> this.parts.store().commit(commit.transaction()))
 				.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
 					if (failure == null && result.applied()) {
 						log(commit.transaction());
@@ -120,28 +123,27 @@ final class PoolController {
 			on(new ControllerEvent.Done(job));
 			return;
 		}
-		String reason = String.valueOf(Failures.unwrap(failure).getMessage());
-		String text = "Migration " + job.phase().m() + " of pool '" + this.parts.pool() + "' cannot go on at "
-				+ job.phase().step() + ": " + reason;
+		String text = "Migration " + job.phase().migrationId() + " of pool '" + this.parts.pool()
+				+ "' cannot continue at " + job.phase().step() + ": " + Futures.unwrap(failure).getMessage();
 		if (!text.equals(this.lastFailure) && !this.stopped) {
 			this.lastFailure = text;
 			logger.warn("{}; trying again", text);
 		}
-		on(new ControllerEvent.Failed(job, reason));
+		on(new ControllerEvent.Failed(job));
 	}
 
 	private void log(Transaction transaction) {
 		for (Operation operation : transaction.operations()) {
 			if (operation instanceof Operation.Put put && put.key().equals(this.parts.names().phase())) {
 				Phase phase = PhaseDocument.parse(put.value());
-				logger.info("Migration {} of pool '{}' is at {}", phase.m(), this.parts.pool(), phase.step());
+				logger.info("Migration {} of pool '{}' is at {}", phase.migrationId(), this.parts.pool(), phase.step());
 			}
 		}
 	}
 
 	private CompletableFuture<?> run(ControllerAction.Job job) {
 		Phase phase = job.phase();
-		long m = phase.m();
+		long m = phase.migrationId();
 		Topology topology = this.parts.topology().apply(new Phase.View(m, true, phase.from(), phase.to()));
 		List<PoolNode> holding = MigrationJobs.holding(topology);
 		return switch (job.kind()) {
@@ -172,8 +174,8 @@ final class PoolController {
 				: this.jobs.cutOff(nodes, this.parts.names().connections(), job.keep());
 	}
 
-	private CompletableFuture<Void> raise(List<PoolNode> nodes, long m, Stage stage, Map<String, Integer> weights) {
-		return this.jobs.raise(nodes, (node) -> new NodeRecord(m, stage, this.parts.placement().of(node, weights)));
+	private CompletableFuture<Void> raise(List<PoolNode> nodes, long m, Stage stage, Layout places) {
+		return this.jobs.raise(nodes, (node) -> new NodeRecord(m, stage, this.parts.placement().of(node, places)));
 	}
 
 	private CompletableFuture<?> copy(Topology topology) {
@@ -182,10 +184,14 @@ final class PoolController {
 		return job.run();
 	}
 
-	/** At rest, each node for itself: one that is down must not keep others. */
+	/**
+	 * Updates the records of a stable pool, independently for each node, so that one that
+	 * is down does not block the others.
+	 */
 	private CompletableFuture<?> records(Phase phase) {
 		this.parts.nodes().nodes().forEach((node) -> {
-			NodeRecord record = new NodeRecord(phase.m(), Stage.PREP, this.parts.placement().of(node, phase.to()));
+			NodeRecord record = new NodeRecord(phase.migrationId(), Stage.PREP,
+					this.parts.placement().of(node, phase.to()));
 			node.send(new MigrationCommand.RaiseRecord(this.tools.pool(), record), null)
 				.thenAccept((found) -> this.tools.loop().execute(() -> check(node, record, found, phase)));
 		});
@@ -193,7 +199,7 @@ final class PoolController {
 	}
 
 	private void check(PoolNode node, NodeRecord expected, NodeRecord found, Phase phase) {
-		boolean holds = phase.to().getOrDefault(node.id(), 0) > 0;
+		boolean holds = phase.to().weights().getOrDefault(node.id(), 0) > 0;
 		boolean same = found.m() == expected.m() && (!holds || found.placement().equals(expected.placement()));
 		if (same) {
 			this.mismatches.remove(node.id());
@@ -204,10 +210,10 @@ final class PoolController {
 			return;
 		}
 		String text = "node '" + node.id() + "' of pool '" + this.parts.pool()
-				+ "' was filled under another placement: its" + " record is '" + found.format()
+				+ "' was used with other placement settings: its record is '" + found.format()
 				+ "', and this pool's would be '" + expected.format() + "'";
 		if (this.mismatches.put(node.id(), text) == null) {
-			logger.error("{}. Keys may not be found. See docs/migration.md, 'A node of another placement'", text);
+			logger.error("{}. Keys may not be found. See docs/migration.md#keys-may-not-be-found", text);
 		}
 	}
 
@@ -222,8 +228,8 @@ final class PoolController {
 	}
 
 	/**
-	 * That nothing is left may have been told in vain, or have been overtaken; unless it
-	 * is known the migration cannot be ended.
+	 * Writes the progress again: the message that nothing is left may have been lost or
+	 * overtaken, and without it the migration cannot end.
 	 */
 	private void tellAgain(long m) {
 		Progress last = this.told;
@@ -233,7 +239,7 @@ final class PoolController {
 	}
 
 	private void commit(Progress progress) {
-		Requests.send(() -> this.parts.store()
+		StoreFutures.send(() -> this.parts.store()
 			.commit(Transaction.builder().put(this.parts.names().progress(), progress.format()).build()));
 	}
 

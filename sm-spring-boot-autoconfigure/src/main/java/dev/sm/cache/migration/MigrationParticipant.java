@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,45 +8,55 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import dev.sm.coordination.CoordinationStore;
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.KeyMover;
+import dev.sm.cache.topology.MigrationHooks;
+import dev.sm.cache.topology.PoolNames;
+import dev.sm.cache.topology.TopologyHistory;
+import dev.sm.concurrent.Futures;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
-import dev.sm.membership.Requests;
+import dev.sm.membership.StoreCache;
+import dev.sm.membership.StoreFutures;
 import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One instance's part in the migrations of a pool: follows the phases, confirms them, and
- * steps through them if it is elected to. Keeps no clock and no thread: everything
- * happens on the loop that it is given.
+ * Participant in the migrations of a pool: it follows and confirms the phases, and
+ * executes migrations if it is elected. It has neither a clock nor a thread: everything
+ * runs on the given event loop.
  */
-final class PoolMember implements MigrationHooks {
+public final class MigrationParticipant implements MigrationHooks {
 
-	private static final Logger logger = LoggerFactory.getLogger(PoolMember.class);
+	private static final Logger logger = LoggerFactory.getLogger(MigrationParticipant.class);
 
 	private static final long DRAIN_POLL = 1_000_000;
 
 	private static final long MAX_DRAIN_POLL = 100_000_000;
 
+	private static final long RETRY = 200_000_000;
+
 	private static final long ADMISSION = 500_000_000;
 
 	private static final long ADMISSION_POLL = 10_000_000;
 
-	private final Parts parts;
+	private final MigrationContext parts;
 
-	private final MigrationTools tools;
+	private final MigrationSupport tools;
 
 	private final MigrationJobs jobs;
 
 	private final PhaseReader phases;
 
-	private final FollowerMachine follower;
+	private final FollowerStateMachine follower;
 
-	private final PoolMirror mirror;
+	private final StoreCache mirror;
 
-	private final PoolController controller;
+	private final MigrationExecutor controller;
 
 	private final MoveQueue moves;
 
@@ -65,26 +75,28 @@ final class PoolMember implements MigrationHooks {
 	private boolean stopped;
 
 	/**
-	 * Creates a member that does nothing before it is started.
-	 * @param parts what it works on
-	 * @param tools what it works with
+	 * Creates a participant that does nothing until it is started.
+	 * @param parts the context of the participant
+	 * @param tools the tools for migration jobs
 	 * @param first the phase that the instance starts in
 	 * @param revision the revision of its document
-	 * @param listener is told of the steps of migrations
+	 * @param listener receives the steps of migrations
 	 */
-	PoolMember(Parts parts, MigrationTools tools, Phase first, long revision, CacheListener listener) {
+	public MigrationParticipant(MigrationContext parts, MigrationSupport tools, Phase first, long revision,
+			CacheListener listener) {
 		this.listener = listener;
 		this.parts = parts;
 		this.phases = new PhaseReader(parts);
 		this.tools = tools;
 		this.jobs = new MigrationJobs(tools);
-		this.follower = new FollowerMachine(first.view(), revision);
-		this.mirror = new PoolMirror(parts.store(), parts.names().root(), tools.loop(), tools.later(), this::changed);
-		this.controller = new PoolController(parts, tools, this.jobs);
+		this.follower = new FollowerStateMachine(first.view(), revision);
+		this.mirror = new StoreCache(parts.store(), parts.names().root(), tools.loop(),
+				(task) -> tools.later().run(RETRY, task), this::changed);
+		this.controller = new MigrationExecutor(parts, tools, this.jobs);
 		this.moves = new MoveQueue(tools);
 		this.key = parts.names().participants() + "/"
 				+ PoolNames.encode(parts.connections().substring(parts.names().connections().length()));
-		this.known = new Known(first, revision, Progress.none(first.m()));
+		this.known = new Known(first, Progress.none(first.migrationId()));
 	}
 
 	void start() {
@@ -102,8 +114,8 @@ final class PoolMember implements MigrationHooks {
 		this.controller.on(new ControllerEvent.Ended());
 	}
 
-	/** Nodes have come: what could not be followed without them is. */
-	CompletableFuture<Boolean> configured() {
+	/** Called when nodes were added, to follow a phase that needs them. */
+	public CompletableFuture<Boolean> configured() {
 		CompletableFuture<Boolean> done = new CompletableFuture<>();
 		this.tools.loop().execute(() -> {
 			this.parts.topologies().adopt(this.parts.topology().apply(this.follower.adopted()));
@@ -114,20 +126,23 @@ final class PoolMember implements MigrationHooks {
 		return done;
 	}
 
-	/** Ends whatever this member does; on the loop. */
+	/** Stops all activities of this participant; call it on the event loop. */
 	void stop() {
 		this.stopped = true;
 		this.mirror.stop();
 		this.controller.stop();
 	}
 
-	/** What was last seen of the migration. */
-	Known known() {
+	/** Returns the last known state of the migration. */
+	public Known known() {
 		return this.known;
 	}
 
-	/** Completes once a phase is seen that is newer than now, or is so already. */
-	CompletableFuture<Boolean> seen(Function<Phase, Boolean> condition) {
+	/**
+	 * Returns a future that completes once the current phase, or a later one, fulfils a
+	 * condition.
+	 */
+	public CompletableFuture<Boolean> seen(Function<Phase, Boolean> condition) {
 		CompletableFuture<Boolean> seen = new CompletableFuture<>();
 		read().whenComplete((phase, failure) -> {
 			if (phase != null && condition.apply(phase) && phase.equals(this.known.phase())) {
@@ -140,23 +155,18 @@ final class PoolMember implements MigrationHooks {
 		return seen;
 	}
 
-	/** Whether this instance has confirmed the phase that it is in. */
-	boolean isConfirmed() {
-		return this.follower.isConfirmed();
-	}
-
-	private void changed(PoolMirror mirror) {
+	private void changed(StoreCache mirror) {
 		Entry entry = mirror.get(this.parts.names().phase());
 		Phase read = (entry != null) ? this.phases.read(entry) : null;
-		Phase phase = (read != null && this.phases.canFollow(read)) ? read : null;
+		Phase phase = (read != null && this.phases.obstacle(read) == null) ? read : null;
 		if (entry != null && phase != null) {
 			Entry progress = mirror.get(this.parts.names().progress());
 			Phase before = this.known.phase();
-			this.known = new Known(phase, entry.revision(),
-					(progress != null) ? Progress.parse(progress.value()) : Progress.none(phase.m()));
+			this.known = new Known(phase,
+					(progress != null) ? Progress.parse(progress.value()) : Progress.none(phase.migrationId()));
 			tell(new FollowerEvent.Seen(phase, entry.revision()));
-			if (phase.m() != before.m() || phase.step() != before.step()) {
-				this.listener.onStep(this.parts.pool(), phase.m(), phase.step().name(), phase.to());
+			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
+				this.listener.onStep(this.parts.pool(), phase.migrationId(), phase.step().name(), phase.to().weights());
 			}
 			this.waiters.removeIf((waiter) -> waiter.condition().apply(phase) && waiter.seen().complete(true));
 		}
@@ -201,10 +211,14 @@ final class PoolMember implements MigrationHooks {
 
 	private void adopt(Phase.View view) {
 		this.parts.topologies().adopt(this.parts.topology().apply(view));
-		logger.info("Pool '{}' is at migration {}{}", this.parts.pool(), view.m(), view.aware() ? ": keys move" : "");
+		logger.info("Pool '{}' uses the state of migration {}{}", this.parts.pool(), view.migrationId(),
+				view.isMigrating() ? ", which is running" : "");
 	}
 
-	/** First whatever is under way here, then whatever nodes have been sent. */
+	/**
+	 * Waits first for operations of this instance, then for the commands that were sent
+	 * to nodes.
+	 */
 	private void drain(Phase.View view, long pause) {
 		if (this.stopped) {
 			return;
@@ -219,13 +233,13 @@ final class PoolMember implements MigrationHooks {
 	}
 
 	private void confirm(FollowerAction.Confirm confirm) {
-		Confirmation confirmation = new Confirmation(confirm.view().m(), confirm.view().aware(),
+		Confirmation confirmation = new Confirmation(confirm.view().migrationId(), confirm.view().isMigrating(),
 				this.parts.connections());
 		Transaction transaction = Transaction.builder()
 			.ifUnchanged(this.parts.names().phase(), confirm.revision())
 			.put(this.key, confirmation.format(), confirm.session())
 			.build();
-		Requests.send(() -> this.parts.store().commit(transaction))
+		StoreFutures.send(() -> this.parts.store().commit(transaction))
 			.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
 				tell((failure == null) ? new FollowerEvent.Written(result.applied()) : new FollowerEvent.Failed());
 				if (failure == null && !result.applied()) {
@@ -234,7 +248,7 @@ final class PoolMember implements MigrationHooks {
 			}));
 	}
 
-	/** Reads the phase from the store, unless that is under way. */
+	/** Reads the phase from the store, unless a read is in progress. */
 	private void refresh() {
 		if (this.refreshing || this.stopped) {
 			return;
@@ -245,16 +259,17 @@ final class PoolMember implements MigrationHooks {
 
 	private CompletableFuture<Phase> read() {
 		CompletableFuture<Phase> read = new CompletableFuture<>();
-		Requests.send(() -> this.parts.store().get(this.parts.names().phase()))
+		StoreFutures.send(() -> this.parts.store().get(this.parts.names().phase()))
 			.whenComplete((entry, failure) -> this.tools.loop().execute(() -> {
 				Phase phase = (entry != null) ? this.phases.read(entry) : null;
-				if (phase != null && !this.phases.canFollow(phase)) {
-					read.completeExceptionally(this.phases.unknown(phase));
+				PhaseReader.CannotFollowException obstacle = (phase != null) ? this.phases.obstacle(phase) : null;
+				if (obstacle != null) {
+					read.completeExceptionally(obstacle);
 					return;
 				}
 				if (entry == null || phase == null) {
-					read.completeExceptionally((failure != null) ? Requests.cause(failure)
-							: new IllegalStateException("the store has no phase of pool '" + this.parts.pool() + "'"));
+					read.completeExceptionally((failure != null) ? Futures.unwrap(failure) : new IllegalStateException(
+							"the coordination store has no migration phase of pool '" + this.parts.pool() + "'"));
 					return;
 				}
 				tell(new FollowerEvent.Seen(phase, entry.revision()));
@@ -271,17 +286,18 @@ final class PoolMember implements MigrationHooks {
 	@Override
 	public void used(byte[] key, PoolNode source, PoolNode target, long m) {
 		Phase phase = this.known.phase();
-		if (phase.m() == m && phase.mode() == MigrationMode.PASSIVE && !phase.copying()
+		if (phase.migrationId() == m && phase.mode() == MigrationMode.PASSIVE && !phase.copying()
 				&& phase.step() == Phase.Step.RUN) {
 			this.moves.add(key, source, target, m);
 		}
 	}
 
 	/**
-	 * Decides about a connection: it may be used if this instance has followed at least
-	 * as far as the node's record, and nothing that was begun before can still be sent.
-	 * @param record the node's record, empty if it has none
-	 * @return completes if it may; fails soon if not
+	 * Decides whether a connection may be used: this instance must have followed at least
+	 * as far as the node's record, and no earlier operation may still be sent.
+	 * @param record the node's record, or empty if it has none
+	 * @return a future that completes if the connection may be used, and otherwise fails
+	 * soon
 	 */
 	CompletableFuture<Void> admit(Optional<NodeRecord> record) {
 		CompletableFuture<Void> admitted = new CompletableFuture<>();
@@ -297,8 +313,8 @@ final class PoolMember implements MigrationHooks {
 	}
 
 	private void admit(NodeRecord record, long until, CompletableFuture<Void> admitted) {
-		Topologies topologies = this.parts.topologies();
-		if (record.m() <= topologies.current().m() && topologies.drainedBefore(record.m())) {
+		TopologyHistory topologies = this.parts.topologies();
+		if (record.m() <= topologies.current().migrationId() && topologies.drainedBefore(record.m())) {
 			admitted.complete(null);
 			return;
 		}
@@ -313,16 +329,16 @@ final class PoolMember implements MigrationHooks {
 	}
 
 	/**
-	 * What was read after the connection was named is enough: a later change of phase
-	 * ends the connection, unless this instance has followed. Records are at most one
-	 * ahead of the phase.
+	 * A phase that was read after the connection was named is sufficient: a later phase
+	 * closes the connection, unless this instance has followed. Records are at most one
+	 * migration ahead of the phase.
 	 */
 	private void admitRead(NodeRecord record, Phase phase, long until, CompletableFuture<Void> admitted) {
-		Topologies topologies = this.parts.topologies();
-		if (record.m() <= phase.m() + 1 && topologies.drainedBefore(topologies.current().m())) {
+		TopologyHistory topologies = this.parts.topologies();
+		if (record.m() <= phase.migrationId() + 1 && topologies.drainedBefore(topologies.current().migrationId())) {
 			admitted.complete(null);
 		}
-		else if (this.stopped || record.m() > phase.m() + 1 || this.tools.clock().getAsLong() >= until) {
+		else if (this.stopped || record.m() > phase.migrationId() + 1 || this.tools.clock().getAsLong() >= until) {
 			admitted.completeExceptionally(behind(record, null));
 		}
 		else {
@@ -331,30 +347,30 @@ final class PoolMember implements MigrationHooks {
 	}
 
 	private IllegalStateException behind(NodeRecord record, @Nullable Throwable cause) {
-		return new IllegalStateException(
-				"the node is at migration " + record.m() + " of pool '" + this.parts.pool() + "', and this instance at "
-						+ this.parts.topologies().current().m()
-						+ ": it must learn of it from the coordination store first, and end what it began before",
-				cause);
+		return new IllegalStateException("the node is at migration " + record.m() + " of pool '" + this.parts.pool()
+				+ "', and this instance at " + this.parts.topologies().current().migrationId()
+				+ ". It must first read the current state from the coordination store", cause);
 	}
 
-	/** A node without a record says nothing, so the store is asked. */
+	/**
+	 * A node without a record gives no information, so the phase is read from the store.
+	 */
 	private void admitUnrecorded(CompletableFuture<Void> admitted) {
 		Phase.View view = this.follower.adopted();
-		if (view.aware()) {
+		if (view.isMigrating()) {
 			admitted.complete(null);
 			return;
 		}
 		read().whenComplete((phase, failure) -> {
 			boolean same = phase != null && view.equals(this.follower.adopted());
-			boolean never = failure != null && !(failure instanceof PhaseReader.UnknownNodesException)
-					&& view.m() <= Phase.FIRST;
+			boolean never = failure != null && !(failure instanceof PhaseReader.CannotFollowException)
+					&& view.migrationId() <= Phase.FIRST;
 			if (same || never) {
 				admitted.complete(null);
 			}
 			else {
 				admitted.completeExceptionally(new IllegalStateException("the node has no record of pool '"
-						+ this.parts.pool() + "', and whether it migrates cannot be told", failure));
+						+ this.parts.pool() + "', so it is unknown whether the pool is migrating", failure));
 			}
 		});
 	}
@@ -364,23 +380,25 @@ final class PoolMember implements MigrationHooks {
 		return this.tools.mover().move(m, source, target, List.of(key));
 	}
 
-	/** The nodes whose placement is another one than this pool's, for health. */
-	List<String> mismatches() {
+	/**
+	 * Returns the nodes that were used with another placement, for the health endpoint.
+	 */
+	public List<String> mismatches() {
 		return new ArrayList<>(this.controller.mismatches());
 	}
 
+	/** Condition that a phase must fulfil, with the future to complete. */
 	private record Waiter(Function<Phase, Boolean> condition, CompletableFuture<Boolean> seen) {
 
 	}
 
 	/**
-	 * What was last seen of a migration.
+	 * Last known state of a migration.
 	 *
 	 * @param phase the phase
-	 * @param revision the revision of its document
-	 * @param progress how far the copying is
+	 * @param progress the progress of copying
 	 */
-	record Known(Phase phase, long revision, Progress progress) {
+	public record Known(Phase phase, Progress progress) {
 
 	}
 

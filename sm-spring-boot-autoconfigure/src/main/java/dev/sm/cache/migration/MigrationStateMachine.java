@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,19 +7,19 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-import dev.sm.cache.ControllerAction.Job;
-import dev.sm.cache.ControllerAction.Kind;
+import dev.sm.cache.migration.ControllerAction.Job;
+import dev.sm.cache.migration.ControllerAction.Kind;
+import dev.sm.cache.topology.PoolNames;
 import dev.sm.coordination.Election;
 import dev.sm.coordination.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a pool through its migrations, in the one instance that is elected to. Passive.
- * Each step is a job, which may be done again by anybody at any time, and then one
- * transaction that compares the term and the phase; so whoever is elected in the middle
- * does the present step once more.
+ * State machine that executes the migrations of a pool, in the elected instance. Passive.
+ * Each step consists of a job that any instance can repeat, and a transaction that
+ * compares the term and the phase. So a new controller repeats the current step.
  */
-final class ControllerMachine {
+final class MigrationStateMachine {
 
 	private static final long RETRY = 300_000_000L;
 
@@ -54,21 +54,17 @@ final class ControllerMachine {
 	private boolean waiting;
 
 	/**
-	 * Creates a machine.
-	 * @param names where the pool's documents are
-	 * @param name what the election's key says of this instance
-	 * @param patience how long a participant that lives may take to confirm before its
-	 * connections are ended, in nanoseconds
+	 * Creates a state machine.
+	 * @param names the keys of the pool's documents
+	 * @param name the name of this instance in the key of the election
+	 * @param patience the time that a live participant has to confirm before its
+	 * connections are closed, in nanoseconds
 	 */
-	ControllerMachine(PoolNames names, String name, long patience) {
+	MigrationStateMachine(PoolNames names, String name, long patience) {
 		this.names = names;
 		this.name = name;
 		this.patience = patience;
 		this.election = new Election(names.controller());
-	}
-
-	boolean isElected() {
-		return this.election.isElected();
 	}
 
 	List<ControllerAction> on(ControllerEvent event, long now) {
@@ -116,7 +112,7 @@ final class ControllerMachine {
 		this.waiting &= !this.atBarrier;
 	}
 
-	/** Whatever is under way is of another phase or term; its answer will not count. */
+	/** Ignores the response to a job of an earlier phase or term. */
 	private void drop() {
 		if (this.running != null && this.running.kind() == Kind.COPY) {
 			this.actions.add(new ControllerAction.StopCopying());
@@ -180,7 +176,7 @@ final class ControllerMachine {
 		this.actions.add(job);
 	}
 
-	/** The connections of those who may go on. */
+	/** Returns the names of the connections that may stay. */
 	private Set<String> confirmed(Phase phase) {
 		Set<String> names = new TreeSet<>();
 		Phase.View view = phase.view();
@@ -231,7 +227,7 @@ final class ControllerMachine {
 			.compare(Transaction.builder().ifUnchanged(this.names.phase(), seen.phaseRevision()))
 			.put(this.names.phase(), PhaseDocument.format(next));
 		if (next.step() == Phase.Step.STABLE) {
-			transaction.put(this.names.weights(), WeightsDocument.format(next.to()));
+			transaction.put(this.names.weights(), WeightsDocument.format(next.to().weights()));
 		}
 		commit(transaction.build());
 	}

@@ -1,29 +1,31 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.cache.node.PoolNode;
+
 /**
- * Moves keys that were used at their old place while nobody copies, a few at a time and
- * after their users were answered. What is too much is dropped: such a key may be a miss
- * after the migration, never an old value.
+ * Queue of keys that were used on their old node while no scan is running. They move a
+ * few at a time, after the response to the caller. If the queue is full, keys are
+ * dropped: after the migration, such a key may be absent, but never outdated.
  */
 final class MoveQueue {
 
 	private static final int MAX_WAITING = 10_000;
 
-	private final MigrationTools tools;
+	private final MigrationSupport tools;
 
 	private final ArrayDeque<Wanted> waiting = new ArrayDeque<>();
 
 	private boolean moving;
 
-	MoveQueue(MigrationTools tools) {
+	MoveQueue(MigrationSupport tools) {
 		this.tools = tools;
 	}
 
-	/** Wants a key moved; from any thread. */
+	/** Adds a key to move; callable from any thread. */
 	void add(byte[] key, PoolNode source, PoolNode target, long m) {
 		this.tools.loop().execute(() -> {
 			if (this.waiting.size() < MAX_WAITING) {
@@ -44,7 +46,8 @@ final class MoveQueue {
 		this.moving = true;
 		List<byte[]> keys = new ArrayList<>();
 		keys.add(first.key());
-		while (keys.size() < Pacer.MAX_BATCH && !this.waiting.isEmpty() && this.waiting.peek().sameWay(first)) {
+		while (keys.size() < CopyRateLimiter.MAX_BATCH && !this.waiting.isEmpty()
+				&& this.waiting.peek().sameWay(first)) {
 			keys.add(this.waiting.remove().key());
 		}
 		this.tools.mover()
@@ -55,6 +58,7 @@ final class MoveQueue {
 			}));
 	}
 
+	/** Key to move. */
 	private record Wanted(byte[] key, PoolNode source, PoolNode target, long m) {
 
 		boolean sameWay(Wanted other) {

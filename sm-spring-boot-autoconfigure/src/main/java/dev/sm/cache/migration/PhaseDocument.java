@@ -1,35 +1,50 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.NodeSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text in which a phase is stored: a first line with the version, then lines
- * {@code name=value}, weights as {@code from.node=weight}. Names that are not known are
- * passed over.
+ * Text format of a phase: a first line with the version, then lines {@code name=value},
+ * with weights as {@code from.node=weight}. Unknown names are ignored. Version 2 names
+ * the continuum of both layouts. An instance that only knows version 1 would look for
+ * keys on the wrong nodes, so it must not follow.
  */
-final class PhaseDocument {
+public final class PhaseDocument {
 
 	private static final String HEADER = "sm-phase 1";
+
+	private static final String HEADER_WITH_CONTINUUM = "sm-phase 2";
 
 	private PhaseDocument() {
 	}
 
-	static String format(Phase phase) {
-		StringBuilder text = new StringBuilder(HEADER).append('\n');
-		line(text, "m", phase.m());
+	public static String format(Phase phase) {
+		StringBuilder text = new StringBuilder((phase.to().algorithm() != null) ? HEADER_WITH_CONTINUUM : HEADER)
+			.append('\n');
+		line(text, "m", phase.migrationId());
 		line(text, "step", phase.step());
 		line(text, "mode", (phase.mode() != null) ? phase.mode() : "");
 		line(text, "copying", phase.copying());
 		line(text, "automatic", phase.automatic());
 		line(text, "sweep", phase.sweep());
 		line(text, "startedAt", phase.startedAt());
-		new TreeMap<>(phase.from()).forEach((node, weight) -> line(text, "from." + node, weight));
-		new TreeMap<>(phase.to()).forEach((node, weight) -> line(text, "to." + node, weight));
+		layout(text, "from", phase.from());
+		layout(text, "to", phase.to());
 		return text.toString();
+	}
+
+	private static void layout(StringBuilder text, String side, Layout layout) {
+		if (layout.algorithm() != null) {
+			line(text, "continuum." + side, layout.algorithm());
+			line(text, "hash." + side, Objects.requireNonNullElse(layout.hash(), ""));
+			line(text, "hash-tag." + side, Objects.requireNonNullElse(layout.hashTag(), ""));
+		}
+		layout.weights().forEach((node, weight) -> line(text, side + "." + node, weight));
 	}
 
 	private static void line(StringBuilder text, String name, Object value) {
@@ -37,13 +52,14 @@ final class PhaseDocument {
 	}
 
 	/**
-	 * Reads the text.
-	 * @throws IllegalArgumentException if it is none of this version
+	 * Parses the text.
+	 * @throws IllegalArgumentException if it is invalid or has another version
 	 */
-	static Phase parse(String text) {
+	public static Phase parse(String text) {
 		String[] lines = text.split("\n");
-		if (lines.length == 0 || !HEADER.equals(lines[0])) {
-			throw new IllegalArgumentException("it must start with '" + HEADER + "'");
+		if (lines.length == 0 || !(HEADER.equals(lines[0]) || HEADER_WITH_CONTINUUM.equals(lines[0]))) {
+			throw new IllegalArgumentException(
+					"it must start with '" + HEADER + "' or '" + HEADER_WITH_CONTINUUM + "'");
 		}
 		Map<String, String> values = new LinkedHashMap<>();
 		for (int i = 1; i < lines.length; i++) {
@@ -57,11 +73,22 @@ final class PhaseDocument {
 	}
 
 	private static Phase phase(Map<String, String> values) {
-		Map<String, Integer> from = weights(values, "from.");
-		Map<String, Integer> to = weights(values, "to.");
+		Layout from = layout(values, "from");
+		Layout to = layout(values, "to");
+		if ((from.algorithm() == null) != (to.algorithm() == null)) {
+			throw new IllegalArgumentException("both 'continuum.from' and 'continuum.to' must be there, or neither");
+		}
 		String mode = values.getOrDefault("mode", "");
 		return new Phase(number(values, "m"), Phase.Step.valueOf(values.getOrDefault("step", "")), mode(mode), from, to,
 				flag(values, "copying"), flag(values, "automatic"), flag(values, "sweep"), number(values, "startedAt"));
+	}
+
+	private static Layout layout(Map<String, String> values, String side) {
+		Map<String, Integer> weights = weights(values, side + ".");
+		String algorithm = values.get("continuum." + side);
+		String hash = values.getOrDefault("hash." + side, "");
+		return (algorithm == null) ? new Layout(weights) : new Layout(weights, algorithm, hash.isEmpty() ? null : hash,
+				values.getOrDefault("hash-tag." + side, ""));
 	}
 
 	private static @Nullable MigrationMode mode(String mode) {
@@ -76,7 +103,7 @@ final class PhaseDocument {
 			}
 		});
 		if (Phase.holding(weights).isEmpty()) {
-			throw new IllegalArgumentException("a node at least must have a weight '" + prefix + "NODE' above 0");
+			throw new IllegalArgumentException("at least one node must have a weight '" + prefix + "NODE' above 0");
 		}
 		return weights;
 	}

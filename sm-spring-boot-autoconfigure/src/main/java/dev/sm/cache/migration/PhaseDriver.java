@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.topology.PoolNames;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
@@ -18,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads where pools stand from the store when an application starts, and writes the
- * weights and the placement that are configured the first time. Tries again while the
- * store does not answer, until the start has taken too long.
+ * Driver that reads the phases of pools from the coordination store at startup. On the
+ * first start, it writes the configured weights and placement. It retries while the store
+ * does not respond, until the timeout of the startup.
  */
-final class PhaseDriver {
+public final class PhaseDriver {
 
 	private static final Logger logger = LoggerFactory.getLogger(PhaseDriver.class);
 
@@ -36,7 +40,7 @@ final class PhaseDriver {
 
 	private final long deadline;
 
-	PhaseDriver(CoordinationStore store, String prefix, Duration timeout) {
+	public PhaseDriver(CoordinationStore store, String prefix, Duration timeout) {
 		this.store = store;
 		this.prefix = prefix;
 		this.timeout = timeout;
@@ -44,26 +48,42 @@ final class PhaseDriver {
 	}
 
 	/**
-	 * The phase that a pool starts in.
-	 * @throws InvalidPoolException if what is stored forbids the start
-	 * @throws CoordinationException if the store did not answer in time
+	 * Returns the phase that a pool starts in.
+	 * @throws InvalidPoolException if the stored phase or placement does not permit the
+	 * start
+	 * @throws CoordinationException if the store did not respond in time
 	 */
-	Start phase(PoolSettings settings) {
+	public Start phase(PoolSettings settings) {
 		PoolNames names = PoolNames.of(this.prefix, settings.name());
 		Entry entry = stored(settings, names);
 		Phase phase = parse(settings.name(), entry, PhaseDocument::parse, "phase");
 		if (phase.step() == Phase.Step.STABLE) {
-			WeightsDecision.of(settings, phase.to()).warnings().forEach(logger::warn);
+			InitialWeights.of(settings, phase.to().weights()).warnings().forEach(logger::warn);
+			warnOfAnother(settings, phase.to().apply(settings));
 		}
 		else {
-			WeightsDecision.refuseMissing(settings, phase.from());
-			WeightsDecision.refuseMissing(settings, phase.to());
+			InitialWeights.refuseMissing(settings, phase.from().weights());
+			InitialWeights.refuseMissing(settings, phase.to().weights());
 		}
-		checkPlacement(settings, names);
+		checkPlacement(settings, names, phase.to().algorithm() != null);
 		return new Start(phase, entry.revision());
 	}
 
-	private void checkPlacement(PoolSettings settings, PoolNames names) {
+	private static void warnOfAnother(PoolSettings configured, PoolSettings stored) {
+		if (!stored.equals(configured)) {
+			logger.warn(
+					"Pool '{}' ignores its configured continuum, because it has migrated to another one. Configure {} (was {})",
+					stored.name(), describe(stored), describe(configured));
+		}
+	}
+
+	private static String describe(PoolSettings settings) {
+		return "continuum '" + settings.algorithm() + "', "
+				+ ((settings.hash() != null) ? "hash '" + settings.hash() + "'" : "no hash") + ", hash-tag '"
+				+ settings.hashTag() + "'";
+	}
+
+	private void checkPlacement(PoolSettings settings, PoolNames names, boolean migrated) {
 		String configured = PlacementDocument.format(settings,
 				settings.nodes().stream().map(NodeSettings::id).toList());
 		Entry stored = repeat(settings.name(), () -> {
@@ -74,11 +94,12 @@ final class PhaseDriver {
 			}
 			return entry;
 		});
-		List<String> differences = PlacementDocument.differences(stored.value(), configured);
+		List<String> differences = PlacementDocument.differences(stored.value(), configured, migrated);
 		if (!differences.isEmpty()) {
 			throw new InvalidPoolException(settings.name(),
-					"places keys in another way than its nodes were filled: " + String.join("; ", differences)
-							+ ". Configure it as it was; what is stored is at '" + names.placement() + "'");
+					"places keys differently than its nodes expect: " + String.join("; ", differences)
+							+ ". Restore the old configuration, which is stored at '" + names.placement()
+							+ "'. To change the continuum, start a migration");
 		}
 	}
 
@@ -92,7 +113,7 @@ final class PhaseDriver {
 		}
 	}
 
-	/** Whoever is first writes; everybody reads what was written. */
+	/** The first instance writes the weights, and all others read them. */
 	private Entry stored(PoolSettings settings, PoolNames names) {
 		return repeat(settings.name(), () -> {
 			Entry phase = await(this.store.get(names.phase()));
@@ -102,11 +123,11 @@ final class PhaseDriver {
 			Entry weights = await(this.store.get(names.weights()));
 			Map<String, Integer> first = (weights != null)
 					? parse(settings.name(), weights, WeightsDocument::parse, "weights")
-					: WeightsDecision.configured(settings);
+					: InitialWeights.configured(settings);
 			Transaction.Builder transaction = Transaction.builder()
 				.ifAbsent(names.phase())
 				.ifUnchanged(names.weights(), (weights != null) ? weights.revision() : 0)
-				.put(names.phase(), PhaseDocument.format(Phase.stable(Phase.FIRST, first)));
+				.put(names.phase(), PhaseDocument.format(Phase.stable(Phase.FIRST, new Layout(first))));
 			if (weights == null) {
 				transaction.put(names.weights(), WeightsDocument.format(first));
 			}
@@ -141,7 +162,7 @@ final class PhaseDriver {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new CoordinationException("the wait for the weights of pools was interrupted", ex);
+			throw new CoordinationException("interrupted while waiting for the weights of pools", ex);
 		}
 	}
 
@@ -157,7 +178,7 @@ final class PhaseDriver {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new CoordinationException("the wait for the weights of pools was interrupted", ex);
+			throw new CoordinationException("interrupted while waiting for the weights of pools", ex);
 		}
 	}
 
@@ -166,21 +187,21 @@ final class PhaseDriver {
 	}
 
 	private CoordinationException unanswered(String pool, @Nullable Throwable failure) {
-		return new CoordinationException("the store did not tell the weights of pool '" + pool + "' within "
+		return new CoordinationException("the store did not return the weights of pool '" + pool + "' within "
 				+ this.timeout.toMillis() + "ms" + ((failure != null) ? ": " + failure.getMessage() : ""), failure);
 	}
 
 	/**
-	 * Where a pool starts.
+	 * Phase in which a pool starts.
 	 *
 	 * @param phase the phase
 	 * @param revision the revision of its document
 	 */
-	record Start(Phase phase, long revision) {
+	public record Start(Phase phase, long revision) {
 
 	}
 
-	/** Reads something, and writes it if it is not there. */
+	/** Attempt to read an entry, and to write it if it is absent. */
 	private interface Attempt {
 
 		@Nullable Entry read() throws ExecutionException, TimeoutException;

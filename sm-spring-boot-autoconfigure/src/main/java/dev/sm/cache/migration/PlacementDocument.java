@@ -1,25 +1,30 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
+import dev.sm.cache.PoolSettings;
+
 /**
- * The text that tells how a pool places keys, apart from weights: a first line with the
- * version, then lines {@code name=value}, and {@code node.ID=} followed by label and
- * index. All of this decides where a key is, so none of it may change while nodes hold
- * keys.
+ * Text format that describes how a pool places keys, apart from the weights. A first line
+ * with the version is followed by lines {@code name=value}, and {@code node.ID=} with
+ * label and index. All of this decides where a key is, so none of it may change while
+ * nodes hold keys.
  */
-final class PlacementDocument {
+public final class PlacementDocument {
 
 	private static final String HEADER = "sm-placement 1";
+
+	private static final Set<String> OF_THE_CONTINUUM = Set.of("continuum", "hash", "hash-tag");
 
 	private PlacementDocument() {
 	}
 
-	static String format(PoolSettings settings, Collection<String> nodes) {
+	public static String format(PoolSettings settings, Collection<String> nodes) {
 		StringBuilder text = new StringBuilder(HEADER).append('\n');
 		text.append("continuum=").append(settings.algorithm()).append('\n');
 		text.append("hash=").append((settings.hash() != null) ? settings.hash() : "").append('\n');
@@ -36,18 +41,20 @@ final class PlacementDocument {
 	}
 
 	/**
-	 * What has changed, for people.
-	 * @param stored the text that is stored
-	 * @param configured the text of what is configured, of the same nodes
+	 * Describes the differences, for operators.
+	 * @param stored the stored text
+	 * @param configured the text of the configured placement, for the same nodes
+	 * @param migrated whether the pool has migrated to another continuum since, which the
+	 * phase names
 	 * @return one part for each difference; empty if there is none
 	 */
-	static List<String> differences(String stored, String configured) {
+	static List<String> differences(String stored, String configured, boolean migrated) {
 		Map<String, String> before = values(stored);
 		Map<String, String> now = values(configured);
 		List<String> differences = new ArrayList<>();
 		before.forEach((name, value) -> {
 			String other = now.get(name);
-			if (other != null && !other.equals(value)) {
+			if (other != null && !other.equals(value) && !(migrated && OF_THE_CONTINUUM.contains(name))) {
 				String what = name.startsWith("node.") ? "label or index of node '" + name.substring(5) + "'"
 						: "'" + name + "'";
 				differences.add(what + " was '" + value + "' and is '" + other + "'");

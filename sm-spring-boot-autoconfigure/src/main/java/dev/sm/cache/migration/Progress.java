@@ -1,28 +1,29 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the copying of a migration is.
+ * Progress of copying keys in a migration.
  *
- * @param m the migration
- * @param moved how many keys have moved
- * @param remaining how many are yet to move, or {@code null} while that is unknown
- * @param clean whether nothing is left at any old place, for good
- * @param problem what keeps it from going on, for people, or {@code null}
+ * @param m the id of the migration
+ * @param moved the number of keys that have moved
+ * @param remaining the number of keys that have yet to move, or {@code null} while it is
+ * unknown
+ * @param clean whether no key is left on any old node
+ * @param problem the problem that blocks the migration, for operators, or {@code null}
  */
-record Progress(long m, long moved, @Nullable Long remaining, boolean clean, @Nullable String problem) {
+public record Progress(long m, long moved, @Nullable Long remaining, boolean clean, @Nullable String problem) {
 
 	private static final String HEADER = "sm-progress 1";
 
 	/**
-	 * That nothing remains is known only once all old places were looked through again.
+	 * It is only certain that nothing remains once all old nodes were scanned again.
 	 */
-	Progress {
+	public Progress {
 		remaining = (!clean && remaining != null && remaining == 0) ? null : remaining;
 	}
 
-	static Progress none(long m) {
+	public static Progress none(long m) {
 		return new Progress(m, 0, null, false, null);
 	}
 
@@ -32,8 +33,8 @@ record Progress(long m, long moved, @Nullable Long remaining, boolean clean, @Nu
 				+ ((this.problem != null) ? this.problem.replaceAll("\\s+", " ") : "") + "\n";
 	}
 
-	/** Reads the text; whatever cannot be read is no progress. */
-	static Progress parse(String text) {
+	/** Parses the text; an invalid one counts as no progress. */
+	public static Progress parse(String text) {
 		String[] lines = text.split("\n", -1);
 		if (lines.length < 6 || !HEADER.equals(lines[0]) || !lines[1].matches("[0-9]{1,16}")
 				|| !lines[2].matches("[0-9]{1,18}") || !lines[3].matches("-|[0-9]{1,18}")) {

@@ -1,12 +1,14 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.cache.NodeSettings;
+
 /**
- * The text in which a pool's weights are stored: a first line with the version, then a
- * line {@code node=weight} for each node.
+ * Text format of a pool's weights: a first line with the version, then a line {@code
+ * node=weight} for each node.
  */
 final class WeightsDocument {
 
@@ -22,8 +24,8 @@ final class WeightsDocument {
 	}
 
 	/**
-	 * Reads the text.
-	 * @throws IllegalArgumentException if it is none of this version
+	 * Parses the text.
+	 * @throws IllegalArgumentException if it is invalid or has another version
 	 */
 	static Map<String, Integer> parse(String text) {
 		String[] lines = text.split("\n");
@@ -35,7 +37,7 @@ final class WeightsDocument {
 			parse(lines[i], i + 1, weights);
 		}
 		if (weights.values().stream().noneMatch((weight) -> weight > 0)) {
-			throw new IllegalArgumentException("a node at least must have a weight above 0");
+			throw new IllegalArgumentException("at least one node must have a weight above 0");
 		}
 		return weights;
 	}

@@ -4,14 +4,14 @@ import java.util.function.LongSupplier;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.sm.cache.NearCaching;
+import dev.sm.cache.NearCache;
 import dev.sm.cache.NearSettings;
 import dev.sm.storage.TrackingStorage;
 
 /**
- * Keeps values in a Caffeine cache, one for all nodes of a pool.
+ * Near cache that uses one Caffeine cache for all nodes of a pool.
  */
-public final class CaffeineNearCaching implements NearCaching {
+public final class CaffeineNearCaching implements NearCache {
 
 	private final Cache<NearKey, NearEntry> entries;
 
@@ -23,8 +23,8 @@ public final class CaffeineNearCaching implements NearCaching {
 
 	/**
 	 * Creates an empty cache.
-	 * @param settings how much is kept
-	 * @param clock tells nanoseconds from an arbitrary origin
+	 * @param settings the settings of the near cache
+	 * @param clock returns nanoseconds from an arbitrary origin
 	 */
 	public CaffeineNearCaching(NearSettings settings, LongSupplier clock) {
 		this.entries = Caffeine.newBuilder().maximumSize(settings.maxEntries()).executor(Runnable::run).build();

@@ -2,10 +2,10 @@ package dev.sm.cache.near;
 
 import java.util.concurrent.atomic.LongAdder;
 
-import dev.sm.cache.NearCaching.Counts;
+import dev.sm.cache.NearCache.Counts;
 
 /**
- * Counts what is done with the values in memory.
+ * Counters for the statistics of a near cache.
  */
 final class NearCounters {
 

@@ -1,12 +1,13 @@
 package dev.sm.cache.near;
 
 /**
- * A value in memory.
+ * Entry of a near cache.
  *
  * @param value the value
- * @param watch the time in which the node tells of changes of it
- * @param expires whether it expires
- * @param expiresAt when, by this instance's clock, at the latest when the node lets it
+ * @param watch the watch in which the node reports changes of the value
+ * @param expires whether the value expires
+ * @param expiresAt when it expires, by this instance's clock and not later than on the
+ * node
  */
 record NearEntry(byte[] value, Tracking.Watch watch, boolean expires, long expiresAt) {
 

@@ -3,7 +3,7 @@ package dev.sm.cache.near;
 import java.util.Arrays;
 
 /**
- * A key on a node.
+ * Key of a near cache: a node and a key that it stores.
  */
 final class NearKey {
 

@@ -8,20 +8,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongSupplier;
 
-import dev.sm.cache.NearCaching.NearStorage;
+import dev.sm.cache.NearCache.NearStorage;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyTracking;
-import dev.sm.storage.Looked;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.TrackingStorage;
+import dev.sm.storage.ValueWithTtl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node whose values are kept in memory until it tells that they changed. A value is
- * kept only if it was read in the present watch and nothing was told of its key, nor
- * written to it from here, since before the question was sent. Thread-safe; takes no lock
+ * Node with a near cache, whose values are cached until the node invalidates them. A
+ * value is cached only if it was read in the current watch, and if its key was neither
+ * invalidated nor written here since the request was sent. Thread-safe; holds no lock
  * while it waits.
  */
 final class NearNode implements NearStorage, KeyTracking {
@@ -32,7 +33,7 @@ final class NearNode implements NearStorage, KeyTracking {
 
 	private final Tracking tracking;
 
-	private final Stripes stripes = new Stripes();
+	private final StripedVersions stripes = new StripedVersions();
 
 	private final LongSupplier clock;
 
@@ -61,7 +62,7 @@ final class NearNode implements NearStorage, KeyTracking {
 		return (CompletionStage<R>) get(get.keys(), watch);
 	}
 
-	/** Keys of sm's own are read by whoever decides something by them. */
+	/** Internal keys are always read from the node. */
 	private static boolean isOwn(List<byte[]> keys) {
 		return keys.stream().anyMatch(ReservedKeys::contains);
 	}
@@ -97,8 +98,8 @@ final class NearNode implements NearStorage, KeyTracking {
 		return values;
 	}
 
-	/** Asks the node, and keeps what it answers. */
-	private CompletionStage<List<Looked>> ask(List<byte[]> keys, Tracking.Watch watch) {
+	/** Reads from the node, and caches the response. */
+	private CompletionStage<List<ValueWithTtl>> ask(List<byte[]> keys, Tracking.Watch watch) {
 		long now = this.clock.getAsLong();
 		int[] tokens = keys.stream().mapToInt(this.stripes::token).toArray();
 		return this.node.execute(new NodeCommand.GetTimed(keys)).thenApply((found) -> {
@@ -115,8 +116,8 @@ final class NearNode implements NearStorage, KeyTracking {
 		return (entry != null && entry.watch() == watch && entry.liveAt(now)) ? entry.value() : null;
 	}
 
-	/** The comparison and the write are one step, as is the removal after a change. */
-	private void keep(byte[] key, int token, Looked found, Tracking.Watch watch, long sentAt) {
+	/** The comparison and the write are atomic, as is the removal after a change. */
+	private void keep(byte[] key, int token, ValueWithTtl found, Tracking.Watch watch, long sentAt) {
 		byte[] value = found.value();
 		boolean expires = found.remaining() != KeyCopy.NEVER;
 		if (value == null || (expires && found.remaining() <= 0)) {
@@ -127,7 +128,7 @@ final class NearNode implements NearStorage, KeyTracking {
 				present) -> (this.stripes.token(key) == token && this.tracking.isCurrent(watch)) ? entry : present);
 	}
 
-	private static List<byte @Nullable []> merged(List<byte @Nullable []> values, List<Looked> found) {
+	private static List<byte @Nullable []> merged(List<byte @Nullable []> values, List<ValueWithTtl> found) {
 		if (values.size() == 1) {
 			return Collections.singletonList(found.get(0).value());
 		}
@@ -168,24 +169,29 @@ final class NearNode implements NearStorage, KeyTracking {
 	}
 
 	@Override
+	public boolean changeCredentials(NodeConfig config) {
+		return this.node.changeCredentials(config);
+	}
+
+	@Override
 	public Object nativeOperations() {
 		return this.node.nativeOperations();
 	}
 
 	@Override
 	public void close() {
-		ended();
+		onDisconnected();
 		this.node.close();
 	}
 
 	@Override
-	public void began() {
+	public void onConnected() {
 		this.tracking.began();
 	}
 
-	/** What was read in the watch that ends is not looked at any more. */
+	/** Values that were read in the ended watch are no longer used. */
 	@Override
-	public void ended() {
+	public void onDisconnected() {
 		if (this.tracking.ended()) {
 			this.counters.lost();
 		}
@@ -208,7 +214,10 @@ final class NearNode implements NearStorage, KeyTracking {
 		return "NearNode[" + this.node + "]";
 	}
 
-	/** Asks the node always, and forgets what it is told to write. */
+	/**
+	 * View of the node that always reads from the node, and invalidates the keys of its
+	 * writes.
+	 */
 	private class Direct implements NodeStorage {
 
 		@Override
@@ -218,6 +227,11 @@ final class NearNode implements NearStorage, KeyTracking {
 			CompletionStage<R> answer = NearNode.this.node.execute(command);
 			return written.isEmpty() ? answer
 					: answer.whenComplete((done, failure) -> written.forEach(NearNode.this::forget));
+		}
+
+		@Override
+		public boolean changeCredentials(NodeConfig config) {
+			return NearNode.this.changeCredentials(config);
 		}
 
 		@Override
@@ -232,7 +246,7 @@ final class NearNode implements NearStorage, KeyTracking {
 
 	}
 
-	/** Asks the node always, and keeps what it answers. */
+	/** View of the node that always reads from the node, and caches the response. */
 	private final class Through extends Direct {
 
 		@Override
@@ -243,7 +257,7 @@ final class NearNode implements NearStorage, KeyTracking {
 				return super.execute(command);
 			}
 			return (CompletionStage<R>) ask(get.keys(), watch)
-				.thenApply((found) -> found.stream().<byte @Nullable []>map(Looked::value).toList());
+				.thenApply((found) -> found.stream().<byte @Nullable []>map(ValueWithTtl::value).toList());
 		}
 
 	}

@@ -4,16 +4,17 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Tells whether a key has changed while it was read. Many keys share a counter, so that
- * it may say so of one that has not. Thread-safe.
+ * Version counters that detect whether a key has changed while it was read. Many keys
+ * share a counter, so a change may also be reported for a key that has not changed.
+ * Thread-safe.
  */
-final class Stripes {
+final class StripedVersions {
 
 	private static final int COUNT = 1 << 12;
 
 	private final AtomicIntegerArray counters = new AtomicIntegerArray(COUNT);
 
-	/** To be asked before the key is read, and compared once it was. */
+	/** Returns the version of a key, to be compared after the key was read. */
 	int token(byte[] key) {
 		return this.counters.get(index(key));
 	}

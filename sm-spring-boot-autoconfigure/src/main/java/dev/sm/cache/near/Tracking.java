@@ -3,14 +3,13 @@ package dev.sm.cache.near;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node's values in memory are known to be no older than they may be. Passive:
- * it is told what happens and the time, and asks for nothing by itself.
+ * State machine that decides whether the cached values of a node are fresh enough to be
+ * used. Passive: it receives events and the time.
  * <p>
- * A node tells of changes on the connection on which it answers, in order. So an answer
- * proves that everything has been told that had changed when the question was sent: from
- * then on values may be answered from memory for as long as they may be stale. A
- * connection that is lost ends the watch, and with it all values that were read in it.
- * Thread-safe.
+ * A node sends invalidations in order, on the same connection as its responses. So a
+ * response proves that all earlier changes have arrived: from then on, cached values may
+ * be used for the maximum staleness. When a connection is lost, its watch ends, and all
+ * values that were read in it become invalid. Thread-safe.
  */
 final class Tracking {
 
@@ -19,21 +18,21 @@ final class Tracking {
 	private volatile @Nullable Watch watch;
 
 	/**
-	 * Creates a tracking without a watch.
-	 * @param maxStaleness how stale values may be, in nanoseconds
+	 * Creates a state machine without a watch.
+	 * @param maxStaleness the maximum staleness of values, in nanoseconds
 	 */
 	Tracking(long maxStaleness) {
 		this.maxStaleness = maxStaleness;
 	}
 
-	/** A connection on which changes are told stands. */
+	/** Called when a connection that receives invalidations has opened. */
 	void began() {
 		this.watch = new Watch();
 	}
 
 	/**
-	 * The connection is lost.
-	 * @return whether there was one
+	 * Called when the connection is lost.
+	 * @return whether there was a watch
 	 */
 	boolean ended() {
 		boolean had = this.watch != null;
@@ -41,7 +40,10 @@ final class Tracking {
 		return had;
 	}
 
-	/** The watch in which what is sent now will be answered, if it is not lost before. */
+	/**
+	 * Returns the current watch, in which the response to a new request will arrive
+	 * unless the connection is lost.
+	 */
 	@Nullable Watch watch() {
 		return this.watch;
 	}
@@ -50,14 +52,14 @@ final class Tracking {
 		return this.watch == asked;
 	}
 
-	/** Whether values that were read in a watch may be answered from memory. */
+	/** Whether values that were read in a watch may be used. */
 	boolean isFresh(Watch asked, long now) {
 		return isCurrent(asked) && asked.proven && now - asked.provenAt < this.maxStaleness;
 	}
 
 	/**
-	 * A question was answered.
-	 * @param asked the watch when it was sent
+	 * Called when the node has responded to a request.
+	 * @param asked the watch in which the request was sent
 	 * @param sentAt when it was sent
 	 */
 	void answered(Watch asked, long sentAt) {
@@ -70,8 +72,8 @@ final class Tracking {
 	}
 
 	/**
-	 * Whether it is time to ask for the sake of an answer, so that values that are in use
-	 * need not be read again; answers yes once for each time.
+	 * Whether to send a request only to keep cached values fresh, so that they need not
+	 * be read again; returns {@code true} once per period.
 	 */
 	boolean isToAsk(Watch asked, long now) {
 		long pause = this.maxStaleness / 4;
@@ -88,7 +90,7 @@ final class Tracking {
 		}
 	}
 
-	/** The time between a connection's beginning and its end. */
+	/** Period between the start and the end of a connection. */
 	static final class Watch {
 
 		private volatile boolean proven;

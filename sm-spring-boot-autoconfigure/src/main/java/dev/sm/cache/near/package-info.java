@@ -1,5 +1,5 @@
 /**
- * Values of nodes inside this instance.
+ * Near cache: values of nodes in the memory of this instance.
  */
 @NullMarked
 package dev.sm.cache.near;

@@ -1,28 +1,33 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
+
+import dev.sm.cache.HealthSettings;
 
 /**
- * Whether a node is asked at all. Closed, it is; a number of operations in a row without
- * an answer open it, so that nobody waits for a node that will not answer; then one probe
- * after another, with growing pauses, tells when to close it. Passive: it is told what
- * happens together with the monotonic time. Not thread-safe.
+ * Circuit breaker of a node. After a number of consecutive failures it opens, so that no
+ * caller waits for a node that will not respond. Then probes with growing delays decide
+ * when it closes again. Passive: it receives events together with the monotonic time. Not
+ * thread-safe.
  */
-final class Circuit {
+final class CircuitBreaker {
 
-	/** Whether operations are sent. */
+	/** State of a circuit breaker. */
 	enum State {
 
-		/** They are. */
+		/** Closed: operations are sent. */
 		CLOSED,
 
-		/** They are refused. */
+		/** Open: operations are rejected. */
 		OPEN,
 
-		/** They are refused, and a probe is under way. */
+		/** Half-open: operations are rejected, and a probe is in progress. */
 		HALF_OPEN
 
 	}
 
-	/** A node that fails again so soon after it was let in is left alone for longer. */
+	/**
+	 * If a node fails again soon after its recovery, its circuit breaker stays open for
+	 * longer.
+	 */
 	private static final int CALM = 4;
 
 	private final HealthSettings settings;
@@ -37,7 +42,7 @@ final class Circuit {
 
 	private long closedAt;
 
-	Circuit(HealthSettings settings) {
+	CircuitBreaker(HealthSettings settings) {
 		this.settings = settings;
 	}
 
@@ -45,12 +50,15 @@ final class Circuit {
 		return this.state;
 	}
 
-	/** How many operations in a row have had no answer. */
+	/** Returns the number of consecutive operations that have failed. */
 	int failures() {
 		return this.failures;
 	}
 
-	/** The node has answered an operation; late answers do not close what is open. */
+	/**
+	 * Records the success of an operation. Late responses do not close an open circuit
+	 * breaker.
+	 */
 	void answered() {
 		if (this.state == State.CLOSED) {
 			this.failures = 0;
@@ -58,8 +66,8 @@ final class Circuit {
 	}
 
 	/**
-	 * The node has not answered an operation.
-	 * @return whether this has opened it
+	 * Records the failure of an operation.
+	 * @return whether it has opened the circuit breaker
 	 */
 	boolean failed(long now) {
 		this.failures++;
@@ -72,7 +80,7 @@ final class Circuit {
 	}
 
 	/**
-	 * Time has passed.
+	 * Called when time has passed.
 	 * @return whether to probe the node now
 	 */
 	boolean tick(long now) {
@@ -84,8 +92,8 @@ final class Circuit {
 	}
 
 	/**
-	 * A probe has ended.
-	 * @param good whether the node answered it, and soon enough
+	 * Records the result of a probe.
+	 * @param good whether the node responded to it in time
 	 */
 	void probed(boolean good, long now) {
 		if (good) {
@@ -100,7 +108,9 @@ final class Circuit {
 		}
 	}
 
-	/** When to be told that time has passed, while it is open. */
+	/**
+	 * Returns when to call {@link #tick(long)} next, while the circuit breaker is open.
+	 */
 	long wakeUpAt() {
 		return this.probeAt;
 	}

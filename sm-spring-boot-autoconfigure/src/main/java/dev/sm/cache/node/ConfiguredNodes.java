@@ -1,56 +1,59 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
+import dev.sm.cache.PoolSettings;
+
 /**
- * The nodes of a pool, as configured last. Nodes are added when the configuration is read
- * again; one that is not configured any more stays, holding nothing, until the next
- * start. Thread-safe.
+ * Current settings and nodes of a pool. A reloaded configuration may add nodes. A node
+ * that is no longer configured remains, without keys, until the next restart.
+ * Thread-safe.
  */
-final class ConfiguredNodes {
+public final class ConfiguredNodes {
 
 	private volatile State state;
 
-	ConfiguredNodes(PoolSettings settings, List<PoolNode> nodes) {
+	public ConfiguredNodes(PoolSettings settings, List<PoolNode> nodes) {
 		this.state = new State(settings, List.copyOf(nodes));
 	}
 
-	PoolSettings settings() {
+	public PoolSettings settings() {
 		return this.state.settings();
 	}
 
-	List<PoolNode> nodes() {
+	public List<PoolNode> nodes() {
 		return this.state.nodes();
 	}
 
-	/** One look at both. */
-	State state() {
+	/** Returns settings and nodes that belong together. */
+	public State state() {
 		return this.state;
 	}
 
-	/** Whether all nodes that hold keys in a phase are configured. */
-	boolean know(Phase phase) {
-		return phase.nodes().stream().allMatch((id) -> node(id));
+	/** Whether all of these nodes are configured. */
+	public boolean containsAll(Collection<String> ids) {
+		return ids.stream().allMatch(this::node);
 	}
 
 	private boolean node(String id) {
 		return this.state.nodes().stream().anyMatch((node) -> node.id().equals(id));
 	}
 
-	void change(PoolSettings settings, List<PoolNode> added) {
+	public void change(PoolSettings settings, List<PoolNode> added) {
 		List<PoolNode> nodes = new ArrayList<>(this.state.nodes());
 		nodes.addAll(added);
 		this.state = new State(settings, List.copyOf(nodes));
 	}
 
 	/**
-	 * Settings and the nodes that were made of them.
+	 * Snapshot of a pool's settings and its nodes.
 	 *
 	 * @param settings the settings
 	 * @param nodes the nodes, each at its position
 	 */
-	record State(PoolSettings settings, List<PoolNode> nodes) {
+	public record State(PoolSettings settings, List<PoolNode> nodes) {
 
 	}
 

@@ -1,11 +1,13 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 import dev.sm.cache.CacheListener.Outcome;
+import dev.sm.cache.StaleEpochException;
+import dev.sm.concurrent.Futures;
+import dev.sm.storage.AnswerThread;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeException;
@@ -19,27 +21,27 @@ import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.dao.QueryTimeoutException;
 
 /**
- * What a node's failures are to the user.
+ * Translator of node failures into the exceptions for callers.
  */
-final class Failures {
+public final class Failures {
 
 	private final String pool;
 
 	private final Duration timeout;
 
-	Failures(String pool, Duration timeout) {
+	public Failures(String pool, Duration timeout) {
 		this.pool = pool;
 		this.timeout = timeout;
 	}
 
 	/**
 	 * Translates a failure.
-	 * @param what verb and key, as in <code>get of key 'k'</code>
+	 * @param what the operation and its key, as in <code>get of key 'k'</code>
 	 * @param node the node's id
-	 * @param failure what the node's stage failed with
+	 * @param failure the failure of the node
 	 */
-	DataAccessException translate(String what, String node, Throwable failure) {
-		Throwable cause = unwrap(failure);
+	public DataAccessException translate(String what, String node, Throwable failure) {
+		Throwable cause = Futures.unwrap(failure);
 		if (cause instanceof DataAccessException translated) {
 			return translated;
 		}
@@ -62,53 +64,57 @@ final class Failures {
 		return new DataAccessResourceFailureException(where(what, node) + " failed unexpectedly: " + cause, cause);
 	}
 
-	QueryTimeoutException timedOut(String what, String node) {
-		return new QueryTimeoutException(
-				where(what, node) + " was not answered within " + this.timeout.toMillis() + "ms");
+	/**
+	 * Rejects an operation that would block a thread that reads responses, before
+	 * anything is sent.
+	 * @throws InvalidDataAccessApiUsageException if the current thread is such a thread
+	 */
+	public static void checkMayWait(Supplier<String> what) {
+		if (AnswerThread.isCurrent()) {
+			throw new InvalidDataAccessApiUsageException(
+					what.get() + " would block the thread that reads responses: use async() in this callback, or run"
+							+ " the callback on another thread, such as with thenAcceptAsync");
+		}
 	}
 
-	DataAccessResourceFailureException interrupted(String what, String node) {
-		return new DataAccessResourceFailureException(where(what, node) + " was interrupted; its outcome is unknown");
+	public QueryTimeoutException timedOut(String what, String node) {
+		return new QueryTimeoutException(where(what, node) + " timed out after " + this.timeout.toMillis() + "ms");
 	}
 
-	DataAccessResourceFailureException closed() {
+	public DataAccessResourceFailureException interrupted(String what, String node) {
+		return new DataAccessResourceFailureException(
+				where(what, node) + " was interrupted; it may have been executed");
+	}
+
+	public DataAccessResourceFailureException closed() {
 		return new DataAccessResourceFailureException("pool '" + this.pool + "' is closed");
 	}
 
-	static Outcome outcome(Throwable failure) {
-		Throwable cause = unwrap(failure);
+	public static Outcome outcome(Throwable failure) {
+		Throwable cause = Futures.unwrap(failure);
 		if (cause instanceof FencedOffException) {
 			return Outcome.STALE_EPOCH;
 		}
-		if (cause instanceof NodeRefusal) {
+		if (cause instanceof NodeCircuitOpenException) {
 			return Outcome.REFUSED;
 		}
 		return (cause instanceof NodeCommandException) ? Outcome.ERROR : Outcome.UNAVAILABLE;
 	}
 
-	/** Why a node did not answer, as it is told of later operations, of other keys. */
-	static String why(Throwable failure) {
-		Throwable cause = unwrap(failure);
+	/** Returns the reason of a node's failure, for operations on other keys. */
+	public static String why(Throwable failure) {
+		Throwable cause = Futures.unwrap(failure);
 		return (cause instanceof NodeException) ? String.valueOf(cause.getMessage()) : "not in time";
 	}
 
-	/** Whether a node has certainly not executed a command. */
-	static boolean refused(Throwable failure) {
+	/** Whether a node has definitely not executed a command. */
+	public static boolean refused(Throwable failure) {
 		return outcome(failure) == Outcome.ERROR || outcome(failure) == Outcome.REFUSED;
 	}
 
-	/** Whether the node answered, be it that it cannot. */
-	static boolean answered(@Nullable Throwable failure) {
+	/** Whether the node responded, even if with an error. */
+	public static boolean answered(@Nullable Throwable failure) {
 		return failure == null || outcome(failure) == Outcome.ERROR || outcome(failure) == Outcome.STALE_EPOCH;
-	}
-
-	static Throwable unwrap(Throwable failure) {
-		Throwable cause = failure;
-		while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-				&& cause.getCause() != null) {
-			cause = cause.getCause();
-		}
-		return cause;
 	}
 
 	private String where(String what, String node) {

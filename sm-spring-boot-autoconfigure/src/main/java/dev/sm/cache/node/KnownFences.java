@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,21 +8,21 @@ import dev.sm.storage.Fence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which epochs one node has been told, so that each is told once. Forgetting one costs a
- * trip and is never wrong, which is why the memory may be bounded bluntly.
+ * Cache of the epochs that a node has learned, so that each is sent once. A missing entry
+ * only costs one more request, so the cache simply drops entries when it is full.
  */
-final class RaisedFences {
+public final class KnownFences {
 
 	static final int MAX_SCOPES = 65_536;
 
 	private final ConcurrentHashMap<String, Raise> raises = new ConcurrentHashMap<>();
 
 	/**
-	 * Waits for the node to know an epoch.
-	 * @return what tells the node, or {@code null} if it has been told this epoch or a
-	 * higher one
+	 * Makes sure that the node knows an epoch.
+	 * @return the command that raises the epoch, or {@code null} if the node knows this
+	 * epoch or a higher one
 	 */
-	@Nullable CompletableFuture<Boolean> ensure(Fence fence, Function<Fence, CompletableFuture<Boolean>> tell) {
+	public @Nullable CompletableFuture<Boolean> ensure(Fence fence, Function<Fence, CompletableFuture<Boolean>> tell) {
 		Raise known = this.raises.get(fence.scope());
 		if (known != null && known.epoch >= fence.epoch()) {
 			return known.done ? null : known.answer;
@@ -53,6 +53,7 @@ final class RaisedFences {
 		}
 	}
 
+	/** Request that raises the epoch of a scope on the node. */
 	private static final class Raise {
 
 		private final long epoch;

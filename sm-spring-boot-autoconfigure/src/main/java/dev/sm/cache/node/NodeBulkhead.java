@@ -1,25 +1,29 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/**
- * What a node can be burdened with: nothing while its circuit is open, and otherwise so
- * many operations at once, of which only few may wait while it is slow or silent. So the
- * threads that wait for it are few, and those of other nodes' keys are left. Thread-safe;
- * costs a counter while the node answers.
- */
-final class NodeHealth {
+import dev.sm.cache.HealthSettings;
 
-	/** How much of the most that may wait is too much for a slow node. */
+/**
+ * Bulkhead of a node: it rejects operations while the circuit breaker is open, or when
+ * too many are in flight. So a slow node blocks only a few threads, and the others can
+ * serve the keys of other nodes. Thread-safe; costs only a counter while the node
+ * responds.
+ */
+public final class NodeBulkhead {
+
+	/** The divisor of the maximum in flight for a slow node. */
 	private static final int SLOW_PART = 16;
 
-	/** What is slow however long an operation may take, in nanoseconds. */
+	/**
+	 * The response time in nanoseconds that always counts as slow, whatever the timeout.
+	 */
 	private static final long SLOW = 500_000_000;
 
 	private final AtomicInteger inFlight = new AtomicInteger();
 
-	private final Circuit circuit;
+	private final CircuitBreaker circuit;
 
 	private final LongSupplier clock;
 
@@ -48,14 +52,14 @@ final class NodeHealth {
 	private volatile String last = "";
 
 	/**
-	 * Creates it.
-	 * @param settings when a node is left alone
-	 * @param timeout how long an operation may take, in nanoseconds; a quarter is slow,
-	 * and half a second
-	 * @param clock tells nanoseconds
+	 * Creates a bulkhead.
+	 * @param settings the settings of the circuit breaker
+	 * @param timeout the timeout of an operation in nanoseconds; a quarter of it, or half
+	 * a second, counts as slow
+	 * @param clock returns nanoseconds
 	 */
-	NodeHealth(HealthSettings settings, long timeout, LongSupplier clock) {
-		this.circuit = new Circuit(settings);
+	public NodeBulkhead(HealthSettings settings, long timeout, LongSupplier clock) {
+		this.circuit = new CircuitBreaker(settings);
 		this.clock = clock;
 		this.timeout = timeout;
 		this.slow = Math.min(SLOW, timeout / 4);
@@ -66,16 +70,17 @@ final class NodeHealth {
 		this.crowdedAt = now;
 	}
 
-	/** Whether the circuit keeps operations from the node. */
-	boolean open() {
+	/** Whether the circuit breaker is open. */
+	public boolean open() {
 		return this.open;
 	}
 
 	/**
-	 * Begins an operation, which {@link #left()} ends.
+	 * Acquires the permission for an operation, which {@link #releasePermission()}
+	 * returns.
 	 * @return whether it may be sent
 	 */
-	boolean entered() {
+	public boolean tryAcquirePermission() {
 		if (this.open) {
 			return false;
 		}
@@ -97,32 +102,34 @@ final class NodeHealth {
 		return operations <= this.most && !silent && !this.slowly;
 	}
 
-	/** An operation can have no effect on the node any more. */
-	void left() {
+	/**
+	 * Releases the permission of an operation that can no longer have an effect on the
+	 * node.
+	 */
+	public void releasePermission() {
 		if (this.inFlight.decrementAndGet() < this.few && this.crowded) {
 			this.crowded = false;
 		}
 	}
 
-	/** How many operations wait for the node. */
-	int inFlight() {
+	/** Returns the number of operations in flight to the node. */
+	public int inFlight() {
 		return this.inFlight.get();
 	}
 
-	/** Why an operation is refused now. */
-	String reason() {
+	/** Returns the reason why operations are currently rejected. */
+	public String reason() {
 		return this.open
-				? "it left " + failures() + " operations in a row without an answer (the last time: " + this.last
-						+ "); it is asked again once it answers a probe"
-				: this.inFlight.get() + " operations wait for it already";
+				? failures() + " operations in a row failed (last error: " + this.last + "); probing until it recovers"
+				: this.inFlight.get() + " operations are already in flight";
 	}
 
 	private synchronized int failures() {
 		return this.circuit.failures();
 	}
 
-	/** The node has answered an operation. */
-	void answered(long took, long now) {
+	/** Records the success of an operation. */
+	public void onSuccess(long took, long now) {
 		this.answeredAt = now;
 		boolean late = took > this.slow;
 		if (late != this.slowly) {
@@ -137,31 +144,31 @@ final class NodeHealth {
 	}
 
 	/**
-	 * The node has not answered an operation.
-	 * @param why what it said, or that it said nothing
-	 * @return whether it is left alone from now on
+	 * Records the failure of an operation.
+	 * @param why the error of the node, or that it did not respond
+	 * @return whether this opened the circuit breaker
 	 */
-	synchronized boolean failed(String why, long now) {
+	public synchronized boolean onError(String why, long now) {
 		this.last = why;
 		this.failing = true;
 		boolean opened = this.circuit.failed(now);
-		this.open = this.circuit.state() != Circuit.State.CLOSED;
+		this.open = this.circuit.state() != CircuitBreaker.State.CLOSED;
 		return opened;
 	}
 
-	/** What the node said last when it was asked whether it answers. */
+	/** Records the error of the last probe. */
 	void said(String why) {
 		this.last = why;
 	}
 
-	/** Whether somebody is to look after the node, and nobody does. */
+	/** Whether to start probing the node; returns {@code true} only once. */
 	synchronized boolean watch() {
 		boolean first = this.open && !this.watched;
 		this.watched |= this.open;
 		return first;
 	}
 
-	/** Whether to go on looking after the node. */
+	/** Whether to continue to probe the node. */
 	synchronized boolean watched() {
 		this.watched = this.open;
 		return this.open;
@@ -173,18 +180,18 @@ final class NodeHealth {
 	}
 
 	/**
-	 * A probe has ended.
-	 * @return whether operations are sent to the node again
+	 * Records the result of a probe.
+	 * @return whether this has closed the circuit breaker
 	 */
 	synchronized boolean probed(boolean answered, long took, long now) {
 		boolean wasOpen = this.open;
 		this.circuit.probed(answered && took <= this.timeout / 2, now);
-		this.open = this.circuit.state() != Circuit.State.CLOSED;
+		this.open = this.circuit.state() != CircuitBreaker.State.CLOSED;
 		this.failing = this.circuit.failures() > 0;
 		return wasOpen && !this.open;
 	}
 
-	/** When to look whether to probe the node. */
+	/** Returns when to check next whether to probe the node. */
 	synchronized long wakeUpAt() {
 		return this.circuit.wakeUpAt();
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -12,23 +12,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks nodes that are left alone whether they answer again, so that no operation has to
- * be risked for it.
+ * Health checks of nodes whose circuit breaker is open, so that no operation has to test
+ * whether they have recovered.
  *
  * @param pool the pool
- * @param later runs things later
- * @param clock tells nanoseconds
- * @param timeout how long a probe may take, in nanoseconds
- * @param closed whether to give up
- * @param returned is told of a node that answers again
+ * @param later schedules tasks
+ * @param clock returns nanoseconds
+ * @param timeout the timeout of a probe in nanoseconds
+ * @param closed whether the pool is closed
+ * @param returned receives nodes that have recovered
  */
-record NodeProbes(String pool, Later later, LongSupplier clock, long timeout, BooleanSupplier closed,
+public record NodeProbes(String pool, Scheduler later, LongSupplier clock, long timeout, BooleanSupplier closed,
 		Consumer<PoolNode> returned) {
 
 	private static final Logger logger = LoggerFactory.getLogger(NodeProbes.class);
 
-	/** Looks after a node whose circuit has opened. */
-	void watch(PoolNode node) {
+	/** Starts to probe a node whose circuit breaker has opened. */
+	public void watch(PoolNode node) {
 		if (node.health().watch()) {
 			schedule(node);
 		}
@@ -59,12 +59,12 @@ record NodeProbes(String pool, Later later, LongSupplier clock, long timeout, Bo
 		});
 	}
 
-	/** A probe, or what counts as one, has ended. */
-	void probed(PoolNode node, boolean answered, long sent) {
+	/** Records the result of a probe, or of an operation that counts as one. */
+	public void probed(PoolNode node, boolean answered, long sent) {
 		long now = this.clock.getAsLong();
 		node.up(answered);
 		if (node.health().probed(answered, now - sent, now)) {
-			logger.info("Node '{}' of pool '{}' answers again", node.id(), this.pool);
+			logger.info("Node '{}' of pool '{}' has recovered. Closed its circuit breaker", node.id(), this.pool);
 			this.returned.accept(node);
 		}
 	}

@@ -1,20 +1,21 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.sm.cache.NearCaching.NearStorage;
+import dev.sm.cache.NearCache.NearStorage;
+import dev.sm.cache.NodeSettings;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a pool: its storage, the epochs that it has been told, and whether it
- * answered when it was last used.
+ * Node of a pool: its storage, bulkhead and known epochs, and whether it responded to the
+ * last operation.
  */
-final class PoolNode {
+public final class PoolNode {
 
 	private final NodeSettings settings;
 
@@ -26,21 +27,24 @@ final class PoolNode {
 
 	private final @Nullable NearStorage near;
 
-	private final RaisedFences fences = new RaisedFences();
+	private final KnownFences fences = new KnownFences();
 
-	private final NodeHealth health;
+	private final NodeBulkhead health;
 
 	private final List<PoolNode> copies;
 
 	private final AtomicInteger turn = new AtomicInteger();
 
+	private final OperationGate nativeOperations = new OperationGate();
+
 	private volatile boolean up = true;
 
-	PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeHealth health) {
+	public PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeBulkhead health) {
 		this(settings, position, storage, health, List.of());
 	}
 
-	PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeHealth health, List<PoolNode> copies) {
+	public PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeBulkhead health,
+			List<PoolNode> copies) {
 		this.copies = List.copyOf(copies);
 		this.health = health;
 		this.settings = settings;
@@ -61,108 +65,117 @@ final class PoolNode {
 	}
 
 	/**
-	 * The same node, which answers from memory only what {@link #kept} is asked for. To
-	 * be used in its place from the beginning.
+	 * Returns the same node, which answers from memory only in {@link #getIfPresent}.
+	 * Replaces this node from the start.
 	 */
-	PoolNode asked() {
+	public PoolNode asked() {
 		return (this.near != null) ? new PoolNode(this, this.near) : this;
 	}
 
 	/**
-	 * Looks into this instance's memory.
-	 * @return the value of each key, or {@code null} for what is not there; empty if
-	 * nothing is kept of this node
+	 * Returns values from the near cache.
+	 * @return the value of each key, or {@code null} if it is not cached; empty if the
+	 * node has no near cache
 	 */
-	List<byte @Nullable []> kept(List<byte[]> keys) {
+	public List<byte @Nullable []> getIfPresent(List<byte[]> keys) {
 		return (this.near != null) ? this.near.kept(keys) : List.of();
 	}
 
-	String id() {
+	public String id() {
 		return this.settings.id();
 	}
 
-	/** The name by which the continuum knows this node. */
-	String continuumName() {
+	/** Returns the name by which the continuum knows this node. */
+	public String continuumName() {
 		return this.settings.continuumName();
 	}
 
-	NodeSettings settings() {
+	public NodeSettings settings() {
 		return this.settings;
 	}
 
-	/** This node's position among the pool's nodes: 0 to their number - 1. */
-	int position() {
+	/** Returns this node's position among the pool's nodes, from 0. */
+	public int position() {
 		return this.position;
 	}
 
-	NodeStorage storage() {
+	public NodeStorage storage() {
 		return this.storage;
 	}
 
-	NodeHealth health() {
+	public NodeBulkhead health() {
 		return this.health;
 	}
 
-	/** Copies that reads go to; empty if they go to the node itself. */
-	List<PoolNode> copies() {
+	/** Returns the gate that holds back native operations. */
+	public OperationGate nativeOperations() {
+		return this.nativeOperations;
+	}
+
+	/** Returns the read replicas; empty if reads go to the node itself. */
+	public List<PoolNode> copies() {
 		return this.copies;
 	}
 
-	/** The copy whose turn it is, if there are any. */
-	@Nullable PoolNode copy() {
+	/** Returns the next read replica (round-robin), if there are any. */
+	public @Nullable PoolNode copy() {
 		return this.copies.isEmpty() ? null
 				: this.copies.get(Math.floorMod(this.turn.getAndIncrement(), this.copies.size()));
 	}
 
-	void close() {
+	public void close() {
 		this.copies.forEach(PoolNode::close);
 		this.storage.close();
 	}
 
-	boolean up() {
+	public boolean up() {
 		return this.up;
 	}
 
-	/** Notes whether it answered when it was last asked. */
-	void up(boolean answered) {
+	/** Records whether the node responded to the last operation. */
+	public void up(boolean answered) {
 		if (this.up != answered) {
 			this.up = answered;
 		}
 	}
 
 	/**
-	 * Lets the node connect and load its client before it is used. Nobody waits, and only
-	 * {@link #up()} tells of the answer.
+	 * Connects the node and loads its client before the first operation. Does not block;
+	 * {@link #up()} shows the result.
+	 * @return completes when the node has answered or failed
 	 */
-	void warmUp() {
+	public CompletableFuture<Boolean> warmUp() {
 		this.copies.forEach(PoolNode::warmUp);
-		send(this.storage, new NodeCommand.Ping()).whenComplete((answer, failure) -> up(Failures.answered(failure)));
+		return send(this.storage, new NodeCommand.Ping()).handle((answer, failure) -> {
+			up(Failures.answered(failure));
+			return true;
+		});
 	}
 
-	/** Forgets what is kept of a key in this instance. */
-	void forget(byte[] key) {
+	/** Removes a key from the near cache. */
+	public void invalidate(byte[] key) {
 		if (this.near != null) {
 			this.near.forget(key);
 		}
 	}
 
 	/**
-	 * Sends a command, under an ownership that the node is told of first. Whoever owns
-	 * must not read what he has read before he did.
+	 * Sends a command, after the node has learned the epoch of the ownership. A new owner
+	 * must not see values that it cached before it became the owner.
 	 */
-	<R> CompletableFuture<R> send(NodeCommand<R> command, @Nullable Fence fence) {
+	public <R> CompletableFuture<R> send(NodeCommand<R> command, @Nullable Fence fence) {
 		if (fence == null) {
 			return send(this.storage, command);
 		}
-		CompletableFuture<Boolean> told = tell(fence);
+		CompletableFuture<Boolean> told = announceEpoch(fence);
 		return (told != null) ? told.thenCompose((answer) -> send(this.direct, command)) : send(this.direct, command);
 	}
 
 	/**
-	 * Tells the node of an ownership.
-	 * @return the answer, or {@code null} if the node has been told before
+	 * Sends the node the epoch of an ownership.
+	 * @return the response, or {@code null} if the node knows it already
 	 */
-	@Nullable CompletableFuture<Boolean> tell(Fence fence) {
+	public @Nullable CompletableFuture<Boolean> announceEpoch(Fence fence) {
 		return this.fences.ensure(fence, (epoch) -> send(this.storage, new NodeCommand.RaiseFence(epoch)));
 	}
 

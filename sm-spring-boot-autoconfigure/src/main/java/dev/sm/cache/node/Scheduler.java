@@ -1,22 +1,33 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Runs things later. */
+/** Scheduler of short tasks. */
 @FunctionalInterface
-interface Later {
+public interface Scheduler {
 
 	/**
-	 * Runs a task once.
-	 * @param nanos when, in nanoseconds from now
+	 * Runs a task once, after a delay.
+	 * @param nanos the delay in nanoseconds
 	 * @param task the task; must not block
 	 */
 	void run(long nanos, Runnable task);
 
 	/**
-	 * Runs a task later, unless something has ended by then.
-	 * @param future what may have ended
-	 * @param nanos when, in nanoseconds from now
+	 * Waits without a thread.
+	 * @param nanos the delay in nanoseconds
+	 * @return completes after the delay
+	 */
+	default CompletableFuture<Boolean> pause(long nanos) {
+		CompletableFuture<Boolean> paused = new CompletableFuture<>();
+		run(nanos, () -> paused.complete(true));
+		return paused;
+	}
+
+	/**
+	 * Runs a task after a delay, unless a future has completed by then.
+	 * @param future the future
+	 * @param nanos the delay in nanoseconds
 	 * @param task the task; must not block
 	 */
 	default void unlessDone(CompletableFuture<?> future, long nanos, Runnable task) {

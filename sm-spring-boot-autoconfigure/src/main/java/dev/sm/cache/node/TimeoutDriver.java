@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -8,26 +8,27 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
+import dev.sm.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends operations that nobody waits for when their time is over. One daemon thread for
- * all pools, started by the first such operation and parked while there is none.
+ * Driver that ends operations when they time out. It uses one daemon thread for all
+ * pools, which starts with the first operation and parks while there is none.
  */
-final class DeadlineDriver implements AutoCloseable {
+public final class TimeoutDriver implements AutoCloseable {
 
-	/** How often deadlines are looked at, in nanoseconds. */
-	static final long TICK = 20_000_000;
+	/** How often deadlines are checked, in nanoseconds. */
+	public static final long TICK = 20_000_000;
 
-	private static final Logger logger = LoggerFactory.getLogger(DeadlineDriver.class);
+	private static final Logger logger = LoggerFactory.getLogger(TimeoutDriver.class);
 
-	private final Deadlines deadlines = new Deadlines();
+	private final TimeoutQueue deadlines = new TimeoutQueue();
 
 	private final LongSupplier clock;
 
-	private final Later later;
+	private final Scheduler later;
 
 	private final String name = UUID.randomUUID().toString();
 
@@ -39,30 +40,30 @@ final class DeadlineDriver implements AutoCloseable {
 
 	private volatile boolean closed;
 
-	DeadlineDriver(@Nullable LongSupplier clock) {
+	public TimeoutDriver(@Nullable LongSupplier clock) {
 		this(clock, new Timer());
 	}
 
-	DeadlineDriver(@Nullable LongSupplier clock, Later later) {
+	public TimeoutDriver(@Nullable LongSupplier clock, Scheduler later) {
 		this.clock = (clock != null) ? clock : System::nanoTime;
 		this.later = later;
 	}
 
-	LongSupplier clock() {
+	public LongSupplier clock() {
 		return this.clock;
 	}
 
-	/** A name that nobody else ever gets, here or elsewhere; without spaces. */
-	String unique() {
+	/** Returns a globally unique name without spaces. */
+	public String unique() {
 		return this.name + ":" + this.names.incrementAndGet();
 	}
 
-	/** Evenly distributed, above 0 and at most 1. */
-	double random() {
+	/** Returns a uniform random number, above 0 and at most 1. */
+	public double random() {
 		return 1 - ThreadLocalRandom.current().nextDouble();
 	}
 
-	void add(Deadlines.Expiring expiring) {
+	public void add(TimeoutQueue.Expiring expiring) {
 		this.deadlines.add(expiring);
 		if (this.closed) {
 			this.deadlines.expireAll();
@@ -75,20 +76,19 @@ final class DeadlineDriver implements AutoCloseable {
 		}
 	}
 
-	/** Runs a short task later, on a thread that nobody else's work can keep. */
-	void later(long nanos, Runnable task) {
+	/** Runs a short task after a delay, on a thread that only runs such tasks. */
+	public void later(long nanos, Runnable task) {
 		this.later.run(nanos, task);
 	}
 
-	/** Runs short tasks later, on a thread that nobody else's work can keep. */
-	Later later() {
+	/** Returns the scheduler of short tasks, which run on a thread of their own. */
+	public Scheduler later() {
 		return this.later;
 	}
 
 	private synchronized void start() {
 		if (this.thread == null && !this.closed) {
-			Thread started = new Thread(this::run, "sm-cache-deadlines");
-			started.setDaemon(true);
+			Thread started = DaemonThreads.create("sm-cache-deadlines", this::run);
 			this.thread = started;
 			started.start();
 		}
@@ -106,13 +106,13 @@ final class DeadlineDriver implements AutoCloseable {
 				this.deadlines.expire(this.clock.getAsLong());
 			}
 			catch (RuntimeException ex) {
-				logger.warn("What continues an operation that took too long has failed", ex);
+				logger.warn("A callback of a timed-out operation failed", ex);
 			}
 		}
 		this.deadlines.expireAll();
 	}
 
-	/** Ends everything that is under way, and the thread. */
+	/** Ends everything in progress, and stops the thread. */
 	@Override
 	public void close() {
 		this.closed = true;
@@ -120,8 +120,8 @@ final class DeadlineDriver implements AutoCloseable {
 		this.deadlines.expireAll();
 	}
 
-	/** The JVM's own timer, which forgets at once what has ended. */
-	private static final class Timer implements Later {
+	/** Scheduler on the JVM's own timer, which removes completed tasks at once. */
+	private static final class Timer implements Scheduler {
 
 		@Override
 		public void run(long nanos, Runnable task) {

@@ -1,14 +1,14 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * What must end by some time. Passive: somebody calls {@link #expire(long)} every now and
- * then. Adding costs no lock and no ordering, since most of what is added has ended long
- * before it would expire.
+ * Queue of operations with a deadline. Passive: the driver calls {@link #expire(long)}
+ * regularly. Adding needs no lock and no sorting, because most operations end long before
+ * their deadline.
  */
-final class Deadlines {
+public final class TimeoutQueue {
 
 	private final ConcurrentLinkedQueue<Expiring> pending = new ConcurrentLinkedQueue<>();
 
@@ -20,7 +20,7 @@ final class Deadlines {
 		return this.pending.isEmpty();
 	}
 
-	/** Forgets what has ended, and ends what has reached its deadline. */
+	/** Removes ended operations, and ends those that have reached their deadline. */
 	void expire(long now) {
 		for (Iterator<Expiring> iterator = this.pending.iterator(); iterator.hasNext();) {
 			Expiring expiring = iterator.next();
@@ -34,7 +34,7 @@ final class Deadlines {
 		}
 	}
 
-	/** Ends everything. */
+	/** Ends all operations. */
 	void expireAll() {
 		for (Expiring expiring = this.pending.poll(); expiring != null; expiring = this.pending.poll()) {
 			if (!expiring.isDone()) {
@@ -43,13 +43,13 @@ final class Deadlines {
 		}
 	}
 
-	/** Something that must end. */
-	interface Expiring {
+	/** Operation with a deadline. */
+	public interface Expiring {
 
 		boolean isDone();
 
 		/**
-		 * When it must end, by the clock that {@link Deadlines#expire(long)} is given.
+		 * Returns the deadline, by the clock that {@link TimeoutQueue#expire(long)} uses.
 		 */
 		long deadline();
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,9 +7,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.sm.cache.CacheCodecException;
+import dev.sm.cache.CacheListener;
 import dev.sm.cache.CacheListener.Event;
 import dev.sm.cache.CacheListener.Outcome;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.command.Request;
+import dev.sm.cache.node.Failures;
+import dev.sm.cache.node.NodeCircuitOpenException;
+import dev.sm.cache.node.NodeProbes;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.TimeoutDriver;
+import dev.sm.cache.node.TimeoutQueue;
+import dev.sm.cache.replication.ReadReplicaRouter;
+import dev.sm.cache.replication.ReplicaFactory;
+import dev.sm.cache.replication.Replicas;
+import dev.sm.cache.topology.MigratingRequest;
+import dev.sm.cache.topology.OperationCounter;
+import dev.sm.cache.topology.Topology;
+import dev.sm.cache.topology.TopologyHistory;
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +36,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to nodes and waits, or does not wait, for their answers. Who waits
- * decodes on its own thread; nobody else's thread is held.
+ * Dispatcher that sends requests to nodes, for blocking and asynchronous callers. The
+ * caller's own thread decodes the value.
  */
-final class PoolRunner {
+public final class CommandDispatcher {
 
-	private static final Logger logger = LoggerFactory.getLogger(PoolRunner.class);
+	private static final Logger logger = LoggerFactory.getLogger(CommandDispatcher.class);
 
 	private final String pool;
 
@@ -30,78 +49,79 @@ final class PoolRunner {
 
 	private final Failures failures;
 
-	private final DeadlineDriver deadlines;
+	private final TimeoutDriver deadlines;
 
 	private final CacheListener listener;
 
 	private volatile boolean closed;
 
-	private final MovingCall.Context moving;
+	private final MigratingRequest.Context moving;
 
 	private final NodeProbes probes;
 
 	private final @Nullable Replicas replicas;
 
-	private volatile @Nullable Gutter gutter;
+	private volatile @Nullable FailoverPool gutter;
 
-	private final CopyReads copies;
+	private final ReadReplicaRouter copies;
+
+	private final AtomicBoolean unreadable = new AtomicBoolean();
 
 	private final MultiRunner multi = new MultiRunner(this);
 
-	PoolRunner(String pool, Duration timeout, DeadlineDriver deadlines, CacheListener listener,
-			MovingCall.Context moving, @Nullable ReplicaPlan replicas) {
+	public CommandDispatcher(String pool, Duration timeout, TimeoutDriver deadlines, CacheListener listener,
+			MigratingRequest.Context moving, @Nullable ReplicaFactory replicas) {
 		this.moving = moving;
 		this.pool = pool;
 		this.timeout = timeout.toNanos();
 		this.failures = new Failures(pool, timeout);
 		this.deadlines = deadlines;
 		this.listener = listener;
-		this.copies = new CopyReads(this.timeout, deadlines.clock(), this::recordNode);
+		this.copies = new ReadReplicaRouter(this.timeout, deadlines.clock(), this::recordNode);
 		this.probes = new NodeProbes(pool, deadlines.later(), deadlines.clock(), this.timeout, () -> this.closed,
 				this::returned);
 		this.replicas = (replicas != null) ? replicas.make(deadlines, () -> this.closed, this::recordNode, listener)
 				: null;
 	}
 
-	/** What stands in for nodes that are left alone, or {@code null} if nothing does. */
-	@Nullable Gutter gutter() {
+	/**
+	 * Returns the failover pool, or {@code null} if there is none.
+	 */
+	public @Nullable FailoverPool gutter() {
 		return this.gutter;
 	}
 
-	/** Lets another pool stand in for nodes. */
-	void gutter(PoolSettings settings, GutterPool target, List<PoolNode> nodes) {
-		Gutter made = ReplicaPlan.gutter(settings, target, this.deadlines, () -> this.closed, this::recordNode,
+	/** Sets the failover pool. */
+	void gutter(PoolSettings settings, FailoverCommands target, List<PoolNode> nodes) {
+		FailoverPool made = FailoverPool.create(settings, target, this.deadlines, () -> this.closed, this::recordNode,
 				this.listener);
 		this.gutter = made;
 		made.start(nodes);
 	}
 
-	Failures failures() {
+	public Failures failures() {
 		return this.failures;
 	}
 
-	/** Runs requests that concern several keys. */
-	MultiRunner multi() {
+	/** Returns the runner of requests for several keys. */
+	public MultiRunner multi() {
 		return this.multi;
 	}
 
-	/** How long an operation may take, in nanoseconds. */
+	/** Returns the timeout of an operation, in nanoseconds. */
 	long timeout() {
 		return this.timeout;
 	}
 
-	boolean closed() {
-		return this.closed;
-	}
-
-	Topologies topologies() {
+	TopologyHistory topologies() {
 		return this.moving.topologies();
 	}
 
-	/** Waits for the answer. */
-	<R, T> T await(Request<R, T> request) {
+	/** Sends a request and waits for the response. */
+	public <R, T> T await(Request<R, T> request) {
+		Failures.checkMayWait(request::describe);
 		long started = clock();
-		Sent<R> sent = send(request);
+		InFlightRequest<R> sent = send(request);
 		try {
 			return await(request, sent.node(), sent.future(), started);
 		}
@@ -118,62 +138,65 @@ final class PoolRunner {
 		}
 		catch (ExecutionException ex) {
 			record(node, request.verb(), ex, started);
-			throw this.failures.translate(request.what(), node.id(), ex);
+			throw this.failures.translate(request.describe(), node.id(), ex);
 		}
 		catch (TimeoutException ex) {
 			record(node, request.verb(), ex, started);
-			throw this.failures.timedOut(request.what(), node.id());
+			throw this.failures.timedOut(request.describe(), node.id());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw this.failures.interrupted(request.what(), node.id());
+			throw this.failures.interrupted(request.describe(), node.id());
 		}
 	}
 
-	/** Waits until a node has been told of an ownership, if there is one. */
-	void raise(String key, PoolNode node, @Nullable Fence fence) {
+	/** Waits until a node knows the epoch of an ownership, if there is one. */
+	public void raise(String key, PoolNode node, @Nullable Fence fence) {
 		if (this.closed) {
 			throw this.failures.closed();
 		}
-		CompletableFuture<Boolean> told = (fence != null) ? node.tell(fence) : null;
+		CompletableFuture<Boolean> told = (fence != null) ? node.announceEpoch(fence) : null;
 		if (fence != null && told != null) {
 			NodeCommand.RaiseFence command = new NodeCommand.RaiseFence(fence);
 			await(Request.to("execute", key, node, command, fence, (answer) -> answer), node, told, clock());
 		}
 	}
 
-	/** Does not wait for the answer. */
-	<R, T> CompletableFuture<T> async(Request<R, T> request) {
+	/** Sends a request without waiting for the response. */
+	public <R, T> CompletableFuture<T> async(Request<R, T> request) {
 		long started = this.deadlines.clock().getAsLong();
-		Sent<R> sent = send(request);
+		InFlightRequest<R> sent = send(request);
 		PendingRequest<R, T> pending = new PendingRequest<>(this, request, sent, started);
 		sent.future().whenComplete(pending);
 		track(pending);
 		return pending;
 	}
 
-	/** When something that started now must have ended, so that it is seen in time. */
+	/**
+	 * Returns the deadline of an operation that started now, early enough for the next
+	 * check of deadlines.
+	 */
 	long deadline(long started) {
-		return started + Math.max(this.timeout - DeadlineDriver.TICK, this.timeout / 2);
+		return started + Math.max(this.timeout - TimeoutDriver.TICK, this.timeout / 2);
 	}
 
-	/** The time, in nanoseconds. */
-	long clock() {
+	/** Returns the time in nanoseconds. */
+	public long clock() {
 		return this.deadlines.clock().getAsLong();
 	}
 
-	/** Runs a task later, on a thread that must not be blocked. */
-	void later(long nanos, Runnable task) {
+	/** Runs a task after a delay, on a thread that must not be blocked. */
+	public void later(long nanos, Runnable task) {
 		this.deadlines.later(nanos, task);
 	}
 
 	/**
-	 * Notes what became of a command; replicas note it for each node, and pools that
-	 * stand in for their own.
+	 * Records the result of a command. Replicas record it for each node, and failover
+	 * pools for their own nodes.
 	 */
 	void record(PoolNode node, String verb, @Nullable Throwable failure, long started) {
 		boolean own = "ping".equals(verb) || "scan".equals(verb);
-		if (own || (this.replicas == null && !CopyReads.concerns(node, verb) && !standsIn(node))) {
+		if (own || (this.replicas == null && !ReadReplicaRouter.concerns(node, verb) && !standsIn(node))) {
 			recordNode(node, verb, failure, started);
 		}
 	}
@@ -186,7 +209,7 @@ final class PoolRunner {
 		}
 		else if (outcome != Outcome.REFUSED) {
 			node.up(true);
-			node.health().answered(now - started, now);
+			node.health().onSuccess(now - started, now);
 		}
 		if (this.listener != CacheListener.NONE) {
 			this.listener.onCommand(this.pool, node.id(), verb, outcome, now - started);
@@ -195,8 +218,8 @@ final class PoolRunner {
 
 	private void unanswered(PoolNode node, String why, long now) {
 		node.up(false);
-		if (!this.closed && node.health().failed(why, now)) {
-			logger.warn("Node '{}' of pool '{}' is left alone until it answers: {}", node.id(), this.pool,
+		if (!this.closed && node.health().onError(why, now)) {
+			logger.warn("Opened the circuit breaker of node '{}' in pool '{}': {}", node.id(), this.pool,
 					node.health().reason());
 			this.listener.onEvent(this.pool, node.id(), Event.OPENED);
 			if (this.replicas != null) {
@@ -220,22 +243,22 @@ final class PoolRunner {
 	}
 
 	private boolean standsIn(PoolNode node) {
-		Gutter standIn = this.gutter;
+		FailoverPool standIn = this.gutter;
 		return standIn != null && standIn.standsInFor(node);
 	}
 
-	/** The nodes, if each has every key. */
-	@Nullable Replicas replicas() {
+	/** Returns the replicas, if the pool is replicated. */
+	public @Nullable Replicas replicas() {
 		return this.replicas;
 	}
 
 	/**
-	 * Asks a node whether it answers, be it that it may not answer this; never fails.
+	 * Pings a node. An error response also counts as a response; the future never fails.
 	 */
 	CompletableFuture<Boolean> probe(PoolNode node) {
 		long started = clock();
 		return async(Request.to("ping", "", node, new NodeCommand.Ping(), null, (answer) -> answer))
-			.exceptionally((failure) -> saidNo(Failures.unwrap(failure).getCause()))
+			.exceptionally((failure) -> saidNo(Futures.unwrap(failure).getCause()))
 			.whenComplete((answered, failure) -> this.probes.probed(node, answered, started));
 	}
 
@@ -243,32 +266,42 @@ final class PoolRunner {
 		return cause != null && Failures.answered(cause);
 	}
 
-	void track(Deadlines.Expiring expiring) {
+	void track(TimeoutQueue.Expiring expiring) {
 		if (!expiring.isDone()) {
 			this.deadlines.add(expiring);
 		}
 	}
 
-	/** Refuses everything from here on. */
+	/**
+	 * Records a value that this version of the application cannot decode and reloads.
+	 */
+	public void unreadable(String node, CacheCodecException reason) {
+		this.listener.onEvent(this.pool, node, Event.UNREADABLE);
+		if (this.unreadable.compareAndSet(false, true)) {
+			logger.info(
+					"Pool '{}' has values that this release cannot read, and reloads them"
+							+ " (logged once; see 'unreadable' in sm.cache.node.events): {}",
+					this.pool, reason.getMessage());
+		}
+	}
+
+	/** Rejects all requests from now on. */
 	void close() {
 		this.closed = true;
 	}
 
-	<R> Sent<R> send(Request<R, ?> request) {
-		Topology topology = this.moving.topologies().begin();
+	public <R> InFlightRequest<R> send(Request<R, ?> request) {
+		Topology topology = this.moving.topologies().acquire();
 		try {
 			PoolNode node = request.node(topology);
 			byte[] placed = request.placed();
-			if (this.replicas != null && request.fixed() == null && !this.closed) {
-				topology.inFlight().end();
-				return new Sent<>(node, this.replicas.execute(request.verb(), node, request.command(), request.fence()),
-						null);
+			if (placed == null) {
+				return direct(node, request.verb(), request.command(), request.fence(), topology.inFlight());
 			}
-			if (placed == null || this.closed || !this.moving.topologies().steps(topology, placed, node)) {
-				return sent(node, request.verb(), request.command(), request.fence(), topology.inFlight());
-			}
-			topology.inFlight().end();
-			return new Sent<>(node, moving(node, placed, request.command(), request.fence()), null);
+			boolean moves = this.replicas == null
+					&& this.moving.topologies().needsMigrationCheck(topology, placed, node);
+			return send(node, moves ? placed : null, request.verb(), request.command(), request.fence(),
+					topology.inFlight());
 		}
 		catch (RuntimeException ex) {
 			topology.inFlight().end();
@@ -276,56 +309,72 @@ final class PoolRunner {
 		}
 	}
 
-	/** Sends a command for a key that may be at two places. */
-	<R> CompletableFuture<R> moving(PoolNode node, byte[] placed, NodeCommand<R> command, @Nullable Fence fence) {
+	/**
+	 * Sends a command to the node of its keys, or to all replicas.
+	 * @param moving the key, if it may be on two nodes, or {@code null}
+	 * @param inFlight counts the command until it can no longer have an effect
+	 */
+	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] moving, String verb, NodeCommand<R> command,
+			@Nullable Fence fence, OperationCounter inFlight) {
+		if (this.replicas != null && !this.closed) {
+			inFlight.end();
+			return new InFlightRequest<>(node, this.replicas.execute(verb, node, command, fence), null);
+		}
+		if (moving != null && !this.closed) {
+			inFlight.end();
+			return new InFlightRequest<>(node, moving(node, moving, command, fence), null);
+		}
+		return direct(node, verb, command, fence, inFlight);
+	}
+
+	private <R> CompletableFuture<R> moving(PoolNode node, byte[] placed, NodeCommand<R> command,
+			@Nullable Fence fence) {
 		if (node.health().open()) {
 			return refused(node);
 		}
 		long deadline = this.deadlines.clock().getAsLong() + this.timeout;
-		return new MovingCall<>(this.moving, placed, command, fence, deadline).start();
+		return new MigratingRequest<>(this.moving, placed, command, fence, deadline).start();
 	}
 
-	/**
-	 * Sends a command to one node, or to what stands in for it.
-	 * @param inFlight where it is counted until it can have no effect any more
-	 */
-	<R> Sent<R> sent(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence, InFlight inFlight) {
+	/** Sends a command to a node, its read replicas or its failover pool. */
+	private <R> InFlightRequest<R> direct(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence,
+			OperationCounter inFlight) {
 		if (this.closed) {
 			inFlight.end();
-			return new Sent<>(node, CompletableFuture.failedFuture(this.failures.closed()), null);
+			return new InFlightRequest<>(node, CompletableFuture.failedFuture(this.failures.closed()), null);
 		}
 		if (command instanceof NodeCommand.Ping) {
 			inFlight.end();
-			return new Sent<>(node, node.send(command, fence), null);
+			return new InFlightRequest<>(node, node.send(command, fence), null);
 		}
-		Gutter standIn = this.gutter;
+		FailoverPool standIn = this.gutter;
 		if (standIn != null && standIn.standsInFor(node) && !(command instanceof NodeCommand.Scan)) {
 			inFlight.end();
-			return new Sent<>(node, standIn.execute(node, verb, command, fence), null);
+			return new InFlightRequest<>(node, standIn.execute(node, verb, command, fence), null);
 		}
-		if (CopyReads.concerns(node, verb)) {
+		if (ReadReplicaRouter.concerns(node, verb)) {
 			CompletableFuture<R> read = this.copies.read(node, verb, command, fence, () -> asked(node, command, fence));
 			read.whenComplete((answer, failure) -> inFlight.end());
-			return new Sent<>(node, read, null);
+			return new InFlightRequest<>(node, read, null);
 		}
-		if (node.health().entered()) {
-			return new Sent<>(node, (standIn != null)
+		if (node.health().tryAcquirePermission()) {
+			return new InFlightRequest<>(node, (standIn != null)
 					? standIn.direct(node, command, (direct) -> node.send(direct, fence)) : node.send(command, fence),
 					inFlight);
 		}
 		inFlight.end();
-		return new Sent<>(node, refused(node), null);
+		return new InFlightRequest<>(node, refused(node), null);
 	}
 
 	private static <R> CompletableFuture<R> asked(PoolNode node, NodeCommand<R> command, @Nullable Fence fence) {
-		if (!node.health().entered()) {
+		if (!node.health().tryAcquirePermission()) {
 			return refused(node);
 		}
-		return node.send(command, fence).whenComplete((answer, failure) -> node.health().left());
+		return node.send(command, fence).whenComplete((answer, failure) -> node.health().releasePermission());
 	}
 
 	private static <R> CompletableFuture<R> refused(PoolNode node) {
-		return CompletableFuture.failedFuture(new NodeRefusal(node.health().reason()));
+		return CompletableFuture.failedFuture(new NodeCircuitOpenException(node.health().reason()));
 	}
 
 }

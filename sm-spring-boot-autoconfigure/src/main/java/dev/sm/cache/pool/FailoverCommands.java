@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -7,26 +7,27 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import dev.sm.cache.command.Request;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of a pool as commands of the pool that stands in for its nodes: each key on
- * its own, under a name of its own, and with little time to live.
+ * Translator of a pool's commands into commands for its failover pool. Each key is sent
+ * on its own, with a prefix and a short TTL.
  *
- * @param target the pool that stands in
- * @param prefix what it puts before the pool's keys
- * @param ttl how long it keeps anything at most
+ * @param target the failover pool
+ * @param prefix the prefix of the pool's keys there
+ * @param ttl the maximum TTL of its values
  */
-record GutterPool(Pool target, byte[] prefix, Duration ttl) {
+public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 
-	static GutterPool of(String pool, Pool target, Duration ttl) {
+	static FailoverCommands of(String pool, Pool target, Duration ttl) {
 		String prefix = target.settings().keyPrefix() + pool + "/";
-		return new GutterPool(target, prefix.getBytes(StandardCharsets.UTF_8), ttl);
+		return new FailoverCommands(target, prefix.getBytes(StandardCharsets.UTF_8), ttl);
 	}
 
-	/** Whether another node than the key's own can execute a command. */
+	/** Whether a node other than the key's own can execute a command. */
 	static boolean can(String verb, NodeCommand<?> command) {
 		boolean decides = command instanceof NodeCommand.PutIfAbsent || command instanceof NodeCommand.Replace;
 		return reads(command) || command instanceof NodeCommand.Put || command instanceof NodeCommand.Delete
@@ -37,7 +38,7 @@ record GutterPool(Pool target, byte[] prefix, Duration ttl) {
 		return command instanceof NodeCommand.Get || command instanceof NodeCommand.Look;
 	}
 
-	/** Executes a command that it {@linkplain #can can}. */
+	/** Executes a command that the failover pool {@linkplain #can can} execute. */
 	@SuppressWarnings("unchecked")
 	<R> CompletableFuture<R> execute(String verb, NodeCommand<R> command) {
 		if (command instanceof NodeCommand.Get get) {
@@ -66,7 +67,7 @@ record GutterPool(Pool target, byte[] prefix, Duration ttl) {
 		throw new IllegalArgumentException("cannot execute " + command.getClass().getSimpleName());
 	}
 
-	/** Removes keys; answers how many existed. */
+	/** Removes keys, and returns how many existed. */
 	CompletableFuture<Long> delete(String verb, List<byte[]> keys) {
 		return each(verb, keys, (key) -> new NodeCommand.Delete(List.of(key), null),
 				(answers) -> answers.stream().mapToLong(Long::longValue).sum());
@@ -98,9 +99,8 @@ record GutterPool(Pool target, byte[] prefix, Duration ttl) {
 	}
 
 	private <R> CompletableFuture<R> send(String verb, NodeCommand<R> command, byte[] named) {
-		byte[] placed = this.target.keys().placed(named);
 		return this.target.runner()
-			.async(new Request<>(verb, new String(named, StandardCharsets.UTF_8), placed, null, command, null,
+			.async(new Request<>(verb, new String(named, StandardCharsets.UTF_8), named, null, command, null,
 					Function.identity(), null));
 	}
 

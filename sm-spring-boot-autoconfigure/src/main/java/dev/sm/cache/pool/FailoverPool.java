@@ -1,49 +1,75 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
+import dev.sm.cache.CacheListener;
 import dev.sm.cache.CacheListener.Event;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
+import dev.sm.cache.node.NodeCircuitOpenException;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.TimeoutDriver;
+import dev.sm.cache.replication.MissedWriteRepair;
+import dev.sm.cache.replication.PendingWrites;
+import dev.sm.cache.replication.Replica;
+import dev.sm.cache.replication.ReplicaContext;
+import dev.sm.cache.replication.ReplicaFactory;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for nodes that are left alone: another pool has their keys meanwhile, for a
- * short time each. What this instance wrote there was missed by the node; so a node that
- * answers again is not used before all such keys have been removed from it. For as long
- * as something of that may linger in the other pool, a write to the node also removes the
- * key there: the node may be left alone again. Thread-safe.
+ * Failover pool for nodes whose circuit breaker is open, which stores their keys with a
+ * short TTL. The node has missed what this instance wrote there. So a recovered node is
+ * not used before all such keys have been removed from it. While the failover pool may
+ * contain outdated values, a write to the node also removes the key there, because the
+ * circuit breaker may open again. Thread-safe.
  */
-final class Gutter {
+public final class FailoverPool {
 
-	private final GutterPool gutter;
+	private final FailoverCommands gutter;
 
 	private final ReplicaContext context;
 
-	private final CatchUp catchUp;
+	private final MissedWriteRepair catchUp;
 
-	private final Function<PoolNode, OpenWrites> writes;
+	private final Function<PoolNode, PendingWrites> writes;
 
 	private final Map<PoolNode, StandIn> nodes = new ConcurrentHashMap<>();
 
 	/**
-	 * Creates it.
-	 * @param gutter the pool that stands in
-	 * @param context what the nodes of the pool share
-	 * @param writes makes what is remembered of a node's missed writes
+	 * Creates a failover pool.
+	 * @param gutter sends commands to the failover pool
+	 * @param context the context that the pool's nodes share
+	 * @param writes creates the pending writes of a node
 	 */
-	Gutter(GutterPool gutter, ReplicaContext context, Function<PoolNode, OpenWrites> writes) {
+	public FailoverPool(FailoverCommands gutter, ReplicaContext context, Function<PoolNode, PendingWrites> writes) {
 		this.gutter = gutter;
 		this.context = context;
 		this.writes = writes;
-		this.catchUp = new CatchUp(context);
+		this.catchUp = new MissedWriteRepair(context);
 	}
 
-	/** Begins to remove what an earlier run of this instance has missed. */
+	/** Creates the failover pool of a sharded pool. */
+	static FailoverPool create(PoolSettings settings, FailoverCommands target, TimeoutDriver deadlines,
+			BooleanSupplier closed, ReplicaContext.Record record, CacheListener listener) {
+		ReplicaSettings repair = settings.replicas();
+		ReplicaContext context = new ReplicaContext(settings.name(),
+				settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
+				new ReplicaSettings(repair.write(), 0, false, repair.repairTtl(), Duration.ZERO, repair.maxMissed(),
+						repair.directory()),
+				settings.timeout().toNanos(), deadlines.later(), deadlines.clock(), closed, record, listener);
+		return new FailoverPool(target, context, ReplicaFactory.pendingWrites(settings));
+	}
+
+	/** Starts to remove the keys of writes that were missed before the last restart. */
 	void start(List<PoolNode> all) {
 		all.stream()
 			.map(this::of)
@@ -51,8 +77,8 @@ final class Gutter {
 			.forEach((standIn) -> this.catchUp.begin(standIn.replica));
 	}
 
-	/** Whether a node's keys are elsewhere now. */
-	boolean standsInFor(PoolNode node) {
+	/** Whether the failover pool serves a node's keys. */
+	public boolean standsInFor(PoolNode node) {
 		return node.health().open() || stage(node) == Replica.Stage.CATCHING_UP || !of(node).replica.writes().settled();
 	}
 
@@ -60,29 +86,29 @@ final class Gutter {
 		return of(node).replica.stage(this.context.clock().getAsLong());
 	}
 
-	/** Whether the pool that stands in has keys that cannot be served. */
-	boolean serves() {
-		return new ShardedTemplate(this.gutter.target()).describe().unserved() == 0;
+	/** Whether the failover pool can serve all keys. */
+	public boolean serves() {
+		return this.gutter.target().describe().unserved() == 0;
 	}
 
-	/** Executes a command in a node's place. */
+	/** Executes a command instead of a node. */
 	<R> CompletableFuture<R> execute(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence) {
 		if (fence != null) {
-			return refused(node, "an ownership counts on the key's own node only");
+			return refused(node, "only the key's own node can check the epoch");
 		}
-		if (!GutterPool.can(verb, command)) {
-			return refused(node, "only the key's own node can tell what " + verb + " makes of it");
+		if (!FailoverCommands.can(verb, command)) {
+			return refused(node, "only the key's own node can execute " + verb);
 		}
 		StandIn standIn = of(node);
 		if (standIn.unsure(this.context.clock().getAsLong())) {
-			return refused(node, "it may have old values, since it did not answer a moment ago");
+			return refused(node, "it may have old values, because it recovered a moment ago");
 		}
-		return GutterPool.reads(command) ? this.gutter.execute(verb, command) : write(standIn, verb, command);
+		return FailoverCommands.reads(command) ? this.gutter.execute(verb, command) : write(standIn, verb, command);
 	}
 
 	private <R> CompletableFuture<R> write(StandIn standIn, String verb, NodeCommand<R> command) {
 		List<byte[]> keys = command.keys();
-		OpenWrites open = standIn.replica.writes();
+		PendingWrites open = standIn.replica.writes();
 		long[] numbers = new long[keys.size()];
 		for (int i = 0; i < numbers.length; i++) {
 			numbers[i] = open.begun(keys.get(i));
@@ -98,20 +124,20 @@ final class Gutter {
 	}
 
 	private <R> CompletableFuture<R> refused(PoolNode node, String reason) {
-		String why = node.health().open() ? node.health().reason() : "what it missed is being removed from it";
-		return CompletableFuture.failedFuture(new NodeRefusal(why + "; pool '" + this.gutter.target().name()
-				+ "', which stands in for it, cannot execute this: " + reason));
+		String why = node.health().open() ? node.health().reason() : "it is still removing outdated values";
+		return CompletableFuture.failedFuture(new NodeCircuitOpenException(why + "; pool '"
+				+ this.gutter.target().name() + "', its failover pool, cannot execute this: " + reason));
 	}
 
 	/**
-	 * Sends a write to a node, after removing what may linger elsewhere of its keys.
-	 * @param send sends it
+	 * Sends a write to a node, after removing its keys from the failover pool.
+	 * @param send sends the write
 	 */
 	<R> CompletableFuture<R> direct(PoolNode node, NodeCommand<R> command,
 			Function<NodeCommand<R>, CompletableFuture<R>> send) {
 		StandIn standIn = of(node);
 		long now = this.context.clock().getAsLong();
-		if (!standIn.lingering(now) || GutterPool.reads(command)) {
+		if (!standIn.lingering(now) || FailoverCommands.reads(command)) {
 			return send.apply(command);
 		}
 		List<byte[]> keys = command.keys();
@@ -123,7 +149,7 @@ final class Gutter {
 		}).thenCompose((done) -> send.apply(command));
 	}
 
-	/** A node is left alone, or answers again. */
+	/** Called when a node's circuit breaker has opened. */
 	void left(PoolNode node) {
 		of(node).replica.away();
 	}
@@ -138,6 +164,7 @@ final class Gutter {
 				(added) -> new StandIn(new Replica(added, this.writes.apply(added), false)));
 	}
 
+	/** State of a node that the failover pool may replace. */
 	private static final class StandIn {
 
 		private final Replica replica;
@@ -154,13 +181,13 @@ final class Gutter {
 			this.lingersUntil = until;
 		}
 
-		/** Whether what was written elsewhere may still be there. */
+		/** Whether the failover pool may still contain values. */
 		boolean lingering(long now) {
 			Long until = this.lingersUntil;
 			return until != null && until - now > 0;
 		}
 
-		/** Whether what is elsewhere may be older than what was written since. */
+		/** Whether values in the failover pool may be older than those on the node. */
 		boolean unsure(long now) {
 			Long until = this.unsureUntil;
 			return until != null && until - now > 0;

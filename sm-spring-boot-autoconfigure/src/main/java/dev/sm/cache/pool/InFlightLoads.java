@@ -1,10 +1,14 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import dev.sm.cache.KeyText;
+import dev.sm.cache.LoadSettings;
+import dev.sm.cache.node.TimeoutDriver;
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.Fence;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +16,11 @@ import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.QueryTimeoutException;
 
 /**
- * The loads of one pool that are under way in this instance: one per key, which stands
- * for all callers here. A load that takes too long fails everybody who waits for it and
- * makes room for another.
+ * Registry of the loads in progress in this instance: one per key, which all callers
+ * share. A load that times out fails for all its callers, and the next caller starts
+ * another one.
  */
-final class Loads {
+public final class InFlightLoads {
 
 	private final ConcurrentHashMap<Key, Load> loads = new ConcurrentHashMap<>();
 
@@ -24,22 +28,22 @@ final class Loads {
 
 	private final LoadSettings settings;
 
-	private final DeadlineDriver driver;
+	private final TimeoutDriver driver;
 
-	Loads(String pool, LoadSettings settings, DeadlineDriver driver) {
+	public InFlightLoads(String pool, LoadSettings settings, TimeoutDriver driver) {
 		this.pool = pool;
 		this.settings = settings;
 		this.driver = driver;
 	}
 
 	/**
-	 * Begins a load, or joins the one that is under way. A little more than the deadline
-	 * is waited for other instances, so that one that died in the middle can be replaced.
-	 * @param key what is loaded
-	 * @param owner the thread that will run the loader, or {@code null} if that is open
-	 * @return the load
+	 * Starts a load, or joins the one in progress. The load waits for other instances a
+	 * little longer than the deadline, so that it can take over from one that died.
+	 * @param key the key of the load
+	 * @param owner the thread that will run the loader, or {@code null} if it is unknown
+	 * @return the ticket of the caller
 	 */
-	Ticket begin(Key key, @Nullable Thread owner) {
+	public Ticket begin(Key key, @Nullable Thread owner) {
 		long now = this.driver.clock().getAsLong();
 		long patience = this.settings.deadline().toNanos() / 10 * 11;
 		Load mine = new Load(this, key, now + patience, owner);
@@ -59,22 +63,22 @@ final class Loads {
 		this.loads.remove(key, load);
 	}
 
-	LoadSettings settings() {
+	public LoadSettings settings() {
 		return this.settings;
 	}
 
-	/** Names a load as no other. */
-	String token() {
+	/** Returns a unique id for a load. */
+	public String token() {
 		return this.driver.unique();
 	}
 
-	/** Evenly distributed, above 0 and at most 1. */
-	double random() {
+	/** Returns a uniform random number, above 0 and at most 1. */
+	public double random() {
 		return this.driver.random();
 	}
 
-	/** Waits for somebody else's load. */
-	byte @Nullable [] await(Load load, Key key) {
+	/** Waits for a load that is already in progress. */
+	public byte @Nullable [] await(Load load, Key key) {
 		while (true) {
 			long left = load.deadline() - this.driver.clock().getAsLong();
 			if (left <= 0) {
@@ -84,7 +88,7 @@ final class Loads {
 				return await(load, key, Math.max(0, left));
 			}
 			catch (TimeoutException ex) {
-				// it may have been given more time
+				// its deadline may have been extended
 			}
 		}
 	}
@@ -94,38 +98,38 @@ final class Loads {
 			return load.get(nanos, TimeUnit.NANOSECONDS);
 		}
 		catch (ExecutionException ex) {
-			throw (Failures.unwrap(ex) instanceof RuntimeException failure) ? failure : new IllegalStateException(ex);
+			throw (Futures.unwrap(ex) instanceof RuntimeException failure) ? failure : new IllegalStateException(ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new DataAccessResourceFailureException("the wait for the load of key '" + PoolKeys.shown(key.key())
-					+ "' in pool '" + this.pool + "' was interrupted");
+			throw new DataAccessResourceFailureException("the wait for the load of key '"
+					+ KeyText.abbreviate(key.key()) + "' in pool '" + this.pool + "' was interrupted");
 		}
 	}
 
-	QueryTimeoutException tooSlow(Key key) {
-		return new QueryTimeoutException("the load of key '" + PoolKeys.shown(key.key()) + "' in pool '" + this.pool
-				+ "' was not done within " + this.settings.deadline().toMillis() + "ms");
+	public QueryTimeoutException tooSlow(Key key) {
+		return new QueryTimeoutException("the load of key '" + KeyText.abbreviate(key.key()) + "' in pool '" + this.pool
+				+ "' timed out after " + this.settings.deadline().toMillis() + "ms");
 	}
 
 	/**
-	 * A part in a load.
+	 * Ticket of a caller of a load.
 	 *
 	 * @param load the load
-	 * @param mine whether to do it, or else to wait for it
+	 * @param isLeader whether the caller runs the load; otherwise it waits for the value
 	 */
-	record Ticket(Load load, boolean mine) {
+	public record Ticket(Load load, boolean isLeader) {
 
 	}
 
 	/**
-	 * What is loaded once: a key, under one ownership.
+	 * Key of a load in progress.
 	 *
-	 * @param key the key
+	 * @param key the application's key
 	 * @param fence the ownership, or {@code null}
-	 * @param again whether there is a value that is loaded anew
+	 * @param again whether an existing value is reloaded
 	 */
-	record Key(String key, @Nullable Fence fence, boolean again) {
+	public record Key(String key, @Nullable Fence fence, boolean again) {
 
 	}
 

@@ -1,29 +1,31 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.OperationCounter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command under way.
+ * Command that was sent to a node, with its future response.
  *
- * @param <R> the type of the answer
- * @param node the node that is asked, or first asked
- * @param future its answer
- * @param inFlight where it is counted, and the node's burden is, or {@code null} if it
- * counts itself or nothing was sent
+ * @param <R> the type of the response
+ * @param node the node that receives the command, or receives it first
+ * @param future the response
+ * @param inFlight the counter of the command, which also holds the node's permission, or
+ * {@code null} if the command counts itself or was not sent
  */
-record Sent<R>(PoolNode node, CompletableFuture<R> future, @Nullable InFlight inFlight) {
+public record InFlightRequest<R>(PoolNode node, CompletableFuture<R> future, @Nullable OperationCounter inFlight) {
 
-	/** Tells that it can have no effect any more. */
-	void end() {
+	/** Ends the request, which can no longer have an effect. */
+	public void end() {
 		if (this.inFlight != null) {
-			this.node.health().left();
+			this.node.health().releasePermission();
 			this.inFlight.end();
 		}
 	}
 
-	/** Tells so once it is true. */
+	/** Ends the request when its future completes. */
 	void settle() {
 		if (this.inFlight == null || this.future.isDone()) {
 			end();

@@ -1,46 +1,47 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.node.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load that is under way. Completes with the encoded value, of which everybody who
- * waits decodes a copy of his own, or with {@code null} if the loader made none.
+ * Load in progress. Completes with the encoded value, which every caller decodes for
+ * itself, or with {@code null} if the loader returned none.
  */
-final class Load extends CompletableFuture<byte @Nullable []> implements Deadlines.Expiring {
+public final class Load extends CompletableFuture<byte @Nullable []> implements TimeoutQueue.Expiring {
 
-	private final Loads loads;
+	private final InFlightLoads loads;
 
-	private final Loads.Key key;
+	private final InFlightLoads.Key key;
 
 	private volatile long deadline;
 
 	private final @Nullable Thread owner;
 
-	Load(Loads loads, Loads.Key key, long deadline, @Nullable Thread owner) {
+	Load(InFlightLoads loads, InFlightLoads.Key key, long deadline, @Nullable Thread owner) {
 		this.loads = loads;
 		this.key = key;
 		this.deadline = deadline;
 		this.owner = owner;
 	}
 
-	/** Whoever waits on the thread that loads waits for itself. */
-	boolean ownedBy(Thread thread) {
+	/** Whether the thread runs the loader, and would wait for itself. */
+	public boolean ownedBy(Thread thread) {
 		return this.owner == thread;
 	}
 
-	/** From now on it has until then. */
-	void until(long end) {
+	/** Extends the deadline of the load. */
+	public void until(long end) {
 		this.deadline = end;
 	}
 
-	void loaded(byte @Nullable [] value) {
+	public void loaded(byte @Nullable [] value) {
 		this.loads.remove(this.key, this);
 		complete(value);
 	}
 
-	void failed(Throwable failure) {
+	public void failed(Throwable failure) {
 		this.loads.remove(this.key, this);
 		completeExceptionally(failure);
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,32 +8,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import dev.sm.cache.command.KeyGroup;
+import dev.sm.cache.command.MultiRequest;
+import dev.sm.cache.command.NodeAnswer;
+import dev.sm.cache.node.Failures;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.Topology;
+import dev.sm.cache.topology.TopologyHistory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests that concern several keys to all nodes at once, and waits, or does not
- * wait, for their answers.
+ * Dispatcher of requests for several keys, which are sent to all nodes in parallel, for
+ * blocking and asynchronous callers.
  */
-final class MultiRunner {
+public final class MultiRunner {
 
-	private final PoolRunner runner;
+	private final CommandDispatcher runner;
 
-	MultiRunner(PoolRunner runner) {
+	MultiRunner(CommandDispatcher runner) {
 		this.runner = runner;
 	}
 
-	/** Waits for all nodes' answers. */
-	<R, T> T await(MultiRequest<R, T> request) {
+	/** Sends a request and waits for the responses of all nodes. */
+	public <R, T> T await(MultiRequest<R, T> request) {
 		return start(request).get();
 	}
 
 	/**
-	 * Sends a request.
-	 * @return waits for the answers, once and on the thread that has sent it
+	 * Sends a request without waiting.
+	 * @return a supplier that waits for the responses; call it once, on the thread that
+	 * has sent the request
 	 */
-	<R, T> Supplier<T> start(MultiRequest<R, T> request) {
+	public <R, T> Supplier<T> start(MultiRequest<R, T> request) {
+		Failures.checkMayWait(request::verb);
 		long started = this.runner.clock();
-		List<Sent<R>> sent = new ArrayList<>();
+		List<InFlightRequest<R>> sent = new ArrayList<>();
 		List<MultiRequest.Part<R>> parts = send(request, sent);
 		return () -> {
 			List<NodeAnswer<R>> answers = new ArrayList<>(sent.size());
@@ -64,15 +73,15 @@ final class MultiRunner {
 		}
 	}
 
-	/** Does not wait for any node's answer. */
-	<R, T> CompletableFuture<T> async(MultiRequest<R, T> request) {
+	/** Sends a request without waiting for the responses. */
+	public <R, T> CompletableFuture<T> async(MultiRequest<R, T> request) {
 		long started = this.runner.clock();
-		List<Sent<R>> sent = new ArrayList<>();
+		List<InFlightRequest<R>> sent = new ArrayList<>();
 		List<MultiRequest.Part<R>> parts = send(request, sent);
 		PendingMultiRequest<R, T> pending = new PendingMultiRequest<>(this, request, parts, started);
 		for (int i = 0; i < sent.size(); i++) {
 			int index = i;
-			Sent<R> part = sent.get(i);
+			InFlightRequest<R> part = sent.get(i);
 			part.future().whenComplete((answer, failure) -> {
 				part.end();
 				pending.answered(index, answer, failure);
@@ -95,32 +104,24 @@ final class MultiRunner {
 		return new NodeAnswer<>(group, null, this.runner.failures().timedOut(request.what(group), group.node().id()));
 	}
 
-	/** When something that started now must have ended, so that it is seen in time. */
+	/**
+	 * Returns the deadline of an operation that started now, early enough for the next
+	 * check of deadlines.
+	 */
 	long deadline(long started) {
 		return this.runner.deadline(started);
 	}
 
-	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<Sent<R>> sent) {
-		Topologies topologies = this.runner.topologies();
-		Topology topology = topologies.begin();
+	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<InFlightRequest<R>> sent) {
+		TopologyHistory topologies = this.runner.topologies();
+		Topology topology = topologies.acquire();
 		try {
-			Replicas replicas = this.runner.replicas();
-			List<MultiRequest.Part<R>> parts = request.parts(topology, topologies.scripted(), replicas != null);
+			List<MultiRequest.Part<R>> parts = request.parts(topology, topologies.scripted(),
+					this.runner.replicas() != null);
 			for (MultiRequest.Part<R> part : parts) {
-				PoolNode node = part.group().node();
-				byte[] placed = part.group().placed();
-				if (replicas != null && !this.runner.closed()) {
-					sent.add(new Sent<>(node, replicas.execute(request.verb(), node, part.command(), request.fence()),
-							null));
-				}
-				else if (placed != null && !this.runner.closed()) {
-					sent.add(new Sent<>(node, this.runner.moving(node, placed, part.command(), request.fence()), null));
-				}
-				else {
-					topology.inFlight().begin();
-					sent.add(this.runner.sent(node, request.verb(), part.command(), request.fence(),
-							topology.inFlight()));
-				}
+				topology.inFlight().begin();
+				sent.add(this.runner.send(part.group().node(), part.group().placed(), request.verb(), part.command(),
+						request.fence(), topology.inFlight()));
 			}
 			return parts;
 		}

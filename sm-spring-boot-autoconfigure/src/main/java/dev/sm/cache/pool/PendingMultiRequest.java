@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,16 +6,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
+import dev.sm.cache.command.KeyGroup;
+import dev.sm.cache.command.MultiRequest;
+import dev.sm.cache.command.NodeAnswer;
+import dev.sm.cache.node.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of an operation on several keys that nobody waits for. Each node's share is
- * settled once, by its answer or by the deadline; the last one makes the result.
+ * Future result of an asynchronous request for several keys. Each node's part ends once,
+ * with its response or at the deadline; the last one completes the future.
  *
- * @param <R> the type of a node's answer
+ * @param <R> the type of a node's response
  * @param <T> the type of the result
  */
-final class PendingMultiRequest<R, T> extends CompletableFuture<T> implements Deadlines.Expiring {
+final class PendingMultiRequest<R, T> extends CompletableFuture<T> implements TimeoutQueue.Expiring {
 
 	private final MultiRunner runner;
 

@@ -1,29 +1,32 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
+import dev.sm.cache.command.Request;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a request that nobody waits for.
+ * Future result of an asynchronous request.
  *
- * @param <R> the type of the node's answer
+ * @param <R> the type of the node's response
  * @param <T> the type of the result
  */
 final class PendingRequest<R, T> extends CompletableFuture<T>
-		implements BiConsumer<@Nullable R, @Nullable Throwable>, Deadlines.Expiring {
+		implements BiConsumer<@Nullable R, @Nullable Throwable>, TimeoutQueue.Expiring {
 
-	private final PoolRunner runner;
+	private final CommandDispatcher runner;
 
 	private final Request<R, T> request;
 
-	private final Sent<R> sent;
+	private final InFlightRequest<R> sent;
 
 	private final long started;
 
-	PendingRequest(PoolRunner runner, Request<R, T> request, Sent<R> sent, long started) {
+	PendingRequest(CommandDispatcher runner, Request<R, T> request, InFlightRequest<R> sent, long started) {
 		this.sent = sent;
 		this.runner = runner;
 		this.request = request;
@@ -39,7 +42,7 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 		PoolNode node = this.sent.node();
 		this.runner.record(node, this.request.verb(), failure, this.started);
 		if (failure != null) {
-			completeExceptionally(this.runner.failures().translate(this.request.what(), node.id(), failure));
+			completeExceptionally(this.runner.failures().translate(this.request.describe(), node.id(), failure));
 			return;
 		}
 		try {
@@ -59,7 +62,7 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 	public void expire() {
 		PoolNode node = this.sent.node();
 		this.runner.record(node, this.request.verb(), new TimeoutException(), this.started);
-		completeExceptionally(this.runner.failures().timedOut(this.request.what(), node.id()));
+		completeExceptionally(this.runner.failures().timedOut(this.request.describe(), node.id()));
 	}
 
 }

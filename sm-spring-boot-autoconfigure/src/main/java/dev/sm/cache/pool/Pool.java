@@ -1,125 +1,152 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.GutterSettings;
+import dev.sm.cache.NearCache;
+import dev.sm.cache.PoolDescription;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.command.ValueSerializer;
+import dev.sm.cache.node.ConfiguredNodes;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.topology.KeyEncoder;
+import dev.sm.cache.topology.Topology;
+import dev.sm.cache.topology.TopologyHistory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pool that is in use. Its topology is one immutable value, read once per operation and
- * swapped atomically.
+ * Running pool with its nodes, topology and dispatcher. The topology is an immutable
+ * value that is read once per operation and replaced atomically.
  */
-final class Pool {
+public final class Pool {
 
 	private static final Logger logger = LoggerFactory.getLogger(Pool.class);
 
 	private final PoolSettings settings;
 
-	private final PoolRunner runner;
+	private final CommandDispatcher runner;
 
-	private final PoolKeys keys;
+	private final KeyEncoder keys;
 
-	private final Requests requests;
+	private final RequestFactory requests;
 
-	private final Loads loads;
+	private final InFlightLoads loads;
 
 	private final Executor loadExecutor;
 
-	private final Topologies topologies;
+	private final TopologyHistory topologies;
 
 	private volatile @Nullable ConfiguredNodes configured;
 
-	private volatile @Nullable NearCaching near;
+	private volatile @Nullable NearCache near;
 
-	Pool(PoolSettings settings, Topologies topologies, CacheCodec codec, PoolRunner runner, Loads loads,
-			Executor loadExecutor) {
+	public Pool(PoolSettings settings, TopologyHistory topologies, CacheCodec codec, CommandDispatcher runner,
+			InFlightLoads loads, Executor loadExecutor) {
 		this.settings = settings;
 		this.topologies = topologies;
 		this.runner = runner;
 		this.loads = loads;
 		this.loadExecutor = loadExecutor;
-		this.keys = new PoolKeys(settings.keyPrefix(), settings.hashTag());
-		this.requests = new Requests(settings.name(), this.keys, new PoolValues(codec, settings.values()),
-				this::topology, settings.defaultTtl(), null);
+		this.keys = new KeyEncoder(settings.keyPrefix());
+		this.requests = new RequestFactory(settings.name(), this.keys, new ValueSerializer(codec, settings.values()),
+				this::topology, settings.defaultTtl());
 	}
 
-	String name() {
+	public String name() {
 		return this.settings.name();
 	}
 
-	PoolSettings settings() {
+	public PoolSettings settings() {
 		ConfiguredNodes now = this.configured;
 		return (now != null) ? now.settings() : this.settings;
 	}
 
-	/** What may change while the pool is in use, or {@code null} if nothing may. */
-	@Nullable ConfiguredNodes configured() {
+	/**
+	 * Returns the settings and nodes that may change at runtime, or {@code null} if none
+	 * may.
+	 */
+	public @Nullable ConfiguredNodes configured() {
 		return this.configured;
 	}
 
-	/** What keeps values inside this instance, or {@code null} if nothing does. */
-	@Nullable NearCaching near() {
+	/** Returns the near cache, or {@code null} if there is none. */
+	public @Nullable NearCache near() {
 		return this.near;
 	}
 
-	void near(@Nullable NearCaching caching) {
+	public void near(@Nullable NearCache caching) {
 		this.near = caching;
 	}
 
-	void configured(ConfiguredNodes nodes) {
+	public void configured(ConfiguredNodes nodes) {
 		this.configured = nodes;
 	}
 
-	Topology topology() {
+	public Topology topology() {
 		return this.topologies.current();
 	}
 
-	Topologies topologies() {
+	public TopologyHistory topologies() {
 		return this.topologies;
 	}
 
-	PoolRunner runner() {
+	public CommandDispatcher runner() {
 		return this.runner;
 	}
 
-	PoolKeys keys() {
+	public KeyEncoder keys() {
 		return this.keys;
 	}
 
-	/** Requests that are not fenced. */
-	Requests requests() {
+	/** Returns the factory of requests without an epoch. */
+	public RequestFactory requests() {
 		return this.requests;
 	}
 
-	Loads loads() {
+	public InFlightLoads loads() {
 		return this.loads;
 	}
 
-	Executor loadExecutor() {
+	public Executor loadExecutor() {
 		return this.loadExecutor;
 	}
 
-	/** Finds what stands in for nodes among all pools. */
-	void standIns(Map<String, Pool> all) {
+	/** Finds the failover pool among all pools. */
+	public void standIns(Map<String, Pool> all) {
 		GutterSettings gutter = this.settings.gutter();
 		Pool target = (gutter != null) ? all.get(gutter.pool()) : null;
 		if (gutter != null && target != null) {
-			this.runner.gutter(this.settings, GutterPool.of(name(), target, gutter.ttl()), topology().nodes());
+			this.runner.gutter(this.settings, FailoverCommands.of(name(), target, gutter.ttl()), topology().nodes());
 		}
 	}
 
-	/** Lets every node get ready; does not wait for it. */
-	void warmUp() {
-		topology().nodes().forEach(PoolNode::warmUp);
+	/**
+	 * Starts to connect every node, without waiting.
+	 * @return completes when all have answered or failed, or their time is over
+	 */
+	public CompletableFuture<Boolean> warmUp() {
+		return CompletableFuture
+			.allOf(topology().nodes().stream().map(PoolNode::warmUp).toArray(CompletableFuture<?>[]::new))
+			.thenApply((all) -> true)
+			.completeOnTimeout(false, this.settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
 	}
 
-	/** Asks every node whether it answers; never fails. */
-	CompletableFuture<Void> probe() {
+	/** Describes the pool without a request to its nodes. */
+	public PoolDescription describe() {
+		return PoolStatus.describe(this);
+	}
+
+	/** Pings every node; the future never fails. */
+	public CompletableFuture<Void> probe() {
 		List<CompletableFuture<Boolean>> pings = new ArrayList<>();
 		for (PoolNode node : topology().nodes()) {
 			pings.add(this.runner.probe(node));
@@ -127,7 +154,7 @@ final class Pool {
 		return CompletableFuture.allOf(pings.toArray(new CompletableFuture<?>[0]));
 	}
 
-	void close() {
+	public void close() {
 		this.runner.close();
 		for (PoolNode node : topology().nodes()) {
 			close(node);

@@ -1,12 +1,15 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.List;
 
-/** Remembers the keys of missed writes of one node across restarts, or does not. */
-interface MissedKeys {
+/**
+ * Persistent hints: the keys of writes that a node has missed, which may survive a
+ * restart.
+ */
+public interface Hints {
 
-	/** Remembers nothing. */
-	MissedKeys FORGETFUL = new MissedKeys() {
+	/** Hints that are not stored. */
+	Hints FORGETFUL = new Hints() {
 
 		@Override
 		public Content read() {
@@ -27,26 +30,26 @@ interface MissedKeys {
 
 	};
 
-	/** What is remembered. */
+	/** Returns the stored hints. */
 	Content read();
 
 	/**
-	 * Remembers a key.
-	 * @param key its bytes, as ISO-8859-1
+	 * Stores a key.
+	 * @param key its bytes as ISO-8859-1
 	 */
 	void add(String key);
 
-	/** Remembers that keys were forgotten. */
+	/** Stores that some keys were dropped. */
 	void overflow();
 
-	/** Forgets everything. */
+	/** Removes all hints. */
 	void clear();
 
 	/**
-	 * What is remembered.
+	 * Content of the hints.
 	 *
 	 * @param keys the keys
-	 * @param overflowed whether there were more
+	 * @param overflowed whether some keys were dropped
 	 */
 	record Content(List<String> keys, boolean overflowed) {
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,15 +9,16 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
+import dev.sm.cache.topology.PoolNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers missed keys in a file, a line each, that survives the process but is not
- * forced to the disk. What cannot be read of it counts as keys that were forgotten. Not
- * thread-safe: its owner takes turns.
+ * File with one missed key per line, which survives the process but is not synced to
+ * disk. Lines that cannot be read count as dropped keys. Not thread-safe; its owner
+ * synchronizes access.
  */
-final class MissedKeysFile implements MissedKeys {
+final class MissedKeysFile implements Hints {
 
 	private static final Logger logger = LoggerFactory.getLogger(MissedKeysFile.class);
 
@@ -50,7 +51,7 @@ final class MissedKeysFile implements MissedKeys {
 			overflowed |= !text.isEmpty() && !text.endsWith("\n");
 		}
 		catch (IOException ex) {
-			logger.warn("'{}' cannot be read, so that its node will be emptied before it is read from", this.file, ex);
+			logger.warn("Cannot read '{}'. Its node will be cleared before it serves reads", this.file, ex);
 			overflowed = true;
 		}
 		return new Content(keys, overflowed);
@@ -84,7 +85,7 @@ final class MissedKeysFile implements MissedKeys {
 		}
 		catch (IOException ex) {
 			if (!this.broken) {
-				logger.warn("'{}' cannot be written, so that missed deletes do not survive a restart", this.file, ex);
+				logger.warn("Cannot write '{}'. Missed writes will not survive a restart", this.file, ex);
 			}
 			this.broken = true;
 		}
@@ -100,7 +101,7 @@ final class MissedKeysFile implements MissedKeys {
 			this.written = false;
 		}
 		catch (IOException ex) {
-			logger.warn("'{}' cannot be removed; its keys will be removed from the node once more", this.file, ex);
+			logger.warn("Cannot delete '{}'. Its keys will be removed from the node again", this.file, ex);
 		}
 	}
 

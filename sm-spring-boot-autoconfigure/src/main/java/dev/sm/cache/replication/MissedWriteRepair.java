@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,21 +10,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes from a node what writes have missed there, a few keys at a time, or all keys of
- * the pool if more was missed than is remembered. Tries until it can.
+ * Repair that removes the keys of missed writes from a recovered node, a few at a time.
+ * If more writes were missed than are remembered, it removes all keys of the pool. It
+ * retries until it succeeds.
  *
- * @param context what the pool's nodes share
+ * @param context the context that the pool's nodes share
  */
-record CatchUp(ReplicaContext context) {
+public record MissedWriteRepair(ReplicaContext context) {
 
-	private static final Logger logger = LoggerFactory.getLogger(CatchUp.class);
+	private static final Logger logger = LoggerFactory.getLogger(MissedWriteRepair.class);
 
 	private static final int BATCH = 256;
 
 	private static final long PAUSE = 200_000_000;
 
-	/** Begins, unless somebody has. */
-	void begin(Replica replica) {
+	/** Starts the repair, unless it is running. */
+	public void begin(Replica replica) {
 		if (replica.begin()) {
 			step(replica);
 		}
@@ -32,7 +33,7 @@ record CatchUp(ReplicaContext context) {
 
 	private void step(Replica replica) {
 		if (this.context.closed().getAsBoolean() || replica.node().health().open()) {
-			// it is begun again once the node answers
+			// it starts again when the node responds
 			replica.pause();
 			return;
 		}
@@ -40,7 +41,7 @@ record CatchUp(ReplicaContext context) {
 			empty(replica, ScanPage.START);
 			return;
 		}
-		List<OpenWrites.Removal> removals = replica.writes().removals(BATCH);
+		List<PendingWrites.Removal> removals = replica.writes().removals(BATCH);
 		if (!removals.isEmpty()) {
 			remove(replica, removals);
 		}
@@ -56,8 +57,8 @@ record CatchUp(ReplicaContext context) {
 		this.context.later().run(PAUSE, () -> step(replica));
 	}
 
-	private void remove(Replica replica, List<OpenWrites.Removal> removals) {
-		NodeCommand.Delete delete = new NodeCommand.Delete(removals.stream().map(OpenWrites.Removal::key).toList(),
+	private void remove(Replica replica, List<PendingWrites.Removal> removals) {
+		NodeCommand.Delete delete = new NodeCommand.Delete(removals.stream().map(PendingWrites.Removal::key).toList(),
 				null);
 		send(replica, delete).whenComplete((removed, failure) -> {
 			removals.forEach((removal) -> replica.writes().ended(removal.key(), removal.number(), failure == null));
@@ -84,7 +85,7 @@ record CatchUp(ReplicaContext context) {
 				this.context.later().run(1, () -> empty(replica, page.cursor()));
 			}
 			else {
-				logger.info("Node '{}' of pool '{}' was emptied, since it had missed more than is remembered",
+				logger.info("Cleared node '{}' in pool '{}': it missed more writes than 'repair.max-missed'",
 						replica.node().id(), this.context.pool());
 				replica.writes().emptied();
 				step(replica);

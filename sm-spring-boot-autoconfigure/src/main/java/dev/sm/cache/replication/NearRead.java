@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,11 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read some of whose values are in this instance's memory.
+ * Read of several keys of which some are in the near cache.
  *
- * @param values what is in memory, or {@code null} for what is not; empty if nothing is
- * kept
- * @param missing the keys that are not
+ * @param values the cached values, or {@code null} for those that are not cached; empty
+ * without a near cache
+ * @param missing the keys that are not cached
  */
 record NearRead(List<byte @Nullable []> values, List<byte[]> missing) {
 
@@ -32,7 +32,7 @@ record NearRead(List<byte @Nullable []> values, List<byte[]> missing) {
 		return this.missing.isEmpty();
 	}
 
-	/** All values, once the missing ones are read. */
+	/** Returns all values, once the missing ones are read. */
 	CompletableFuture<List<byte @Nullable []>> with(CompletableFuture<List<byte @Nullable []>> read) {
 		return (this.values.size() <= this.missing.size()) ? read : read.thenApply(this::merged);
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,37 +10,37 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The keys of one node of which this instance cannot tell what the node has: a write is
- * under way there, or was missed. Writes of one key begin in the order in which they are
- * sent to the node. At most so many missed keys are kept; when there are more, the node
- * is to be emptied instead. Thread-safe.
+ * Registry of the keys whose state on one node is unknown, because a write is in progress
+ * or was missed. Writes of one key are registered in the order in which they are sent to
+ * the node. The number of missed keys is limited; beyond it, the node must be cleared.
+ * Thread-safe.
  */
-final class OpenWrites {
+public final class PendingWrites {
 
-	/** What is known of a key. */
+	/** State of a key on the node. */
 	enum State {
 
-		/** The node has all writes. */
+		/** The node has executed all writes. */
 		KNOWN,
 
-		/** It has all that have ended; others are under way. */
+		/** The node has executed all writes that have ended; others are in progress. */
 		WRITTEN,
 
-		/** It has missed one. */
+		/** The node has missed a write. */
 		MISSED
 
 	}
 
-	/** How a write has ended. */
+	/** Result of a write on the node. */
 	enum End {
 
-		/** The node has it. */
+		/** The node has executed it. */
 		DONE,
 
-		/** The node may not have it. */
+		/** The node may not have executed it. */
 		MISSED,
 
-		/** No node has it. */
+		/** No node has executed it. */
 		VOID
 
 	}
@@ -49,7 +49,7 @@ final class OpenWrites {
 
 	private final int maxMissed;
 
-	private final MissedKeys missedKeys;
+	private final Hints missedKeys;
 
 	private int missed;
 
@@ -57,10 +57,10 @@ final class OpenWrites {
 
 	private volatile boolean empty = true;
 
-	OpenWrites(int maxMissed, MissedKeys missedKeys) {
+	PendingWrites(int maxMissed, Hints missedKeys) {
 		this.maxMissed = maxMissed;
 		this.missedKeys = missedKeys;
-		MissedKeys.Content content = missedKeys.read();
+		Hints.Content content = missedKeys.read();
 		this.overflowed = content.overflowed();
 		content.keys().forEach((key) -> {
 			if (this.missed < maxMissed) {
@@ -74,10 +74,10 @@ final class OpenWrites {
 	}
 
 	/**
-	 * A write of a key is sent.
+	 * Registers a write that is being sent.
 	 * @return its number, for {@link #ended(byte[], long, boolean)}
 	 */
-	synchronized long begun(byte[] key) {
+	public synchronized long begun(byte[] key) {
 		this.empty = false;
 		Entry entry = this.entries.computeIfAbsent(name(key), (any) -> new Entry());
 		entry.pending++;
@@ -85,21 +85,21 @@ final class OpenWrites {
 	}
 
 	/**
-	 * A write has ended.
-	 * @return whether the node has missed it, so that the key is to be removed there
+	 * Records the result of a write.
+	 * @return whether the node has missed it, so that the key must be removed there
 	 */
-	boolean ended(byte[] key, long number, boolean done) {
+	public boolean ended(byte[] key, long number, boolean done) {
 		return ended(key, number, done ? End.DONE : End.MISSED);
 	}
 
 	/**
-	 * A write has ended.
-	 * @return whether the node has missed it, so that the key is to be removed there
+	 * Records the result of a write.
+	 * @return whether the node has missed it, so that the key must be removed there
 	 */
 	boolean ended(byte[] key, long number, End end) {
 		List<Wait> over = new ArrayList<>(0);
 		boolean missed = ended(name(key), number, end, over);
-		// whoever waits goes on without the lock
+		// waiting callers continue without the lock
 		over.forEach((wait) -> wait.complete(null));
 		return missed;
 	}
@@ -157,17 +157,17 @@ final class OpenWrites {
 		this.empty = this.entries.isEmpty() && !this.overflowed;
 	}
 
-	/** Whether it is known what the node has of every key. */
-	boolean settled() {
+	/** Whether the state of every key is known. */
+	public boolean settled() {
 		return this.empty;
 	}
 
-	/** Whether it is not known what the node has of a key. */
+	/** Whether the state of a key is unknown. */
 	boolean unsure(byte[] key) {
 		return state(key) != State.KNOWN;
 	}
 
-	/** What is known of a key. */
+	/** Returns the state of a key. */
 	State state(byte[] key) {
 		if (this.empty) {
 			return State.KNOWN;
@@ -180,8 +180,9 @@ final class OpenWrites {
 	}
 
 	/**
-	 * Waits for writes.
-	 * @return is done once all writes of the keys have ended that are under way now
+	 * Waits for the writes of keys.
+	 * @return a future that completes when all writes of the keys that are now in
+	 * progress have ended
 	 */
 	CompletableFuture<?> settled(List<byte[]> keys) {
 		if (this.empty) {
@@ -199,7 +200,7 @@ final class OpenWrites {
 		return CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new));
 	}
 
-	/** Begins to remove missed keys that nobody writes now: so many at most. */
+	/** Starts to remove missed keys without a write in progress, up to a limit. */
 	synchronized List<Removal> removals(int most) {
 		List<Removal> removals = new ArrayList<>();
 		for (Map.Entry<String, Entry> each : this.entries.entrySet()) {
@@ -212,12 +213,15 @@ final class OpenWrites {
 		return removals;
 	}
 
-	/** Whether missed writes were forgotten, so that anything on the node may be old. */
+	/**
+	 * Whether some missed keys were dropped, so that any value on the node may be
+	 * outdated.
+	 */
 	synchronized boolean overflowed() {
 		return this.overflowed;
 	}
 
-	/** The node has been emptied. */
+	/** Called when the node has been cleared. */
 	synchronized void emptied() {
 		this.overflowed = false;
 		this.empty = this.entries.isEmpty();
@@ -226,8 +230,8 @@ final class OpenWrites {
 		}
 	}
 
-	/** How many keys are to be removed from the node. */
-	synchronized int missed() {
+	/** Returns the number of keys to remove from the node. */
+	public synchronized int missed() {
 		return this.missed;
 	}
 
@@ -236,7 +240,7 @@ final class OpenWrites {
 	}
 
 	/**
-	 * A key to be removed.
+	 * Removal of a missed key.
 	 *
 	 * @param key the key
 	 * @param number the number of the removal
@@ -245,7 +249,10 @@ final class OpenWrites {
 
 	}
 
-	/** Waits for the writes of a key that were under way when it began to. */
+	/**
+	 * Future that completes when all writes of a key that were in progress at its
+	 * creation have ended.
+	 */
 	private static final class Wait extends CompletableFuture<Object> {
 
 		private final long last;
@@ -257,13 +264,14 @@ final class OpenWrites {
 			this.open = open;
 		}
 
-		/** Whether no more of them are open, now that one write has ended. */
+		/** Whether the end of this write completes the future. */
 		private boolean ended(long number) {
 			return number <= this.last && --this.open == 0;
 		}
 
 	}
 
+	/** Writes of one key. */
 	private static final class Entry {
 
 		private int pending;
@@ -287,7 +295,7 @@ final class OpenWrites {
 			return wait;
 		}
 
-		/** How many more keys are missed for it. */
+		/** Returns the change of the number of missed keys. */
 		private int done(long number) {
 			this.lastDone = Math.max(this.lastDone, number);
 			if (this.missed && this.lastMissed <= number) {

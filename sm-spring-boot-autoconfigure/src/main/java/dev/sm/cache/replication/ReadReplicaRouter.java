@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -6,34 +6,36 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import dev.sm.cache.node.Failures;
+import dev.sm.cache.node.PoolNode;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends reads to copies of a node, by turns, and to the node itself where a copy does not
- * answer in half of the time. Whoever must not read what is old asks the node: owners,
- * loads, and keys that move.
+ * Router that sends reads to the read replicas of a node, round-robin. If a replica does
+ * not respond within half the timeout, the primary is read. Reads that need the latest
+ * value always use the primary: those of owners, loads, and moving keys.
  *
- * @param timeout how long an operation may take, in nanoseconds
- * @param clock tells nanoseconds
- * @param record is told what became of each command
+ * @param timeout the timeout of an operation in nanoseconds
+ * @param clock returns nanoseconds
+ * @param record receives the result of each command
  */
-record CopyReads(long timeout, LongSupplier clock, ReplicaContext.Record record) {
+public record ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext.Record record) {
 
-	/** Whether a command is one that copies may be asked. */
-	static boolean concerns(PoolNode node, String verb) {
+	/** Whether read replicas can execute a command. */
+	public static boolean concerns(PoolNode node, String verb) {
 		return !node.copies().isEmpty() && ("get".equals(verb) || "multiGet".equals(verb));
 	}
 
 	/**
-	 * Reads.
-	 * @param primary asks the node itself, which nobody else takes note of
+	 * Executes a read.
+	 * @param primary sends a command to the primary, without recording it
 	 */
-	<R> CompletableFuture<R> read(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence,
+	public <R> CompletableFuture<R> read(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence,
 			Supplier<CompletableFuture<R>> primary) {
 		PoolNode copy = (fence == null) ? node.copy() : null;
-		if (copy == null || !copy.health().entered()) {
+		if (copy == null || !copy.health().tryAcquirePermission()) {
 			return noted(node, verb, primary);
 		}
 		return noted(copy, verb, () -> send(copy, command)).handle((answer, failure) -> {
@@ -44,7 +46,7 @@ record CopyReads(long timeout, LongSupplier clock, ReplicaContext.Record record)
 
 	private <R> CompletableFuture<R> send(PoolNode copy, NodeCommand<R> command) {
 		CompletableFuture<R> sent = copy.send(command, null);
-		sent.whenComplete((answer, failure) -> copy.health().left());
+		sent.whenComplete((answer, failure) -> copy.health().releasePermission());
 		return sent.copy().orTimeout(this.timeout / 2, TimeUnit.NANOSECONDS);
 	}
 

@@ -1,53 +1,54 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
+
+import dev.sm.cache.node.PoolNode;
 
 /**
- * A node of a replicated pool, and what this instance knows of the copies there. A node
- * that has not answered may have missed writes; so what was missed is first removed from
- * it, then it is filled while it is not read from, and then it is read from again.
- * Thread-safe.
+ * Node of a replicated pool, with its state in this instance. A node that did not respond
+ * may have missed writes. After its recovery, the keys of these writes are removed first.
+ * Then the node is filled, and finally it serves reads again. Thread-safe.
  */
-final class Replica {
+public final class Replica {
 
-	/** How many copies tell how warm a node is. */
+	/** The number of copied keys that are sampled to decide whether the node is warm. */
 	private static final int SAMPLE = 64;
 
-	/** How many of them it must have had. */
+	/** The number of sampled keys that a warm node must already have. */
 	private static final int WARM = 58;
 
-	/** The greatest distance of a node that serves and is sure of a key. */
+	/** The maximum distance of a serving node whose state of a key is known. */
 	static final int GOOD = 1;
 
 	/**
-	 * The greatest distance of a node whose keys can be trusted, though some may lack.
+	 * The maximum distance of a node whose keys are valid, although some may be missing.
 	 */
 	static final int FILLED = 2;
 
-	/** The distance of a node at which a write of a key is under way. */
+	/** The distance of a node with a write of a key in progress. */
 	static final int WRITTEN = 4;
 
 	/** The distance of a node that has missed a write of a key. */
 	static final int MISSED = 5;
 
-	/** The distance of a node that does not answer. */
+	/** The distance of a node whose circuit breaker is open. */
 	static final int AWAY = 6;
 
-	/** What a node is used for. */
-	enum Stage {
+	/** Stage of a node. */
+	public enum Stage {
 
-		/** It is read from and written to. */
+		/** The node serves reads and writes. */
 		SERVING,
 
-		/** Missed keys are being removed from it; it is written to. */
+		/** The keys of missed writes are being removed; the node receives writes. */
 		CATCHING_UP,
 
-		/** It is being filled; it is written to. */
+		/** The node is being filled; it receives writes. */
 		WARMING
 
 	}
 
 	private final PoolNode node;
 
-	private final OpenWrites writes;
+	private final PendingWrites writes;
 
 	private final boolean near;
 
@@ -62,48 +63,48 @@ final class Replica {
 	private volatile long warmAt;
 
 	/**
-	 * Creates it.
+	 * Creates a replica.
 	 * @param node the node
-	 * @param writes the writes that it may not have
-	 * @param near whether it is in the zone of this instance
+	 * @param writes the pending and missed writes of the node
+	 * @param near whether the node is in the same zone as this instance
 	 */
-	Replica(PoolNode node, OpenWrites writes, boolean near) {
+	public Replica(PoolNode node, PendingWrites writes, boolean near) {
 		this.node = node;
 		this.writes = writes;
 		this.near = near;
 		this.stage = (writes.missed() > 0 || writes.overflowed()) ? Stage.CATCHING_UP : Stage.SERVING;
 	}
 
-	PoolNode node() {
+	public PoolNode node() {
 		return this.node;
 	}
 
-	OpenWrites writes() {
+	public PendingWrites writes() {
 		return this.writes;
 	}
 
-	Stage stage() {
+	public Stage stage() {
 		return this.stage;
 	}
 
-	Stage stage(long now) {
+	public Stage stage(long now) {
 		filling(now);
 		return this.stage;
 	}
 
 	/**
-	 * How good it is to read keys here, less being better.
-	 * @return 0 (near) or 1; 2 while it is filled; 3 while it catches up with other keys;
-	 * 4 while one of these is written; 5 if it has missed a write of one; 6 while it does
-	 * not answer
+	 * Returns how suitable the node is for a read of keys; lower is better.
+	 * @return 0 (same zone) or 1; 2 while it is filled; 3 while it catches up with other
+	 * keys; 4 while one of these keys is written; 5 if it has missed a write of one; 6
+	 * while its circuit breaker is open
 	 */
 	int distance(Iterable<byte[]> keys) {
 		if (this.node.health().open()) {
 			return AWAY;
 		}
-		OpenWrites.State worst = OpenWrites.State.KNOWN;
+		PendingWrites.State worst = PendingWrites.State.KNOWN;
 		for (byte[] key : keys) {
-			OpenWrites.State state = this.writes.state(key);
+			PendingWrites.State state = this.writes.state(key);
 			worst = (state.compareTo(worst) > 0) ? state : worst;
 		}
 		return switch (worst) {
@@ -114,26 +115,29 @@ final class Replica {
 		};
 	}
 
-	/** It has not answered: what it has may be old until it has caught up. */
-	synchronized void away() {
+	/**
+	 * Called when the node did not respond: its values may be outdated until it has
+	 * caught up.
+	 */
+	public synchronized void away() {
 		this.stage = Stage.CATCHING_UP;
 	}
 
-	/** Whether to begin catching up, and nobody does. */
+	/** Whether to start catching up; returns {@code false} if that is in progress. */
 	synchronized boolean begin() {
 		boolean first = !this.busy;
 		this.busy = true;
 		return first;
 	}
 
-	/** Catching up has stopped for now. */
+	/** Called when catching up has stopped for now. */
 	synchronized void pause() {
 		this.busy = false;
 	}
 
 	/**
-	 * Everything that was missed is removed.
-	 * @param until when it is read from at the latest
+	 * Called when the keys of all missed writes are removed.
+	 * @param until when the node serves reads at the latest
 	 */
 	synchronized void caughtUp(long until) {
 		this.busy = false;
@@ -145,7 +149,7 @@ final class Replica {
 		}
 	}
 
-	/** A value that another node has was copied here, unless it was here already. */
+	/** Called when a key was copied to the node, or was already there. */
 	synchronized void copied(boolean absent) {
 		this.copies++;
 		this.present += absent ? 0 : 1;
@@ -158,7 +162,7 @@ final class Replica {
 		}
 	}
 
-	/** Whether it is being filled; ends that when it has taken long enough. */
+	/** Whether the node is being filled. Ends that stage when its time is over. */
 	boolean filling(long now) {
 		if (this.stage == Stage.WARMING && now - this.warmAt >= 0) {
 			synchronized (this) {

@@ -1,34 +1,38 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
+import dev.sm.cache.CacheListener;
 import dev.sm.cache.CacheListener.Event;
+import dev.sm.cache.ReplicaSettings;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What everything shares that works on the nodes of one replicated pool.
+ * Context that all components for the nodes of a replicated pool share.
  *
  * @param pool the pool
- * @param prefix what its keys begin with
- * @param settings how it writes and reads
- * @param timeout how long an operation may take, in nanoseconds
- * @param later does something later
- * @param clock tells nanoseconds
- * @param closed whether to give up
- * @param record is told what became of a command
- * @param listener is told what happens
+ * @param prefix the prefix of its keys
+ * @param settings the settings for writes and reads
+ * @param timeout the timeout of an operation in nanoseconds
+ * @param later schedules tasks
+ * @param clock returns nanoseconds
+ * @param closed whether the pool is closed
+ * @param record receives the result of a command
+ * @param listener receives events
  */
-record ReplicaContext(String pool, byte[] prefix, ReplicaSettings settings, long timeout, Later later,
+public record ReplicaContext(String pool, byte[] prefix, ReplicaSettings settings, long timeout, Scheduler later,
 		LongSupplier clock, BooleanSupplier closed, Record record, CacheListener listener) {
 
-	void event(Replica replica, Event event) {
+	public void event(Replica replica, Event event) {
 		this.listener.onEvent(this.pool, replica.node().id(), event);
 	}
 
-	/** Is told what became of a command. */
+	/** Listener for the result of a command. */
 	@FunctionalInterface
-	interface Record {
+	public interface Record {
 
 		void done(PoolNode node, String verb, @Nullable Throwable failure, long started);
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -11,21 +11,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import dev.sm.cache.CacheListener.Event;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
-import dev.sm.storage.Looked;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.ValueWithTtl;
 
 /**
- * Copies a value to a node that lacks it. A key that is missing somewhere may have been
- * deleted, and a node that still has it may have missed that; so as many nodes must have
- * it as leave no room for a deletion that was acknowledged before they are asked. A copy
- * lives no longer than what it is a copy of, so that copies of copies end too. However
- * many ask for it, a key is copied to a node once at a time, and only so many are.
+ * Read repair: copies values to nodes that lack them. A missing key may have been
+ * deleted, and a node that still has it may have missed the deletion. So a value is only
+ * copied if enough nodes have it to rule out an acknowledged deletion. A copy does not
+ * outlive its original, so copies of copies expire too. Each key is copied to a node only
+ * once at a time, and the number of copies in progress is limited.
  */
 final class ReplicaCopy {
 
 	private static final String VERB = "repair";
 
-	/** How many copies may be under way. */
+	/** The maximum number of copies in progress. */
 	private static final int MOST = 256;
 
 	private final Replicas replicas;
@@ -36,7 +36,7 @@ final class ReplicaCopy {
 		this.replicas = replicas;
 	}
 
-	/** Copies to a node that is known to lack the key. */
+	/** Copies a key to a node that is known to lack it. */
 	void repair(Replica target, byte[] key) {
 		Copy copy = new Copy(target, name(key));
 		if (begin(copy, key)) {
@@ -44,7 +44,7 @@ final class ReplicaCopy {
 		}
 	}
 
-	/** Copies to a node that is being filled, if it lacks the key. */
+	/** Copies a key to a node that is being filled, if it lacks the key. */
 	void fill(Replica target, byte[] key) {
 		Copy copy = new Copy(target, name(key));
 		if (begin(copy, key)) {
@@ -83,11 +83,11 @@ final class ReplicaCopy {
 			return CompletableFuture.completedFuture(false);
 		}
 		long asked = this.replicas.context().clock().getAsLong();
-		List<CompletableFuture<Looked>> looks = others.stream()
-			.map((other) -> look(other, key).exceptionally((failure) -> Looked.ABSENT))
+		List<CompletableFuture<ValueWithTtl>> looks = others.stream()
+			.map((other) -> look(other, key).exceptionally((failure) -> ValueWithTtl.ABSENT))
 			.toList();
 		return CompletableFuture.allOf(looks.toArray(CompletableFuture<?>[]::new)).thenCompose((all) -> {
-			List<Looked> held = looks.stream()
+			List<ValueWithTtl> held = looks.stream()
 				.map(CompletableFuture::join)
 				.filter((looked) -> looked.value() != null && looked.remaining() != 0)
 				.toList();
@@ -98,12 +98,14 @@ final class ReplicaCopy {
 		});
 	}
 
-	/** Whether this instance has slept meanwhile, and others have gone on. */
+	/**
+	 * Whether this instance was paused meanwhile, so that the responses are outdated.
+	 */
 	private boolean late(long asked) {
 		return this.replicas.context().clock().getAsLong() - asked > this.replicas.context().timeout();
 	}
 
-	private Duration lives(List<Looked> held) {
+	private Duration lives(List<ValueWithTtl> held) {
 		long most = this.replicas.context().settings().repairTtl().toMillis();
 		long least = held.stream()
 			.mapToLong((looked) -> (looked.remaining() != KeyCopy.NEVER) ? looked.remaining() : most)
@@ -124,10 +126,11 @@ final class ReplicaCopy {
 			});
 	}
 
-	private CompletableFuture<Looked> look(Replica replica, byte[] key) {
+	private CompletableFuture<ValueWithTtl> look(Replica replica, byte[] key) {
 		return this.replicas.ask(replica, VERB, new NodeCommand.Look(key), null);
 	}
 
+	/** Copy of a key to a node. */
 	private record Copy(Replica target, String key) {
 
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.Arrays;
 import java.util.List;
@@ -6,14 +6,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import dev.sm.cache.CacheListener.Event;
+import dev.sm.cache.ReplicaSettings;
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read under way: does what {@link ReplicaRead} says, and afterwards copies values to
- * nodes that lack them.
+ * Read in progress, which follows the decisions of a {@link ReplicaRead} and then copies
+ * values to nodes that lack them.
  */
 final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 
@@ -52,7 +54,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 				.begin()
 				.whenComplete((told, failed) -> {
 					if (failed != null) {
-						completeExceptionally(Failures.unwrap(failed));
+						completeExceptionally(Futures.unwrap(failed));
 					}
 					else {
 						start();
@@ -68,7 +70,8 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 	private void start() {
 		ask(step(this.read::start));
 		after(this.replicas.latencies().p95(), this::slow);
-		// whoever has not answered in half the time counts as failed, in no budget
+		// a node that has not responded in half the time counts as failed, without using
+		// the budget
 		after(this.replicas.context().timeout() / 2, this::late);
 	}
 
@@ -109,7 +112,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 				missing = this.read.missing();
 			}
 			if (missing.length == 0) {
-				// another node has told everything meanwhile
+				// another node has returned everything in the meantime
 				return;
 			}
 			List<byte[]> asked = Arrays.stream(missing).mapToObj(this.keys::get).toList();
@@ -118,7 +121,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 				ask(index, missing, asked);
 			}
 			else {
-				// not on the thread of whoever writes, nor while he keeps others from it
+				// not on the writer's thread, which would block others
 				settled.thenRun(() -> this.replicas.context().later().run(1, () -> ask(index, missing, asked)));
 			}
 		}
@@ -130,11 +133,8 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 			return;
 		}
 		if (!this.replicas.answers(replica, asked)) {
-			answered(index, missing, null,
-					new NodeUnavailableException(
-							"node '" + replica.node().id() + "' has missed a write of it, which is being made up for",
-							null),
-					0);
+			answered(index, missing, null, new NodeUnavailableException(
+					"node '" + replica.node().id() + "' missed a write of this key and is being repaired", null), 0);
 			return;
 		}
 		long sent = this.replicas.context().clock().getAsLong();
@@ -151,17 +151,17 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 		boolean done;
 		synchronized (this) {
 			if (values != null) {
-				this.replicas.latencies().took(this.replicas.context().clock().getAsLong() - sent);
+				this.replicas.latencies().record(this.replicas.context().clock().getAsLong() - sent);
 				next = this.read.answered(index, asked, values);
 			}
 			else if (failed != null) {
-				this.failure = Failures.unwrap(failed);
+				this.failure = Futures.unwrap(failed);
 				next = this.read.failed();
 			}
 			done = this.read.done();
 		}
 		if (failed != null && Replicas.isFinal(failed)) {
-			completeExceptionally(Failures.unwrap(failed));
+			completeExceptionally(Futures.unwrap(failed));
 			return;
 		}
 		ask(next);
@@ -176,8 +176,8 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 		synchronized (this) {
 			if (!this.read.known()) {
 				Throwable cause = this.failure;
-				completeExceptionally((cause != null) ? cause
-						: new NodeUnavailableException("too few nodes answered to tell that there is no value", null));
+				completeExceptionally((cause != null) ? cause : new NodeUnavailableException(
+						"too few nodes responded to decide that the key does not exist", null));
 				return;
 			}
 			values = this.read.values();

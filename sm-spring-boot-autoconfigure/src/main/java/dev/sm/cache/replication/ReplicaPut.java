@@ -1,10 +1,11 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.NodeCommand;
@@ -12,9 +13,10 @@ import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write under way: goes to every node, and ends as {@link ReplicaWrite} says.
+ * Write in progress, which is sent to every node and ends when {@link WriteQuorum}
+ * decides.
  *
- * @param <R> the type of the answer
+ * @param <R> the type of the response
  */
 final class ReplicaPut<R> extends CompletableFuture<R> {
 
@@ -28,7 +30,7 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 
 	private final @Nullable Fence fence;
 
-	private final ReplicaWrite<R> write;
+	private final WriteQuorum<R> write;
 
 	ReplicaPut(Replicas replicas, String verb, NodeCommand<R> command, List<byte[]> keys, @Nullable Fence fence) {
 		this.replicas = replicas;
@@ -37,18 +39,18 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 		this.keys = keys;
 		this.fence = fence;
 		int nodes = replicas.all().size();
-		this.write = new ReplicaWrite<>(nodes, replicas.context().settings().write().needed(nodes));
+		this.write = new WriteQuorum<>(nodes, replicas.context().settings().write().needed(nodes));
 	}
 
 	ReplicaPut<R> begin() {
 		List<CompletableFuture<R>> sent = new ArrayList<>();
-		ReplicaEffect effect = new ReplicaEffect(this.replicas.all().size(), this.keys.size() == 1);
+		WriteOutcome effect = new WriteOutcome(this.replicas.all().size(), this.keys.size() == 1);
 		synchronized (this.replicas.turn()) {
 			for (Replica replica : this.replicas.all()) {
 				sent.add(this.replicas.write(replica, this.verb, this.command, this.keys, this.fence, effect));
 			}
 		}
-		// whoever waits for it goes on only now, when others can write again
+		// waiting callers continue only now, when others can write again
 		sent.forEach((each) -> each.whenComplete(this::ended));
 		return this;
 	}
@@ -59,7 +61,7 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 				this.write.answered(Objects.requireNonNull(answer));
 			}
 			else {
-				Throwable cause = Failures.unwrap(failure);
+				Throwable cause = Futures.unwrap(failure);
 				this.write.failed(cause, cause instanceof FencedOffException);
 			}
 		}
@@ -67,7 +69,7 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 	}
 
 	private void settle() {
-		ReplicaWrite.State state;
+		WriteQuorum.State state;
 		R answer;
 		Throwable failure;
 		synchronized (this.write) {
@@ -75,12 +77,12 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 			answer = this.write.answer();
 			failure = this.write.failure();
 		}
-		if (state == ReplicaWrite.State.DONE) {
+		if (state == WriteQuorum.State.DONE) {
 			complete(answer);
 		}
-		else if (state == ReplicaWrite.State.FAILED) {
+		else if (state == WriteQuorum.State.FAILED) {
 			completeExceptionally(
-					(failure != null) ? failure : new NodeUnavailableException("too few nodes have it", null));
+					(failure != null) ? failure : new NodeUnavailableException("too few nodes stored it", null));
 		}
 	}
 

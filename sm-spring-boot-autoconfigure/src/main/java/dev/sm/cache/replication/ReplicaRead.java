@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read of keys that every node should have: asks one node, another one when that fails
- * or is slow, and all others for what the first lacks. Nodes in reserve, which are not as
- * good, are asked one by one when the others cannot tell. Passive: told what happens, it
- * says which nodes to ask next, by their place in the order of preference. Not
- * thread-safe.
+ * State machine of a read from replicas. It reads from one node first, and from another
+ * one if the first fails or is slow. All other nodes are read for keys that the first
+ * lacks. Less suitable nodes are a reserve, read one by one if the others cannot decide.
+ * Passive: it receives events and returns the nodes to read from next, by their position
+ * in the order of preference. Not thread-safe.
  */
 final class ReplicaRead {
 
@@ -27,8 +27,6 @@ final class ReplicaRead {
 
 	private final int[] misses;
 
-	private final int[] holders;
-
 	private final List<Miss> missed = new ArrayList<>();
 
 	private int asked;
@@ -43,11 +41,11 @@ final class ReplicaRead {
 
 	/**
 	 * Creates a read.
-	 * @param nodes how many nodes can be asked, 1 or more
-	 * @param reserve how many more can be asked after them
-	 * @param keys how many keys are read
-	 * @param needed how many nodes must lack a key before it counts as absent
-	 * @param others whether to ask the others for what one node lacks
+	 * @param nodes the number of nodes to read from, 1 or more
+	 * @param reserve the number of reserve nodes
+	 * @param keys the number of keys
+	 * @param needed the number of nodes that must lack a key before it counts as absent
+	 * @param others whether to read from other nodes what one node lacks
 	 */
 	ReplicaRead(int nodes, int reserve, int keys, int needed, boolean others) {
 		this.nodes = nodes;
@@ -56,14 +54,13 @@ final class ReplicaRead {
 		this.others = others;
 		this.found = new byte[keys][];
 		this.misses = new int[keys];
-		this.holders = new int[keys];
 	}
 
 	List<Integer> start() {
 		return next();
 	}
 
-	/** The keys that no node has told yet. */
+	/** The keys that no node has returned yet. */
 	int[] missing() {
 		int[] missing = new int[this.found.length];
 		int count = 0;
@@ -76,11 +73,11 @@ final class ReplicaRead {
 	}
 
 	/**
-	 * A node has answered.
+	 * Called when a node has responded.
 	 * @param node the node
-	 * @param keys which keys it was asked for
+	 * @param keys the keys that were requested from it
 	 * @param values their values, or {@code null} for those that it lacks
-	 * @return whom to ask as well
+	 * @return the nodes to read from as well
 	 */
 	List<Integer> answered(int node, int[] keys, List<byte @Nullable []> values) {
 		this.open--;
@@ -95,7 +92,6 @@ final class ReplicaRead {
 			}
 			else if (this.found[key] == null) {
 				this.found[key] = value;
-				this.holders[key] = node;
 			}
 			complete &= this.found[key] != null;
 		}
@@ -112,8 +108,8 @@ final class ReplicaRead {
 	}
 
 	/**
-	 * A node has failed in a way that another one may not.
-	 * @return whom to ask instead
+	 * Called when a node has failed in a way that another one may not.
+	 * @return the nodes to read from instead
 	 */
 	List<Integer> failed() {
 		this.open--;
@@ -126,23 +122,23 @@ final class ReplicaRead {
 	}
 
 	/**
-	 * The nodes that were asked are slow.
-	 * @return whom to ask as well
+	 * Called when the nodes are slow.
+	 * @return the nodes to read from as well
 	 */
 	List<Integer> slow() {
 		return canHedge() ? next() : List.of();
 	}
 
 	/**
-	 * The nodes that were asked are so late that they count as failed.
-	 * @return whom to ask as well
+	 * Called when the nodes are so late that they count as failed.
+	 * @return the nodes to read from as well
 	 */
 	List<Integer> late() {
 		this.late = true;
 		return (!done() && this.asked < this.all) ? next() : List.of();
 	}
 
-	/** Whether one more node could be asked for speed. */
+	/** Whether another node can be read to reduce latency. */
 	boolean canHedge() {
 		return !done() && !this.widened && this.asked < this.nodes;
 	}
@@ -152,7 +148,7 @@ final class ReplicaRead {
 		return List.of(this.asked++);
 	}
 
-	/** Whether nothing is to be waited for any more. */
+	/** Whether no further responses are needed. */
 	boolean done() {
 		if (this.answered && !this.others) {
 			return true;
@@ -164,7 +160,7 @@ final class ReplicaRead {
 		return (through && this.asked == this.all) || ((through || this.late) && known());
 	}
 
-	/** Whether every key is found, or lacked by enough nodes. */
+	/** Whether every key was found, or is missing on enough nodes. */
 	boolean known() {
 		if (this.answered && !this.others) {
 			return true;
@@ -185,18 +181,13 @@ final class ReplicaRead {
 		return values;
 	}
 
-	/** The node that has a key, or 0. */
-	int holder(int key) {
-		return this.holders[key];
-	}
-
-	/** What nodes lack that another one has. */
+	/** Returns the keys that a node lacks and another one has. */
 	List<Miss> repairs() {
 		return this.missed.stream().filter((miss) -> this.found[miss.key()] != null).toList();
 	}
 
 	/**
-	 * A node that lacks a key.
+	 * Key that a node lacks.
 	 *
 	 * @param node the node
 	 * @param key the key

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.cache.CacheListener.Event;
+import dev.sm.cache.ReplicaSettings;
+import dev.sm.cache.node.Failures;
+import dev.sm.cache.node.NodeCircuitOpenException;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.concurrent.Futures;
 import dev.sm.hedging.HedgeBudget;
 import dev.sm.hedging.RecentLatencies;
 import dev.sm.storage.Fence;
@@ -16,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 
 /**
- * The nodes of a replicated pool, each of which has every key: sends writes to all of
- * them and reads to the best, and keeps count of what each may have missed. Thread-safe.
+ * Nodes of a replicated pool, each of which has every key. Writes go to all of them,
+ * reads to the best. What each may have missed is recorded. Thread-safe.
  */
-final class Replicas {
+public final class Replicas {
 
-	/** Begins the keys that sm keeps beside those of users. */
+	/** The prefix of sm's internal keys. */
 	private static final byte[] RESERVED = { 's', 'm', ':' };
 
 	private final ReplicaContext context;
@@ -34,7 +39,7 @@ final class Replicas {
 
 	private final RecentLatencies latencies;
 
-	private final CatchUp catchUp;
+	private final MissedWriteRepair catchUp;
 
 	private final ReplicaCopy copies = new ReplicaCopy(this);
 
@@ -43,7 +48,7 @@ final class Replicas {
 		this.all = List.copyOf(all);
 		this.budget = new HedgeBudget(context.settings().hedgeBudget());
 		this.latencies = new RecentLatencies(context.timeout() / 4);
-		this.catchUp = new CatchUp(context);
+		this.catchUp = new MissedWriteRepair(context);
 	}
 
 	ReplicaContext context() {
@@ -58,20 +63,21 @@ final class Replicas {
 		return this.latencies;
 	}
 
-	/** Begins to remove what an earlier run of this instance has missed. */
-	void start() {
+	/** Starts to remove the keys of writes that were missed before the last restart. */
+	public void start() {
 		this.all.stream().filter((replica) -> replica.stage() != Replica.Stage.SERVING).forEach(this.catchUp::begin);
 	}
 
-	/** Executes a command on as many nodes as it needs. */
+	/** Executes a command on as many nodes as necessary. */
 	@SuppressWarnings("unchecked")
-	<R> CompletableFuture<R> execute(String verb, PoolNode first, NodeCommand<R> command, @Nullable Fence fence) {
+	public <R> CompletableFuture<R> execute(String verb, PoolNode first, NodeCommand<R> command,
+			@Nullable Fence fence) {
 		if (fence != null && this.context.settings().write() == ReplicaSettings.Write.ASYNC) {
-			return refused(verb + " under an ownership", "one node acknowledges its writes, so that a former owner's"
-					+ " could be acknowledged by another; set 'write' to majority or all");
+			return refused(verb + " under an ownership", "one node is enough for a write, so a former owner's"
+					+ " could succeed; set 'write' to majority or all");
 		}
 		if (command instanceof NodeCommand.Increment || "setIfAbsent".equals(verb)) {
-			return refused(verb, "each node would decide for itself; use a pool of type sharded for it");
+			return refused(verb, "nodes could return different results; use a sharded pool");
 		}
 		List<byte[]> keys = command.keys();
 		if (keys.isEmpty() || command instanceof NodeCommand.Look || isReserved(keys.get(0))) {
@@ -84,36 +90,36 @@ final class Replicas {
 	}
 
 	/**
-	 * Looks into memory first, for what the best node has told. Values in memory are
-	 * never copied to nodes, which may know better.
+	 * Reads from the near cache first, if it has values of the best node. Cached values
+	 * are never copied to nodes, which may have newer ones.
 	 */
 	private CompletableFuture<List<byte @Nullable []>> read(String verb, NodeCommand.Get get, Order nodes,
 			@Nullable Fence fence) {
 		Replica best = nodes.nodes().get(0);
 		NearRead near = NearRead.of(get.keys(), (fence == null && best.distance(get.keys()) <= Replica.GOOD)
-				? best.node().kept(get.keys()) : List.of());
+				? best.node().getIfPresent(get.keys()) : List.of());
 		return near.isComplete() ? CompletableFuture.completedFuture(near.values())
 				: near.with(new ReplicaGet(this, verb, new NodeCommand.Get(near.missing()), nodes, fence).begin());
 	}
 
 	private <R> CompletableFuture<R> refused(String what, String reason) {
 		return CompletableFuture.failedFuture(new InvalidDataAccessApiUsageException(
-				what + " cannot be right in pool '" + this.context.pool() + "', which is replicated: " + reason));
+				what + " is not supported in pool '" + this.context.pool() + "', which is replicated: " + reason));
 	}
 
 	private static boolean isReserved(byte[] key) {
 		return key.length >= RESERVED.length && key[0] == RESERVED[0] && key[1] == RESERVED[1] && key[2] == RESERVED[2];
 	}
 
-	List<Replica> all() {
+	public List<Replica> all() {
 		return this.all;
 	}
 
-	Replica of(PoolNode node) {
+	public Replica of(PoolNode node) {
 		return this.all.stream().filter((replica) -> replica.node() == node).findFirst().orElseThrow();
 	}
 
-	/** The nodes to read from, the best first. */
+	/** Returns the nodes to read from, the best first. */
 	private Order nearest(List<byte[]> keys, PoolNode first) {
 		List<Ranked> ranked = new ArrayList<>(this.all.size());
 		int start = this.all.indexOf(of(first));
@@ -130,38 +136,39 @@ final class Replicas {
 	}
 
 	/**
-	 * Whether what a node has of keys may be an answer, now that no write is under way
-	 * there. What was missed is never as new as what a majority has acknowledged; where
-	 * all acknowledge it was not acknowledged, and where one does that one has failed.
+	 * Whether the values of a node may be returned, now that no write is in progress
+	 * there. Only with a majority may others have acknowledged a write that the node has
+	 * missed. If all nodes must acknowledge, the write was not acknowledged; if one is
+	 * enough, that one has failed.
 	 */
 	boolean answers(Replica replica, List<byte[]> keys) {
 		return this.context.settings().write() != ReplicaSettings.Write.MAJORITY
 				|| replica.distance(keys) != Replica.MISSED;
 	}
 
-	/** Asks one node, if it bears that. */
+	/** Sends a command to a node, if its bulkhead permits it. */
 	@SuppressWarnings("unchecked")
 	<R> CompletableFuture<R> ask(Replica replica, String verb, NodeCommand<R> command, @Nullable Fence fence) {
 		PoolNode node = replica.node();
 		if (command instanceof NodeCommand.RaiseFence && fence != null && !node.health().open()) {
-			CompletableFuture<Boolean> told = node.tell(fence);
+			CompletableFuture<Boolean> told = node.announceEpoch(fence);
 			return (CompletableFuture<R>) ((told != null) ? told : CompletableFuture.completedFuture(true));
 		}
-		if (!node.health().entered()) {
-			NodeRefusal refusal = new NodeRefusal(node.health().reason());
+		if (!node.health().tryAcquirePermission()) {
+			NodeCircuitOpenException refusal = new NodeCircuitOpenException(node.health().reason());
 			this.context.record().done(node, verb, refusal, 0);
 			return CompletableFuture.failedFuture(refusal);
 		}
 		long started = this.context.clock().getAsLong();
 		return node.send(command, fence).whenComplete((answer, failure) -> {
-			node.health().left();
+			node.health().releasePermission();
 			this.context.record().done(node, verb, failure, started);
 		});
 	}
 
-	/** Sends a write of keys to a node, and sees to it that it does not stay missed. */
+	/** Sends a write to a node, and repairs the node if it misses the write. */
 	<R> CompletableFuture<R> write(Replica replica, String verb, NodeCommand<R> command, List<byte[]> keys,
-			@Nullable Fence fence, ReplicaEffect effect) {
+			@Nullable Fence fence, WriteOutcome effect) {
 		long[] numbers = new long[keys.size()];
 		for (int i = 0; i < numbers.length; i++) {
 			numbers[i] = replica.writes().begun(keys.get(i));
@@ -170,7 +177,7 @@ final class Replicas {
 			.whenComplete((answer, failure) -> effect.ended(failure, (end) -> ended(replica, keys, numbers, end)));
 	}
 
-	private void ended(Replica replica, List<byte[]> keys, long[] numbers, OpenWrites.End end) {
+	private void ended(Replica replica, List<byte[]> keys, long[] numbers, PendingWrites.End end) {
 		boolean missed = false;
 		for (int i = 0; i < numbers.length; i++) {
 			missed |= replica.writes().ended(keys.get(i), numbers[i], end);
@@ -182,42 +189,44 @@ final class Replicas {
 	}
 
 	/**
-	 * What writes hold while they are sent, so that all nodes get them in one order.
+	 * Returns the lock that writes hold while they are sent, so that all nodes receive
+	 * them in the same order.
 	 */
 	Object turn() {
 		return this.turn;
 	}
 
-	/** Copies values to nodes that lack them. */
+	/** Returns the read repair. */
 	ReplicaCopy copies() {
 		return this.copies;
 	}
 
-	/** How many nodes must lack a key before it can be said that nobody wrote it. */
+	/** Returns the number of nodes that must lack a key before it counts as absent. */
 	int missesNeeded() {
 		return this.context.settings().write().missesNeeded(this.all.size());
 	}
 
-	/** A node is left alone, or answers again. */
-	void left(PoolNode node) {
+	/** Called when a node's circuit breaker has opened. */
+	public void left(PoolNode node) {
 		of(node).away();
 	}
 
-	void returned(PoolNode node) {
+	public void returned(PoolNode node) {
 		this.catchUp.begin(of(node));
 	}
 
-	/** Whether an answer is final, whatever other nodes would say. */
+	/** Whether a failure is final, whatever other nodes respond. */
 	static boolean isFinal(Throwable failure) {
-		return Failures.unwrap(failure) instanceof NodeException && Failures.answered(failure);
+		return Futures.unwrap(failure) instanceof NodeException && Failures.answered(failure);
 	}
 
+	/** Replica with its distance. */
 	private record Ranked(Replica replica, int distance) {
 
 	}
 
 	/**
-	 * Nodes to read keys from.
+	 * Order in which nodes are read.
 	 *
 	 * @param nodes the nodes, the best first
 	 * @param first how many of them are as good as the first

@@ -1,18 +1,21 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.node.Failures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one write has done. A node that refuses it has missed it only if another one may
- * have it: what all refuse was not written, and what they have is right. Thread-safe.
+ * Outcome of one write on all nodes. A node that rejects the write has only missed it if
+ * another node may have executed it. If all nodes reject it, nothing was written, and
+ * their values are valid. Thread-safe.
  */
-final class ReplicaEffect {
+final class WriteOutcome {
 
-	private final List<Consumer<OpenWrites.End>> refused = new ArrayList<>();
+	private final List<Consumer<PendingWrites.End>> refused = new ArrayList<>();
 
 	private final boolean whole;
 
@@ -21,24 +24,24 @@ final class ReplicaEffect {
 	private boolean made;
 
 	/**
-	 * Creates it.
-	 * @param nodes how many nodes are told
-	 * @param whole whether it is done wholly or not at all
+	 * Creates the outcome of a write.
+	 * @param nodes the number of nodes that receive the write
+	 * @param whole whether a node executes the write completely or not at all
 	 */
-	ReplicaEffect(int nodes, boolean whole) {
+	WriteOutcome(int nodes, boolean whole) {
 		this.open = nodes;
 		this.whole = whole;
 	}
 
 	/**
-	 * A node has done it, or not.
-	 * @param failure why not, or {@code null}
-	 * @param settle is told, once that is known, what the node has of it
+	 * Records the result of a node.
+	 * @param failure the reason of its failure, or {@code null}
+	 * @param settle receives the final result of the node
 	 */
-	void ended(@Nullable Throwable failure, Consumer<OpenWrites.End> settle) {
+	void ended(@Nullable Throwable failure, Consumer<PendingWrites.End> settle) {
 		boolean stale = failure != null && Failures.outcome(failure) == CacheListener.Outcome.STALE_EPOCH;
 		boolean refuses = failure != null && !stale && this.whole && Failures.refused(failure);
-		List<Consumer<OpenWrites.End>> known = new ArrayList<>();
+		List<Consumer<PendingWrites.End>> known = new ArrayList<>();
 		boolean nothing;
 		synchronized (this) {
 			this.open--;
@@ -53,9 +56,9 @@ final class ReplicaEffect {
 			}
 		}
 		if (!refuses) {
-			settle.accept((failure == null || stale) ? OpenWrites.End.DONE : OpenWrites.End.MISSED);
+			settle.accept((failure == null || stale) ? PendingWrites.End.DONE : PendingWrites.End.MISSED);
 		}
-		known.forEach((each) -> each.accept(nothing ? OpenWrites.End.VOID : OpenWrites.End.MISSED));
+		known.forEach((each) -> each.accept(nothing ? PendingWrites.End.VOID : PendingWrites.End.MISSED));
 	}
 
 }

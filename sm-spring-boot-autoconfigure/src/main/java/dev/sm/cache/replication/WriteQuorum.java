@@ -1,22 +1,23 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that goes to every node. Passive and not thread-safe: told what becomes of it
- * on each node, it says when enough have it, or cannot any more.
+ * State machine that decides when a write to all nodes is acknowledged or has failed.
+ * Passive and not thread-safe: it receives the result of each node, and counts successes
+ * and failures.
  *
- * @param <R> the type of a node's answer
+ * @param <R> the type of a node's response
  */
-final class ReplicaWrite<R> {
+final class WriteQuorum<R> {
 
-	/** How it ended, if it has. */
+	/** State of the write. */
 	enum State {
 
-		/** It has not. */
+		/** The write is in progress. */
 		OPEN,
 
-		/** Enough nodes have it. */
+		/** Enough nodes have executed it. */
 		DONE,
 
 		/** Too many nodes have failed, or one has seen a newer owner. */
@@ -38,12 +39,12 @@ final class ReplicaWrite<R> {
 
 	private @Nullable Throwable failure;
 
-	ReplicaWrite(int nodes, int needed) {
+	WriteQuorum(int nodes, int needed) {
 		this.nodes = nodes;
 		this.needed = needed;
 	}
 
-	/** A node has done it. */
+	/** Records the success of a node. */
 	void answered(R given) {
 		this.answer = larger(this.answer, given);
 		if (++this.done >= this.needed && this.state == State.OPEN) {
@@ -52,8 +53,8 @@ final class ReplicaWrite<R> {
 	}
 
 	/**
-	 * A node has not done it, or not told.
-	 * @param fatal whether no other node can make up for it
+	 * Records the failure of a node.
+	 * @param fatal whether the write fails even if all other nodes succeed
 	 */
 	void failed(Throwable cause, boolean fatal) {
 		this.failed++;
@@ -67,7 +68,10 @@ final class ReplicaWrite<R> {
 		return this.state;
 	}
 
-	/** What the most of any node was: true rather than false, more rather than fewer. */
+	/**
+	 * Returns the largest response of all nodes: true rather than false, more rather than
+	 * fewer.
+	 */
 	@Nullable R answer() {
 		return this.answer;
 	}

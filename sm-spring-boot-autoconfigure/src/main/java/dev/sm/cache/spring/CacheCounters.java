@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.LongAdder;
 import dev.sm.cache.spring.ShardedCacheManager.Counts;
 
 /**
- * Counts what is done with a cache.
+ * Counters for the statistics of a cache.
  */
-final class Counters {
+final class CacheCounters {
 
 	private final LongAdder hits = new LongAdder();
 

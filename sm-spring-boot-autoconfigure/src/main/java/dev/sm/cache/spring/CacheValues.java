@@ -12,7 +12,8 @@ import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 
 /**
- * The values of a cache and their bytes. No bytes at all stand for {@code null}.
+ * Converter between the values of a cache and the stored bytes. An empty array stands for
+ * {@code null}.
  */
 final class CacheValues {
 
@@ -35,8 +36,8 @@ final class CacheValues {
 	}
 
 	/**
-	 * The bytes of a value.
-	 * @return the bytes, or {@code null} if it is not to be cached
+	 * Encodes a value.
+	 * @return the bytes, or {@code null} if the value must not be cached
 	 */
 	byte @Nullable [] encode(@Nullable Object value) {
 		if (value == null) {
@@ -46,9 +47,9 @@ final class CacheValues {
 	}
 
 	/**
-	 * The value of bytes. What cannot be read is as good as absent: it was written by
-	 * another version of the application.
-	 * @return the value, or {@code null} if there is none that can be read
+	 * Decodes a value. Bytes that cannot be decoded count as absent, because another
+	 * version of the application has written them.
+	 * @return the value, or {@code null} if it is absent or cannot be decoded
 	 */
 	@Nullable ValueWrapper decode(byte @Nullable [] stored) {
 		if (stored == null) {
@@ -62,7 +63,7 @@ final class CacheValues {
 		}
 		catch (CacheCodecException ex) {
 			if (this.warned.compareAndSet(false, true)) {
-				logger.warn("An entry of cache '{}' cannot be read and counts as a miss (told once): {}", this.cache,
+				logger.warn("Cannot read an entry of cache '{}'; it counts as a miss (logged once): {}", this.cache,
 						ex.getMessage());
 			}
 			return null;

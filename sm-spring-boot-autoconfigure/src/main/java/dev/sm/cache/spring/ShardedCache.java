@@ -8,29 +8,37 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import dev.sm.cache.AsyncShardedOperations;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheLoadException;
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.spring.ShardedCacheManager.Counted;
 import dev.sm.cache.spring.ShardedCacheManager.Counts;
 import dev.sm.cache.spring.ShardedCacheManager.Settings;
+import dev.sm.concurrent.Futures;
+import dev.sm.storage.AnswerThread;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A cache whose entries are keys of a pool. Thread-safe.
+ * Spring cache whose entries are keys of a pool. Thread-safe.
  */
 final class ShardedCache implements Counted {
 
-	/** How many keys are removed in one step of clearing. */
+	/** The number of keys that are removed in one batch when the cache is cleared. */
 	static final int BATCH = 500;
 
-	/** The longest time to live that pools take. */
+	/** The maximum TTL of pools. */
 	private static final Duration FOREVER = Duration.ofDays(36_500);
 
 	private static final int ATTEMPTS = 3;
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardedCache.class);
 
 	private final String name;
 
@@ -38,13 +46,16 @@ final class ShardedCache implements Counted {
 
 	private final ShardedOperations operations;
 
+	private final Executor executor;
+
 	private final CacheKeys keys;
 
 	private final CacheValues values;
 
-	private final Counters counters = new Counters();
+	private final CacheCounters counters = new CacheCounters();
 
-	ShardedCache(String name, Settings settings, ShardedOperations operations, CacheCodec codec) {
+	ShardedCache(String name, Settings settings, ShardedOperations operations, CacheCodec codec, Executor executor) {
+		this.executor = executor;
 		this.name = name;
 		this.settings = settings;
 		this.operations = operations;
@@ -83,8 +94,8 @@ final class ShardedCache implements Counted {
 		ValueWrapper found = get(key);
 		Object value = (found != null) ? found.get() : null;
 		if (value != null && type != null && !type.isInstance(value)) {
-			throw new IllegalStateException("the entry of a key in cache '" + this.name + "' is a "
-					+ value.getClass().getName() + " and must be a " + type.getName());
+			throw new IllegalStateException("an entry of cache '" + this.name + "' must be a " + type.getName()
+					+ " (was a " + value.getClass().getName() + ")");
 		}
 		@SuppressWarnings("unchecked")
 		T cast = (T) value;
@@ -99,7 +110,8 @@ final class ShardedCache implements Counted {
 			byte[] found = load(stored, loaded);
 			ValueWrapper value = this.values.decode(found);
 			if (value == null && found != null && !loaded.called) {
-				// nobody here can read it: it makes room for what can be read
+				// no caller here can decode it, so it is replaced by a value that they
+				// can
 				this.operations.delete(stored);
 				value = this.values.decode(load(stored, loaded));
 			}
@@ -135,7 +147,12 @@ final class ShardedCache implements Counted {
 
 	@Override
 	public CompletableFuture<?> retrieve(Object key) {
-		return this.operations.async().get(this.keys.of(key), byte[].class).thenApply(this::read);
+		return this.operations.async()
+			.get(this.keys.of(key), byte[].class)
+			.thenApply(this::read)
+			.thenCompose((value) -> (value == null && AnswerThread.isCurrent())
+					? CompletableFuture.supplyAsync(() -> null, this.executor)
+					: CompletableFuture.completedFuture(value));
 	}
 
 	@Override
@@ -164,10 +181,9 @@ final class ShardedCache implements Counted {
 		return this.operations.async().getOrLoad(key, byte[].class, ttl(), loader);
 	}
 
-	/** Whoever waits for a future expects the exception of the method itself. */
+	/** Callers of a future expect the exception of the cached method itself. */
 	private static Throwable loaderFailure(Throwable failure) {
-		Throwable unwrapped = (failure instanceof CompletionException && failure.getCause() != null)
-				? failure.getCause() : failure;
+		Throwable unwrapped = Futures.unwrap(failure);
 		Throwable cause = (unwrapped instanceof CacheLoadException) ? cause(unwrapped) : null;
 		return (cause != null) ? cause : unwrapped;
 	}
@@ -179,11 +195,17 @@ final class ShardedCache implements Counted {
 			evict(key);
 			return;
 		}
-		if (this.settings.ttl() != null) {
-			this.operations.set(this.keys.of(key), encoded, this.settings.ttl());
+		String stored = this.keys.of(key);
+		Duration ttl = this.settings.ttl();
+		if (AnswerThread.isCurrent()) {
+			AsyncShardedOperations async = this.operations.async();
+			logged((ttl != null) ? async.set(stored, encoded, ttl) : async.set(stored, encoded));
+		}
+		else if (ttl != null) {
+			this.operations.set(stored, encoded, ttl);
 		}
 		else {
-			this.operations.set(this.keys.of(key), encoded);
+			this.operations.set(stored, encoded);
 		}
 		this.counters.put();
 	}
@@ -204,9 +226,26 @@ final class ShardedCache implements Counted {
 		return null;
 	}
 
+	/**
+	 * The thread that reads responses must not wait for one, because that would block all
+	 * others.
+	 */
+	private void logged(CompletableFuture<?> written) {
+		written.whenComplete((done, failure) -> {
+			if (failure != null) {
+				logger.warn("Cache '{}' may have an outdated entry: {}", this.name, failure.getMessage());
+			}
+		});
+	}
+
 	@Override
 	public void evict(Object key) {
-		evictIfPresent(key);
+		if (AnswerThread.isCurrent()) {
+			logged(this.operations.async().delete(this.keys.of(key)));
+		}
+		else {
+			evictIfPresent(key);
+		}
 	}
 
 	@Override
@@ -222,7 +261,8 @@ final class ShardedCache implements Counted {
 	}
 
 	/**
-	 * Removes what is there, batch by batch: entries that are written meanwhile may stay.
+	 * Removes the entries batch by batch. Entries that are written in the meantime may
+	 * remain.
 	 */
 	@Override
 	public boolean invalidate() {
@@ -246,7 +286,7 @@ final class ShardedCache implements Counted {
 		return "ShardedCache[" + this.name + "]";
 	}
 
-	/** Loads and encodes, and keeps what was loaded for whoever called. */
+	/** Loader that encodes the loaded value, and also keeps it for the caller. */
 	private final class Loaded<T> implements Callable<byte @Nullable []> {
 
 		private final Callable<T> loader;
@@ -277,7 +317,9 @@ final class ShardedCache implements Counted {
 
 	}
 
-	/** Tells a loader's exception from those of the pool. */
+	/**
+	 * Wrapper of the loader's exception, which distinguishes it from those of the pool.
+	 */
 	@SuppressWarnings("serial")
 	private static final class LoaderException extends RuntimeException {
 

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 
 import dev.sm.cache.CacheCodec;
@@ -15,10 +17,10 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.transaction.AbstractTransactionSupportingCacheManager;
 
 /**
- * Spring's caches in pools: each entry is a key {@code NAME::KEY} of a pool, so that all
- * instances share it. {@code @Cacheable(sync = true)} loads through
- * {@link ShardedOperations#getOrLoad}. Caches that are not configured are made when they
- * are first asked for, unless that is switched off. Thread-safe once it is built.
+ * Cache manager for Spring that stores entries in pools, so that all instances share
+ * them. Each entry has the key {@code NAME::KEY}. {@code @Cacheable(sync = true)} loads
+ * through {@link ShardedOperations#getOrLoad}. Caches that are not configured are created
+ * on first use, unless you disable that. Thread-safe once it is built.
  */
 public final class ShardedCacheManager extends AbstractTransactionSupportingCacheManager {
 
@@ -30,20 +32,23 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 
 	private final @Nullable Settings others;
 
+	private final Executor executor;
+
 	private ShardedCacheManager(Builder builder) {
 		this.pools = builder.pools;
 		this.codec = builder.codec;
 		this.configured = new LinkedHashMap<>(builder.caches);
 		this.others = builder.others;
+		this.executor = builder.executor;
 		setTransactionAware(builder.transactionAware);
 	}
 
 	/**
-	 * Starts to collect what a manager is made of.
-	 * @param pools finds a pool's operations by its name
-	 * @param codec writes values so that their type can be told when they are read: it is
-	 * asked to decode {@code Object}
-	 * @return a builder
+	 * Returns a new builder.
+	 * @param pools returns the operations of a pool by its name
+	 * @param codec the codec, which must store type names: values are decoded as {@code
+	 * Object}
+	 * @return the builder
 	 */
 	public static Builder builder(Function<String, ? extends ShardedOperations> pools, CacheCodec codec) {
 		return new Builder(pools, codec);
@@ -62,46 +67,46 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 	}
 
 	private Cache create(String name, Settings settings) {
-		return new ShardedCache(name, settings, this.pools.apply(settings.pool()), this.codec);
+		return new ShardedCache(name, settings, this.pools.apply(settings.pool()), this.codec, this.executor);
 	}
 
 	/**
-	 * How a cache uses a pool. Immutable.
+	 * Settings of a cache. Immutable.
 	 *
 	 * @param pool the name of the pool
-	 * @param ttl how long entries live, or {@code null} for the pool's default
-	 * @param nullValues whether a {@code null} is remembered; if not, it is not cached,
-	 * and ends an entry that it would replace
+	 * @param ttl the TTL of entries, or {@code null} for the pool's default
+	 * @param nullValues whether to cache {@code null}; otherwise, {@code null} removes an
+	 * existing entry
 	 */
 	public record Settings(String pool, @Nullable Duration ttl, boolean nullValues) {
 
 	}
 
-	/** A cache that counts. */
+	/** Cache with statistics. */
 	public interface Counted extends Cache {
 
 		/**
-		 * What this instance has done with the cache so far.
-		 * @return the numbers
+		 * Returns the statistics of this instance.
+		 * @return the statistics
 		 */
 		Counts counts();
 
 	}
 
 	/**
-	 * What an instance has done with a cache.
+	 * Statistics of a cache in one instance.
 	 *
-	 * @param hits reads that found an entry
-	 * @param misses reads that found none
-	 * @param puts entries that were written
-	 * @param evictions entries that were removed, by clearing too
+	 * @param hits the number of reads that found an entry
+	 * @param misses the number of reads that found none
+	 * @param puts the number of entries that were written
+	 * @param evictions the number of entries that were removed, including by clearing
 	 */
 	public record Counts(long hits, long misses, long puts, long evictions) {
 
 	}
 
 	/**
-	 * Collects what a manager is made of. Not thread-safe.
+	 * Builder of a cache manager. Not thread-safe.
 	 */
 	public static final class Builder {
 
@@ -115,15 +120,17 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 
 		private boolean transactionAware;
 
+		private Executor executor = ForkJoinPool.commonPool();
+
 		private Builder(Function<String, ? extends ShardedOperations> pools, CacheCodec codec) {
 			this.pools = pools;
 			this.codec = codec;
 		}
 
 		/**
-		 * Adds a cache, which exists from the start.
+		 * Adds a cache that exists from the start.
 		 * @param name its name
-		 * @param settings how it uses a pool
+		 * @param settings its settings
 		 * @return this
 		 */
 		public Builder cache(String name, Settings settings) {
@@ -132,8 +139,9 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 		}
 
 		/**
-		 * Sets how caches are made that were not added; without this there are none.
-		 * @param settings how they use a pool
+		 * Sets the settings of caches that were not added. Without these settings, there
+		 * are no other caches.
+		 * @param settings their settings
 		 * @return this
 		 */
 		public Builder others(@Nullable Settings settings) {
@@ -142,8 +150,8 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 		}
 
 		/**
-		 * Sets whether what is written and removed in a transaction waits for its commit.
-		 * @param transactionAware whether it waits; not by default
+		 * Sets whether writes and removals in a transaction wait for its commit.
+		 * @param transactionAware whether they wait; {@code false} by default
 		 * @return this
 		 */
 		public Builder transactionAware(boolean transactionAware) {
@@ -152,9 +160,21 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 		}
 
 		/**
-		 * Makes the manager and its caches.
+		 * Sets the executor that waits for methods with a future or reactive result after
+		 * a cache miss.
+		 * @param executor the executor, whose threads may block; by default the JVM's
+		 * common pool
+		 * @return this
+		 */
+		public Builder executor(Executor executor) {
+			this.executor = executor;
+			return this;
+		}
+
+		/**
+		 * Creates the manager and its caches.
 		 * @return the manager
-		 * @throws IllegalArgumentException if a name cannot be that of a cache, or a pool
+		 * @throws IllegalArgumentException if the name of a cache is invalid, or a pool
 		 * does not exist
 		 */
 		public ShardedCacheManager build() {

@@ -1,5 +1,5 @@
 /**
- * Pools as caches of Spring's cache abstraction.
+ * Integration with Spring's cache abstraction: caches that store their entries in pools.
  */
 @NullMarked
 package dev.sm.cache.spring;

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.template;
 
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -7,82 +7,90 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.AsyncShardedOperations;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.loading.ReadThroughLoad;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * The verbs of a pool without waiting, under an ownership or none.
+ * Implementation of the asynchronous operations, which a router assigns to pools.
  */
 final class AsyncOperations implements AsyncShardedOperations {
 
-	private final Pool pool;
+	private final OperationRouter router;
 
-	private final Requests requests;
-
-	AsyncOperations(Pool pool, Requests requests) {
-		this.pool = pool;
-		this.requests = requests;
+	AsyncOperations(OperationRouter router) {
+		this.router = router;
 	}
 
 	@Override
 	public <T> CompletableFuture<@Nullable T> get(String key, Class<T> type) {
-		return this.pool.runner().async(this.requests.<T>get(key, type));
+		Target target = this.router.of(key);
+		return target.pool().runner().async(target.requests().<T>get(key, type));
 	}
 
 	@Override
 	public <T> CompletableFuture<@Nullable T> get(String key, ParameterizedTypeReference<T> type) {
-		return this.pool.runner().async(this.requests.<T>get(key, Requests.typeOf(type)));
+		Target target = this.router.of(key);
+		return target.pool().runner().async(target.requests().<T>get(key, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public <T> CompletableFuture<Map<String, T>> multiGet(Collection<String> keys, Class<T> type) {
-		return this.pool.runner().multi().async(this.requests.<T>multiGet(keys, type));
+		return this.router.<T>get(keys, type).async();
 	}
 
 	@Override
 	public <T> CompletableFuture<Map<String, T>> multiGet(Collection<String> keys, ParameterizedTypeReference<T> type) {
-		return this.pool.runner().multi().async(this.requests.<T>multiGet(keys, Requests.typeOf(type)));
+		return this.router.<T>get(keys, RequestFactory.typeOf(type)).async();
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> set(String key, Object value) {
-		return this.pool.runner().async(this.requests.set(key, value));
+		Target target = this.router.of(key);
+		return target.pool().runner().async(target.requests().set(key, value));
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> set(String key, Object value, Duration ttl) {
-		return this.pool.runner().async(this.requests.set(key, value, ttl));
+		Target target = this.router.of(key);
+		return target.pool().runner().async(target.requests().set(key, value, ttl));
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> multiSet(Map<String, ?> values, @Nullable Duration ttl) {
-		return this.pool.runner().multi().async(this.requests.multiSet(values, ttl));
+		return this.router.set(values, ttl).async();
 	}
 
 	@Override
 	public CompletableFuture<Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
-		return this.pool.runner().async(this.requests.setIfAbsent(key, value, ttl));
+		Target target = this.router.of(key);
+		return target.pool().runner().async(target.requests().setIfAbsent(key, value, ttl));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> delete(String key) {
-		return this.pool.runner().async(this.requests.delete(key));
+		Target target = this.router.of(key);
+		return target.pool().runner().async(target.requests().delete(key));
 	}
 
 	@Override
 	public CompletableFuture<Long> multiDelete(Collection<String> keys) {
-		return this.pool.runner().multi().async(this.requests.multiDelete(keys));
+		return this.router.delete(keys).async();
 	}
 
 	@Override
 	public CompletableFuture<Long> increment(String key, long delta) {
-		return this.pool.runner().async(this.requests.increment(key, delta));
+		Target target = this.router.of(key);
+		return target.pool().runner().async(target.requests().increment(key, delta));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> expire(String key, Duration ttl) {
-		return this.pool.runner().async(this.requests.expire(key, ttl));
+		Target target = this.router.of(key);
+		return target.pool().runner().async(target.requests().expire(key, ttl));
 	}
 
 	@Override
@@ -94,11 +102,13 @@ final class AsyncOperations implements AsyncShardedOperations {
 	@Override
 	public <T> CompletableFuture<@Nullable T> getOrLoad(String key, ParameterizedTypeReference<T> type, Duration ttl,
 			Callable<@Nullable T> loader) {
-		return load(key, Requests.typeOf(type), ttl, loader);
+		return load(key, RequestFactory.typeOf(type), ttl, loader);
 	}
 
 	private <T> CompletableFuture<@Nullable T> load(String key, Type type, Duration ttl, Callable<@Nullable T> loader) {
-		return new Loading<T>(this.pool, this.requests, key, type, ttl, loader).async(this.pool.loadExecutor());
+		Target target = this.router.of(key);
+		return new ReadThroughLoad<T>(target.pool(), target.requests(), key, type, ttl, loader)
+			.async(target.pool().loadExecutor());
 	}
 
 }

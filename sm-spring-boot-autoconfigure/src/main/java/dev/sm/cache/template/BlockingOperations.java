@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.template;
 
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -7,6 +7,13 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
+import dev.sm.cache.AsyncShardedOperations;
+import dev.sm.cache.NodeCallback;
+import dev.sm.cache.ShardedOperations;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.loading.ReadThroughLoad;
+import dev.sm.cache.pool.Pool;
+import dev.sm.shard.EncodedId;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.storage.Fence;
@@ -16,80 +23,85 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 
 /**
- * The verbs of a pool, under an ownership or none.
+ * Implementation of the blocking operations, which a router assigns to pools.
  */
-class BlockingOperations implements ShardedOperations {
+public class BlockingOperations implements ShardedOperations {
 
-	private final Pool pool;
-
-	private final Requests requests;
+	private final OperationRouter router;
 
 	private final AsyncOperations async;
 
-	BlockingOperations(Pool pool, Requests requests) {
-		this.pool = pool;
-		this.requests = requests;
-		this.async = new AsyncOperations(pool, requests);
+	BlockingOperations(OperationRouter router) {
+		this.router = router;
+		this.async = new AsyncOperations(router);
 	}
 
 	@Override
 	public <T> @Nullable T get(String key, Class<T> type) {
-		return this.pool.runner().await(this.requests.<T>get(key, type));
+		Target target = this.router.of(key);
+		return target.pool().runner().await(target.requests().<T>get(key, type));
 	}
 
 	@Override
 	public <T> @Nullable T get(String key, ParameterizedTypeReference<T> type) {
-		return this.pool.runner().await(this.requests.<T>get(key, Requests.typeOf(type)));
+		Target target = this.router.of(key);
+		return target.pool().runner().await(target.requests().<T>get(key, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public <T> Map<String, T> multiGet(Collection<String> keys, Class<T> type) {
-		return this.pool.runner().multi().await(this.requests.<T>multiGet(keys, type));
+		return this.router.<T>get(keys, type).await();
 	}
 
 	@Override
 	public <T> Map<String, T> multiGet(Collection<String> keys, ParameterizedTypeReference<T> type) {
-		return this.pool.runner().multi().await(this.requests.<T>multiGet(keys, Requests.typeOf(type)));
+		return this.router.<T>get(keys, RequestFactory.typeOf(type)).await();
 	}
 
 	@Override
 	public void set(String key, Object value) {
-		this.pool.runner().await(this.requests.set(key, value));
+		Target target = this.router.of(key);
+		target.pool().runner().await(target.requests().set(key, value));
 	}
 
 	@Override
 	public void set(String key, Object value, Duration ttl) {
-		this.pool.runner().await(this.requests.set(key, value, ttl));
+		Target target = this.router.of(key);
+		target.pool().runner().await(target.requests().set(key, value, ttl));
 	}
 
 	@Override
 	public void multiSet(Map<String, ?> values, @Nullable Duration ttl) {
-		this.pool.runner().multi().await(this.requests.multiSet(values, ttl));
+		this.router.set(values, ttl).await();
 	}
 
 	@Override
 	public boolean setIfAbsent(String key, Object value, @Nullable Duration ttl) {
-		return this.pool.runner().await(this.requests.setIfAbsent(key, value, ttl));
+		Target target = this.router.of(key);
+		return target.pool().runner().await(target.requests().setIfAbsent(key, value, ttl));
 	}
 
 	@Override
 	public boolean delete(String key) {
-		return this.pool.runner().await(this.requests.delete(key));
+		Target target = this.router.of(key);
+		return target.pool().runner().await(target.requests().delete(key));
 	}
 
 	@Override
 	public long multiDelete(Collection<String> keys) {
-		return this.pool.runner().multi().await(this.requests.multiDelete(keys));
+		return this.router.delete(keys).await();
 	}
 
 	@Override
 	public long increment(String key, long delta) {
-		return this.pool.runner().await(this.requests.increment(key, delta));
+		Target target = this.router.of(key);
+		return target.pool().runner().await(target.requests().increment(key, delta));
 	}
 
 	@Override
 	public boolean expire(String key, Duration ttl) {
-		return this.pool.runner().await(this.requests.expire(key, ttl));
+		Target target = this.router.of(key);
+		return target.pool().runner().await(target.requests().expire(key, ttl));
 	}
 
 	@Override
@@ -100,16 +112,17 @@ class BlockingOperations implements ShardedOperations {
 	@Override
 	public <T> @Nullable T getOrLoad(String key, ParameterizedTypeReference<T> type, Duration ttl,
 			Callable<@Nullable T> loader) {
-		return load(key, Requests.typeOf(type), ttl, loader);
+		return load(key, RequestFactory.typeOf(type), ttl, loader);
 	}
 
 	private <T> @Nullable T load(String key, Type type, Duration ttl, Callable<@Nullable T> loader) {
-		return new Loading<T>(this.pool, this.requests, key, type, ttl, loader).await();
+		Target target = this.router.of(key);
+		return new ReadThroughLoad<T>(target.pool(), target.requests(), key, type, ttl, loader).await();
 	}
 
 	@Override
 	public Stream<String> scan(String prefix) {
-		return KeyScan.stream(this.pool, this.requests, prefix);
+		return this.router.scan(prefix);
 	}
 
 	@Override
@@ -117,13 +130,15 @@ class BlockingOperations implements ShardedOperations {
 		if (callback == null) {
 			throw new IllegalArgumentException("'callback' must not be null");
 		}
-		byte[] stored = this.requests.stored(key);
-		if (this.pool.runner().replicas() != null) {
-			throw new InvalidDataAccessApiUsageException("execute cannot be right in pool '" + this.pool.name()
-					+ "', which is replicated: what it writes would be on one node only; use a pool of type sharded for it");
+		Target target = this.router.of(key);
+		Pool pool = target.pool();
+		byte[] stored = target.requests().stored(key);
+		if (pool.runner().replicas() != null) {
+			throw new InvalidDataAccessApiUsageException(
+					"execute is not supported in pool '" + pool.name() + "', which is replicated; use a sharded pool");
 		}
-		return new Execution(this.pool, key, stored, this.requests).run((node) -> callback
-			.doInNode(this.pool.settings().keyPrefix().concat(key), node.storage().nativeOperations()));
+		return new NodeCallbackExecutor(pool, key, stored, target.requests()).run((node) -> callback
+			.doInNode(pool.settings().keyPrefix().concat(key), node.storage().nativeOperations()));
 	}
 
 	@Override
@@ -133,11 +148,11 @@ class BlockingOperations implements ShardedOperations {
 
 	@Override
 	public ShardedOperations fencedBy(Shard shard) {
-		return new BlockingOperations(this.pool, this.requests.fencedBy(fence(shard)));
+		return new BlockingOperations(this.router.fencedBy(fence(shard)));
 	}
 
 	/**
-	 * What nodes are told of an ownership.
+	 * Returns the ownership whose epoch nodes must know first.
 	 * @throws ShardNotHeldException if the shard was never owned
 	 */
 	static Fence fence(Shard shard) {
@@ -147,12 +162,13 @@ class BlockingOperations implements ShardedOperations {
 		if (shard.epoch() <= 0) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		}
-		return new Fence(shard.service() + "/" + shard.id(), shard.epoch());
+		return new Fence(shard.service() + "/" + EncodedId.encode(shard.id()), shard.epoch());
 	}
 
 	@Override
 	public String nodeFor(String key) {
-		return this.requests.owner(this.requests.stored(key)).id();
+		RequestFactory requests = this.router.of(key).requests();
+		return requests.owner(requests.stored(key)).id();
 	}
 
 }

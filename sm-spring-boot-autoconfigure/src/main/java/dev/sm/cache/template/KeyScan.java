@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.template;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,29 +10,35 @@ import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import dev.sm.cache.command.Request;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.pool.Pool;
+import dev.sm.cache.topology.PoolNames;
+import dev.sm.cache.topology.Topology;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
 import dev.sm.storage.SurveyPage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the keys of a pool, one page of one node at a time, and no sooner than it is
- * asked for them. Tells only keys that are placed on the node that has them: what was
- * left elsewhere cannot be read either.
+ * Lazy iterator over the keys of a pool, which reads one page of one node at a time. It
+ * returns only keys on the node where they belong, because others could not be read.
  * <p>
- * While keys move, all old places are looked at first, marks included, and then the new
- * ones: a key moves in this direction only, so it is met at one of the two. If the
- * direction changes meanwhile, the scan begins anew. Not thread-safe, as streams are not.
+ * While keys move, it scans all old nodes first, including marks, and then the new ones.
+ * Keys only move in this direction, so each is found on one of the two. If the direction
+ * changes in the meantime, the scan restarts. Like streams, it is not thread-safe.
  */
 final class KeyScan implements Iterator<String> {
 
-	/** About how many keys a node looks at for one page. */
+	/** The approximate number of keys that a node scans for one page. */
 	static final int PAGE = 1_000;
 
 	private final Pool pool;
 
-	private final Requests requests;
+	private final RequestFactory requests;
 
 	private final String prefix;
 
@@ -48,7 +54,7 @@ final class KeyScan implements Iterator<String> {
 
 	private String cursor = ScanPage.START;
 
-	private KeyScan(Pool pool, Requests requests, String prefix) {
+	private KeyScan(Pool pool, RequestFactory requests, String prefix) {
 		if (prefix == null) {
 			throw new IllegalArgumentException("'prefix' must not be null");
 		}
@@ -68,13 +74,13 @@ final class KeyScan implements Iterator<String> {
 			.stream()
 			.filter((node) -> topology.weight(node) > 0 && !(replicated && node.health().open()))
 			.forEach((node) -> looks.add(new Look(node, false)));
-		if (topology.aware()) {
+		if (topology.isMigrating()) {
 			topology.nodes().stream().filter(topology::holds).forEach((node) -> looks.add(new Look(node, true)));
 		}
 		return looks.iterator();
 	}
 
-	static Stream<String> stream(Pool pool, Requests requests, String prefix) {
+	static Stream<String> stream(Pool pool, RequestFactory requests, String prefix) {
 		KeyScan scan = new KeyScan(pool, requests, prefix);
 		return StreamSupport
 			.stream(Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED | Spliterator.NONNULL), false)
@@ -98,7 +104,7 @@ final class KeyScan implements Iterator<String> {
 	}
 
 	private void read(Look current) {
-		SurveyPage answer = (this.topology.aware() && !current.target()) ? survey(current.node())
+		SurveyPage answer = (this.topology.isMigrating() && !current.target()) ? survey(current.node())
 				: page(current.node());
 		Topology now = this.pool.topology();
 		if (now != this.topology) {
@@ -119,7 +125,7 @@ final class KeyScan implements Iterator<String> {
 
 	private void add(byte[] found, Look current) {
 		String key = this.pool.keys().user(found);
-		byte[] placed = this.pool.keys().placedFound(found);
+		byte[] placed = ReservedKeys.subject(found);
 		PoolNode owner = this.topology.owner(placed);
 		PoolNode place = current.target() ? this.topology.destination(placed, owner) : owner;
 		if (key != null && (place == current.node() || this.pool.runner().replicas() != null)) {
@@ -148,10 +154,10 @@ final class KeyScan implements Iterator<String> {
 	}
 
 	/**
-	 * One node to look at.
+	 * Scan of one node.
 	 *
 	 * @param node the node
-	 * @param target whether as a new place
+	 * @param target whether the node is scanned as the new place of keys
 	 */
 	private record Look(PoolNode node, boolean target) {
 

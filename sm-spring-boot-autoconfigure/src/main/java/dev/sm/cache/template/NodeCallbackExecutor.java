@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.template;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -6,17 +6,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import dev.sm.cache.command.Request;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.node.Failures;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.pool.Pool;
+import dev.sm.cache.topology.KeyMover;
+import dev.sm.cache.topology.Topology;
+import dev.sm.cache.topology.TopologyHistory;
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.PhaseMismatchException;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 
 /**
- * Runs a callback on the node that has a key. What it does there cannot be compared with
- * the number of a migration; so a key that may be at two places is first moved to its new
- * one, and is used there.
+ * Executor that runs a callback on the node of a key. The native operations of a callback
+ * do not check the id of a migration. So a key that may be on two nodes is first moved to
+ * its new one.
  */
-final class Execution {
+final class NodeCallbackExecutor {
 
 	private static final long PAUSE = 5_000_000;
 
@@ -28,11 +38,11 @@ final class Execution {
 
 	private final @Nullable Fence fence;
 
-	private final Requests requests;
+	private final RequestFactory requests;
 
 	private final long deadline;
 
-	Execution(Pool pool, String key, byte[] stored, Requests requests) {
+	NodeCallbackExecutor(Pool pool, String key, byte[] stored, RequestFactory requests) {
 		this.pool = pool;
 		this.key = key;
 		this.stored = stored;
@@ -42,13 +52,18 @@ final class Execution {
 	}
 
 	<T> T run(Function<PoolNode, T> callback) {
-		byte[] placed = this.pool.keys().placed(this.stored);
-		Topologies topologies = this.pool.topologies();
+		Failures.checkMayWait(this::what);
+		TopologyHistory topologies = this.pool.topologies();
 		while (true) {
-			Topology topology = topologies.begin();
+			Topology connected = topologies.current();
+			connect(connected);
+			Topology topology = topologies.acquire();
 			try {
-				PoolNode source = topology.owner(placed);
-				PoolNode target = topology.destination(placed, source);
+				if (topology != connected) {
+					continue;
+				}
+				PoolNode source = topology.owner(this.stored);
+				PoolNode target = topology.destination(this.stored, source);
 				this.pool.runner().raise(this.key, source, this.fence);
 				if (target == null) {
 					return called(callback, source);
@@ -62,30 +77,47 @@ final class Execution {
 				topology.inFlight().end();
 			}
 			topologies.hooks().refused();
-			pause(topology.owner(placed));
+			pause(topology.owner(this.stored));
+		}
+	}
+
+	/**
+	 * Connects before the operation begins. A new phase waits for the operations in
+	 * progress, and a new connection waits for the new phase.
+	 */
+	private void connect(Topology topology) {
+		PoolNode source = topology.owner(this.stored);
+		PoolNode target = topology.destination(this.stored, source);
+		source.storage().nativeOperations();
+		if (target != null) {
+			target.storage().nativeOperations();
 		}
 	}
 
 	private <T> T called(Function<PoolNode, T> callback, PoolNode node) {
+		while (!node.nativeOperations().enter()) {
+			pause(node);
+		}
 		try {
 			return callback.apply(node);
 		}
 		finally {
-			node.forget(this.stored);
+			node.nativeOperations().leave();
+			node.invalidate(this.stored);
 		}
 	}
 
 	private boolean moved(Topology topology, PoolNode source, PoolNode target) {
 		try {
-			KeyMover.Result result = get(this.pool.topologies().hooks().move(this.stored, source, target, topology.m()),
-					source);
+			KeyMover.Result result = get(
+					this.pool.topologies().hooks().move(this.stored, source, target, topology.migrationId()), source);
 			if (result.reason() != null) {
 				throw new InvalidDataAccessApiUsageException(result.reason());
 			}
 			return result.changed() == 0;
 		}
 		catch (ExecutionException ex) {
-			if (Failures.unwrap(ex) instanceof PhaseMismatchException) {
+			if (Futures.unwrap(ex) instanceof PhaseMismatchException) {
 				return false;
 			}
 			throw this.pool.runner().failures().translate(what(), source.id(), ex);
@@ -117,7 +149,7 @@ final class Execution {
 	}
 
 	private String what() {
-		return Request.what("execute", this.key, this.requests.rule());
+		return Request.describe("execute", this.key, this.requests.rule());
 	}
 
 }

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.template;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -6,41 +6,46 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.cache.InvalidPrefixRuleException;
+import dev.sm.cache.PrefixRule;
+import dev.sm.cache.PrefixRules;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.pool.Pool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules with the pools that they name. Immutable.
+ * Routing table of the prefix rules and their pools. Immutable.
  */
-final class PrefixRoutes {
+public final class PrefixRoutes {
 
 	private final PrefixRules rules;
 
-	private final Map<String, Route> byRule = new LinkedHashMap<>();
+	private final Map<String, Target> byRule = new LinkedHashMap<>();
 
-	private final Map<String, Route> byPool = new LinkedHashMap<>();
+	private final Map<String, Target> byPool = new LinkedHashMap<>();
 
-	private final Route others;
+	private final Target others;
 
 	/**
-	 * Finds the pools.
-	 * @throws InvalidPrefixRuleException if one does not exist
+	 * Resolves the pools of the rules.
+	 * @throws InvalidPrefixRuleException if a pool does not exist
 	 */
-	PrefixRoutes(PrefixRules rules, Map<String, Pool> pools) {
+	public PrefixRoutes(PrefixRules rules, Map<String, Pool> pools) {
 		this.rules = rules;
 		this.others = route(null, rules.defaultPool(), pools);
 		this.byPool.put(rules.defaultPool(), this.others);
 		for (PrefixRule rule : rules.rules()) {
-			Route route = route(rule, rule.pool(), pools);
+			Target route = route(rule, rule.pool(), pools);
 			this.byRule.put(rule.name(), route);
 			this.byPool.putIfAbsent(rule.pool(), route);
 		}
 	}
 
 	/**
-	 * Demands that all pools exist.
-	 * @throws InvalidPrefixRuleException if one does not
+	 * Checks that all pools exist.
+	 * @throws InvalidPrefixRuleException if a pool does not exist
 	 */
-	static void check(PrefixRules rules, Set<String> pools) {
+	public static void check(PrefixRules rules, Set<String> pools) {
 		if (!pools.contains(rules.defaultPool())) {
 			throw new InvalidPrefixRuleException(null, rules.defaultPool(), new TreeSet<>(pools));
 		}
@@ -51,21 +56,21 @@ final class PrefixRoutes {
 		}
 	}
 
-	private static Route route(@Nullable PrefixRule rule, String name, Map<String, Pool> pools) {
+	private static Target route(@Nullable PrefixRule rule, String name, Map<String, Pool> pools) {
 		Pool pool = pools.get(name);
 		if (pool == null) {
 			throw new InvalidPrefixRuleException(rule, name, new TreeSet<>(pools.keySet()));
 		}
-		Requests requests = pool.requests().by((rule != null) ? rule.shown() : "no rule");
-		return new Route(rule, pool, new BlockingOperations(pool, requests));
+		RequestFactory requests = pool.requests().by((rule != null) ? rule.shown() : "no rule");
+		return new Target(pool, requests, rule);
 	}
 
-	PrefixRules rules() {
+	public PrefixRules rules() {
 		return this.rules;
 	}
 
-	/** Where a key goes. */
-	Route of(@Nullable String key) {
+	/** Returns the target of a key. */
+	Target of(@Nullable String key) {
 		if (key == null) {
 			throw new IllegalArgumentException("'key' must not be null");
 		}
@@ -73,20 +78,9 @@ final class PrefixRoutes {
 		return (rule != null) ? Objects.requireNonNull(this.byRule.get(rule.name())) : this.others;
 	}
 
-	/** Some way to a pool. */
-	Route toPool(String pool) {
+	/** Returns a target for a pool. */
+	Target toPool(String pool) {
 		return Objects.requireNonNull(this.byPool.get(pool));
-	}
-
-	/**
-	 * Where keys go.
-	 *
-	 * @param rule by which rule, or {@code null} if by none
-	 * @param pool to which pool
-	 * @param operations its verbs, whose failures name the rule
-	 */
-	record Route(@Nullable PrefixRule rule, Pool pool, BlockingOperations operations) {
-
 	}
 
 }

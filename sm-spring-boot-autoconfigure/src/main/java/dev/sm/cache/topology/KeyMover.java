@@ -1,10 +1,12 @@
-package dev.sm.cache;
+package dev.sm.cache.topology;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
+import dev.sm.cache.node.PoolNode;
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.MigrationCommand.Guard;
@@ -16,16 +18,17 @@ import dev.sm.storage.MigrationCommand.Stage;
 import dev.sm.storage.MigrationCommand.Staging;
 import dev.sm.storage.MigrationCommand.Unmark;
 import dev.sm.storage.NodeCommandException;
-import dev.sm.storage.Peeked;
+import dev.sm.storage.SourceKeyState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves keys from one node to another in five steps: peek, stage, mark, promote, unmark.
- * None blocks a reader or a writer. A copy is invisible until the mark at the old place
- * sends there, so a step that is lost or late leaves nothing that could be seen; each
- * copy has a token of its own. Several may move the same key at once. Thread-safe.
+ * Component that moves keys from one node to another in five steps: peek, stage, mark,
+ * promote, unmark. No step blocks a reader or a writer. A copy is invisible until the
+ * mark on the old node redirects to it, so a lost or late step has no visible effect.
+ * Each copy has a token of its own. Several movers may move the same key at once.
+ * Thread-safe.
  */
-final class KeyMover {
+public final class KeyMover {
 
 	private final String pool;
 
@@ -35,35 +38,35 @@ final class KeyMover {
 
 	/**
 	 * Creates a mover.
-	 * @param pool the pool, as its nodes know it
-	 * @param name a name that no other mover ever has
+	 * @param pool the encoded name of the pool
+	 * @param name the unique name of this mover
 	 */
-	KeyMover(String pool, String name) {
+	public KeyMover(String pool, String name) {
 		this.pool = pool;
 		this.name = name;
 	}
 
 	/**
-	 * Moves keys. A key that was changed in the middle stays where it is.
-	 * @param m the migration
-	 * @param source their old place
-	 * @param target their new place
+	 * Moves keys. A key that changes in the meantime stays where it is.
+	 * @param m the id of the migration
+	 * @param source their old node
+	 * @param target their new node
 	 * @param keys the keys
-	 * @return what became of them; fails if a node refuses or does not answer
+	 * @return the result; the future fails if a node rejects a step or does not respond
 	 */
-	CompletableFuture<Result> move(long m, PoolNode source, PoolNode target, List<byte[]> keys) {
+	public CompletableFuture<Result> move(long m, PoolNode source, PoolNode target, List<byte[]> keys) {
 		Guard guard = new Guard(this.pool, m);
 		return source.send(new Peek(guard, keys), null)
 			.thenCompose((peeked) -> move(guard, source, target, keys, peeked))
 			.exceptionallyCompose((failure) -> {
-				boolean refused = Failures.unwrap(failure) instanceof NodeCommandException;
+				boolean refused = Futures.unwrap(failure) instanceof NodeCommandException;
 				return (refused && keys.size() > 1) ? oneByOne(m, source, target, keys, 0, Result.NOTHING)
-						: (refused ? CompletableFuture.completedFuture(Result.refused(Failures.unwrap(failure)))
-								: CompletableFuture.failedFuture(Failures.unwrap(failure)));
+						: (refused ? CompletableFuture.completedFuture(Result.refused(Futures.unwrap(failure)))
+								: CompletableFuture.failedFuture(Futures.unwrap(failure)));
 			});
 	}
 
-	/** One value that cannot be moved must not keep others. */
+	/** A value that cannot be moved must not block the others. */
 	private CompletableFuture<Result> oneByOne(long m, PoolNode source, PoolNode target, List<byte[]> keys, int index,
 			Result before) {
 		if (index == keys.size()) {
@@ -74,7 +77,7 @@ final class KeyMover {
 	}
 
 	private CompletableFuture<Result> move(Guard guard, PoolNode source, PoolNode target, List<byte[]> keys,
-			List<Peeked> peeked) {
+			List<SourceKeyState> peeked) {
 		List<KeyMove> marked = new ArrayList<>();
 		List<Marking> markings = new ArrayList<>();
 		List<Staging> copies = new ArrayList<>();
@@ -117,10 +120,10 @@ final class KeyMover {
 	}
 
 	/**
-	 * Puts the copies of marked keys in force and removes the marks, in this order.
-	 * @param settling whether the migration is being turned round
+	 * Promotes the copies of marked keys and then removes the marks.
+	 * @param settling whether the migration is being reversed
 	 */
-	CompletableFuture<Boolean> settle(long m, boolean settling, PoolNode source, PoolNode target,
+	public CompletableFuture<Boolean> settle(long m, boolean settling, PoolNode source, PoolNode target,
 			List<KeyMove> marked) {
 		return settle(new Guard(this.pool, m), settling, source, target, marked);
 	}
@@ -135,14 +138,14 @@ final class KeyMover {
 	}
 
 	/**
-	 * What became of keys.
+	 * Result of moving keys.
 	 *
-	 * @param moved how many have moved
-	 * @param changed how many were changed in the middle and stay
-	 * @param refused how many the new place does not take
-	 * @param reason why it does not, or {@code null}
+	 * @param moved the number of keys that have moved
+	 * @param changed the number of keys that changed in the meantime and stay
+	 * @param refused the number of keys that the new node rejects
+	 * @param reason the reason for rejection, or {@code null}
 	 */
-	record Result(int moved, int changed, int refused, @Nullable String reason) {
+	public record Result(int moved, int changed, int refused, @Nullable String reason) {
 
 		static final Result NOTHING = new Result(0, 0, 0, null);
 

@@ -1,10 +1,13 @@
-package dev.sm.cache;
+package dev.sm.cache.topology;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.Scheduler;
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.MigrationCommand.Guard;
 import dev.sm.storage.MigrationCommand.Operation;
@@ -18,15 +21,15 @@ import dev.sm.storage.StepAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on one key that may be at either of two places. The old place is always
- * asked first: it executes what it still has, and otherwise sends to the new place, with
- * the token under which the key has moved. Only the last command has an effect, so a node
- * that is elsewhere in the migration costs another try and never a second effect; a
- * command without an answer is not sent again.
+ * Request for one key that may be on its old or on its new node during a migration. It
+ * always goes to the old node first, which executes it or redirects it to the new node,
+ * with the token under which the key has moved. Only the last command has an effect. So a
+ * node in another phase of the migration causes a retry, but never a second effect. A
+ * command without a response is not sent again.
  *
- * @param <R> the type of the answer
+ * @param <R> the type of the response
  */
-final class MovingCall<R> extends CompletableFuture<R> {
+public final class MigratingRequest<R> extends CompletableFuture<R> {
 
 	private static final long FIRST_PAUSE = 2_000_000;
 
@@ -45,14 +48,15 @@ final class MovingCall<R> extends CompletableFuture<R> {
 	private int attempts;
 
 	/**
-	 * Creates a call.
-	 * @param context what calls share
-	 * @param placed what is placed of the key
-	 * @param command a command on one key
-	 * @param fence the ownership that nodes are told of first, or {@code null}
-	 * @param deadline when no further command may be sent
+	 * Creates a request.
+	 * @param context the context that all requests of the pool share
+	 * @param placed the stored key
+	 * @param command a command for one key
+	 * @param fence the ownership whose epoch the nodes must know first, or {@code null}
+	 * @param deadline the time after which no further command may be sent
 	 */
-	MovingCall(Context context, byte[] placed, NodeCommand<R> command, @Nullable Fence fence, long deadline) {
+	public MigratingRequest(Context context, byte[] placed, NodeCommand<R> command, @Nullable Fence fence,
+			long deadline) {
 		this.context = context;
 		this.placed = placed;
 		this.command = command;
@@ -60,7 +64,7 @@ final class MovingCall<R> extends CompletableFuture<R> {
 		this.deadline = deadline;
 	}
 
-	MovingCall<R> start() {
+	public MigratingRequest<R> start() {
 		attempt();
 		return this;
 	}
@@ -73,7 +77,7 @@ final class MovingCall<R> extends CompletableFuture<R> {
 			tooLate(null);
 			return;
 		}
-		Topology topology = this.context.topologies().begin();
+		Topology topology = this.context.topologies().acquire();
 		attempt(topology).whenComplete((answer, failure) -> {
 			topology.inFlight().end();
 			settle(answer, failure);
@@ -105,7 +109,7 @@ final class MovingCall<R> extends CompletableFuture<R> {
 		if (answer.kind() == StepAnswer.Kind.DONE) {
 			this.context.topologies()
 				.hooks()
-				.used(new Operation(this.command, null).key(), source, target, topology.m());
+				.used(new Operation(this.command, null).key(), source, target, topology.migrationId());
 		}
 		return result(answer);
 	}
@@ -115,7 +119,7 @@ final class MovingCall<R> extends CompletableFuture<R> {
 	}
 
 	private CompletableFuture<StepAnswer> step(Topology topology, PoolNode node, Place place, @Nullable String token) {
-		Step step = new Step(new Guard(this.context.pool(), topology.m()), place,
+		Step step = new Step(new Guard(this.context.pool(), topology.migrationId()), place,
 				List.of(new Operation(this.command, token)));
 		return node.send(step, null).thenApply((answers) -> answers.get(0));
 	}
@@ -127,7 +131,7 @@ final class MovingCall<R> extends CompletableFuture<R> {
 	}
 
 	private CompletableFuture<Boolean> told(PoolNode node) {
-		CompletableFuture<Boolean> told = (this.fence != null) ? node.tell(this.fence) : null;
+		CompletableFuture<Boolean> told = (this.fence != null) ? node.announceEpoch(this.fence) : null;
 		return (told != null) ? told : CompletableFuture.completedFuture(true);
 	}
 
@@ -136,7 +140,7 @@ final class MovingCall<R> extends CompletableFuture<R> {
 			complete(answer);
 			return;
 		}
-		Throwable cause = Failures.unwrap(failure);
+		Throwable cause = Futures.unwrap(failure);
 		if (!(cause instanceof PhaseMismatchException)) {
 			completeExceptionally(cause);
 			return;
@@ -158,20 +162,20 @@ final class MovingCall<R> extends CompletableFuture<R> {
 	}
 
 	private static NodeUnavailableException unanswered(@Nullable Throwable cause) {
-		TimeoutException timeout = new TimeoutException("the migration of the pool did not go on in time");
+		TimeoutException timeout = new TimeoutException("timed out while waiting for the migration of the pool");
 		timeout.initCause(cause);
 		return new NodeUnavailableException(String.valueOf(timeout.getMessage()), timeout);
 	}
 
 	/**
-	 * What the calls of a pool share.
+	 * Context that all requests of a pool share.
 	 *
-	 * @param pool the pool, as its nodes know it
-	 * @param topologies where keys are
-	 * @param later tries again
-	 * @param clock tells nanoseconds
+	 * @param pool the encoded name of the pool
+	 * @param topologies the topologies of the pool
+	 * @param later schedules retries
+	 * @param clock returns nanoseconds
 	 */
-	record Context(String pool, Topologies topologies, Later later, LongSupplier clock) {
+	public record Context(String pool, TopologyHistory topologies, Scheduler later, LongSupplier clock) {
 
 	}
 

@@ -1,14 +1,15 @@
-package dev.sm.cache;
+package dev.sm.cache.topology;
 
 import java.util.concurrent.CompletableFuture;
 
-/**
- * What operations tell whoever follows the migration of their pool. Thread-safe; must not
- * block.
- */
-interface MigrationHooks {
+import dev.sm.cache.node.PoolNode;
 
-	/** Nobody follows. */
+/**
+ * Callbacks from requests to the migration of a pool. Thread-safe; must not block.
+ */
+public interface MigrationHooks {
+
+	/** Hooks without migration support. */
 	MigrationHooks NONE = new MigrationHooks() {
 
 		@Override
@@ -26,25 +27,28 @@ interface MigrationHooks {
 
 	};
 
-	/** A node was elsewhere in the migration than this instance. */
+	/**
+	 * Called when a node has rejected a request because it is in another phase of the
+	 * migration.
+	 */
 	void refused();
 
 	/**
-	 * A key was used at its old place.
-	 * @param key the key as it is stored
-	 * @param source its old place
-	 * @param target its new place
-	 * @param m the number of the migration
+	 * Called when a key was used on its old node.
+	 * @param key the stored key
+	 * @param source its old node
+	 * @param target its new node
+	 * @param m the id of the migration
 	 */
 	void used(byte[] key, PoolNode source, PoolNode target, long m);
 
 	/**
-	 * Moves one key now.
-	 * @param key the key as it is stored
-	 * @param source its old place
-	 * @param target its new place
-	 * @param m the number of the migration
-	 * @return what became of it
+	 * Moves a key now.
+	 * @param key the stored key
+	 * @param source its old node
+	 * @param target its new node
+	 * @param m the id of the migration
+	 * @return the result
 	 */
 	CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long m);
 

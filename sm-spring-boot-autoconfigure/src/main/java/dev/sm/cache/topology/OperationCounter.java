@@ -1,27 +1,30 @@
-package dev.sm.cache;
+package dev.sm.cache.topology;
 
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the operations that were begun under one topology and may still have an effect.
- * Two counters that only grow, so that reading the ends before the beginnings never shows
- * nobody there while somebody is.
+ * Counter of the operations that started under one topology and may still have an effect.
+ * It consists of two counters that only grow. Ends are read before starts, so that an
+ * operation in progress is never missed.
  */
-final class InFlight {
+public final class OperationCounter {
 
 	private final LongAdder begun = new LongAdder();
 
 	private final LongAdder ended = new LongAdder();
 
-	void begin() {
+	public void begin() {
 		this.begun.increment();
 	}
 
-	void end() {
+	public void end() {
 		this.ended.increment();
 	}
 
-	/** Whether nothing is under way; lasting only once nothing begins any more. */
+	/**
+	 * Whether no operation is in progress. This only remains true if no further ones can
+	 * start.
+	 */
 	boolean none() {
 		long ended = this.ended.sum();
 		return ended == this.begun.sum();

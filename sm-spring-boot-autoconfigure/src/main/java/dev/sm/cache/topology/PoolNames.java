@@ -1,59 +1,61 @@
-package dev.sm.cache;
+package dev.sm.cache.topology;
 
 import java.nio.charset.StandardCharsets;
 
 import dev.sm.coordination.Keys;
 
 /**
- * What a pool is called in the store and on its nodes. On nodes and in the names of
- * connections its name is written with percent signs for all but a few characters, so
- * that a colon ends it.
+ * Names of a pool in the coordination store and on its nodes. On nodes and in the names
+ * of connections, the pool's name is percent-encoded, so that a colon ends it.
  *
- * @param root the path of the pool's documents
- * @param encoded the name of the pool on nodes
+ * @param root the key prefix of the pool's documents
+ * @param encoded the encoded name of the pool
  */
-record PoolNames(String root, String encoded) {
+public record PoolNames(String root, String encoded) {
 
-	static PoolNames of(String prefix, String pool) {
+	public static PoolNames of(String prefix, String pool) {
 		return new PoolNames(Keys.child(Keys.child(prefix, "pools"), pool), encode(pool));
 	}
 
-	/** The document that says where the migration stands. */
-	String phase() {
+	/** Returns the key of the migration's phase. */
+	public String phase() {
 		return Keys.child(this.root, "phase");
 	}
 
-	/** The weights, for people and for older versions; always those of the phase. */
-	String weights() {
+	/**
+	 * Returns the key of the weights, which always match the phase; they are for
+	 * operators and older versions.
+	 */
+	public String weights() {
 		return Keys.child(this.root, "weights");
 	}
 
-	/** How the pool places keys. */
-	String placement() {
+	/** Returns the key of the placement, which describes how the pool places keys. */
+	public String placement() {
 		return Keys.child(this.root, "placement");
 	}
 
-	/** How far the copying is. */
-	String progress() {
+	/** Returns the key of the progress of copying. */
+	public String progress() {
 		return Keys.child(this.root, "progress");
 	}
 
-	/** Who steps through migrations at present. */
-	String controller() {
+	/** Returns the key of the elected instance that executes migrations. */
+	public String controller() {
 		return Keys.child(this.root, "controller");
 	}
 
-	/** Where participants say which phase they have confirmed. */
-	String participants() {
+	/** Returns the key prefix under which participants confirm phases. */
+	public String participants() {
 		return Keys.child(this.root, "participants");
 	}
 
-	/** What the names of all connections of the pool start with. */
-	String connections() {
+	/** Returns the prefix of the names of all connections of the pool. */
+	public String connections() {
 		return "sm:" + this.encoded + ":";
 	}
 
-	static String encode(String text) {
+	public static String encode(String text) {
 		StringBuilder encoded = new StringBuilder();
 		for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
 			char ch = (char) (b & 0xff);

@@ -1,18 +1,19 @@
-package dev.sm.cache;
+package dev.sm.cache.topology;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.cache.node.PoolNode;
 import dev.sm.continuum.Continuum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a pool's keys are at one time: a continuum and the nodes that it names.
- * Immutable; a pool swaps one for another atomically.
+ * Topology of a pool: the nodes and the continuum that places keys on them. Immutable; a
+ * pool replaces its topology atomically.
  */
-final class Topology {
+public final class Topology {
 
 	private final Continuum continuum;
 
@@ -22,36 +23,37 @@ final class Topology {
 
 	private final Map<String, PoolNode> byName;
 
-	private final long m;
+	private final long migrationId;
 
 	private final @Nullable Continuum target;
 
 	private final Map<String, Integer> targetWeights;
 
-	private final InFlight inFlight = new InFlight();
+	private final OperationCounter inFlight = new OperationCounter();
 
 	/**
-	 * Makes a topology in which each key is at one place.
-	 * @param continuum names the nodes by their {@link PoolNode#continuumName()}
+	 * Creates a topology in which each key is on one node.
+	 * @param continuum the continuum, which names nodes by their
+	 * {@link PoolNode#continuumName()}
 	 * @param nodes all nodes, each at its {@link PoolNode#position()}
 	 * @param weights the weight of each node by id
 	 */
-	Topology(Continuum continuum, List<PoolNode> nodes, Map<String, Integer> weights) {
+	public Topology(Continuum continuum, List<PoolNode> nodes, Map<String, Integer> weights) {
 		this(0, continuum, null, nodes, weights, weights);
 	}
 
 	/**
-	 * Makes a topology.
-	 * @param m the number of the migration
-	 * @param continuum tells the places, or the old places
-	 * @param target tells the new places while keys move, or {@code null}
+	 * Creates a topology.
+	 * @param m the id of the migration
+	 * @param continuum the current continuum, or the old one while keys move
+	 * @param target the new continuum while keys move, or {@code null}
 	 * @param nodes all nodes
 	 * @param weights the weight of each node by id
-	 * @param targetWeights the weight of each node by id afterwards
+	 * @param targetWeights the weight of each node by id after the migration
 	 */
-	Topology(long m, Continuum continuum, @Nullable Continuum target, List<PoolNode> nodes,
+	public Topology(long m, Continuum continuum, @Nullable Continuum target, List<PoolNode> nodes,
 			Map<String, Integer> weights, Map<String, Integer> targetWeights) {
-		this.m = m;
+		this.migrationId = m;
 		this.target = target;
 		this.targetWeights = new LinkedHashMap<>(targetWeights);
 		this.continuum = continuum;
@@ -61,62 +63,62 @@ final class Topology {
 		nodes.forEach((node) -> this.byName.put(node.continuumName(), node));
 	}
 
-	Continuum continuum() {
+	public Continuum continuum() {
 		return this.continuum;
 	}
 
-	List<PoolNode> nodes() {
+	public List<PoolNode> nodes() {
 		return this.nodes;
 	}
 
-	Map<String, Integer> weights() {
+	public Map<String, Integer> weights() {
 		return this.weights;
 	}
 
-	int weight(PoolNode node) {
+	public int weight(PoolNode node) {
 		return this.weights.getOrDefault(node.id(), 0);
 	}
 
-	/** The number of the migration that commands belong to. */
-	long m() {
-		return this.m;
+	/** Returns the id of the migration that commands belong to. */
+	public long migrationId() {
+		return this.migrationId;
 	}
 
-	/** Whether keys may be at either of two places. */
-	boolean aware() {
+	/** Whether keys may be on their old or on their new node. */
+	public boolean isMigrating() {
 		return this.target != null;
 	}
 
-	/** The operations that were begun under this topology. */
-	InFlight inFlight() {
+	/** Returns the counter of operations that started under this topology. */
+	public OperationCounter inFlight() {
 		return this.inFlight;
 	}
 
-	/** Whether a node holds keys, before or afterwards. */
-	boolean holds(PoolNode node) {
+	/** Whether a node holds keys before or after the migration. */
+	public boolean holds(PoolNode node) {
 		return weight(node) > 0 || this.targetWeights.getOrDefault(node.id(), 0) > 0;
 	}
 
 	/**
-	 * The new place of a key, if it has another one than its old.
-	 * @param placed what is placed of the key
-	 * @param owner its old place
+	 * Returns the new node of a key, if the key moves.
+	 * @param key the stored key
+	 * @param owner its old node
 	 * @return the node, or {@code null} if the key stays
 	 */
-	@Nullable PoolNode destination(byte[] placed, PoolNode owner) {
+	public @Nullable PoolNode destination(byte[] key, PoolNode owner) {
 		if (this.target == null) {
 			return null;
 		}
-		PoolNode node = named(this.target.nodeFor(placed));
+		PoolNode node = named(this.target.nodeFor(key));
 		return (node != owner) ? node : null;
 	}
 
-	/** The node of what is placed of a key, before it moves. */
-	PoolNode owner(byte[] placed) {
-		return named(this.continuum.nodeFor(placed));
+	/** Returns the node of a stored key before it moves. */
+	public PoolNode owner(byte[] key) {
+		return named(this.continuum.nodeFor(key));
 	}
 
-	PoolNode named(String continuumName) {
+	public PoolNode named(String continuumName) {
 		PoolNode node = this.byName.get(continuumName);
 		if (node == null) {
 			throw new IllegalStateException(

@@ -1,14 +1,16 @@
-package dev.sm.cache;
+package dev.sm.cache.topology;
 
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.cache.node.PoolNode;
+
 /**
- * The topology of a pool, and those before it of which operations may still be under way.
- * Every operation begins under the topology that then counts, and is counted there until
- * it can have no effect any more. Thread-safe.
+ * Current topology of a pool, and earlier ones under which operations may still be in
+ * progress. Every operation starts under the current topology, and is counted there until
+ * it can no longer have an effect. Thread-safe.
  */
-class Topologies {
+public class TopologyHistory {
 
 	private final List<Topology> older = new ArrayList<>();
 
@@ -19,37 +21,37 @@ class Topologies {
 	private volatile MigrationHooks hooks = MigrationHooks.NONE;
 
 	/**
-	 * Creates a holder.
+	 * Creates the history of a pool.
 	 * @param first the first topology
-	 * @param scripted whether every command carries the number of the migration, because
-	 * connections cannot be ended
+	 * @param scripted whether every command carries the id of the migration, because
+	 * connections cannot be closed
 	 */
-	Topologies(Topology first, boolean scripted) {
+	public TopologyHistory(Topology first, boolean scripted) {
 		this.current = first;
 		this.scripted = scripted;
 	}
 
-	Topology current() {
+	public Topology current() {
 		return this.current;
 	}
 
-	boolean scripted() {
+	public boolean scripted() {
 		return this.scripted;
 	}
 
-	MigrationHooks hooks() {
+	public MigrationHooks hooks() {
 		return this.hooks;
 	}
 
-	void hooks(MigrationHooks hooks) {
+	public void hooks(MigrationHooks hooks) {
 		this.hooks = hooks;
 	}
 
 	/**
-	 * Begins an operation.
-	 * @return the topology, whose {@link Topology#inFlight()} is to be told of the end
+	 * Starts an operation.
+	 * @return the topology, whose {@link Topology#inFlight()} must be notified of the end
 	 */
-	Topology begin() {
+	public Topology acquire() {
 		while (true) {
 			Topology topology = this.current;
 			topology.inFlight().begin();
@@ -60,29 +62,32 @@ class Topologies {
 		}
 	}
 
-	/** Whether a key may be at two places, or its commands carry the number anyway. */
-	boolean steps(Topology topology, byte[] placed, PoolNode owner) {
+	/**
+	 * Whether a key may be on two nodes, or its commands carry the migration's id in any
+	 * case.
+	 */
+	public boolean needsMigrationCheck(Topology topology, byte[] placed, PoolNode owner) {
 		return this.scripted || topology.destination(placed, owner) != null;
 	}
 
-	/** Lets operations begin under another topology from here on. */
-	synchronized void adopt(Topology next) {
+	/** Replaces the topology for operations that start from now on. */
+	public synchronized void adopt(Topology next) {
 		this.older.add(this.current);
 		this.current = next;
 	}
 
-	/** Whether no operation of an earlier topology is under way. */
-	synchronized boolean drained() {
+	/** Whether all operations of earlier topologies have ended. */
+	public synchronized boolean drained() {
 		this.older.removeIf((topology) -> topology.inFlight().none());
 		return this.older.isEmpty();
 	}
 
 	/**
-	 * Whether no operation is under way that was begun before a migration.
-	 * @param m the number of the migration
+	 * Whether all operations that started before a migration have ended.
+	 * @param m the id of the migration
 	 */
-	synchronized boolean drainedBefore(long m) {
-		return this.older.stream().allMatch((topology) -> topology.m() >= m || topology.inFlight().none());
+	public synchronized boolean drainedBefore(long m) {
+		return this.older.stream().allMatch((topology) -> topology.migrationId() >= m || topology.inFlight().none());
 	}
 
 }

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.Map;
 
 /**
- * What databases do not have in common.
+ * SQL dialect and driver settings of a database.
  */
 enum Dialect {
 
@@ -21,9 +21,9 @@ enum Dialect {
 	},
 
 	/**
-	 * MySQL. It bounds queries only, and no transactions whose client has fallen silent.
-	 * A MariaDB behind its driver skips what stands in the comments that begin with a
-	 * number, and takes what stands in those for it.
+	 * MySQL. Its limit applies to queries only, not to transactions of silent clients. A
+	 * MariaDB behind MySQL's driver skips the parts in MySQL's version comments, and
+	 * executes those in comments for MariaDB.
 	 */
 	MYSQL("jdbc:mysql:", "com.mysql.cj.jdbc.Driver", "com.mysql:mysql-connector-j", "mysql") {
 
@@ -99,7 +99,7 @@ enum Dialect {
 
 	},
 
-	/** H2. Its shared row locks are exclusive ones. */
+	/** H2. Its shared row locks are exclusive. */
 	H2("jdbc:h2:", "org.h2.Driver", "com.h2database:h2", "h2") {
 
 		@Override
@@ -153,32 +153,37 @@ enum Dialect {
 		return this.urlPrefix;
 	}
 
-	/** The name of the driver's class. */
+	/** Returns the class name of the driver. */
 	String driver() {
 		return this.driver;
 	}
 
-	/** The Maven coordinates of the driver. */
+	/** Returns the Maven coordinates of the driver. */
 	String coordinates() {
 		return this.coordinates;
 	}
 
-	/** The resource that makes the tables, beside this class. */
+	/**
+	 * Returns the resource with the script that creates the tables, next to this class.
+	 */
 	String schema() {
 		return "schema-" + this.schema + ".sql";
 	}
 
-	/** The database's own time as an expression, in milliseconds of its epoch. */
+	/** Returns an expression for the database's own time in milliseconds. */
 	String now() {
 		return "cast(unix_timestamp(now(3)) * 1000 as signed)";
 	}
 
-	/** What lets a query keep others from changing what it finds until the commit. */
+	/**
+	 * Returns the suffix with which a query locks the rows that it finds against changes
+	 * until the commit.
+	 */
 	String share() {
 		return " lock in share mode";
 	}
 
-	/** A statement that writes rows whether or not they exist. */
+	/** Returns a statement that writes rows whether or not they exist. */
 	String upsert(String table, String key, String rows, String... others) {
 		StringBuilder sql = new StringBuilder(insert(table, key, rows, others)).append(" on duplicate key update ");
 		for (int i = 0; i < others.length; i++) {
@@ -187,7 +192,9 @@ enum Dialect {
 		return sql.toString();
 	}
 
-	/** A statement that writes rows that do not exist, and does nothing to others. */
+	/**
+	 * Returns a statement that writes rows that do not exist, and ignores all others.
+	 */
 	String create(String table, String key, String rows, String... others) {
 		return "insert ignore into " + table + " (" + columns(key, others) + ") values " + rows;
 	}
@@ -196,21 +203,27 @@ enum Dialect {
 		return "insert into " + table + " (" + columns(key, others) + ") values " + rows;
 	}
 
-	/** What bounds every statement of a session at the server. */
+	/**
+	 * Returns the statement that limits the duration of all statements of a session on
+	 * the server.
+	 */
 	String session(Duration timeout) {
 		return "set session time_zone = '+00:00', innodb_lock_wait_timeout = " + seconds(timeout);
 	}
 
-	/** What bounds a connection at this end, and what the driver needs, by name. */
+	/**
+	 * Returns the driver's properties, which limit the duration of requests on the
+	 * client.
+	 */
 	Map<String, String> properties(Duration timeout) {
 		return Map.of("connectTimeout", "" + timeout.toMillis(), "socketTimeout", "" + (timeout.toMillis() + 1000),
 				"useServerPrepStmts", "true", "cachePrepStmts", "true");
 	}
 
 	/**
-	 * How long a connection may take to be opened.
-	 * @param limit the property {@code connectTimeout} of the driver
-	 * @return seconds, 0 for as long as it takes
+	 * Returns the timeout for opening a connection.
+	 * @param limit the value of the driver's {@code connectTimeout}
+	 * @return the timeout in seconds, or 0 for no limit
 	 */
 	int loginSeconds(long limit) {
 		return (int) Math.min(Integer.MAX_VALUE, (limit + 999) / 1000);
@@ -224,7 +237,7 @@ enum Dialect {
 		return Math.max(1, timeout.plusMillis(999).toSeconds());
 	}
 
-	/** A list of question marks or of other parts. */
+	/** Returns a list of question marks or of other parts. */
 	static String list(int count, String part) {
 		return String.join(", ", Collections.nCopies(count, part));
 	}

@@ -14,8 +14,8 @@ import dev.sm.storage.InvalidNodeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections straight from a driver. Nothing of it is static, as {@code DriverManager}
- * and its time limit are.
+ * Data source that opens connections directly with a driver. Unlike {@code
+ * DriverManager}, it has no static state, such as a global login timeout.
  */
 final class DriverDataSource implements DataSource {
 
@@ -46,7 +46,7 @@ final class DriverDataSource implements DataSource {
 		properties.putAll(this.url.properties());
 		Connection connection = this.driver.connect(this.url.url(), properties);
 		if (connection == null) {
-			throw new SQLException("the driver does not take the URL", "08001");
+			throw new SQLException("the driver rejects the URL", "08001");
 		}
 		return connection;
 	}
@@ -63,10 +63,10 @@ final class DriverDataSource implements DataSource {
 
 	@Override
 	public void setLogWriter(@Nullable PrintWriter out) {
-		// drivers log by themselves
+		// drivers have their own logging
 	}
 
-	/** The driver is told its limit with each connection, and keeps to that one. */
+	/** The driver gets its timeout with each connection. */
 	@Override
 	public void setLoginTimeout(int seconds) {
 	}

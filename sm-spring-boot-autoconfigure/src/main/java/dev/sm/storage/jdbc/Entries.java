@@ -19,21 +19,24 @@ import dev.sm.storage.ReservedKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of keys and values. Whatever is written is written in the order of keys, so
- * that transactions seldom wait for each other in a circle.
+ * Table of keys and values. Rows are always written in the order of keys, so that
+ * transactions rarely deadlock.
  */
 final class Entries {
 
 	/**
-	 * The longest key, in bytes: what an index of every database takes, with what leases
-	 * and notes put before it.
+	 * The maximum length of a key in bytes: the limit of an index in every database, with
+	 * room for the prefixes of leases and load metadata.
 	 */
 	static final int MAX_KEY = 2048;
 
-	/** The largest value, in bytes: what fits into a packet as servers come. */
+	/**
+	 * The maximum size of a value in bytes, which fits into a packet with the default
+	 * settings of servers.
+	 */
 	static final int MAX_VALUE = 10 << 20;
 
-	/** Of how many entries the length is looked at for an estimate. */
+	/** The number of entries whose size is sampled for an estimate. */
 	private static final int SAMPLE = 1000;
 
 	private static final String TABLE = "sm_entry";
@@ -54,10 +57,10 @@ final class Entries {
 		this.live = "(expires_at is null or expires_at > " + session.now() + ")";
 	}
 
-	/** Reads rows; expired ones too. */
+	/** Reads rows, including expired ones. */
 	Map<ByteBuffer, Row> find(Collection<byte[]> keys, boolean lock) throws SQLException {
 		Map<ByteBuffer, Row> found = new LinkedHashMap<>();
-		for (List<byte[]> chunk : Chunks.filled(sorted(keys))) {
+		for (List<byte[]> chunk : ParameterBatches.filled(sorted(keys))) {
 			this.session.query(
 					"select entry_key, entry_value, expires_at, " + this.session.now()
 							+ " from sm_entry where entry_key in (" + Dialect.list(chunk.size(), "?")
@@ -78,14 +81,14 @@ final class Entries {
 		return new Row((value != null) ? value : new byte[0], expiry, row.getLong(4));
 	}
 
-	/** Writes values that live for a time that begins now. */
+	/** Writes values whose TTL starts now. */
 	void put(Collection<KeyValue> entries, @Nullable Long ttl) throws SQLException {
 		List<Expiring> rows = new ArrayList<>();
 		entries.forEach((entry) -> rows.add(new Expiring(entry.key(), entry.value(), ttl)));
 		upsert(rows, "(?, ?, " + this.session.now() + " + ?)");
 	}
 
-	/** Writes values that expire at a time of the database. */
+	/** Writes values that expire at a given time of the database. */
 	void store(Collection<Expiring> rows) throws SQLException {
 		upsert(rows, "(?, ?, ?)");
 	}
@@ -96,7 +99,7 @@ final class Entries {
 			check(row.key(), row.value());
 			byKey.put(ByteBuffer.wrap(row.key()), row);
 		}
-		for (List<Expiring> chunk : Chunks.exact(List.copyOf(byKey.values()), (row) -> row.value().length)) {
+		for (List<Expiring> chunk : ParameterBatches.exact(List.copyOf(byKey.values()), (row) -> row.value().length)) {
 			this.session.update(this.session.dialect().upsert(TABLE, KEY, Dialect.list(chunk.size(), part), COLUMNS),
 					parameters(chunk));
 		}
@@ -113,7 +116,7 @@ final class Entries {
 	}
 
 	/**
-	 * Writes a value that is not there; fails if it is, which the caller has looked at.
+	 * Writes a value for a key that the caller found absent; fails if it exists by now.
 	 */
 	void create(byte[] key, byte[] value, @Nullable Long ttl, @Nullable Row expired) throws SQLException {
 		check(key, value);
@@ -124,28 +127,28 @@ final class Entries {
 		}
 		String sql = this.session.dialect().create(TABLE, KEY, "(?, ?, " + this.session.now() + " + ?)", COLUMNS);
 		if (this.session.update(sql, key, value, ttl) == 0) {
-			throw new SQLTransactionRollbackException("somebody else has written the key first", "40001");
+			throw new SQLTransactionRollbackException("another client wrote the key first", "40001");
 		}
 	}
 
-	/** Writes a value and leaves its time to live. */
+	/** Writes a value and keeps its TTL. */
 	void replace(byte[] key, byte[] value) throws SQLException {
 		this.session.update("update sm_entry set entry_value = ? where entry_key = ?", value, key);
 	}
 
-	/** Removes what has not expired. */
+	/** Removes keys that have not expired. */
 	long delete(Collection<byte[]> keys) throws SQLException {
 		return delete(keys, " and " + this.live);
 	}
 
-	/** Removes whatever is there. */
+	/** Removes keys, including expired ones. */
 	void remove(Collection<byte[]> keys) throws SQLException {
 		delete(keys, "");
 	}
 
 	private long delete(Collection<byte[]> keys, String condition) throws SQLException {
 		long deleted = 0;
-		for (List<byte[]> chunk : Chunks.filled(sorted(keys))) {
+		for (List<byte[]> chunk : ParameterBatches.filled(sorted(keys))) {
 			deleted += this.session.update(
 					"delete from sm_entry where entry_key in (" + Dialect.list(chunk.size(), "?") + ")" + condition,
 					chunk);
@@ -159,13 +162,13 @@ final class Entries {
 				ttl, key) > 0;
 	}
 
-	/** Sets the time to live of a row that is there. */
+	/** Sets the TTL of an existing row. */
 	void prolong(byte[] key, long ttl) throws SQLException {
 		this.session.update("update sm_entry set expires_at = " + this.session.now() + " + ? where entry_key = ?", ttl,
 				key);
 	}
 
-	/** Keys in their order, from a place on. */
+	/** Returns keys in their order, from a given one. */
 	List<byte[]> page(byte[] from, boolean inclusive, byte[] prefix, int count) throws SQLException {
 		List<Object> parameters = new ArrayList<>(List.of(from));
 		byte[] end = end(prefix);
@@ -177,7 +180,7 @@ final class Entries {
 				+ count, (row) -> row.getBytes(1), parameters);
 	}
 
-	/** Counts keys, and tells how long those of a sample are with their values. */
+	/** Counts keys, and measures the size of a sample. */
 	NodeSize size(byte[] prefix) throws SQLException {
 		byte[] end = end(prefix);
 		List<Object> parameters = (end != null) ? List.of(prefix, end) : List.of(prefix);
@@ -191,7 +194,9 @@ final class Entries {
 		return new NodeSize(keys, Math.round(keys * length));
 	}
 
-	/** What comes after everything that starts with a prefix, or {@code null}. */
+	/**
+	 * Returns the first key after all those that start with a prefix, or {@code null}.
+	 */
 	static byte @Nullable [] end(byte[] prefix) {
 		int length = prefix.length;
 		while (length > 0 && prefix[length - 1] == (byte) 0xFF) {
@@ -227,11 +232,11 @@ final class Entries {
 	}
 
 	/**
-	 * A row as it was found.
+	 * Row that was read.
 	 *
 	 * @param value the value
-	 * @param expiresAt when it expires, or {@code null} for never
-	 * @param now the database's time when it was read
+	 * @param expiresAt when it expires, or {@code null} if it does not
+	 * @param now the database's time of the read
 	 */
 	record Row(byte[] value, @Nullable Long expiresAt, long now) {
 
@@ -242,11 +247,11 @@ final class Entries {
 	}
 
 	/**
-	 * A row to be written.
+	 * Row to write.
 	 *
 	 * @param key the key
 	 * @param value the value
-	 * @param expiry a time to live or a time of the database, or {@code null} for none
+	 * @param expiry a TTL or a time of the database, or {@code null} for none
 	 */
 	record Expiring(byte[] key, byte[] value, @Nullable Long expiry) {
 

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import dev.sm.storage.NodeCommand;
 
 /**
- * A command under way. Once it is done, for whatever reason, nothing of it is committed
- * any more.
+ * Command in progress with its future response. Once the future has completed, for
+ * whatever reason, the command is no longer committed.
  *
- * @param <R> the type of its answer
+ * @param <R> the type of the response
  */
 final class JdbcCall<R> extends CompletableFuture<R> {
 

@@ -14,10 +14,10 @@ import dev.sm.storage.NodeCommandException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes commands, each in one transaction of its connection. A write is never one
- * message alone: its locks are taken by one and committed by a later one. So a message
- * that arrives late finds its connection gone, or is the commit of locks that have kept
- * all newer writes of these keys waiting.
+ * Executor of commands, each in a transaction of its own. A write always takes more than
+ * one message: the first one locks, and a later one commits. So a message that arrives
+ * late either finds its connection closed, or commits while its locks have blocked all
+ * newer writes of these keys.
  */
 final class JdbcCommands {
 
@@ -36,18 +36,17 @@ final class JdbcCommands {
 
 	/**
 	 * Executes a command.
-	 * @param session the connection
-	 * @param pass the pass of this node's user
-	 * @param call the command; given up before its commit if nobody waits for it
-	 * @return the answer, or {@code null} if the pass is not good, and then nothing was
-	 * done
+	 * @param session the session of the connection
+	 * @param pass the writer lease of this node's client
+	 * @param call the command; cancelled before its commit if the caller no longer waits
+	 * @return the response, or {@code null} if the lease is invalid and nothing was done
 	 */
 	@Nullable Object execute(JdbcSession session, byte[] pass, JdbcCall<?> call) throws SQLException {
 		NodeCommand<?> command = call.command();
 		if (command instanceof NodeCommand.Get get) {
 			return ended(session, get(session, pass, get.keys()));
 		}
-		Passes passes = new Passes(session);
+		WriterLeases passes = new WriterLeases(session);
 		if (command instanceof MigrationCommand.Drain) {
 			passes.await(pass);
 			return ended(session, true);
@@ -85,12 +84,12 @@ final class JdbcCommands {
 			return new Entries(session, this.node).size(measure.prefix());
 		}
 		if (command instanceof MigrationCommand.ReadRecord read) {
-			return new Passes(session).record(read.pool());
+			return new WriterLeases(session).record(read.pool());
 		}
 		return true;
 	}
 
-	/** What was refused without an effect has raised its fence all the same. */
+	/** A command that was rejected without an effect still raises its fence. */
 	private @Nullable Object write(JdbcSession session, JdbcCall<?> call) throws SQLException {
 		Object answer;
 		NodeCommandException refusal = null;
@@ -114,18 +113,20 @@ final class JdbcCommands {
 
 	private Object written(JdbcSession session, NodeCommand<?> command) throws SQLException {
 		if (command instanceof MigrationCommand.CutOff cut) {
-			return new Passes(session).cutOff(cut);
+			return new WriterLeases(session).cutOff(cut);
 		}
-		Verbs verbs = new Verbs(session, this.node);
+		KeyValueStatements verbs = new KeyValueStatements(session, this.node);
 		return (command instanceof MigrationCommand<?> migration)
 				? new MigrationSteps(session, this.node, verbs).execute(migration) : verbs.execute(command);
 	}
 
-	/** The pass is looked at by the same statement, so that both are of one moment. */
+	/**
+	 * The same statement checks the lease, so that both results are from the same moment.
+	 */
 	private @Nullable List<byte @Nullable []> get(JdbcSession session, byte[] pass, List<byte[]> keys)
 			throws SQLException {
 		Map<ByteBuffer, Optional<byte[]>> found = new HashMap<>();
-		for (List<byte[]> chunk : Chunks.filled(keys)) {
+		for (List<byte[]> chunk : ParameterBatches.filled(keys)) {
 			List<Object> parameters = new ArrayList<>(chunk);
 			parameters.add(pass);
 			List<Boolean> rows = session

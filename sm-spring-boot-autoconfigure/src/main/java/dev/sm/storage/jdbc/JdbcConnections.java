@@ -13,9 +13,9 @@ import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The connections of a node: those of commands, and a few more for native operations once
- * these are asked for, so that neither waits for the other. None is opened before it is
- * needed.
+ * Connection pools of a database node. Commands have a pool of their own; native
+ * operations get another one on first use, so that neither waits for the other.
+ * Connections are opened lazily.
  */
 final class JdbcConnections implements AutoCloseable {
 
@@ -34,12 +34,12 @@ final class JdbcConnections implements AutoCloseable {
 	private boolean closed;
 
 	/**
-	 * Creates connections; opens none.
-	 * @param node the node's id
+	 * Creates the pool for commands without opening a connection.
+	 * @param node the id of the node
 	 * @param driver opens connections
-	 * @param session what a connection is told first
-	 * @param timeout how long a command may take
-	 * @param size how many connections commands have at most
+	 * @param session the initial statement of each connection
+	 * @param timeout the timeout of a command
+	 * @param size the maximum number of connections for commands
 	 */
 	JdbcConnections(String node, DataSource driver, String session, Duration timeout, int size) {
 		this.node = node;
@@ -49,6 +49,8 @@ final class JdbcConnections implements AutoCloseable {
 		this.commands.setAutoCommit(false);
 		this.commands.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
 		this.commands.setConnectionInitSql(session);
+		// commits that statement: an open transaction would last until the first command
+		this.commands.setIsolateInternalQueries(true);
 	}
 
 	private HikariDataSource pool(String name, int size) {
@@ -65,7 +67,7 @@ final class JdbcConnections implements AutoCloseable {
 		return pool;
 	}
 
-	/** A connection for a command, without auto-commit. */
+	/** Returns a connection for a command, without auto-commit. */
 	Connection command() throws SQLException {
 		return this.commands.getConnection();
 	}

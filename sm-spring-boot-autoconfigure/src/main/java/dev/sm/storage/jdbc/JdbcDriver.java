@@ -15,18 +15,22 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.concurrent.DaemonThreads;
+import dev.sm.storage.AnswerThread;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs commands on a few threads, as many as there are connections, since drivers block.
- * A command whose time is over before its turn comes is not begun.
+ * Driver that executes commands on as many threads as there are connections, because JDBC
+ * blocks. A command that times out in the queue is not started.
  */
 final class JdbcDriver implements AutoCloseable {
 
-	/** Enough for any burst; more would be answered too late anyway. */
+	/**
+	 * The maximum number of queued commands; more could not be executed in time anyway.
+	 */
 	private static final int MAX_WAITING = 10_000;
 
 	private static final int MAX_ATTEMPTS = 50;
@@ -47,45 +51,41 @@ final class JdbcDriver implements AutoCloseable {
 
 	private final Set<JdbcCall<?>> pending = ConcurrentHashMap.newKeySet();
 
-	private final PassDriver passes;
+	private final WriterLeaseDriver passes;
 
 	private volatile boolean closed;
 
-	JdbcDriver(String node, JdbcConnections connections, JdbcCommands commands, JdbcErrors errors, PassDriver.Desk desk,
-			Duration timeout, int threads) {
+	JdbcDriver(String node, JdbcConnections connections, JdbcCommands commands, JdbcErrors errors,
+			WriterLeaseDriver.Desk desk, Duration timeout, int threads) {
 		this.node = node;
 		this.connections = connections;
 		this.commands = commands;
 		this.timeout = timeout;
 		this.workers = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(MAX_WAITING), (task) -> thread(task, "sm-jdbc-" + node));
+				new LinkedBlockingQueue<>(MAX_WAITING), (task) -> new Worker(task, "sm-jdbc-" + node));
 		this.workers.allowCoreThreadTimeOut(true);
-		this.timer = new ScheduledThreadPoolExecutor(1, (task) -> thread(task, "sm-jdbc-timer-" + node));
+		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-jdbc-timer-" + node));
 		this.timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
 		this.timer.setRemoveOnCancelPolicy(true);
-		this.passes = new PassDriver(node, errors, desk, this.timer);
+		this.passes = new WriterLeaseDriver(node, errors, desk, this.timer);
 	}
 
-	/** The class loader that knows the drivers of the application. */
+	/** Returns the class loader that contains the application's JDBC drivers. */
 	static @Nullable ClassLoader classLoader() {
 		ClassLoader context = Thread.currentThread().getContextClassLoader();
 		return (context != null) ? context : JdbcDriver.class.getClassLoader();
 	}
 
-	private static Thread thread(Runnable task, String name) {
-		Thread thread = new Thread(task, name);
-		thread.setDaemon(true);
-		return thread;
-	}
-
-	/** Sweeps at intervals, the first time somewhere within the first. */
+	/** Schedules sweeps at a fixed interval, with a random initial delay. */
 	void sweep(SweepDriver sweep, Duration interval) {
 		long millis = Math.max(1, interval.toMillis());
 		this.timer.scheduleWithFixedDelay(() -> sweep.run(this.passes.pass()),
 				ThreadLocalRandom.current().nextLong(millis), millis, TimeUnit.MILLISECONDS);
 	}
 
-	/** Executes a command; the answer ends with the time limit at the latest. */
+	/**
+	 * Executes a command; the future completes at the latest when the command times out.
+	 */
 	<R> JdbcCall<R> execute(NodeCommand<R> command) {
 		JdbcCall<R> call = new JdbcCall<>(command);
 		if (this.closed) {
@@ -176,7 +176,7 @@ final class JdbcDriver implements AutoCloseable {
 		}
 	}
 
-	/** What failed is told, not what fails after it. */
+	/** Rolls back without hiding the original failure. */
 	private static void undo(JdbcSession session) {
 		try {
 			session.rollback();
@@ -199,6 +199,16 @@ final class JdbcDriver implements AutoCloseable {
 
 	private NodeUnavailableException closedException() {
 		return new NodeUnavailableException("node '" + this.node + "' is closed", null);
+	}
+
+	/** Thread that executes commands. */
+	private static final class Worker extends Thread implements AnswerThread {
+
+		private Worker(Runnable task, String name) {
+			super(task, name);
+			setDaemon(true);
+		}
+
 	}
 
 }

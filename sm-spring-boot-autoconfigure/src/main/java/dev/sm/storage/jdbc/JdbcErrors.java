@@ -6,10 +6,10 @@ import java.sql.SQLRecoverableException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeException;
@@ -18,24 +18,24 @@ import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the errors of databases and of their drivers mean to a node. Where a message would
- * tell the URL or a password, it is cut, and the error is not kept as a cause.
+ * Translator of database and driver errors into the exceptions of nodes. A message that
+ * contains the URL or a password is replaced, and its exception is not used as the cause.
  */
 final class JdbcErrors {
 
-	/** Deadlocks, and what somebody else has written first: nothing was done. */
+	/** Deadlocks and concurrent writes: nothing was executed. */
 	private static final Set<Integer> AGAIN = Set.of(1213, 1020, 1062, 90131, 23505, 40001);
 
-	/** Lock and statement time limits. */
+	/** Timeouts of locks and statements. */
 	private static final Set<Integer> TOO_LATE = Set.of(1205, 1969, 3024, 50200, 57014);
 
-	/** Servers that only read, are full of connections, or are going down. */
+	/** Servers that are read-only, have no free connections, or are shutting down. */
 	private static final Set<Integer> NOT_NOW = Set.of(1040, 1053, 1290, 1836, 90067, 90098, 90121);
 
-	/** Disks and tables that are full. */
+	/** Full disks and tables. */
 	private static final Set<Integer> FULL = Set.of(1021, 1114);
 
-	/** Packets that are too large, which some drivers take for lost connections. */
+	/** Packets that are too large, which some drivers report as lost connections. */
 	private static final int TOO_LARGE = 1153;
 
 	private static final Set<String> MISSING_TABLE = Set.of("42S02", "42P01", "42S04");
@@ -52,13 +52,13 @@ final class JdbcErrors {
 		this.password = config.password();
 	}
 
-	/** Whether a transaction that failed can simply be tried again. */
+	/** Whether a failed transaction can be retried. */
 	static boolean again(Throwable error) {
 		return error instanceof SQLException sql && !connection(sql)
 				&& (AGAIN.contains(sql.getErrorCode()) || state(sql).startsWith("40") || state(sql).equals("23505"));
 	}
 
-	/** Whether the connection is in doubt, and with it the server. */
+	/** Whether the connection, and so the server, may be lost. */
 	static boolean connection(Throwable error) {
 		return chain(error).anyMatch(
 				(cause) -> cause instanceof SQLTransientConnectionException || cause instanceof SQLRecoverableException
@@ -70,30 +70,31 @@ final class JdbcErrors {
 	}
 
 	NodeException translate(Throwable error) {
-		Throwable cause = (error instanceof CompletionException && error.getCause() != null) ? error.getCause() : error;
+		Throwable cause = Futures.unwrap(error);
 		if (cause instanceof NodeException known) {
 			return known;
 		}
 		if (tooLate(cause)) {
-			TimeoutException timeout = new TimeoutException("no answer in time");
+			TimeoutException timeout = new TimeoutException("no response in time");
 			timeout.initCause(secret(cause) ? null : cause);
-			return new NodeUnavailableException("node '" + this.node + "' did not answer in time", timeout);
+			return new NodeUnavailableException("node '" + this.node + "' did not respond in time", timeout);
 		}
 		String message = message(cause);
 		if (full(cause)) {
-			return new NodeFullException("node '" + this.node + "' answered: " + message, shown(cause));
+			return new NodeFullException("node '" + this.node + "' returned: " + message, shown(cause));
 		}
 		if (connection(cause) || notNow(cause)) {
-			return new NodeUnavailableException("node '" + this.node + "' did not answer: " + message, shown(cause));
+			return new NodeUnavailableException("node '" + this.node + "' did not respond: " + message, shown(cause));
 		}
 		if (again(cause)) {
 			return new NodeUnavailableException(
-					"node '" + this.node + "' could not execute a command beside others: " + message, shown(cause));
+					"node '" + this.node + "' could not execute a command because of conflicts: " + message,
+					shown(cause));
 		}
 		if (cause instanceof SQLException sql && MISSING_TABLE.contains(state(sql))) {
 			return missingTable(sql);
 		}
-		return new NodeCommandException("node '" + this.node + "' answered: " + message, shown(cause));
+		return new NodeCommandException("node '" + this.node + "' returned: " + message, shown(cause));
 	}
 
 	NodeUnavailableException notConnected(Throwable error) {
@@ -104,13 +105,13 @@ final class JdbcErrors {
 		if (root instanceof SQLException sql && MISSING_TABLE.contains(state(sql))) {
 			return new NodeUnavailableException(String.valueOf(missingTable(sql).getMessage()), shown(error));
 		}
-		return new NodeUnavailableException("node '" + this.node + "' cannot be connected to: " + message(root),
+		return new NodeUnavailableException("node '" + this.node + "' is not reachable: " + message(root),
 				shown(error));
 	}
 
 	private NodeCommandException missingTable(SQLException error) {
-		return new NodeCommandException("node '" + this.node + "' has not the tables that sm keeps its values in ("
-				+ message(error) + "): make them with the script dev/sm/storage/jdbc/schema-*.sql of the jar, or set"
+		return new NodeCommandException("node '" + this.node + "' lacks sm's tables (" + message(error)
+				+ "): create them with the script dev/sm/storage/jdbc/schema-*.sql in the jar, or set"
 				+ " 'sm.cache.jdbc.initialize-schema' to always", shown(error));
 	}
 
@@ -142,7 +143,7 @@ final class JdbcErrors {
 	private String message(Throwable error) {
 		String message = (error.getMessage() != null) ? error.getMessage() : error.getClass().getSimpleName();
 		message = message.lines().findFirst().orElse("");
-		return secret(error) ? "an error whose text tells a secret (" + error.getClass().getSimpleName() + ")"
+		return secret(error) ? "an error whose message contains a secret (" + error.getClass().getSimpleName() + ")"
 				: message;
 	}
 
@@ -150,7 +151,7 @@ final class JdbcErrors {
 		return secret(error) ? null : error;
 	}
 
-	/** Whether a text tells the URL, or what looks like the password in it. */
+	/** Whether a text contains the URL, or a possible password from it. */
 	private boolean secret(Throwable error) {
 		return chain(error).map(String::valueOf)
 			.anyMatch((text) -> text.contains(this.url) || text.toLowerCase(java.util.Locale.ROOT).contains("password=")

@@ -7,7 +7,7 @@ import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeStorage;
 
 /**
- * A node that is a database.
+ * Client of a database node.
  */
 final class JdbcNode implements NodeStorage {
 
@@ -41,7 +41,7 @@ final class JdbcNode implements NodeStorage {
 	}
 
 	/**
-	 * The database's own operations, a {@code JdbcOperations} with auto-commit and
+	 * Returns the native operations, a {@code JdbcOperations} with auto-commit and
 	 * connections of its own.
 	 */
 	@Override

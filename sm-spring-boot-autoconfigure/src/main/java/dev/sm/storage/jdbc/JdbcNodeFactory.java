@@ -9,23 +9,22 @@ import dev.sm.storage.NodeStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes nodes that are databases: {@code jdbc:mariadb:}, {@code jdbc:mysql:},
- * {@code jdbc:postgresql:} and {@code jdbc:h2:}, the rest as the driver takes it. Making
- * one does not connect.
+ * Factory of database nodes: {@code jdbc:mariadb:}, {@code jdbc:mysql:}, {@code
+ * jdbc:postgresql:} and {@code jdbc:h2:}, with the options of the driver. Creating a node
+ * does not connect to the database.
  * <p>
- * A node keeps its values in tables whose names start with {@code sm_}; scripts that make
- * them are beside this class. Keys have at most 2,048 bytes, values at most 10 MiB. Times
- * to live go by the database's clock; what has expired is not seen, and is removed at
- * intervals. Every command is one transaction. Native operations are a
- * {@code JdbcOperations} with auto-commit and connections of its own.
+ * A node stores its values in tables whose names start with {@code sm_}; the scripts that
+ * create them are next to this class. Keys have at most 2,048 bytes, values at most 10
+ * MiB. TTLs use the database's clock. Expired values are invisible, and are removed at
+ * regular intervals. Every command is one transaction. Native operations are a {@code
+ * JdbcOperations} with auto-commit and connections of its own.
  */
 public final class JdbcNodeFactory implements NodeFactory {
 
 	private final Settings settings;
 
 	/**
-	 * Creates a factory whose nodes make their tables themselves where the database dies
-	 * with this JVM.
+	 * Creates a factory whose nodes create their tables if the database is embedded.
 	 */
 	public JdbcNodeFactory() {
 		this(Settings.DEFAULTS);
@@ -33,7 +32,7 @@ public final class JdbcNodeFactory implements NodeFactory {
 
 	/**
 	 * Creates a factory.
-	 * @param settings what all its nodes have in common
+	 * @param settings the settings that all its nodes share
 	 */
 	public JdbcNodeFactory(Settings settings) {
 		this.settings = settings;
@@ -65,18 +64,20 @@ public final class JdbcNodeFactory implements NodeFactory {
 	}
 
 	/**
-	 * What all nodes of a factory have in common.
+	 * Settings that all nodes of a factory share.
 	 *
-	 * @param createTables whether a node makes tables that are not there, or {@code null}
-	 * to do so where the database is embedded
-	 * @param connections how many commands a node works on at once, each with a
+	 * @param createTables whether to create missing tables, or {@code null} to do so only
+	 * in embedded databases
+	 * @param connections the maximum number of concurrent commands per node, each with a
 	 * connection: 1 to 1,000
-	 * @param sweepInterval how long to wait between two sweeps of what has expired,
-	 * positive
+	 * @param sweepInterval the interval between two sweeps of expired values, positive
 	 */
 	public record Settings(@Nullable Boolean createTables, int connections, Duration sweepInterval) {
 
-		/** Tables where the database is embedded, 8 connections, a sweep each minute. */
+		/**
+		 * The default settings: tables are created in embedded databases, with 8
+		 * connections and a sweep every minute.
+		 */
 		public static final Settings DEFAULTS = new Settings(null, 8, Duration.ofMinutes(1));
 
 		public Settings {

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection in use. Parameters are bytes, text (as UTF-8 bytes), numbers, or
- * {@code null} for no number.
+ * Session on an open connection, with helpers to run statements. Parameters are bytes,
+ * text (as UTF-8 bytes), numbers, or {@code null} for no number.
  */
 final class JdbcSession {
 
@@ -35,7 +35,7 @@ final class JdbcSession {
 		return this.dialect.now();
 	}
 
-	/** The time of the database, asked for now. */
+	/** Returns the current time of the database. */
 	long time() throws SQLException {
 		return query("select " + now(), (row) -> row.getLong(1)).get(0);
 	}
@@ -113,7 +113,7 @@ final class JdbcSession {
 		return new String(bytes, StandardCharsets.UTF_8);
 	}
 
-	/** Reads a row. */
+	/** Function that reads a row. */
 	interface Mapper<T> {
 
 		T map(ResultSet row) throws SQLException;

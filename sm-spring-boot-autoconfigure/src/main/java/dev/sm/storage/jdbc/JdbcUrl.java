@@ -11,11 +11,11 @@ import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
 
 /**
- * What the URL of a JDBC node says. {@link #toString()} tells no secret.
+ * URL of a database node. {@link #toString()} contains no secrets.
  *
- * @param dialect the kind of database
+ * @param dialect the type of the database
  * @param url the URL for the driver
- * @param properties what the driver is told beside the URL
+ * @param properties the driver's settings in addition to the URL
  */
 record JdbcUrl(Dialect dialect, String url, Properties properties) {
 
@@ -58,13 +58,13 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 		return new JdbcUrl(dialect, lasting(config, url), properties);
 	}
 
-	/** Whether the database dies with this JVM. */
+	/** Whether the database ends with this JVM. */
 	boolean embedded() {
 		String lower = this.url.toLowerCase(Locale.ROOT);
 		return this.dialect == Dialect.H2 && !lower.startsWith("jdbc:h2:tcp:") && !lower.startsWith("jdbc:h2:ssl:");
 	}
 
-	/** How many seconds the driver takes to connect at most; 0 if it has no limit. */
+	/** Returns the driver's connect timeout in seconds; 0 if it has none. */
 	int loginSeconds() {
 		String limit = this.properties.getProperty(LOGIN);
 		Matcher named = LOGIN_IN_URL.matcher(this.url);
@@ -78,7 +78,10 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 		return Pattern.compile("[?&;]" + property + "=", Pattern.CASE_INSENSITIVE).matcher(url).find();
 	}
 
-	/** A database in memory would end with its last connection. */
+	/**
+	 * Keeps an in-memory database open, which would otherwise end with its last
+	 * connection.
+	 */
 	private static String lasting(NodeConfig config, String url) {
 		var memory = IN_MEMORY.matcher(url);
 		if (!memory.matches()) {
@@ -86,8 +89,8 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 		}
 		if (memory.group(1).isEmpty()) {
 			throw new InvalidNodeException(config.id(),
-					"its URL must name the database in memory, as in 'jdbc:h2:mem:cache': without a name every "
-							+ "connection would have one of its own",
+					"its URL must name the database in memory, as in 'jdbc:h2:mem:cache': without a name, every "
+							+ "connection would have its own",
 					null);
 		}
 		return names(url, KEEP) ? url : url + ";" + KEEP + "=-1";

@@ -1,7 +1,6 @@
 package dev.sm.storage.jdbc;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,20 +8,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.storage.DecimalNumbers;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
-import dev.sm.storage.Looked;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.TimeToLive;
+import dev.sm.storage.ValueWithTtl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plain commands, inside a transaction of the caller's.
+ * Implementation of the plain commands, inside a transaction of the caller.
  */
-final class Verbs {
+final class KeyValueStatements {
 
 	private final JdbcSession session;
 
@@ -30,7 +30,7 @@ final class Verbs {
 
 	private final Entries entries;
 
-	Verbs(JdbcSession session, String node) {
+	KeyValueStatements(JdbcSession session, String node) {
 		this.session = session;
 		this.node = node;
 		this.entries = new Entries(session, node);
@@ -40,7 +40,7 @@ final class Verbs {
 		return this.entries;
 	}
 
-	/** Executes a command under its fence. */
+	/** Executes a command with its fence. */
 	Object execute(NodeCommand<?> command) throws SQLException {
 		Fence fence = command.fence();
 		if (fence != null) {
@@ -75,12 +75,12 @@ final class Verbs {
 		}
 		if (command instanceof NodeCommand.Look look) {
 			Entries.Row row = this.entries.find(look.key(), false);
-			return (row != null && row.live()) ? looked(row) : Looked.ABSENT;
+			return (row != null && row.live()) ? looked(row) : ValueWithTtl.ABSENT;
 		}
 		throw unknown(this.node, command);
 	}
 
-	/** Executes a command on a row that is there, and that nobody else changes. */
+	/** Executes a command on an existing, locked row. */
 	Object inPlace(NodeCommand<?> command, Entries.Row row) throws SQLException {
 		Fence fence = command.fence();
 		if (fence != null) {
@@ -107,8 +107,8 @@ final class Verbs {
 			return true;
 		}
 		if (command instanceof NodeCommand.Increment increment) {
-			long sum = add(row.value(), increment.delta());
-			this.entries.replace(increment.key(), digits(sum));
+			long sum = DecimalNumbers.add(this.node, row.value(), increment.delta());
+			this.entries.replace(increment.key(), DecimalNumbers.encode(sum));
 			return sum;
 		}
 		NodeCommand.Put put = (NodeCommand.Put) command;
@@ -121,7 +121,9 @@ final class Verbs {
 				null);
 	}
 
-	/** Refuses an epoch if a higher one was seen; else it stays the highest. */
+	/**
+	 * Rejects an epoch if a higher one was seen, and otherwise locks it as the highest.
+	 */
 	private void admit(Fence fence) throws SQLException {
 		if (!raise(fence)) {
 			throw new FencedOffException(this.node, fence);
@@ -129,8 +131,8 @@ final class Verbs {
 	}
 
 	/**
-	 * Nobody raises the fence before the commit. A shared lock is not made exclusive
-	 * later: two that try wait for each other.
+	 * Raises the fence, which stays locked until the commit. A shared lock is not
+	 * upgraded later, because two transactions that try would deadlock.
 	 */
 	boolean raise(Fence fence) throws SQLException {
 		Long seen = epoch(fence, "");
@@ -179,12 +181,12 @@ final class Verbs {
 	private long increment(NodeCommand.Increment increment) throws SQLException {
 		Entries.Row row = this.entries.find(increment.key(), true);
 		boolean live = row != null && row.live();
-		long sum = add((row != null && live) ? row.value() : new byte[] { '0' }, increment.delta());
+		long sum = DecimalNumbers.add(this.node, (row != null && live) ? row.value() : null, increment.delta());
 		if (live) {
-			this.entries.replace(increment.key(), digits(sum));
+			this.entries.replace(increment.key(), DecimalNumbers.encode(sum));
 		}
 		else {
-			this.entries.create(increment.key(), digits(sum), millis(increment.ttl()), row);
+			this.entries.create(increment.key(), DecimalNumbers.encode(sum), millis(increment.ttl()), row);
 		}
 		return sum;
 	}
@@ -203,36 +205,9 @@ final class Verbs {
 		return true;
 	}
 
-	private static Looked looked(Entries.Row row) {
+	private static ValueWithTtl looked(Entries.Row row) {
 		Long at = row.expiresAt();
-		return new Looked(row.value(), (at != null) ? Math.max(1, at - row.now()) : KeyCopy.NEVER);
-	}
-
-	private static byte[] digits(long number) {
-		return Long.toString(number).getBytes(StandardCharsets.US_ASCII);
-	}
-
-	private long add(byte[] value, long delta) {
-		String text = new String(value, StandardCharsets.ISO_8859_1);
-		try {
-			long number = Long.parseLong(text);
-			if (Long.toString(number).equals(text)) {
-				return Math.addExact(number, delta);
-			}
-		}
-		catch (ArithmeticException ex) {
-			throw new NodeCommandException(
-					"node '" + this.node + "': the sum must fit into 64 bits, and adding " + delta + " would not", ex);
-		}
-		catch (NumberFormatException ex) {
-			throw notANumber(ex);
-		}
-		throw notANumber(null);
-	}
-
-	private NodeCommandException notANumber(@Nullable Exception cause) {
-		return new NodeCommandException(
-				"node '" + this.node + "': the value must be a whole number of 64 bits to be incremented", cause);
+		return new ValueWithTtl(row.value(), (at != null) ? Math.max(1, at - row.now()) : KeyCopy.NEVER);
 	}
 
 	private static @Nullable Long millis(@Nullable Duration ttl) {

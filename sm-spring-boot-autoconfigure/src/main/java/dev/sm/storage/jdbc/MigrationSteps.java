@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 import dev.sm.storage.Fence;
 import dev.sm.storage.KeyCopy;
@@ -20,14 +21,13 @@ import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
-import dev.sm.storage.Peeked;
-import dev.sm.storage.PhaseMismatchException;
+import dev.sm.storage.SourceKeyState;
 import dev.sm.storage.StepAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a migration, inside a transaction of the caller's. Each reads the record
- * so that nobody changes it before the commit.
+ * Implementation of the migration commands, inside a transaction of the caller. Each
+ * locks the pool's record until the commit.
  */
 final class MigrationSteps {
 
@@ -35,7 +35,7 @@ final class MigrationSteps {
 
 	private final String node;
 
-	private final Verbs verbs;
+	private final KeyValueStatements verbs;
 
 	private final Entries entries;
 
@@ -43,7 +43,7 @@ final class MigrationSteps {
 
 	private final Staged staged;
 
-	MigrationSteps(JdbcSession session, String node, Verbs verbs) {
+	MigrationSteps(JdbcSession session, String node, KeyValueStatements verbs) {
 		this.session = session;
 		this.node = node;
 		this.verbs = verbs;
@@ -66,36 +66,36 @@ final class MigrationSteps {
 			return step(step);
 		}
 		if (command instanceof MigrationCommand.Peek peek) {
-			require(peek.guard(), Stage.RUN);
+			check(peek.guard(), (stage) -> stage == Stage.RUN);
 			return peek(peek.keys());
 		}
 		if (command instanceof MigrationCommand.Stage stage) {
-			unsettled(stage.guard());
+			check(stage.guard(), (now) -> now != Stage.SETTLE);
 			this.staged.stage(stage.copies());
 			return true;
 		}
 		if (command instanceof MigrationCommand.Mark mark) {
-			require(mark.guard(), Stage.RUN);
+			check(mark.guard(), (stage) -> stage == Stage.RUN);
 			return mark(mark.markings());
 		}
 		if (command instanceof MigrationCommand.Promote promote) {
-			settling(promote.guard(), promote.settling());
+			check(promote.guard(), (stage) -> (stage == Stage.SETTLE) == promote.settling());
 			this.staged.promote(promote.moves());
 			return true;
 		}
 		if (command instanceof MigrationCommand.Unmark unmark) {
-			settling(unmark.guard(), unmark.settling());
+			check(unmark.guard(), (stage) -> (stage == Stage.SETTLE) == unmark.settling());
 			this.moved.unmark(unmark.moves());
 			return true;
 		}
 		if (command instanceof MigrationCommand.Discard discard) {
-			require(discard.guard(), Stage.PREP);
+			check(discard.guard(), (stage) -> stage == Stage.PREP);
 			this.entries.remove(discard.keys());
 			this.moved.discard(discard.keys());
 			this.staged.discard(discard.tokens());
 			return true;
 		}
-		throw Verbs.unknown(this.node, command);
+		throw KeyValueStatements.unknown(this.node, command);
 	}
 
 	private NodeRecord raise(String pool, NodeRecord asked) throws SQLException {
@@ -112,7 +112,7 @@ final class MigrationSteps {
 	}
 
 	private List<StepAnswer> step(MigrationCommand.Step step) throws SQLException {
-		Stage stage = unsettled(step.guard());
+		Stage stage = check(step.guard(), (now) -> now != Stage.SETTLE);
 		List<StepAnswer> answers = new ArrayList<>(step.operations().size());
 		for (Operation operation : step.operations()) {
 			answers.add((step.place() == Place.SOURCE) ? source(stage, operation) : target(operation));
@@ -131,9 +131,10 @@ final class MigrationSteps {
 	}
 
 	/**
-	 * What is there, and stays there until the commit if it is to be changed. A lock may
-	 * have been waited for, so only a time that was asked for afterwards tells whether it
-	 * has expired: others may have gone to the new place for it.
+	 * Returns the row of a key, which is locked until the commit if the command may
+	 * change it. The statement may have waited for a lock, so only a later time shows
+	 * whether the value has expired, in which case other instances may already use the
+	 * new node.
 	 */
 	private Entries.@Nullable Row here(byte[] key, NodeCommand<?> command) throws SQLException {
 		boolean change = !(command instanceof NodeCommand.Get || command instanceof NodeCommand.Look);
@@ -161,18 +162,18 @@ final class MigrationSteps {
 		}
 	}
 
-	private List<Peeked> peek(List<byte[]> keys) throws SQLException {
+	private List<SourceKeyState> peek(List<byte[]> keys) throws SQLException {
 		Map<ByteBuffer, Entries.Row> rows = this.entries.find(keys, false);
 		Map<ByteBuffer, String> tokens = this.moved.find(keys);
-		List<Peeked> peeked = new ArrayList<>(keys.size());
+		List<SourceKeyState> peeked = new ArrayList<>(keys.size());
 		for (byte[] key : keys) {
 			Entries.Row row = rows.get(ByteBuffer.wrap(key));
 			String token = tokens.get(ByteBuffer.wrap(key));
 			if (row != null && row.live()) {
-				peeked.add(new Peeked(copy(row), null));
+				peeked.add(new SourceKeyState(copy(row), null));
 			}
 			else {
-				peeked.add((token != null) ? new Peeked(null, token) : Peeked.ABSENT);
+				peeked.add((token != null) ? new SourceKeyState(null, token) : SourceKeyState.ABSENT);
 			}
 		}
 		return peeked;
@@ -208,34 +209,8 @@ final class MigrationSteps {
 		return ((at != null) ? at : KeyCopy.NEVER) == seen.expiresAt() && Arrays.equals(row.value(), seen.bytes());
 	}
 
-	private Stage unsettled(Guard guard) throws SQLException {
-		NodeRecord record = record(guard);
-		if (record.stage() == Stage.SETTLE) {
-			throw new PhaseMismatchException(this.node, guard, record.format());
-		}
-		return record.stage();
-	}
-
-	private void settling(Guard guard, boolean settling) throws SQLException {
-		NodeRecord record = record(guard);
-		if ((record.stage() == Stage.SETTLE) != settling) {
-			throw new PhaseMismatchException(this.node, guard, record.format());
-		}
-	}
-
-	private void require(Guard guard, Stage stage) throws SQLException {
-		NodeRecord record = record(guard);
-		if (record.stage() != stage) {
-			throw new PhaseMismatchException(this.node, guard, record.format());
-		}
-	}
-
-	private NodeRecord record(Guard guard) throws SQLException {
-		NodeRecord record = read(this.session, guard.pool(), this.session.dialect().share());
-		if (record == null || record.m() != guard.m()) {
-			throw new PhaseMismatchException(this.node, guard, (record != null) ? record.format() : "none");
-		}
-		return record;
+	private Stage check(Guard guard, Predicate<Stage> allowed) throws SQLException {
+		return guard.check(this.node, read(this.session, guard.pool(), this.session.dialect().share()), allowed);
 	}
 
 	static @Nullable NodeRecord read(JdbcSession session, String pool, String lock) throws SQLException {
@@ -244,7 +219,7 @@ final class MigrationSteps {
 		return found.isEmpty() ? null : NodeRecord.parse(found.get(0));
 	}
 
-	/** Executes one operation. */
+	/** Function that executes one operation. */
 	private interface Work {
 
 		Object run() throws SQLException;

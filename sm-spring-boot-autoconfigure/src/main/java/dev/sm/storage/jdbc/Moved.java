@@ -11,7 +11,7 @@ import dev.sm.storage.KeyMove;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of marks of keys that have moved away.
+ * Table of the marks of keys that have moved.
  */
 final class Moved {
 
@@ -23,7 +23,7 @@ final class Moved {
 
 	Map<ByteBuffer, String> find(List<byte[]> keys) throws SQLException {
 		Map<ByteBuffer, String> tokens = new HashMap<>();
-		for (List<byte[]> chunk : Chunks.filled(keys)) {
+		for (List<byte[]> chunk : ParameterBatches.filled(keys)) {
 			this.session.query(
 					"select entry_key, token from sm_moved where entry_key in (" + Dialect.list(chunk.size(), "?")
 							+ ")",
@@ -38,7 +38,7 @@ final class Moved {
 	}
 
 	void mark(List<KeyMove> moves) throws SQLException {
-		for (List<KeyMove> chunk : Chunks.exact(moves, (move) -> move.key().length)) {
+		for (List<KeyMove> chunk : ParameterBatches.exact(moves, (move) -> move.key().length)) {
 			List<Object> parameters = new ArrayList<>(chunk.size() * 2);
 			for (KeyMove move : chunk) {
 				parameters.add(move.key());
@@ -58,7 +58,7 @@ final class Moved {
 
 	/** Removes marks, whatever their token. */
 	void discard(List<byte[]> keys) throws SQLException {
-		for (List<byte[]> chunk : Chunks.filled(keys)) {
+		for (List<byte[]> chunk : ParameterBatches.filled(keys)) {
 			this.session.update("delete from sm_moved where entry_key in (" + Dialect.list(chunk.size(), "?") + ")",
 					chunk);
 		}

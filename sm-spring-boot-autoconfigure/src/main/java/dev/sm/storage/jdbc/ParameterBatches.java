@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * Long lists in parts of few different sizes, so that statements with a question mark for
- * each item are few too, and can be kept prepared.
+ * Utility that splits long lists into parts of a few fixed sizes. So there are only a few
+ * statements with a question mark for each item, and these can be kept prepared.
  */
-final class Chunks {
+final class ParameterBatches {
 
 	private static final int[] SIZES = { 256, 32, 4, 1 };
 
 	private static final int MAX_BYTES = 1 << 20;
 
-	private Chunks() {
+	private ParameterBatches() {
 	}
 
 	/**
-	 * Parts of exactly those sizes, each of about a megabyte at most unless it is one.
+	 * Returns parts of exactly these sizes, each of about a megabyte at most unless it
+	 * has a single item.
 	 */
 	static <T> List<List<T>> exact(List<T> items, ToIntFunction<T> bytes) {
 		List<List<T>> chunks = new ArrayList<>();
@@ -43,7 +44,7 @@ final class Chunks {
 		return items.stream().mapToLong(bytes::applyAsInt).sum() <= MAX_BYTES;
 	}
 
-	/** Parts that are filled up by their last item, for questions of membership. */
+	/** Returns parts that are padded with their last item, for {@code in} conditions. */
 	static <T> List<List<T>> filled(List<T> items) {
 		List<List<T>> chunks = new ArrayList<>();
 		for (int from = 0; from < items.size(); from += SIZES[0]) {

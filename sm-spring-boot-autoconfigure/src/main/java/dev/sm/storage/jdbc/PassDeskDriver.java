@@ -12,11 +12,11 @@ import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues passes: writes one into the database, then reads the pool's record and asks the
- * guard whether it may be used. In this order, so that whoever changes the phase
- * meanwhile finds the pass and ends it.
+ * Issuer of writer leases: writes one into the database, then reads the pool's record and
+ * asks the guard whether it may be used. In this order, an instance that changes the
+ * phase in the meantime finds the lease and removes it.
  */
-final class PassDeskDriver implements PassDriver.Desk {
+final class PassDeskDriver implements WriterLeaseDriver.Desk {
 
 	private final JdbcConnections connections;
 
@@ -30,15 +30,15 @@ final class PassDeskDriver implements PassDriver.Desk {
 
 	private boolean prepared;
 
-	/** A pass that the guard has refused, so that nobody uses it. */
+	/** A lease that the guard has rejected and that must be removed. */
 	private volatile byte @Nullable [] refused;
 
 	/**
-	 * Creates a desk. Used by one thread.
+	 * Creates an issuer. It must be used by a single thread.
 	 * @param connections opens connections
-	 * @param commands knows the database
-	 * @param guard decides, or {@code null} if every pass may be used
-	 * @param script makes the tables before the first pass, or {@code null}
+	 * @param commands provides the dialect of the database
+	 * @param guard decides whether a lease may be used, or {@code null} to allow all
+	 * @param script creates the tables before the first lease, or {@code null}
 	 */
 	PassDeskDriver(JdbcConnections connections, JdbcCommands commands, @Nullable ConnectionGuard guard,
 			@Nullable SchemaScript script) {
@@ -56,7 +56,7 @@ final class PassDeskDriver implements PassDriver.Desk {
 		try (Connection connection = this.connections.command()) {
 			prepare(connection);
 			JdbcSession session = new JdbcSession(connection, this.commands.dialect());
-			Passes passes = new Passes(session);
+			WriterLeases passes = new WriterLeases(session);
 			if (before != null && passes.good(before)) {
 				session.rollback();
 				return CompletableFuture.completedFuture(before);
@@ -76,7 +76,7 @@ final class PassDeskDriver implements PassDriver.Desk {
 		}) : CompletableFuture.completedFuture(pass);
 	}
 
-	private void removeRefused(Passes passes) throws SQLException {
+	private void removeRefused(WriterLeases passes) throws SQLException {
 		byte[] before = this.refused;
 		if (before != null) {
 			passes.remove(before);

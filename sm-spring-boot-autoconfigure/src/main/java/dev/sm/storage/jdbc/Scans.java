@@ -17,8 +17,9 @@ import dev.sm.storage.SurveyPage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages of tables in the order of their keys. A cursor is a letter for the table and the
- * last key, so a scan goes on from the same place whatever has come or gone meanwhile.
+ * Scanner that reads tables page by page, in the order of their keys. A cursor consists
+ * of a letter for the table and the last key, so a scan continues at the same place even
+ * if rows were added or removed.
  */
 final class Scans {
 
@@ -59,8 +60,8 @@ final class Scans {
 	}
 
 	/**
-	 * First the keys with their leases and notes, then the marks, then the copies: what
-	 * moves meanwhile is in either.
+	 * Scans the keys with their leases and metadata first, then the marks, then the
+	 * staged copies, so that a key that moves in the meantime is found in one of them.
 	 */
 	SurveyPage survey(MigrationCommand.Survey survey) throws SQLException {
 		String cursor = survey.cursor();
@@ -144,7 +145,7 @@ final class Scans {
 
 	private NodeCommandException unknown(String cursor, @Nullable Exception cause) {
 		return new NodeCommandException(
-				"node '" + this.node + "': '" + cursor + "' must be a cursor that this kind of node gave", cause);
+				"node '" + this.node + "': '" + cursor + "' must be a cursor that this type of node returned", cause);
 	}
 
 	private static boolean startsWith(byte[] key, byte[] prefix) {

@@ -8,9 +8,9 @@ import org.springframework.jdbc.datasource.init.ScriptException;
 import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
- * The script that makes the tables that are not there.
+ * Script that creates missing tables.
  *
- * @param dialect the kind of database
+ * @param dialect the type of the database
  */
 record SchemaScript(Dialect dialect) {
 

@@ -13,7 +13,7 @@ import dev.sm.storage.NodeCommandException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of copies that are not in force.
+ * Table of staged copies.
  */
 final class Staged {
 
@@ -31,7 +31,7 @@ final class Staged {
 
 	void stage(List<Staging> copies) throws SQLException {
 		String part = "(?, ?, " + this.session.now() + " + ?)";
-		for (List<Staging> chunk : Chunks.exact(copies, (staging) -> staging.copy().bytes().length)) {
+		for (List<Staging> chunk : ParameterBatches.exact(copies, (staging) -> staging.copy().bytes().length)) {
 			List<@Nullable Object> parameters = new ArrayList<>(chunk.size() * 3);
 			for (Staging staging : chunk) {
 				KeyCopy copy = staging.copy();
@@ -49,8 +49,7 @@ final class Staged {
 
 	private void check(KeyCopy copy) {
 		if (copy.kind() != KeyCopy.Kind.STRING) {
-			throw new NodeCommandException(
-					"node '" + this.node + "' cannot hold a value of another type of Redis than string", null);
+			throw new NodeCommandException("node '" + this.node + "' can only store Redis values of type string", null);
 		}
 		if (copy.bytes().length > Entries.MAX_VALUE) {
 			throw new NodeCommandException("node '" + this.node + "': a value must have at most " + Entries.MAX_VALUE
@@ -58,13 +57,13 @@ final class Staged {
 		}
 	}
 
-	/** Puts copies in force that are still staged and have not expired. */
+	/** Makes copies live that are still staged and have not expired. */
 	void promote(List<KeyMove> moves) throws SQLException {
 		Map<String, byte[]> keys = new LinkedHashMap<>();
 		moves.forEach((move) -> keys.put(move.token(), move.key()));
 		List<Entries.Expiring> rows = new ArrayList<>();
 		List<String> tokens = keys.keySet().stream().sorted().toList();
-		for (List<String> chunk : Chunks.filled(tokens)) {
+		for (List<String> chunk : ParameterBatches.filled(tokens)) {
 			this.session.query(
 					"select token, entry_value, expires_at, " + this.session.now() + " from sm_staged where token in ("
 							+ Dialect.list(chunk.size(), "?") + ") order by token for update",
@@ -82,7 +81,7 @@ final class Staged {
 	}
 
 	void discard(List<String> tokens) throws SQLException {
-		for (List<String> chunk : Chunks.filled(tokens)) {
+		for (List<String> chunk : ParameterBatches.filled(tokens)) {
 			this.session.update("delete from sm_staged where token in (" + Dialect.list(chunk.size(), "?") + ")",
 					chunk);
 		}

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes what has expired, in short transactions of a few rows each, so that nobody
- * waits long for it. What it has not come to yet is not seen either.
+ * Driver that removes expired values in short transactions of a few rows each, so that
+ * other transactions do not wait long. Expired values are invisible even before they are
+ * removed.
  */
 final class SweepDriver {
 
@@ -21,7 +22,7 @@ final class SweepDriver {
 
 	private static final int MAX_BATCHES = 100;
 
-	/** A pass is in use if it was so within a day. */
+	/** The time after which an unused writer lease is removed: one day. */
 	private static final long FORGOTTEN = TimeUnit.DAYS.toMillis(1);
 
 	private static final long TOUCH = TimeUnit.HOURS.toNanos(1);
@@ -44,7 +45,7 @@ final class SweepDriver {
 
 	/**
 	 * Sweeps once.
-	 * @param pass the pass in use, or {@code null}, and then nothing is done
+	 * @param pass the current writer lease, or {@code null} to do nothing
 	 */
 	void run(byte @Nullable [] pass) {
 		if (pass == null) {
@@ -56,7 +57,7 @@ final class SweepDriver {
 			touch(pass);
 		}
 		catch (SQLException | RuntimeException ex) {
-			logger.debug("Node '{}' could not be swept; it will be tried again", this.node, ex);
+			logger.debug("Could not remove expired values from node '{}'. Retrying", this.node, ex);
 		}
 	}
 
@@ -75,7 +76,7 @@ final class SweepDriver {
 			List<byte[]> keys = session.query(
 					"select " + key + " from " + table + " where " + expired + " limit " + BATCH,
 					(row) -> row.getBytes(1));
-			for (List<byte[]> chunk : Chunks.filled(Entries.sorted(keys))) {
+			for (List<byte[]> chunk : ParameterBatches.filled(Entries.sorted(keys))) {
 				session.update("delete from " + table + " where " + key + " in (" + Dialect.list(chunk.size(), "?")
 						+ ") and " + expired, chunk);
 			}
@@ -91,7 +92,7 @@ final class SweepDriver {
 		}
 		try (Connection connection = this.connections.command()) {
 			JdbcSession session = new JdbcSession(connection, this.dialect);
-			Passes passes = new Passes(session);
+			WriterLeases passes = new WriterLeases(session);
 			passes.touch(pass);
 			passes.forget(FORGOTTEN);
 			session.commit();

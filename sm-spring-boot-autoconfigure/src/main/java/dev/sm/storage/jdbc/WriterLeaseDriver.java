@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's pass. The first command asks for it; one that was refused, or whose
- * connection was lost, is asked for again at once, and then after growing pauses of at
- * most a second. While the first attempt is under way, commands wait for it; after it has
- * failed they fail at once.
+ * Driver that acquires and renews this node's writer lease. The first command requests
+ * the lease. If it is rejected or its connection is lost, it is requested again at once,
+ * and then with growing delays of at most a second. Commands wait while the first attempt
+ * is in progress; after it has failed, they fail immediately.
  */
-final class PassDriver {
+final class WriterLeaseDriver {
 
-	private static final Logger logger = LoggerFactory.getLogger(PassDriver.class);
+	private static final Logger logger = LoggerFactory.getLogger(WriterLeaseDriver.class);
 
 	private static final long FIRST_PAUSE_MILLIS = 50;
 
@@ -48,7 +48,7 @@ final class PassDriver {
 
 	private boolean closed;
 
-	PassDriver(String node, JdbcErrors errors, Desk desk, ScheduledExecutorService timer) {
+	WriterLeaseDriver(String node, JdbcErrors errors, Desk desk, ScheduledExecutorService timer) {
 		this.node = node;
 		this.errors = errors;
 		this.desk = desk;
@@ -59,7 +59,7 @@ final class PassDriver {
 		return this.pass;
 	}
 
-	/** The pass, once the attempt that is under way has succeeded. */
+	/** Returns the lease, once the attempt in progress has succeeded. */
 	synchronized CompletionStage<byte[]> issued() {
 		if (this.closed) {
 			return CompletableFuture.failedFuture(closedException());
@@ -79,7 +79,7 @@ final class PassDriver {
 		return waiter;
 	}
 
-	/** Tells of a pass that was refused, or whose server is in doubt. */
+	/** Reports a lease that was rejected, or whose server may have changed. */
 	synchronized void lost(byte[] pass) {
 		if (this.pass != pass || this.closed) {
 			return;
@@ -158,7 +158,7 @@ final class PassDriver {
 				return;
 			}
 			if (this.failure == null) {
-				logger.warn("{}; trying again until it can", this.errors.notConnected(error).getMessage());
+				logger.warn("{}. Retrying", this.errors.notConnected(error).getMessage());
 			}
 			this.failure = error;
 			waiters = takeWaiting();
@@ -173,7 +173,10 @@ final class PassDriver {
 		return (taken != null) ? taken : List.of();
 	}
 
-	/** Doubles, and spreads the instances that lost a node in the same moment. */
+	/**
+	 * Doubles the delay, with a random part that spreads instances that lost a node at
+	 * the same moment.
+	 */
 	private static long pause(int failures) {
 		long pause = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(failures, 10));
 		return pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
@@ -183,12 +186,12 @@ final class PassDriver {
 		return new NodeUnavailableException("node '" + this.node + "' is closed", null);
 	}
 
-	/** Where passes are issued; may block. */
+	/** Issuer of leases; may block. */
 	interface Desk {
 
 		/**
-		 * Issues a pass.
-		 * @param before the one before, to be used again if it is still good
+		 * Issues a lease.
+		 * @param before the previous lease, which is used again if it is still valid
 		 */
 		CompletionStage<byte[]> issue(byte @Nullable [] before) throws Exception;
 

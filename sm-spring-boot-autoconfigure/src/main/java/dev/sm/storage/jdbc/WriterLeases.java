@@ -9,30 +9,30 @@ import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeRecord;
 
 /**
- * The table of passes. Whoever uses a node has one, and every transaction that writes
- * shares its row until the commit; so a participant that has slept through a change of
- * phase is kept out by removing its row, which waits for what it has begun and ends what
- * it begins later.
+ * Table of writer leases, one for each client of the node. Every write transaction holds
+ * a shared lock on the row of its lease until the commit. So removing the row locks out a
+ * participant that has missed a change of phase: the removal waits for running
+ * transactions, and later ones fail.
  */
-final class Passes {
+final class WriterLeases {
 
 	private final JdbcSession session;
 
-	Passes(JdbcSession session) {
+	WriterLeases(JdbcSession session) {
 		this.session = session;
 	}
 
-	/** Whether a pass is good. */
+	/** Whether a lease is valid. */
 	boolean good(byte[] pass) throws SQLException {
 		return this.session.exists("select 1 from sm_pass where id = ?", pass);
 	}
 
-	/** Whether a pass is good, and stays so until the commit. */
+	/** Whether a lease is valid, and remains so until the commit. */
 	boolean hold(byte[] pass) throws SQLException {
 		return this.session.exists("select 1 from sm_pass where id = ?" + this.session.dialect().share(), pass);
 	}
 
-	/** Waits for all transactions that hold a pass. */
+	/** Waits for all transactions that hold a lease. */
 	void await(byte[] pass) throws SQLException {
 		this.session.exists("select 1 from sm_pass where id = ? for update", pass);
 	}
@@ -50,7 +50,7 @@ final class Passes {
 		return Optional.ofNullable(MigrationSteps.read(this.session, pool, ""));
 	}
 
-	/** Removes the passes of holders that are not among those to keep. */
+	/** Removes the leases of all holders except those to keep. */
 	long cutOff(MigrationCommand.CutOff cut) throws SQLException {
 		byte[] prefix = JdbcSession.bytes(cut.prefix());
 		byte[] end = Entries.end(prefix);
@@ -68,12 +68,12 @@ final class Passes {
 		return ended.size();
 	}
 
-	/** Says that a pass is in use. */
+	/** Records that a lease is in use. */
 	void touch(byte[] pass) throws SQLException {
 		this.session.update("update sm_pass set seen_at = " + this.session.now() + " where id = ?", pass);
 	}
 
-	/** Removes passes that nobody has used for a time. */
+	/** Removes leases that were not used for some time. */
 	void forget(long millis) throws SQLException {
 		this.session.update("delete from sm_pass where seen_at < " + this.session.now() + " - ?", millis);
 	}

@@ -1,5 +1,5 @@
 /**
- * Nodes that are relational databases: {@code jdbc:}.
+ * Nodes in relational databases: {@code jdbc:}.
  */
 @NullMarked
 package dev.sm.storage.jdbc;

@@ -3,7 +3,7 @@ package dev.sm.storage.memory;
 import java.util.Arrays;
 
 /**
- * A key with the order of its unsigned bytes, in which all keys of one prefix stand
+ * Key in the order of its unsigned bytes, which sorts all keys with the same prefix
  * together.
  *
  * @param array the key, not copied

@@ -1,7 +1,8 @@
 package dev.sm.storage.memory;
 
 /**
- * What is stored under a key. Immutable but for the mark of use, which is only a hint.
+ * Stored value with its expiry. Immutable, except for the flag of recent use, which is
+ * only a hint.
  */
 final class Item {
 
@@ -37,8 +38,8 @@ final class Item {
 	}
 
 	/**
-	 * Takes the mark of use away.
-	 * @return whether it was there
+	 * Clears the flag of recent use.
+	 * @return whether it was set
 	 */
 	boolean unuse() {
 		boolean was = this.used;

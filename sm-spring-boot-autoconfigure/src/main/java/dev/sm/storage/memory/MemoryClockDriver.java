@@ -3,7 +3,7 @@ package dev.sm.storage.memory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clock by which real memory nodes let entries expire.
+ * Monotonic clock by which entries of memory nodes expire.
  */
 final class MemoryClockDriver {
 

@@ -14,8 +14,8 @@ import dev.sm.storage.memory.MemoryStore.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A memory node seen as a map. Entries read from it are copies; a write removes the time
- * to live.
+ * Map view of a memory node, its native operations. Entries that are read from it are
+ * copies; a write removes the TTL.
  */
 final class MemoryMap extends AbstractMap<String, byte[]> {
 
@@ -40,7 +40,7 @@ final class MemoryMap extends AbstractMap<String, byte[]> {
 	public byte @Nullable [] put(String key, byte[] value) {
 		Bytes bytes = bytes(key);
 		if (ReservedKeys.contains(bytes.array())) {
-			throw new IllegalArgumentException("key '" + key + "' is one that nodes keep for themselves");
+			throw new IllegalArgumentException("key '" + key + "' is reserved for internal use");
 		}
 		Item item = new Item(value, Item.NEVER);
 		return this.store.update(bytes, (stored) -> new Change<>(item, valueOf(stored))).orElse(null);
@@ -67,6 +67,7 @@ final class MemoryMap extends AbstractMap<String, byte[]> {
 		return new Bytes(key.getBytes(StandardCharsets.UTF_8));
 	}
 
+	/** View of the entries as a set. */
 	private final class Entries extends AbstractSet<Entry<String, byte[]>> {
 
 		@Override

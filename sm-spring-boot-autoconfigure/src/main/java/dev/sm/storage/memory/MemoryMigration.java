@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import dev.sm.storage.FencePage;
 import dev.sm.storage.KeyCopy;
@@ -22,20 +22,19 @@ import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
-import dev.sm.storage.Peeked;
-import dev.sm.storage.PhaseMismatchException;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
+import dev.sm.storage.SourceKeyState;
 import dev.sm.storage.StepAnswer;
 import dev.sm.storage.SurveyPage;
 import dev.sm.storage.memory.MemoryStore.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records, marks and staged copies of a memory node. All commands of migrations hold
- * one lock, so that each sees one record and no two of them meet at a key; commands on
- * keys that stay where they are do not. Shared, as the store is, by all that have the
- * node open.
+ * Migration support of a memory node, with its records, marks and staged copies. All
+ * migration commands hold one lock, so that each sees one record and no two of them use a
+ * key at the same time. Commands for keys that do not move need no lock. Like the store,
+ * it is shared by all clients of the node.
  */
 final class MemoryMigration {
 
@@ -54,10 +53,10 @@ final class MemoryMigration {
 	}
 
 	/**
-	 * Answers a command.
+	 * Executes a command.
 	 * @param node the node's id, for messages
 	 * @param command the command
-	 * @param execute executes a plain command under its fence
+	 * @param execute executes a plain command with its fence
 	 */
 	Object answer(String node, MigrationCommand<?> command, Function<NodeCommand<?>, Object> execute) {
 		this.lock.lock();
@@ -102,30 +101,30 @@ final class MemoryMigration {
 
 	private Object move(String node, MigrationCommand<?> command) {
 		if (command instanceof MigrationCommand.Peek peek) {
-			require(node, peek.guard(), Stage.RUN);
+			check(node, peek.guard(), (stage) -> stage == Stage.RUN);
 			return peek.keys().stream().map(this::peek).toList();
 		}
 		if (command instanceof MigrationCommand.Stage stage) {
-			unsettled(node, stage.guard());
+			check(node, stage.guard(), (now) -> now != Stage.SETTLE);
 			stage.copies().forEach((staging) -> stage(node, staging));
 			return true;
 		}
 		if (command instanceof MigrationCommand.Mark mark) {
-			require(node, mark.guard(), Stage.RUN);
+			check(node, mark.guard(), (stage) -> stage == Stage.RUN);
 			return mark.markings().stream().map(this::mark).toList();
 		}
 		if (command instanceof MigrationCommand.Promote promote) {
-			settling(node, promote.guard(), promote.settling());
+			check(node, promote.guard(), (stage) -> (stage == Stage.SETTLE) == promote.settling());
 			promote.moves().forEach((move) -> promote(new Bytes(move.key()), move.token()));
 			return true;
 		}
 		if (command instanceof MigrationCommand.Unmark unmark) {
-			settling(node, unmark.guard(), unmark.settling());
+			check(node, unmark.guard(), (stage) -> (stage == Stage.SETTLE) == unmark.settling());
 			unmark.moves().forEach((move) -> this.moved.remove(new Bytes(move.key()), move.token()));
 			return true;
 		}
 		if (command instanceof MigrationCommand.Discard discard) {
-			require(node, discard.guard(), Stage.PREP);
+			check(node, discard.guard(), (stage) -> stage == Stage.PREP);
 			discard.keys().forEach(this::discard);
 			discard.tokens().forEach(this.staged::remove);
 			return true;
@@ -135,7 +134,7 @@ final class MemoryMigration {
 	}
 
 	private List<StepAnswer> step(String node, MigrationCommand.Step step, Function<NodeCommand<?>, Object> execute) {
-		Stage stage = unsettled(node, step.guard());
+		Stage stage = check(node, step.guard(), (now) -> now != Stage.SETTLE);
 		List<StepAnswer> answers = new ArrayList<>(step.operations().size());
 		for (MigrationCommand.Operation operation : step.operations()) {
 			Bytes key = new Bytes(operation.key());
@@ -165,23 +164,24 @@ final class MemoryMigration {
 		}
 	}
 
-	private Peeked peek(byte[] key) {
+	private SourceKeyState peek(byte[] key) {
 		Bytes bytes = new Bytes(key);
 		Item item = this.store.get(bytes);
 		if (item == null) {
 			String token = this.moved.get(bytes);
-			return (token != null) ? new Peeked(null, token) : Peeked.ABSENT;
+			return (token != null) ? new SourceKeyState(null, token) : SourceKeyState.ABSENT;
 		}
 		boolean never = item.expiresAt() == Item.NEVER;
-		return new Peeked(new KeyCopy(KeyCopy.Kind.STRING, item.value(), never ? KeyCopy.NEVER : item.expiresAt(),
-				never ? KeyCopy.NEVER : Math.max(1, item.expiresAt() - this.store.now())), null);
+		return new SourceKeyState(
+				new KeyCopy(KeyCopy.Kind.STRING, item.value(), never ? KeyCopy.NEVER : item.expiresAt(),
+						never ? KeyCopy.NEVER : Math.max(1, item.expiresAt() - this.store.now())),
+				null);
 	}
 
 	private void stage(String node, MigrationCommand.Staging staging) {
 		KeyCopy copy = staging.copy();
 		if (copy.kind() != KeyCopy.Kind.STRING) {
-			throw new NodeCommandException(
-					"node '" + node + "' cannot hold a value of another type of Redis than string", null);
+			throw new NodeCommandException("node '" + node + "' can only store Redis values of type string", null);
 		}
 		long expiresAt = (copy.remaining() == KeyCopy.NEVER) ? Item.NEVER : this.store.now() + copy.remaining();
 		this.staged.put(staging.token(), new Item(copy.bytes(), expiresAt));
@@ -216,8 +216,9 @@ final class MemoryMigration {
 	}
 
 	/**
-	 * Marks and copies come with the last page: what moves meanwhile is in either. So do
-	 * leases and notes, which are elsewhere in the order of keys.
+	 * Marks and staged copies belong to the last page, so that a key that moves in the
+	 * meantime is found in one of them. So do leases and load metadata, which are sorted
+	 * elsewhere.
 	 */
 	private SurveyPage survey(String node, MigrationCommand.Survey survey) {
 		ScanPage page = MemoryScan.page(node, this.store,
@@ -239,34 +240,8 @@ final class MemoryMigration {
 				this.staged.keySet().stream().filter((token) -> token.startsWith(own)).toList());
 	}
 
-	private Stage unsettled(String node, Guard guard) {
-		NodeRecord record = record(node, guard);
-		if (record.stage() == Stage.SETTLE) {
-			throw new PhaseMismatchException(node, guard, record.format());
-		}
-		return record.stage();
-	}
-
-	private void settling(String node, Guard guard, boolean settling) {
-		NodeRecord record = record(node, guard);
-		if ((record.stage() == Stage.SETTLE) != settling) {
-			throw new PhaseMismatchException(node, guard, record.format());
-		}
-	}
-
-	private void require(String node, Guard guard, Stage stage) {
-		NodeRecord record = record(node, guard);
-		if (record.stage() != stage) {
-			throw new PhaseMismatchException(node, guard, record.format());
-		}
-	}
-
-	private NodeRecord record(String node, Guard guard) {
-		NodeRecord record = this.records.get(guard.pool());
-		if (record == null || record.m() != guard.m()) {
-			throw new PhaseMismatchException(node, guard, (record != null) ? record.format() : "none");
-		}
-		return Objects.requireNonNull(record);
+	private Stage check(String node, Guard guard, Predicate<Stage> allowed) {
+		return guard.check(node, this.records.get(guard.pool()), allowed);
 	}
 
 }

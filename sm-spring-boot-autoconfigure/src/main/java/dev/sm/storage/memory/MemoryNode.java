@@ -1,6 +1,5 @@
 package dev.sm.storage.memory;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,11 +9,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
+import dev.sm.storage.DecimalNumbers;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
-import dev.sm.storage.Looked;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
@@ -22,11 +21,13 @@ import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
 import dev.sm.storage.TimeToLive;
+import dev.sm.storage.ValueWithTtl;
 import dev.sm.storage.memory.MemoryStore.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers commands from a {@link MemoryStore}, on the calling thread.
+ * Client of a memory node, which executes commands on a {@link MemoryStore} on the
+ * calling thread.
  */
 final class MemoryNode implements NodeStorage {
 
@@ -101,7 +102,7 @@ final class MemoryNode implements NodeStorage {
 				null);
 	}
 
-	/** The fence is raised by whatever it lets pass, even if that fails then. */
+	/** An accepted command raises the fence, even if it fails afterwards. */
 	private Object fenced(@Nullable Fence fence, Supplier<Object> action) {
 		if (fence == null) {
 			return action.get();
@@ -147,33 +148,10 @@ final class MemoryNode implements NodeStorage {
 
 	private long increment(byte[] key, long delta, long expiresAt) {
 		return this.store.update(new Bytes(key), (stored) -> {
-			long sum = add((stored != null) ? stored.value() : new byte[] { '0' }, delta);
-			byte[] value = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
-			return new Change<>(new Item(value, (stored != null) ? stored.expiresAt() : expiresAt), sum);
+			long sum = DecimalNumbers.add(this.id, (stored != null) ? stored.value() : null, delta);
+			return new Change<>(new Item(DecimalNumbers.encode(sum), (stored != null) ? stored.expiresAt() : expiresAt),
+					sum);
 		});
-	}
-
-	private long add(byte[] value, long delta) {
-		String text = new String(value, StandardCharsets.ISO_8859_1);
-		try {
-			long number = Long.parseLong(text);
-			if (Long.toString(number).equals(text)) {
-				return Math.addExact(number, delta);
-			}
-		}
-		catch (ArithmeticException ex) {
-			throw new NodeCommandException(
-					"node '" + this.id + "': the sum must fit into 64 bits, and adding " + delta + " would not", ex);
-		}
-		catch (NumberFormatException ex) {
-			throw notANumber(ex);
-		}
-		throw notANumber(null);
-	}
-
-	private NodeCommandException notANumber(@Nullable Exception cause) {
-		return new NodeCommandException(
-				"node '" + this.id + "': the value must be a whole number of 64 bits to be incremented", cause);
 	}
 
 	private boolean expire(byte[] key, long expiresAt) {
@@ -189,13 +167,13 @@ final class MemoryNode implements NodeStorage {
 						? new Change<>(item, true) : new Change<>(stored, false));
 	}
 
-	private Looked look(byte[] key) {
+	private ValueWithTtl look(byte[] key) {
 		Item item = this.store.get(new Bytes(key));
 		if (item == null) {
-			return Looked.ABSENT;
+			return ValueWithTtl.ABSENT;
 		}
 		boolean never = item.expiresAt() == Item.NEVER;
-		return new Looked(item.value(), never ? KeyCopy.NEVER : Math.max(1, item.expiresAt() - this.store.now()));
+		return new ValueWithTtl(item.value(), never ? KeyCopy.NEVER : Math.max(1, item.expiresAt() - this.store.now()));
 	}
 
 	private long expiry(@Nullable Duration ttl) {
@@ -203,8 +181,8 @@ final class MemoryNode implements NodeStorage {
 	}
 
 	/**
-	 * The keys and values as a {@code Map<String, byte[]>}, keys being UTF-8.
-	 * @return a view, safe for use by several threads
+	 * Returns the keys and values as a {@code Map<String, byte[]>}, with keys in UTF-8.
+	 * @return a thread-safe view
 	 */
 	@Override
 	public Object nativeOperations() {
@@ -223,7 +201,7 @@ final class MemoryNode implements NodeStorage {
 		return "MemoryNode[" + this.id + "]";
 	}
 
-	/** Runs an action inside a lock and tells its outcome outside of it. */
+	/** Action that runs inside a lock, and whose result is reported outside. */
 	private static final class Attempt implements Runnable {
 
 		private final Supplier<Object> action;

@@ -8,29 +8,29 @@ import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
 
 /**
- * Makes nodes inside this JVM. {@code memory:NAME} is one node for all that open it by
- * this name, for as long as one of them has it open; {@code memory:} is a node of its
- * own.
+ * Factory of memory nodes. {@code memory:NAME} is one node for all clients that open it
+ * by this name, for as long as one of them has it open. {@code memory:} is a private
+ * node.
  * <p>
- * A node holds at most {@code max-entries} entries (query parameter, 1,000,000 unless
- * told), however large; beyond that, entries that were not read lately are evicted.
- * Fences are not entries and are never evicted. Its native operations are a
- * {@code Map<String, byte[]>}.
+ * A node holds at most {@code max-entries} entries (query parameter, 1,000,000 by
+ * default) of any size. Beyond that, entries that were not read recently are evicted.
+ * Fences are not entries and are never evicted. Its native operations are a {@code
+ * Map<String, byte[]>}.
  */
 public final class MemoryNodeFactory implements NodeFactory {
 
 	private final LongSupplier clock;
 
 	/**
-	 * Makes nodes that live by the JVM's monotonic clock.
+	 * Creates a factory whose nodes use the JVM's monotonic clock.
 	 */
 	public MemoryNodeFactory() {
 		this(MemoryClockDriver::millis);
 	}
 
 	/**
-	 * Makes nodes that live by a clock of the caller's.
-	 * @param clock milliseconds since any fixed moment, never going back
+	 * Creates a factory whose nodes use the given clock.
+	 * @param clock returns milliseconds since any fixed time, and never goes back
 	 */
 	public MemoryNodeFactory(LongSupplier clock) {
 		this.clock = clock;

@@ -14,8 +14,9 @@ import dev.sm.storage.ScanPage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages of keys in their order. The cursor is the last key looked at, so a scan goes on
- * from the same place whatever has come or gone meanwhile.
+ * Utility that scans the keys of a memory node page by page, in their order. The cursor
+ * is the last key that was scanned, so a scan continues at the same place even if keys
+ * were added or removed.
  */
 final class MemoryScan {
 
@@ -45,7 +46,7 @@ final class MemoryScan {
 		return new ScanPage(ScanPage.END, keys);
 	}
 
-	/** Counts what starts with a prefix; nobody waits for it. */
+	/** Counts the keys with a prefix without blocking. */
 	static NodeSize size(MemoryStore store, byte[] prefix) {
 		long keys = 0;
 		long bytes = 0;
@@ -63,7 +64,7 @@ final class MemoryScan {
 		return new NodeSize(keys, bytes);
 	}
 
-	/** The leases and notes of the keys that start with a prefix. */
+	/** Returns the leases and load metadata of the keys that start with a prefix. */
 	static List<byte[]> beside(MemoryStore store, byte[] prefix) {
 		List<byte[]> keys = new ArrayList<>();
 		for (String kind : List.of(ReservedKeys.LEASE, ReservedKeys.LOADED)) {
@@ -99,7 +100,7 @@ final class MemoryScan {
 
 	private static NodeCommandException unknown(String node, String cursor, @Nullable Exception cause) {
 		return new NodeCommandException(
-				"node '" + node + "': '" + cursor + "' must be a cursor that this kind of node gave", cause);
+				"node '" + node + "': '" + cursor + "' must be a cursor that this type of node returned", cause);
 	}
 
 }

@@ -16,17 +16,18 @@ import dev.sm.storage.Fence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a memory node: keys in order, each replaced as a whole.
+ * Data of a memory node: keys in order, each replaced as a whole.
  * <p>
- * A sorted map makes a page of a scan cost as much as the page, and lets a scan go on
- * after any change. Its {@code compute} may apply a function more than once, but stores
- * only what was computed from the item that it replaces; so functions here are pure, and
- * every change of a key is atomic. A fenced change runs while the scope's fence is
- * locked, so that no change of an older epoch can follow a raise.
+ * Thanks to a sorted map, a page of a scan costs as much as the page, and a scan can
+ * continue after any change. Its {@code compute} may apply a function more than once, but
+ * only stores the result for the item that it replaces. So functions here are pure, and
+ * every change of a key is atomic. A fenced change holds the lock of the scope's fence,
+ * so that no change of an older epoch can follow a raise.
  * <p>
- * Expired items are not seen from the moment they expire. They are removed when met, and
- * by a hand that every write moves on by a few keys; the same hand evicts, by the rule
- * known as CLOCK or second chance: what was read since the hand last passed stays.
+ * Expired items are invisible from the moment of their expiry. They are removed when they
+ * are read, and by a clock hand that every write advances by a few keys. The same hand
+ * evicts items that were not read since it last passed (CLOCK, or second-chance,
+ * algorithm).
  */
 final class MemoryStore {
 
@@ -79,10 +80,10 @@ final class MemoryStore {
 	}
 
 	/**
-	 * Changes what is stored under a key.
+	 * Changes the item of a key.
 	 * @param key the key
-	 * @param change a pure function of what is there, or {@code null}
-	 * @return what the function answered
+	 * @param change a pure function of the current item, or {@code null} if there is none
+	 * @return the response of the function
 	 */
 	<R> R update(Bytes key, Function<@Nullable Item, Change<R>> change) {
 		Applied<R> applied = new Applied<>();
@@ -100,7 +101,8 @@ final class MemoryStore {
 	}
 
 	/**
-	 * Runs an action while the fence of a scope is held, unless a higher epoch was seen.
+	 * Runs an action while the fence of a scope is locked, unless a higher epoch was
+	 * seen.
 	 * @param scope the scope
 	 * @param epoch the epoch of the action; it becomes the highest seen
 	 * @param action the action; it must not use fences itself
@@ -120,7 +122,7 @@ final class MemoryStore {
 	}
 
 	/**
-	 * The highest epoch seen of each scope.
+	 * Returns the highest epoch seen of each scope.
 	 * @return a copy
 	 */
 	List<Fence> fences() {
@@ -130,17 +132,17 @@ final class MemoryStore {
 	}
 
 	/**
-	 * The records, marks and staged copies.
-	 * @return what all nodes of this store share
+	 * Returns the records, marks and staged copies.
+	 * @return the migration support that all clients of this store share
 	 */
 	MemoryMigration migration() {
 		return this.migration;
 	}
 
 	/**
-	 * The keys from a place on, in order; expired ones may be among them.
-	 * @param from where to start
-	 * @param inclusive whether the place itself is meant
+	 * Returns the keys from a given one, in order; expired ones may be included.
+	 * @param from the first key
+	 * @param inclusive whether to include that key
 	 * @return a view that follows later changes
 	 */
 	NavigableMap<Bytes, Item> from(Bytes from, boolean inclusive) {
@@ -167,7 +169,7 @@ final class MemoryStore {
 		}
 	}
 
-	/** Moves the hand by one key, back to the first after the last. */
+	/** Advances the hand by one key, and from the last to the first. */
 	private void step(boolean evict) {
 		Map.Entry<Bytes, Item> entry = (this.hand != null) ? this.items.higherEntry(this.hand)
 				: this.items.firstEntry();
@@ -188,16 +190,19 @@ final class MemoryStore {
 	}
 
 	/**
-	 * What a change makes of an item.
+	 * Result of a change to an item.
 	 *
-	 * @param item what is stored from here on, or {@code null} for nothing
-	 * @param answer what the caller gets
+	 * @param item the new item, or {@code null} to remove it
+	 * @param answer the response for the caller
 	 */
 	record Change<R>(@Nullable Item item, R answer) {
 
 	}
 
-	/** What the last application of a function did, which is the one that counts. */
+	/**
+	 * Holder for the result of the last application of a function, which is the valid
+	 * one.
+	 */
 	private static final class Applied<R> {
 
 		private @Nullable Change<R> last;

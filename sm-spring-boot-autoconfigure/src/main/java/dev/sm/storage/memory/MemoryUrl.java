@@ -4,10 +4,11 @@ import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
 
 /**
- * What the URL of a memory node says.
+ * URL of a memory node.
  *
- * @param name under which the node is shared inside the JVM; empty for a private one
- * @param maxEntries how many entries it holds at most
+ * @param name the name under which the node is shared inside the JVM; empty for a private
+ * one
+ * @param maxEntries the maximum number of entries
  */
 record MemoryUrl(String name, long maxEntries) {
 

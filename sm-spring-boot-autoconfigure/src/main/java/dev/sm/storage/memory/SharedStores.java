@@ -6,8 +6,7 @@ import java.util.function.LongSupplier;
 import dev.sm.storage.InvalidNodeException;
 
 /**
- * The stores that nodes of one name share inside this JVM: made for the first node that
- * is opened, forgotten with the last one that is closed.
+ * Registry of the stores that nodes with the same name share inside this JVM.
  */
 final class SharedStores {
 
@@ -35,6 +34,7 @@ final class SharedStores {
 				(ignored, open) -> (open.users() > 1) ? new Shared(open.store(), open.users() - 1) : null);
 	}
 
+	/** Store with the number of its open nodes. */
 	private record Shared(MemoryStore store, int users) {
 
 	}

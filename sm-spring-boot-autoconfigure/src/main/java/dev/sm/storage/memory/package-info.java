@@ -1,5 +1,5 @@
 /**
- * Nodes inside this JVM: {@code memory:}.
+ * Nodes in the memory of this JVM: {@code memory:}.
  */
 @NullMarked
 package dev.sm.storage.memory;

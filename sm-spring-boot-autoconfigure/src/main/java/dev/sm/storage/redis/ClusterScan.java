@@ -14,9 +14,9 @@ import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans of a Redis Cluster: its primaries one after the other, in the order of their ids,
- * the cursor being an id and that server's own cursor. Keys that the cluster moves from
- * one server to another meanwhile may be missed or told twice.
+ * Scanner of a Redis Cluster, which scans the primaries one after the other, in the order
+ * of their ids. The cursor consists of the id and that server's own cursor. Keys that the
+ * cluster moves between servers in the meantime may be missed or returned twice.
  */
 final class ClusterScan {
 
@@ -34,7 +34,7 @@ final class ClusterScan {
 		String server = (colon < 0) ? (servers.isEmpty() ? null : servers.first()) : scan.cursor().substring(0, colon);
 		if (server == null || !servers.contains(server)) {
 			return CompletableFuture.failedFuture(new NodeUnavailableException(
-					"the server that the scan had come to is no longer in the cluster", null));
+					"the scan cannot continue, because its server has left the cluster", null));
 		}
 		String cursor = (colon < 0) ? ScanPage.START : scan.cursor().substring(colon + 1);
 		return cluster.getConnectionAsync(server)

@@ -11,11 +11,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the calls of one node that are not answered in time, at most {@value #TICK_MILLIS}
- * ms late. Nearly all are answered before that is looked at; so adding one costs no timer
- * and no object, and looking begins only once there is something to look at.
+ * Driver that ends the commands of one node when they time out, at most
+ * {@value #TICK_MILLIS} ms late. Nearly all commands have a response before the first
+ * check. So adding one needs neither a timer nor an object, and checks only run while
+ * there are commands.
  */
-final class OverdueDriver {
+final class CommandTimeoutDriver {
 
 	static final int TICK_MILLIS = 20;
 
@@ -23,23 +24,23 @@ final class OverdueDriver {
 
 	private final Executor executor;
 
-	private final AtomicReference<@Nullable Call<?, ?>> newest = new AtomicReference<>();
+	private final AtomicReference<@Nullable ReadCommand<?, ?>> newest = new AtomicReference<>();
 
 	private final AtomicBoolean watching = new AtomicBoolean();
 
-	OverdueDriver(Duration timeout, Executor executor) {
+	CommandTimeoutDriver(Duration timeout, Executor executor) {
 		this.timeout = timeout.toNanos();
 		this.executor = CompletableFuture.delayedExecutor(TICK_MILLIS, TimeUnit.MILLISECONDS, executor);
 	}
 
-	/** A call is about to be sent. */
-	void add(Call<?, ?> call) {
+	/** Adds a command that is about to be sent. */
+	void add(ReadCommand<?, ?> call) {
 		call.sentAt = System.nanoTime();
 		push(call);
 	}
 
-	private void push(Call<?, ?> call) {
-		Call<?, ?> before;
+	private void push(ReadCommand<?, ?> call) {
+		ReadCommand<?, ?> before;
 		do {
 			before = this.newest.get();
 			call.previous = before;
@@ -50,20 +51,20 @@ final class OverdueDriver {
 		}
 	}
 
-	/** What is not overdue yet is looked at again. */
+	/** Commands that have not timed out are checked again later. */
 	private void look() {
 		this.watching.set(false);
 		long now = System.nanoTime();
-		Call<?, ?> call = this.newest.getAndSet(null);
+		ReadCommand<?, ?> call = this.newest.getAndSet(null);
 		while (call != null) {
-			Call<?, ?> before = call.previous;
+			ReadCommand<?, ?> before = call.previous;
 			call.previous = null;
 			if (!call.isDone()) {
 				if (now - call.sentAt < this.timeout) {
 					push(call);
 				}
 				else {
-					call.completeExceptionally(new TimeoutException("no answer in time"));
+					call.completeExceptionally(new TimeoutException("no response in time"));
 				}
 			}
 			call = before;

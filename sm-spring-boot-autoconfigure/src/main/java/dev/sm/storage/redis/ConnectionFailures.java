@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLException;
 
@@ -16,10 +17,13 @@ import io.netty.handler.ssl.NotSslRecordException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a node cannot be connected to, in words that name what to change: what Redis and
- * its client say tells how to talk to a server, not what to configure.
+ * Factory of exceptions that explain why a node is unreachable, and which setting to
+ * change. The errors of Redis and its client do not name the setting.
  */
 final class ConnectionFailures {
+
+	/** What Netty's native transports write before the error of the system. */
+	private static final Pattern NATIVE = Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
 
 	private final String node;
 
@@ -28,9 +32,9 @@ final class ConnectionFailures {
 	private final boolean tls;
 
 	/**
-	 * Creates it.
-	 * @param node the node's id
-	 * @param names where it is configured
+	 * Creates a factory.
+	 * @param node the id of the node
+	 * @param names the names of its settings
 	 * @param tls whether connections are encrypted
 	 */
 	ConnectionFailures(String node, PropertyNames names, boolean tls) {
@@ -39,35 +43,42 @@ final class ConnectionFailures {
 		this.tls = tls;
 	}
 
-	/** An attempt has failed. */
+	/** Returns the exception for a failed connection attempt. */
 	NodeUnavailableException notConnected(Throwable error) {
-		return new NodeUnavailableException("node '" + this.node + "' cannot be connected to: " + reason(error), error);
+		return new NodeUnavailableException("node '" + this.node + "' is not reachable: " + reason(error), error);
 	}
 
-	/** The time of a command was over before there was a connection. */
+	/**
+	 * Returns the exception for a command that timed out before there was a connection.
+	 */
 	NodeUnavailableException late(Throwable timeout) {
-		return new NodeUnavailableException("node '" + this.node + "' cannot be connected to: " + silent(), timeout);
+		return new NodeUnavailableException("node '" + this.node + "' is not reachable: " + silent(), timeout);
 	}
 
-	/** Whether a connection ended, and nothing said why. */
+	/**
+	 * Whether a connection was closed without a reason. In this case, the client fails
+	 * with an {@link IllegalStateException} if it could not set up the connection.
+	 */
 	static boolean unexplained(Throwable error) {
 		Throwable root = root(error);
-		return (root instanceof RedisConnectionException || root instanceof IOException)
+		return (root instanceof RedisConnectionException || root instanceof IOException
+				|| root instanceof IllegalStateException)
 				&& !(root instanceof SSLException || root instanceof ConnectException
 						|| root instanceof UnknownHostException);
 	}
 
 	private String reason(Throwable error) {
 		Throwable root = root(error);
-		String said = (root.getMessage() != null) ? root.getMessage().strip() : root.getClass().getSimpleName();
+		String said = (root.getMessage() != null) ? NATIVE.matcher(root.getMessage().strip()).replaceFirst("")
+				: root.getClass().getSimpleName();
 		if (root instanceof RedisCommandExecutionException) {
 			return answered(said);
 		}
 		if (root instanceof UnknownHostException) {
-			return "its host has no address (" + said + "): correct " + this.names.address();
+			return "unknown host (" + said + "): correct " + this.names.address();
 		}
 		if (find(error, NotSslRecordException.class) != null) {
-			return "it does not speak TLS there: " + withoutTls();
+			return "the server does not use TLS on this port: " + withoutTls();
 		}
 		if (find(error, SSLException.class) != null) {
 			return "TLS failed (" + said + "): the certificate of the server must be valid, trusted by "
@@ -75,62 +86,61 @@ final class ConnectionFailures {
 					+ ", and the bundle must have one for the client if the server asks for it";
 		}
 		if (root instanceof RedisProtocolException) {
-			return "what it says is not the protocol of Redis (" + said + "): " + this.names.address()
-					+ " must lead to a Redis server" + (this.tls ? "" : "; " + withTls());
+			return "the server does not speak the Redis protocol (" + said + "): " + this.names.address()
+					+ " must point to a Redis server" + (this.tls ? "" : "; " + withTls());
 		}
 		if (root instanceof ConnectTimeoutException || timedOut(root)) {
 			return silent();
 		}
 		if (root instanceof ConnectException && said.startsWith("Connection refused")) {
-			return "Connection refused: nothing listens there; start the server, or correct " + this.names.address();
+			return "Connection refused: start the server, or correct " + this.names.address();
 		}
-		return unexplained(error) ? "it ended the connection and did not say why (" + said + "); " + checkEnded()
+		return unexplained(error) ? "the server closed the connection without a reason (" + said + "); " + checkEnded()
 				: said;
 	}
 
 	private String answered(String answer) {
 		if (answer.startsWith("NOAUTH")) {
-			return "it wants a password, and none is configured: set " + this.names.password() + " (NOAUTH)";
+			return "the server requires a password: set " + this.names.password() + " (NOAUTH)";
 		}
 		if (answer.startsWith("WRONGPASS")) {
-			return "it refuses the user or the password: correct " + this.names.username() + " or "
+			return "the server rejected the user or the password: correct " + this.names.username() + " or "
 					+ this.names.password() + " (WRONGPASS)";
 		}
 		if (answer.contains("max number of clients")) {
-			return "it takes no more connections: raise its 'maxclients', or connect fewer clients (" + answer + ")";
+			return "the server has reached its connection limit: raise 'maxclients', or connect fewer clients ("
+					+ answer + ")";
 		}
 		if (answer.contains("DB index")) {
-			return "it has no database of that number: correct " + this.names.database() + " (" + answer + ")";
+			return "the server has no such database: correct " + this.names.database() + " (" + answer + ")";
 		}
-		return "it answered " + answer;
+		return "the server returned " + answer;
 	}
 
 	private String silent() {
-		return "it did not answer in time; check host and port in " + this.names.address()
-				+ ", firewalls between, and that the server is not overloaded; "
-				+ (this.tls ? withoutTls() : withTls());
+		return "the server did not respond in time; check host and port in " + this.names.address()
+				+ ", firewalls, and the load of the server; " + (this.tls ? withoutTls() : withTls());
 	}
 
 	private String checkEnded() {
-		return "check that it takes more connections ('maxclients'), " + this.names.username() + " and "
-				+ this.names.password() + "; "
-				+ (this.tls ? withoutTls() + "; if it asks for a certificate, " + this.names.bundle() + " must have one"
-						: withTls());
+		return "check its connection limit ('maxclients'), " + this.names.username() + " and " + this.names.password()
+				+ "; " + (this.tls ? withoutTls() + "; if it requires a client certificate, " + this.names.bundle()
+						+ " must have one" : withTls());
 	}
 
 	private String withTls() {
-		return "if it speaks TLS there, " + this.names.encrypted();
+		return "if the server uses TLS on this port, " + this.names.encrypted();
 	}
 
 	private String withoutTls() {
-		return "if it does not speak TLS there, " + this.names.plain() + ", or lead to another port";
+		return "if the server does not use TLS on this port, " + this.names.plain() + ", or point to another port";
 	}
 
 	private static boolean timedOut(Throwable root) {
 		return RedisErrors.timedOut(root) || root instanceof TimeoutException;
 	}
 
-	/** The innermost cause that tells something. */
+	/** Returns the innermost cause with a message. */
 	private static Throwable root(Throwable error) {
 		Throwable root = error;
 		while (root.getCause() != null && root.getCause() != root && !(root instanceof RedisCommandExecutionException

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.ReservedKeys;
@@ -17,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The names of a node's connections, by which a server is told to end those of
- * participants that have slept through a change of phase. Native operations have
- * connections with a longer name, so that they can be ended apart.
+ * Names of a node's connections, with which the server can close those of participants
+ * that have missed a change of phase. Connections for native operations have a longer
+ * name, so that they can be closed separately.
  */
 final class ConnectionNames {
 
@@ -30,7 +31,7 @@ final class ConnectionNames {
 	private static final byte[] NODE = ReservedKeys.NODE.getBytes(StandardCharsets.UTF_8);
 
 	/**
-	 * No connection has this number: asked to end it, a server does nothing if it may.
+	 * The id of no connection, used to test whether the server permits closing one.
 	 */
 	private static final long NOBODY = Long.MAX_VALUE;
 
@@ -40,24 +41,30 @@ final class ConnectionNames {
 
 	private volatile boolean warned;
 
-	private volatile boolean nativeUsed;
+	/** Connects native operations anew; {@code null} before they are used. */
+	private volatile @Nullable Runnable nativeConnector;
 
 	ConnectionNames(String node, @Nullable ConnectionGuard guard) {
 		this.node = node;
 		this.guard = guard;
 	}
 
-	/** The name of connections for native operations, or {@code null} for none. */
+	/**
+	 * Returns the name of connections for native operations, or {@code null} for none. It
+	 * differs between nodes, which may be databases of one server.
+	 */
 	@Nullable String ofNative() {
-		return (this.guard != null) ? this.guard.connectionName() + NATIVE : null;
+		return (this.guard != null) ? this.guard.connectionName() + NATIVE + Integer.toHexString(this.node.hashCode())
+				: null;
 	}
 
 	/**
-	 * Names a new connection, reads the record and asks whether it may be used.
-	 * @param link the connection; closed if it may not
+	 * Names a new connection, reads the record and asks the guard whether the connection
+	 * may be used.
+	 * @param link the connection, which is closed if the guard rejects it
 	 * @return the same connection
 	 */
-	CompletionStage<Link> admit(Link link) {
+	CompletionStage<NodeConnection> admit(NodeConnection link) {
 		ConnectionGuard asked = this.guard;
 		if (asked == null || link.cluster() != null) {
 			return CompletableFuture.completedFuture(link);
@@ -71,12 +78,15 @@ final class ConnectionNames {
 					return CompletableFuture.completedFuture(link);
 				}
 				link.connection().closeAsync();
-				return CompletableFuture.<Link>failedFuture(RedisErrors.unwrap(error));
+				return CompletableFuture.<NodeConnection>failedFuture(Futures.unwrap(error));
 			})
 			.thenCompose((settled) -> settled);
 	}
 
-	/** Asks for a connection of native operations, which its client has named. */
+	/**
+	 * Asks the guard for a connection for native operations, which its client has already
+	 * named.
+	 */
 	CompletionStage<Void> admitNative(RedisClusterAsyncCommands<byte[], byte[]> commands) {
 		ConnectionGuard asked = this.guard;
 		return (asked != null) ? admitNamed(asked, commands) : CompletableFuture.completedFuture(null);
@@ -90,40 +100,52 @@ final class ConnectionNames {
 	}
 
 	/**
-	 * Goes on if the server does not allow what guarding needs: then it does not allow a
-	 * migration either, which asks for the same before it begins.
+	 * Continues without a guard if the server does not grant the necessary permissions.
+	 * It then rejects migrations too, which check the same permissions before they start.
 	 */
 	private CompletionStage<Void> without(Throwable error) {
-		if (!Succession.refused(error)) {
-			return CompletableFuture.failedFuture(RedisErrors.unwrap(error));
+		if (!StaleConnectionKiller.refused(error)) {
+			return CompletableFuture.failedFuture(Futures.unwrap(error));
 		}
 		if (!this.warned) {
 			this.warned = true;
 			logger.warn(
-					"Node '{}' answered '{}': its pool cannot migrate with this node. Allow its user CLIENT"
+					"Node '{}' returned '{}': its pool cannot migrate. Give the Redis user permission for CLIENT"
 							+ " SETNAME, CLIENT LIST, CLIENT KILL and the key 'sm:node'",
-					this.node, RedisErrors.unwrap(error).getMessage());
+					this.node, Futures.unwrap(error).getMessage());
 		}
 		return CompletableFuture.completedFuture(null);
 	}
 
-	/** Ends the connections of a pool whose names are none of those to keep. */
+	/** Closes the connections of a pool, except those with the given names. */
 	CompletionStage<Long> cutOff(RedisClusterAsyncCommands<byte[], byte[]> commands, MigrationCommand.CutOff cut) {
-		return end(commands, (name) -> name.startsWith(cut.prefix()) && !cut.keep().contains(name)
-				&& !(name.endsWith(NATIVE) && cut.keep().contains(name.substring(0, name.length() - NATIVE.length()))));
+		return end(commands, (name) -> name.startsWith(cut.prefix()) && !cut.keep().contains(shared(name)));
+	}
+
+	/** The name of the connection that all commands share, beside that of native ones. */
+	private static String shared(String name) {
+		int end = name.lastIndexOf(NATIVE);
+		return (end < 0) ? name : name.substring(0, end);
 	}
 
 	/**
-	 * Waits for what was sent on this connection, and ends those of native operations:
-	 * what was given up there may still be on its way.
+	 * Waits for the commands that were sent on this connection, and replaces those for
+	 * native operations, whose abandoned commands may still be on their way.
 	 */
 	CompletionStage<?> drain(RedisClusterAsyncCommands<byte[], byte[]> commands) {
 		String own = ofNative();
-		return (own != null && this.nativeUsed) ? end(commands, own::equals) : commands.ping();
+		Runnable connector = this.nativeConnector;
+		if (own == null || connector == null) {
+			return commands.ping();
+		}
+		return end(commands, own::equals)
+			.thenCompose((ended) -> CompletableFuture.runAsync(connector, RedisResourcesDriver.connecting())
+				.handle((connected, failure) -> ended));
 	}
 
-	void nativeUsed() {
-		this.nativeUsed = true;
+	/** Native operations are used from now on, and connect like this. */
+	void nativeUsed(Runnable connector) {
+		this.nativeConnector = connector;
 	}
 
 	private static CompletionStage<Long> end(RedisClusterAsyncCommands<byte[], byte[]> commands,

@@ -4,23 +4,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.storage.DecimalNumbers;
 import dev.sm.storage.Fence;
 import dev.sm.storage.ReservedKeys;
 import io.lettuce.core.ScriptOutputType;
 
 /**
- * A command in one atomic script: first the fence, then the effect. The highest epoch
- * seen of a scope is kept as decimal digits under a {@linkplain ReservedKeys#FENCE key of
- * its own}, without time to live, so that a server which evicts only keys that have one
- * does not forget it. Numbers in scripts are doubles, exact up to 2^53, which is as far
- * as epochs go; sums are answered as text, being longer.
+ * Lua script that checks the fence and executes a command in one atomic step. The highest
+ * epoch seen of a scope is stored as decimal digits under a
+ * {@linkplain ReservedKeys#FENCE key of its own}, without a TTL, so that a server that
+ * evicts only keys with a TTL keeps it. Numbers in scripts are doubles, which are exact
+ * up to 2^53, the limit of epochs; sums are returned as text, because they may be larger.
  */
 enum FencedScript {
 
-	/** Raises the fence only. */
+	/** Only raises the fence. */
 	RAISE(ScriptOutputType.INTEGER, "return 1"),
 
-	/** Sets keys to values; a time to live of 0 is none. */
+	/** Sets keys to values; a TTL of 0 means none. */
 	PUT(ScriptOutputType.INTEGER, """
 			for i = 2, #KEYS do
 			  if ARGV[2] == '0' then redis.call('SET', KEYS[i], ARGV[i + 1])
@@ -41,14 +42,14 @@ enum FencedScript {
 			for i = 2, #KEYS do existed = existed + redis.call('UNLINK', KEYS[i]) end
 			return existed"""),
 
-	/** Adds to a number; a time to live, for a key that it creates, of 0 is none. */
+	/** Adds to a number; a key that it creates gets the TTL, where 0 means none. */
 	INCREMENT(ScriptOutputType.VALUE, """
 			local absent = redis.call('EXISTS', KEYS[2]) == 0
 			redis.call('INCRBY', KEYS[2], ARGV[2])
 			if absent and ARGV[3] ~= '0' then redis.call('PEXPIRE', KEYS[2], ARGV[3]) end
 			return redis.call('GET', KEYS[2])"""),
 
-	/** Puts another value in the place of one, or removes it. */
+	/** Replaces or removes a value if it is unchanged. */
 	REPLACE(ScriptOutputType.INTEGER, """
 			if redis.call('GET', KEYS[2]) ~= ARGV[2] then return 0 end
 			if not ARGV[3] then redis.call('UNLINK', KEYS[2])
@@ -56,11 +57,11 @@ enum FencedScript {
 			else redis.call('SET', KEYS[2], ARGV[3], 'PX', ARGV[4]) end
 			return 1"""),
 
-	/** Sets a time to live. */
+	/** Sets a TTL. */
 	EXPIRE(ScriptOutputType.INTEGER, """
 			return redis.call('PEXPIRE', KEYS[2], ARGV[2])""");
 
-	/** What the answer to a command with an older epoch starts with. */
+	/** The start of the response to a command with an older epoch. */
 	static final String REFUSED = "SMFENCED";
 
 	private static final String FENCE = """
@@ -79,19 +80,16 @@ enum FencedScript {
 
 	/**
 	 * Runs the script.
-	 * @param link where to run it
+	 * @param link the connection
 	 * @param fence the ownership
 	 * @param keys the keys of the command
 	 * @param arguments the arguments of the command
-	 * @param <T> what it answers
-	 * @return the answer
+	 * @param <T> the type of the response
+	 * @return the response
 	 */
-	<T> CompletableFuture<T> run(Link link, Fence fence, List<byte[]> keys, List<byte[]> arguments) {
-		return this.script.run(link, prepend(fenceKey(fence), keys), prepend(ascii(fence.epoch()), arguments));
-	}
-
-	static byte[] ascii(long number) {
-		return Long.toString(number).getBytes(StandardCharsets.US_ASCII);
+	<T> CompletableFuture<T> run(NodeConnection link, Fence fence, List<byte[]> keys, List<byte[]> arguments) {
+		return this.script.run(link, prepend(fenceKey(fence), keys),
+				prepend(DecimalNumbers.encode(fence.epoch()), arguments));
 	}
 
 	private static byte[] fenceKey(Fence fence) {

@@ -12,11 +12,12 @@ import javax.net.ssl.SSLServerSocketFactory;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * A security provider that knows one TLS context, ready made. Netty builds its contexts
- * from managers or from a provider; this is how it takes one that is given whole.
+ * Security provider that returns a given TLS context. Netty creates its contexts from key
+ * managers or from a provider. This is how it can use an existing one.
  */
 @SuppressWarnings("serial")
 final class FixedContextProvider extends Provider {
@@ -33,6 +34,7 @@ final class FixedContextProvider extends Provider {
 		});
 	}
 
+	/** Adapter that presents the given context as a newly created one. */
 	private static final class FixedContext extends SSLContextSpi {
 
 		private final SSLContext context;
@@ -44,7 +46,7 @@ final class FixedContextProvider extends Provider {
 		@Override
 		protected void engineInit(KeyManager @Nullable [] keys, TrustManager @Nullable [] trust,
 				@Nullable SecureRandom random) throws KeyManagementException {
-			// the context has been initialized by whoever made it
+			// the context has already been initialized
 		}
 
 		@Override

@@ -3,25 +3,31 @@ package dev.sm.storage.redis;
 import io.lettuce.core.ScriptOutputType;
 
 /**
- * The steps of a migration as atomic scripts. The records of all pools are the fields of
- * one hash, {@code sm:node}; {@code KEYS[1]} is that hash, {@code ARGV[1]} the pool and
- * {@code ARGV[2]} the number of the migration.
+ * Lua scripts that execute each migration command in one atomic step. The records of all
+ * pools are the fields of one hash, {@code sm:node}. {@code KEYS[1]} is that hash, {@code
+ * ARGV[1]} the pool and {@code ARGV[2]} the id of the migration.
  */
 final class MigrationScripts {
 
-	/** What the answer of a node with another record starts with. */
+	/** The start of the response of a node with another record. */
 	static final String REFUSED = "SMPHASE";
 
-	/** What an answered operation starts with. */
+	/** The first element of the result of an executed operation. */
 	static final long DONE = 0;
 
-	/** What an operation starts with that the new place decides; a token follows. */
+	/**
+	 * The first element of the result of an operation that the new node must execute,
+	 * followed by a token.
+	 */
 	static final long GO = 1;
 
-	/** What an operation starts with that a fence refused. */
+	/** The first element of the result of an operation that a fence rejected. */
 	static final long FENCED = 2;
 
-	/** What an operation starts with that failed; the reason follows. */
+	/**
+	 * The first element of the result of an operation that failed, followed by the
+	 * reason.
+	 */
 	static final long ERROR = 3;
 
 	private static final String RECORD = """
@@ -41,7 +47,10 @@ final class MigrationScripts {
 	private static final String SETTLING = RECORD + "if m ~= ARGV[2] or (stage == 'SETTLE') ~= (ARGV[3] == '1') "
 			+ REFUSE;
 
-	/** The expiry as a time; servers before 7 tell only what is left, two calls apart. */
+	/**
+	 * The expiry as a time; servers before version 7 return only the remaining TTL, in a
+	 * separate call.
+	 */
 	private static final String EXPIRY = """
 			local exact = true
 			local function expiry(key)
@@ -55,7 +64,7 @@ final class MigrationScripts {
 			end
 			""";
 
-	/** Raises the record, compared as number and stage; answers what then is there. */
+	/** Raises the record, compared by id and stage, and returns the current one. */
 	static final Script RAISE = new Script(ScriptOutputType.VALUE, RECORD + """
 			local order = {PREP = 0, SETTLE = 1, RUN = 2, CLOSED = 3}
 			local wanted = tonumber(ARGV[2])
@@ -66,9 +75,9 @@ final class MigrationScripts {
 			return record""");
 
 	/**
-	 * Executes operations at a place, {@code ARGV[3]}: S or T. Each has three keys (its
-	 * own, the mark or the staged copy, the fence) and five arguments (verb, token,
-	 * value, time to live, epoch).
+	 * Executes operations on the old node ({@code ARGV[3]} is S) or on the new one (T).
+	 * Each has three keys (its own, the mark or the staged copy, the fence) and five
+	 * arguments (operation, token, value, TTL, epoch).
 	 */
 	static final Script STEP = new Script(ScriptOutputType.MULTI, UNSETTLED + """
 			local function perform(verb, key, value, ttl)
@@ -132,7 +141,9 @@ final class MigrationScripts {
 			end
 			return answers""");
 
-	/** Tells type, value, expiry and time left of keys, or the token of their mark. */
+	/**
+	 * Returns type, value, expiry and remaining TTL of keys, or the token of their mark.
+	 */
 	static final Script PEEK = new Script(ScriptOutputType.MULTI, RUNNING + EXPIRY + """
 			local answers = {}
 			for i = 1, (#KEYS - 1) / 2 do
@@ -146,7 +157,7 @@ final class MigrationScripts {
 			end
 			return answers""");
 
-	/** Stages copies; each has three arguments: kind, value, time to live. */
+	/** Stages copies; each has three arguments: kind, value, TTL. */
 	static final Script STAGE = new Script(ScriptOutputType.INTEGER, UNSETTLED + """
 			for i = 2, #KEYS do
 			  local kind, value, ttl = unpack(ARGV, 3 * i - 3, 3 * i - 1)
@@ -177,7 +188,7 @@ final class MigrationScripts {
 			end
 			return answers""");
 
-	/** Puts staged copies in force: pairs of staged copy and key. */
+	/** Makes staged copies live: pairs of staged copy and key. */
 	static final Script PROMOTE = new Script(ScriptOutputType.INTEGER, SETTLING + """
 			for i = 2, #KEYS, 2 do
 			  if redis.call('EXISTS', KEYS[i]) == 1 then redis.call('RENAME', KEYS[i], KEYS[i + 1]) end
@@ -197,7 +208,7 @@ final class MigrationScripts {
 					for i = 2, #KEYS do redis.call('UNLINK', KEYS[i]) end
 					return 1""");
 
-	/** Raises fences; those that are higher are passed over. */
+	/** Raises fences, except those that are higher. */
 	static final Script FENCES = new Script(ScriptOutputType.INTEGER, """
 			for i = 1, #KEYS do
 			  local seen = redis.call('GET', KEYS[i])

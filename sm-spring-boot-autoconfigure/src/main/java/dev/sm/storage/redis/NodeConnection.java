@@ -7,9 +7,9 @@ import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection, which all commands to a node share.
+ * Connection that all commands to a node share.
  */
-final class Link {
+final class NodeConnection {
 
 	private final StatefulConnection<byte[], byte[]> connection;
 
@@ -20,7 +20,7 @@ final class Link {
 	private volatile boolean silent;
 
 	@SuppressWarnings("unchecked")
-	Link(StatefulConnection<?, ?> connection) {
+	NodeConnection(StatefulConnection<?, ?> connection) {
 		this.connection = (StatefulConnection<byte[], byte[]>) connection;
 		if (this.connection instanceof StatefulRedisClusterConnection<byte[], byte[]> cluster) {
 			this.commands = cluster.async();
@@ -39,26 +39,27 @@ final class Link {
 	}
 
 	/**
-	 * The connection as one to a cluster.
+	 * Returns the connection as one to a cluster.
 	 * @return the connection, or {@code null} if it is to a single server
 	 */
 	@Nullable StatefulRedisClusterConnection<byte[], byte[]> cluster() {
 		return (this.connection instanceof StatefulRedisClusterConnection<byte[], byte[]> cluster) ? cluster : null;
 	}
 
-	/** Whether it was given up because nothing came any more. */
+	/** Whether the connection was abandoned because the server no longer responded. */
 	boolean silent() {
 		return this.silent;
 	}
 
-	/** Nothing comes any more. */
+	/** Marks the connection as one whose server no longer responds. */
 	void fellSilent() {
 		this.silent = true;
 	}
 
 	/**
-	 * How many answers came, roughly: it tells whether any came since it was last asked.
-	 * @return a number that changes with every answer
+	 * Returns the approximate number of responses, which shows whether there were any
+	 * since the last check.
+	 * @return a number that changes with every response
 	 */
 	long answers() {
 		return this.answers;

@@ -1,9 +1,12 @@
 package dev.sm.storage.redis;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
+import dev.sm.concurrent.Futures;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -11,37 +14,41 @@ import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionProvider;
 
 /**
- * Spring Data's way to a server, that also gives native connections without blocking.
+ * Spring Data connection factory that also opens native connections without blocking.
  */
 final class NodeConnectionFactory extends LettuceConnectionFactory {
 
 	private final @Nullable ConnectionNames guarded;
 
+	private final Duration timeout;
+
 	private @Nullable LettuceConnectionProvider provider;
 
 	/**
 	 * Creates a factory.
-	 * @param server where the server is
-	 * @param client how to reach it
-	 * @param guarded is asked for each connection before it is used, or {@code null}
+	 * @param server the address of the server
+	 * @param client the settings of the client
+	 * @param guarded decides whether each connection may be used, or {@code null}
 	 */
 	NodeConnectionFactory(RedisConfiguration server, LettuceClientConfiguration client,
 			@Nullable ConnectionNames guarded) {
 		super(server, client);
 		this.guarded = guarded;
+		this.timeout = client.getCommandTimeout();
 	}
 
 	@Override
 	protected LettuceConnectionProvider doCreateConnectionProvider(AbstractRedisClient client, RedisCodec<?, ?> codec) {
 		LettuceConnectionProvider created = super.doCreateConnectionProvider(client, codec);
 		if (this.guarded != null) {
-			created = new GuardedProvider(created, this.guarded);
+			created = new GuardedProvider(created, this.guarded, this.timeout);
 		}
 		if (codec instanceof ByteArrayCodec) {
 			this.provider = created;
@@ -53,8 +60,10 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 	 * Opens a connection; the factory must have been started.
 	 * @return the connection
 	 */
-	CompletionStage<Link> connect() {
-		return Objects.requireNonNull(this.provider).getConnectionAsync(connectionType()).thenApply(Link::new);
+	CompletionStage<NodeConnection> connect() {
+		return Objects.requireNonNull(this.provider)
+			.getConnectionAsync(connectionType())
+			.thenApply(NodeConnection::new);
 	}
 
 	@SuppressWarnings("unchecked")
@@ -63,9 +72,12 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 		return (Class<StatefulConnection<?, ?>>) type;
 	}
 
-	/** Lets nobody have a connection that the guard has not admitted. */
-	private record GuardedProvider(LettuceConnectionProvider provider,
-			ConnectionNames names) implements LettuceConnectionProvider {
+	/**
+	 * Provider that only returns connections that the guard has admitted in time. While a
+	 * pool is closed, the guard may never answer, and Spring Data waits without a limit.
+	 */
+	private record GuardedProvider(LettuceConnectionProvider provider, ConnectionNames names,
+			Duration timeout) implements LettuceConnectionProvider {
 
 		@Override
 		public <T extends StatefulConnection<?, ?>> CompletionStage<T> getConnectionAsync(Class<T> type) {
@@ -73,14 +85,16 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 		}
 
 		private <T extends StatefulConnection<?, ?>> CompletionStage<T> admit(T connection) {
-			return this.names.admitNative(new Link(connection).commands())
+			return this.names.admitNative(new NodeConnection(connection).commands())
+				.toCompletableFuture()
+				.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
 				.handle((admitted, error) -> error)
 				.thenCompose((error) -> {
 					if (error == null) {
 						return CompletableFuture.completedFuture(connection);
 					}
 					connection.closeAsync();
-					return CompletableFuture.failedFuture(RedisErrors.unwrap(error));
+					return CompletableFuture.failedFuture(Futures.unwrap(error));
 				});
 		}
 

@@ -1,20 +1,20 @@
 package dev.sm.storage.redis;
 
 /**
- * What a node's settings are called where they are configured, quoted, for messages.
+ * Names of the properties that configure a node, quoted for messages.
  *
- * @param address host and port
- * @param username the user
- * @param password the password
- * @param database the number of the database
- * @param bundle certificates
- * @param encrypted what must be for TLS
- * @param plain what must be for none
+ * @param address the name of the property with host and port
+ * @param username the name of the property with the user name
+ * @param password the name of the property with the password
+ * @param database the name of the property with the number of the database
+ * @param bundle the name of the property with the SSL bundle
+ * @param encrypted the change that enables TLS
+ * @param plain the change that disables TLS
  */
 record PropertyNames(String address, String username, String password, String database, String bundle, String encrypted,
 		String plain) {
 
-	/** Of a node that is configured by itself. */
+	/** Returns the names for a node with settings of its own. */
 	static PropertyNames ofNode(String id) {
 		String node = "'sm.cache.pools.*.nodes." + id + ".";
 		String url = node + "url'";
@@ -22,7 +22,7 @@ record PropertyNames(String address, String username, String password, String da
 				node + "ssl.bundle'", url + " must begin with rediss://", url + " must begin with redis://");
 	}
 
-	/** Of the Redis that is configured for Spring Boot. */
+	/** Returns the names for the Redis server that Spring Boot is configured with. */
 	static PropertyNames ofSpring() {
 		String redis = "'spring.data.redis.";
 		String tls = redis + "ssl.enabled' must be ";

@@ -15,15 +15,15 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command and its answer in one, for what is sent most: one object where Lettuce's way
- * takes a command, a stage for what it promises, and a timer. Its time limit is kept by
- * {@link OverdueDriver}. For connections to single servers, since a cluster's wraps what
- * it sends.
+ * Lettuce command that is also the future of its response, used for the most frequent
+ * commands. One object replaces a command, a stage and a timer.
+ * {@link CommandTimeoutDriver} implements the timeout. It only works with connections to
+ * single servers, because a cluster's connection wraps its commands.
  *
- * @param <T> what Redis answers
- * @param <R> what the command answers
+ * @param <T> the type of the response from Redis
+ * @param <R> the type of the command's result
  */
-final class Call<T extends @Nullable Object, R> extends CompletableFuture<R>
+final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture<R>
 		implements RedisCommand<byte[], byte[], T> {
 
 	private final Command<byte[], byte[], T> command;
@@ -32,16 +32,20 @@ final class Call<T extends @Nullable Object, R> extends CompletableFuture<R>
 
 	private final RedisConnectionDriver driver;
 
-	private final Link link;
+	private final NodeConnection link;
 
 	private final long answersBefore;
 
-	/** When it was sent, and which one was before it; {@link OverdueDriver} has both. */
+	/**
+	 * When the command was sent, and the previous one; {@link CommandTimeoutDriver} owns
+	 * both.
+	 */
 	long sentAt;
 
-	@Nullable Call<?, ?> previous;
+	@Nullable ReadCommand<?, ?> previous;
 
-	Call(RedisConnectionDriver driver, Link link, Command<byte[], byte[], T> command, Function<T, R> mapper) {
+	ReadCommand(RedisConnectionDriver driver, NodeConnection link, Command<byte[], byte[], T> command,
+			Function<T, R> mapper) {
 		this.driver = driver;
 		this.link = link;
 		this.command = command;
@@ -49,7 +53,7 @@ final class Call<T extends @Nullable Object, R> extends CompletableFuture<R>
 		this.answersBefore = link.answers();
 	}
 
-	/** The answer is read. */
+	/** Called when the response is complete. */
 	@Override
 	public void complete() {
 		if (isDone()) {
@@ -69,20 +73,20 @@ final class Call<T extends @Nullable Object, R> extends CompletableFuture<R>
 		}
 	}
 
-	/** There is no answer, or one that the command failed. */
+	/** Called when there is no response, or an error. */
 	@Override
 	public boolean completeExceptionally(Throwable error) {
 		if (isDone()) {
 			return false;
 		}
-		// what a silent connection takes with it was not answered in time either
+		// commands that are lost with a silent connection have timed out too
 		Throwable cause = (this.link.silent() && !(error instanceof RedisCommandExecutionException))
-				? new TimeoutException("nothing came any more") : error;
+				? new TimeoutException("the connection was silent") : error;
 		this.driver.failed(this.link, this.answersBefore, cause);
 		return super.completeExceptionally(RedisErrors.translate(this.driver.node(), cause));
 	}
 
-	/** The connection is closed. */
+	/** Called when the connection is closed. */
 	@Override
 	public void cancel() {
 		String reason = this.command.getOutput().getError();

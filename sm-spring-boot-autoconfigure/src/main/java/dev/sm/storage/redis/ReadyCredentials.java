@@ -3,19 +3,21 @@ package dev.sm.storage.redis;
 import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.StaticCredentialsProvider;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisPassword;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
 
 /**
- * Configured credentials as what is known at once. Lettuce waits for any others on a
- * thread beside the connection's, where it may see the end of a connection before the
- * answer that tells why: {@code Connection closed prematurely} for a wrong password.
+ * Provider of the configured credentials that returns them immediately. Lettuce waits for
+ * all other credentials on another thread. Then a closed connection may be noticed before
+ * the response with the reason: {@code Connection closed prematurely} for a wrong
+ * password.
  */
 enum ReadyCredentials implements RedisCredentialsProviderFactory {
 
-	/** There is no other. */
+	/** The only instance. */
 	INSTANCE;
 
 	@Override
@@ -29,8 +31,8 @@ enum ReadyCredentials implements RedisCredentialsProviderFactory {
 		return of(server.getSentinelUsername(), server.getSentinelPassword());
 	}
 
-	/** A user without a password has an empty one. */
-	private static RedisCredentialsProvider of(@Nullable String username, RedisPassword password) {
+	/** A user without a password has an empty password. */
+	static StaticCredentialsProvider of(@Nullable String username, RedisPassword password) {
 		boolean named = username != null && !username.isBlank();
 		return new StaticCredentialsProvider(named ? username : null,
 				password.isPresent() ? password.get() : named ? new char[0] : null);

@@ -13,8 +13,8 @@ import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.protocol.RedisCommand;
 
 /**
- * What a node asks of Lettuce, whatever else is configured: no command outlives the
- * node's time limit, waits for a connection that is lost, or is sent twice.
+ * Lettuce options that a node requires: no command outlives the node's timeout, waits for
+ * a lost connection, or is sent twice.
  */
 final class RedisClientSettings {
 
@@ -24,9 +24,9 @@ final class RedisClientSettings {
 	}
 
 	/**
-	 * Options of a single connection, which dies with its socket.
-	 * @param base options to start from
-	 * @param timeout the node's time limit
+	 * Returns the options of a single connection, which ends with its socket.
+	 * @param base the options to start from
+	 * @param timeout the node's timeout
 	 * @return the options
 	 */
 	static ClientOptions mortal(ClientOptions base, Duration timeout) {
@@ -34,9 +34,9 @@ final class RedisClientSettings {
 	}
 
 	/**
-	 * Options of connections that Lettuce opens again by itself.
-	 * @param base options to start from
-	 * @param timeout the node's time limit
+	 * Returns the options of connections that Lettuce reopens.
+	 * @param base the options to start from
+	 * @param timeout the node's timeout
 	 * @return the options
 	 */
 	static ClientOptions reconnecting(ClientOptions base, Duration timeout) {
@@ -62,7 +62,10 @@ final class RedisClientSettings {
 			.timeoutOptions(TimeoutOptions.builder().timeoutCommands().timeoutSource(new Limit(timeout)).build());
 	}
 
-	/** A timer for each command but those whose time is looked after here. */
+	/**
+	 * Source of timeouts for all commands except those that {@link CommandTimeoutDriver}
+	 * handles.
+	 */
 	private static final class Limit extends TimeoutOptions.TimeoutSource {
 
 		private final long millis;
@@ -73,7 +76,7 @@ final class RedisClientSettings {
 
 		@Override
 		public long getTimeout(RedisCommand<?, ?, ?> command) {
-			return (command instanceof Call) ? 0 : this.millis;
+			return (command instanceof ReadCommand) ? 0 : this.millis;
 		}
 
 		@Override

@@ -7,14 +7,19 @@ import java.util.concurrent.CompletionStage;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.resource.ClientResources;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
 /**
- * The two clients of a node, each made when it is first needed: one for commands, one for
- * native operations, which blocks.
+ * Pair of clients of a node, both created on first use: one for commands, and a blocking
+ * one for native operations.
  */
 final class RedisClients {
+
+	private static final Logger logger = LoggerFactory.getLogger(RedisClients.class);
 
 	private final RedisServerSettings settings;
 
@@ -38,7 +43,7 @@ final class RedisClients {
 		this.timeout = timeout;
 	}
 
-	CompletionStage<Link> connect() {
+	CompletionStage<NodeConnection> connect() {
 		return commands().connect();
 	}
 
@@ -55,13 +60,24 @@ final class RedisClients {
 		if (this.template == null) {
 			this.operations = operations(this.settings.options());
 			this.template = new StringRedisTemplate(this.operations);
+			connect(this.operations);
 		}
 		return this.template;
 	}
 
+	/** Connects early; an operation reports a failure. */
+	private static void connect(NodeConnectionFactory operations) {
+		try {
+			operations.getConnection().close();
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Native operations are not connected yet", ex);
+		}
+	}
+
 	/**
-	 * Where connections are guarded, one that is lost must not come back by itself: it is
-	 * looked at before each use, and another one is asked for.
+	 * A guarded connection that is lost must not be reopened automatically: it is checked
+	 * before each use, and replaced by a new one.
 	 */
 	private NodeConnectionFactory operations(ClientOptions base) {
 		if (this.settings.cluster()) {
@@ -71,7 +87,7 @@ final class RedisClients {
 			return start(RedisClientSettings.reconnecting(base, this.timeout), null);
 		}
 		NodeConnectionFactory factory = start(RedisClientSettings.mortal(base, this.timeout), this.names);
-		this.names.nativeUsed();
+		this.names.nativeUsed(() -> factory.getConnection().close());
 		return factory;
 	}
 

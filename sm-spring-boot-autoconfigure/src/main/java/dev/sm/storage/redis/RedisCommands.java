@@ -13,17 +13,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
+import dev.sm.concurrent.Futures;
+import dev.sm.storage.DecimalNumbers;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
-import dev.sm.storage.Looked;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.ScanPage;
 import dev.sm.storage.TimeToLive;
+import dev.sm.storage.ValueWithTtl;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.SetArgs;
@@ -39,11 +41,11 @@ import io.lettuce.core.protocol.CommandType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands of nodes as commands of Redis, each as one trip.
+ * Translator of node commands into Redis commands, each with a single round trip.
  */
 final class RedisCommands {
 
-	private static final byte[] NO_TTL = FencedScript.ascii(0);
+	private static final byte[] NO_TTL = DecimalNumbers.encode(0);
 
 	private final String node;
 
@@ -53,7 +55,7 @@ final class RedisCommands {
 
 	private final RedisMigration migration;
 
-	private final OverdueDriver overdue;
+	private final CommandTimeoutDriver overdue;
 
 	private final Function<Throwable, NodeException> failure = this::failure;
 
@@ -62,12 +64,12 @@ final class RedisCommands {
 		this.timeout = timeout;
 		this.driver = driver;
 		this.migration = new RedisMigration(node, names, this::guarded);
-		this.overdue = new OverdueDriver(timeout, RedisResourcesDriver.connecting());
+		this.overdue = new CommandTimeoutDriver(timeout, RedisResourcesDriver.connecting());
 	}
 
-	/** Lettuce throws what it refuses before it is sent. */
+	/** Lettuce throws an exception if it rejects a command before it is sent. */
 	@SuppressWarnings("unchecked")
-	<R> CompletionStage<R> send(Link link, NodeCommand<R> command) {
+	<R> CompletionStage<R> send(NodeConnection link, NodeCommand<R> command) {
 		Fence fence = command.fence();
 		try {
 			if (command instanceof MigrationCommand<?> step) {
@@ -80,16 +82,17 @@ final class RedisCommands {
 		}
 	}
 
-	private CompletionStage<?> migration(Link link, MigrationCommand<?> command) {
+	private CompletionStage<?> migration(NodeConnection link, MigrationCommand<?> command) {
 		if (link.cluster() != null) {
-			return CompletableFuture.failedFuture(new NodeCommandException("node '" + this.node
-					+ "' is a Redis Cluster, from and to which keys cannot move: a key and its mark must be on one"
-					+ " server. Configure its servers as nodes of the pool instead", null));
+			return CompletableFuture.failedFuture(new NodeCommandException(
+					"node '" + this.node + "' is a Redis Cluster, which does not support migrations."
+							+ " Configure its servers as nodes of the pool instead",
+					null));
 		}
 		return this.migration.send(link, command);
 	}
 
-	private <T extends @Nullable Object, R> CompletionStage<R> guarded(Link link, CompletionStage<T> answer,
+	private <T extends @Nullable Object, R> CompletionStage<R> guarded(NodeConnection link, CompletionStage<T> answer,
 			MigrationCommand.@Nullable Guard guard, Function<T, R> mapper) {
 		Reply<T, R> reply = new Reply<>(this.driver, link, mapper, (error) -> {
 			NodeException refused = (guard != null) ? RedisMigration.refusal(this.node, guard, error) : null;
@@ -102,7 +105,7 @@ final class RedisCommands {
 		return reply;
 	}
 
-	private CompletionStage<?> plain(Link link, NodeCommand<?> command) {
+	private CompletionStage<?> plain(NodeConnection link, NodeCommand<?> command) {
 		if (command instanceof NodeCommand.Get get) {
 			return get(link, get.keys());
 		}
@@ -143,11 +146,12 @@ final class RedisCommands {
 		return unknown(command);
 	}
 
-	private CompletionStage<?> fenced(Link link, NodeCommand<?> command, Fence fence) {
+	private CompletionStage<?> fenced(NodeConnection link, NodeCommand<?> command, Fence fence) {
 		if (link.cluster() != null) {
-			return CompletableFuture.failedFuture(new NodeCommandException("node '" + this.node
-					+ "' is a Redis Cluster, which cannot fence: the fence and the key must be on one server."
-					+ " Configure its servers as nodes of the pool instead", null));
+			return CompletableFuture.failedFuture(new NodeCommandException(
+					"node '" + this.node + "' is a Redis Cluster, which does not support fenced writes."
+							+ " Configure its servers as nodes of the pool instead",
+					null));
 		}
 		if (command instanceof NodeCommand.RaiseFence) {
 			return run(link, fence, FencedScript.RAISE, List.of(), List.of(), RedisCommands::one);
@@ -169,7 +173,7 @@ final class RedisCommands {
 		}
 		if (command instanceof NodeCommand.Increment increment) {
 			return this.<byte[], Long>run(link, fence, FencedScript.INCREMENT, List.of(increment.key()),
-					List.of(FencedScript.ascii(increment.delta()), millis(increment.ttl())), RedisCommands::number);
+					List.of(DecimalNumbers.encode(increment.delta()), millis(increment.ttl())), RedisCommands::number);
 		}
 		if (command instanceof NodeCommand.Replace replace) {
 			return run(link, fence, FencedScript.REPLACE, List.of(replace.key()), replacement(replace),
@@ -182,7 +186,7 @@ final class RedisCommands {
 		return unknown(command);
 	}
 
-	private CompletionStage<?> get(Link link, List<byte[]> keys) {
+	private CompletionStage<?> get(NodeConnection link, List<byte[]> keys) {
 		if (link.cluster() == null) {
 			CommandArgs<byte[], byte[]> arguments = new CommandArgs<>(ByteArrayCodec.INSTANCE).addKeys(keys);
 			return (keys.size() == 1)
@@ -208,15 +212,15 @@ final class RedisCommands {
 		return found;
 	}
 
-	private <T extends @Nullable Object, R> CompletionStage<R> call(Link link, CommandType type,
+	private <T extends @Nullable Object, R> CompletionStage<R> call(NodeConnection link, CommandType type,
 			CommandOutput<byte[], byte[], T> output, CommandArgs<byte[], byte[]> arguments, Function<T, R> mapper) {
-		Call<T, R> call = new Call<>(this.driver, link, new Command<>(type, output, arguments), mapper);
+		ReadCommand<T, R> call = new ReadCommand<>(this.driver, link, new Command<>(type, output, arguments), mapper);
 		this.overdue.add(call);
 		link.connection().dispatch(call);
 		return call;
 	}
 
-	private CompletionStage<?> put(Link link, List<KeyValue> entries, @Nullable Duration ttl) {
+	private CompletionStage<?> put(NodeConnection link, List<KeyValue> entries, @Nullable Duration ttl) {
 		if (entries.size() == 1) {
 			return link.commands().set(entries.get(0).key(), entries.get(0).value(), arguments(ttl));
 		}
@@ -229,9 +233,10 @@ final class RedisCommands {
 	}
 
 	/**
-	 * There is no command for several keys with a time to live, so they share a write.
+	 * Redis has no command for several keys with a TTL, so several commands share a
+	 * write.
 	 */
-	private static CompletionStage<?> putEach(Link link, List<KeyValue> entries, long millis) {
+	private static CompletionStage<?> putEach(NodeConnection link, List<KeyValue> entries, long millis) {
 		List<AsyncCommand<byte[], byte[], String>> commands = new ArrayList<>(entries.size());
 		for (KeyValue entry : entries) {
 			CommandArgs<byte[], byte[]> arguments = new CommandArgs<>(ByteArrayCodec.INSTANCE).addKey(entry.key())
@@ -245,11 +250,11 @@ final class RedisCommands {
 		return CompletableFuture.allOf(commands.toArray(CompletableFuture[]::new));
 	}
 
-	private CompletionStage<Long> increment(Link link, NodeCommand.Increment increment) {
+	private CompletionStage<Long> increment(NodeConnection link, NodeCommand.Increment increment) {
 		if (increment.ttl() == null) {
 			return reply(link, link.commands().incrby(increment.key(), increment.delta()), Function.identity());
 		}
-		byte[][] arguments = { FencedScript.ascii(increment.delta()), millis(increment.ttl()) };
+		byte[][] arguments = { DecimalNumbers.encode(increment.delta()), millis(increment.ttl()) };
 		return reply(link, limited(Script.INCREMENT.<byte[]>run(link, new byte[][] { increment.key() }, arguments)),
 				RedisCommands::number);
 	}
@@ -264,23 +269,22 @@ final class RedisCommands {
 				: List.of(replace.expected());
 	}
 
-	static Looked looked(List<?> answer) {
+	static ValueWithTtl looked(List<?> answer) {
 		byte[] value = (byte[]) answer.get(0);
 		long remaining = (Long) Objects.requireNonNull(answer.get(1));
-		return (value != null) ? new Looked(value, (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining))
-				: Looked.ABSENT;
+		return (value != null) ? new ValueWithTtl(value, (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining))
+				: ValueWithTtl.ABSENT;
 	}
 
-	private CompletionStage<ScanPage> scan(Link link, NodeCommand.Scan scan) {
+	private CompletionStage<ScanPage> scan(NodeConnection link, NodeCommand.Scan scan) {
 		if (!RedisScan.known(link, scan.cursor())) {
-			return CompletableFuture.failedFuture(new NodeCommandException(
-					"node '" + this.node + "': '" + scan.cursor() + "' must be a cursor that this kind of node gave",
-					null));
+			return CompletableFuture.failedFuture(new NodeCommandException("node '" + this.node + "': '" + scan.cursor()
+					+ "' must be a cursor that this type of node returned", null));
 		}
 		return reply(link, RedisScan.page(link, scan), Function.identity());
 	}
 
-	private <T, R> CompletionStage<R> run(Link link, Fence fence, FencedScript script, List<byte[]> keys,
+	private <T, R> CompletionStage<R> run(NodeConnection link, Fence fence, FencedScript script, List<byte[]> keys,
 			List<byte[]> arguments, Function<T, R> mapper) {
 		Reply<T, R> reply = new Reply<>(this.driver, link, mapper, (error) -> fencedFailure(fence, error));
 		script.<T>run(link, fence, keys, arguments)
@@ -289,7 +293,7 @@ final class RedisCommands {
 		return reply;
 	}
 
-	private <T extends @Nullable Object, R> CompletionStage<R> reply(Link link, CompletionStage<T> answer,
+	private <T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection link, CompletionStage<T> answer,
 			Function<T, R> mapper) {
 		Reply<T, R> reply = new Reply<>(this.driver, link, mapper, this.failure);
 		answer.whenComplete(reply);
@@ -301,8 +305,8 @@ final class RedisCommands {
 	}
 
 	private NodeException fencedFailure(Fence fence, Throwable error) {
-		String message = RedisErrors.unwrap(error).getMessage();
-		if (RedisErrors.unwrap(error) instanceof RedisCommandExecutionException && message != null
+		String message = Futures.unwrap(error).getMessage();
+		if (Futures.unwrap(error) instanceof RedisCommandExecutionException && message != null
 				&& message.startsWith(FencedScript.REFUSED)) {
 			return new FencedOffException(this.node, fence);
 		}
@@ -319,7 +323,7 @@ final class RedisCommands {
 	}
 
 	private static byte[] millis(@Nullable Duration ttl) {
-		return (ttl != null) ? FencedScript.ascii(TimeToLive.toMillis(ttl)) : NO_TTL;
+		return (ttl != null) ? DecimalNumbers.encode(TimeToLive.toMillis(ttl)) : NO_TTL;
 	}
 
 	private static boolean one(Long answer) {

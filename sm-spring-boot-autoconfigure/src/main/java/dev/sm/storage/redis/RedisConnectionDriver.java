@@ -9,25 +9,26 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.NodeUnavailableException;
 import io.lettuce.core.RedisChannelHandler;
-import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisConnectionStateListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one connection to a node. The first command opens it; a lost one is opened again
- * at once, and then after growing pauses of at most a second. While the first attempt is
- * under way, commands wait for it; after it has failed they fail at once. Those that
- * waited are sent in their order, and before all later ones.
+ * Driver of a node's shared connection. The first command opens it. A lost connection is
+ * reopened at once, and then with growing delays of at most a second. Commands wait while
+ * the first attempt is in progress; after it has failed, they fail immediately. Waiting
+ * commands are sent in order, and before all later ones.
  * <p>
- * Reconnecting is not left to Lettuce, because its reconnect sends what was unanswered
- * once more: a lost connection takes its commands with it, so that none is executed
- * twice. (To a Redis Cluster, which is many connections, Lettuce does reconnect, with all
- * such commands filtered out.) Nor may a command of a lost connection be executed after
- * those of the next one: see {@link Succession}.
+ * Lettuce does not reconnect, because it would send unanswered commands again. Instead, a
+ * lost connection fails its commands, so that none is executed twice. (To a Redis
+ * Cluster, which needs many connections, Lettuce does reconnect, with all such commands
+ * filtered out.) A command of a lost connection must also not be executed after those of
+ * the next one: see {@link StaleConnectionKiller}.
  */
 final class RedisConnectionDriver {
 
@@ -41,26 +42,26 @@ final class RedisConnectionDriver {
 
 	private final String node;
 
-	private final Supplier<CompletionStage<Link>> connector;
+	private final Supplier<CompletionStage<NodeConnection>> connector;
 
 	private final Executor executor;
 
 	private final ConnectionNames names;
 
-	private final Succession succession;
+	private final StaleConnectionKiller succession;
 
 	private final RedisTracking tracking;
 
 	private final ConnectionFailures reasons;
 
-	private volatile @Nullable Link link;
+	private volatile @Nullable NodeConnection link;
 
-	/** One for each command that waits, in their order; {@code null} if none may. */
-	private @Nullable List<CompletableFuture<Link>> waiting;
+	/** One future for each waiting command, in order; {@code null} if none may wait. */
+	private @Nullable List<CompletableFuture<NodeConnection>> waiting;
 
 	private @Nullable Throwable failure;
 
-	private CompletableFuture<@Nullable Link> attempt = CompletableFuture.completedFuture(null);
+	private CompletableFuture<@Nullable NodeConnection> attempt = CompletableFuture.completedFuture(null);
 
 	private int failures;
 
@@ -70,7 +71,7 @@ final class RedisConnectionDriver {
 
 	private boolean closed;
 
-	RedisConnectionDriver(String node, Supplier<CompletionStage<Link>> connector, ConnectionNames names,
+	RedisConnectionDriver(String node, Supplier<CompletionStage<NodeConnection>> connector, ConnectionNames names,
 			RedisTracking tracking, ConnectionFailures reasons, Executor executor) {
 		this.node = node;
 		this.reasons = reasons;
@@ -78,7 +79,7 @@ final class RedisConnectionDriver {
 		this.executor = executor;
 		this.names = names;
 		this.tracking = tracking;
-		this.succession = new Succession(node);
+		this.succession = new StaleConnectionKiller(node);
 	}
 
 	String node() {
@@ -86,18 +87,18 @@ final class RedisConnectionDriver {
 	}
 
 	/**
-	 * The connection, if it stands.
+	 * Returns the connection, if it is open.
 	 * @return the connection or {@code null}
 	 */
-	@Nullable Link link() {
+	@Nullable NodeConnection link() {
 		return this.link;
 	}
 
 	/**
-	 * The connection, once the attempt that is under way has succeeded.
+	 * Returns the connection, once the attempt in progress has succeeded.
 	 * @return the connection, or a failure if the last attempt failed
 	 */
-	synchronized CompletionStage<Link> connected() {
+	synchronized CompletionStage<NodeConnection> connected() {
 		if (this.closed) {
 			return CompletableFuture.failedFuture(closedException());
 		}
@@ -111,21 +112,22 @@ final class RedisConnectionDriver {
 			this.waiting = new ArrayList<>();
 			this.executor.execute(this::attempt);
 		}
-		CompletableFuture<Link> waiter = new CompletableFuture<>();
+		CompletableFuture<NodeConnection> waiter = new CompletableFuture<>();
 		this.waiting.add(waiter);
 		return waiter;
 	}
 
 	/**
-	 * Tells of a command that got no result. A connection on which nothing came since the
-	 * command was sent, though its time is over, is given up: it may be half open. So is,
-	 * once in a while, one to a server that has become a replica.
-	 * @param link the connection it was sent on
-	 * @param answersBefore the connection's answers when it was sent
-	 * @param error what became of it
+	 * Reports a command without a result. If nothing arrived on the connection since the
+	 * command was sent and the command has timed out, the connection may be half open and
+	 * is abandoned. So is, at intervals, a connection to a server that has become a
+	 * replica.
+	 * @param link the connection that the command was sent on
+	 * @param answersBefore the number of the connection's responses when it was sent
+	 * @param error the reason for the failure
 	 */
-	void failed(Link link, long answersBefore, Throwable error) {
-		if (RedisErrors.unwrap(error) instanceof RedisCommandExecutionException) {
+	void failed(NodeConnection link, long answersBefore, Throwable error) {
+		if (Futures.unwrap(error) instanceof RedisCommandExecutionException) {
 			link.answered();
 		}
 		boolean silent = RedisErrors.timedOut(error) && link.answers() == answersBefore;
@@ -137,7 +139,9 @@ final class RedisConnectionDriver {
 		}
 	}
 
-	/** A server that stays a replica must not cost a connection for every write. */
+	/**
+	 * A server that remains a replica must not cost a new connection for every write.
+	 */
 	private synchronized boolean mayMove() {
 		long now = System.nanoTime();
 		boolean may = this.moved == 0 || now - this.moved > TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MILLIS);
@@ -146,12 +150,12 @@ final class RedisConnectionDriver {
 	}
 
 	/**
-	 * Gives up the connection, which is closed with its client. An attempt that is under
-	 * way is waited for a little, so that the client is not closed in the middle of it.
+	 * Abandons the connection, which its client closes. Waits briefly for an attempt in
+	 * progress, so that the client is not closed in the middle of it.
 	 */
 	void close() {
-		List<CompletableFuture<Link>> abandoned;
-		CompletableFuture<@Nullable Link> underWay;
+		List<CompletableFuture<NodeConnection>> abandoned;
+		CompletableFuture<@Nullable NodeConnection> underWay;
 		synchronized (this) {
 			this.closed = true;
 			this.link = null;
@@ -167,7 +171,7 @@ final class RedisConnectionDriver {
 	}
 
 	private void attempt() {
-		CompletableFuture<@Nullable Link> attempt = new CompletableFuture<>();
+		CompletableFuture<@Nullable NodeConnection> attempt = new CompletableFuture<>();
 		synchronized (this) {
 			if (this.closed) {
 				return;
@@ -202,8 +206,8 @@ final class RedisConnectionDriver {
 	}
 
 	/**
-	 * A server that refuses says why and ends the connection, and the end may be seen
-	 * first. Those that wait are told what it says when it is asked once more.
+	 * A server that rejects a connection sends the reason and closes it, but the close
+	 * may be noticed first. One more attempt gives waiting callers the reason.
 	 */
 	private boolean asksAgain(Throwable error) {
 		synchronized (this) {
@@ -217,10 +221,13 @@ final class RedisConnectionDriver {
 		return true;
 	}
 
-	/** Sending what waited must not keep a thread of the client from its answers. */
-	private void up(Link connected) {
+	/**
+	 * Sending the waiting commands must not keep a thread of the client from reading
+	 * responses.
+	 */
+	private void up(NodeConnection connected) {
 		this.executor.execute(() -> {
-			List<CompletableFuture<Link>> waiters = handOut(connected);
+			List<CompletableFuture<NodeConnection>> waiters = handOut(connected);
 			while (!waiters.isEmpty()) {
 				waiters.forEach((waiter) -> waiter.complete(connected));
 				waiters = handOut(connected);
@@ -229,17 +236,17 @@ final class RedisConnectionDriver {
 	}
 
 	/**
-	 * Hands the connection out, unless commands wait for it, which come first.
+	 * Publishes the connection, unless commands wait for it, which come first.
 	 * @return those commands
 	 */
-	private List<CompletableFuture<Link>> handOut(Link connected) {
+	private List<CompletableFuture<NodeConnection>> handOut(NodeConnection connected) {
 		synchronized (this) {
 			if (this.closed) {
 				connected.connection().closeAsync();
 				return List.of();
 			}
 			if (this.waiting != null && !this.waiting.isEmpty()) {
-				List<CompletableFuture<Link>> first = this.waiting;
+				List<CompletableFuture<NodeConnection>> first = this.waiting;
 				this.waiting = new ArrayList<>();
 				return first;
 			}
@@ -257,13 +264,13 @@ final class RedisConnectionDriver {
 		return List.of();
 	}
 
-	private List<CompletableFuture<Link>> takeWaiting() {
-		List<CompletableFuture<Link>> taken = this.waiting;
+	private List<CompletableFuture<NodeConnection>> takeWaiting() {
+		List<CompletableFuture<NodeConnection>> taken = this.waiting;
 		this.waiting = null;
 		return (taken != null) ? taken : List.of();
 	}
 
-	private void watch(Link connected) {
+	private void watch(NodeConnection connected) {
 		connected.connection().addListener(new RedisConnectionStateListener() {
 
 			@Override
@@ -277,8 +284,8 @@ final class RedisConnectionDriver {
 		}
 	}
 
-	/** Commands on the connection fail with it; what comes next waits for a new one. */
-	private void lost(Link connected, Throwable error) {
+	/** Fails the connection's commands; later ones wait for a new connection. */
+	private void lost(NodeConnection connected, Throwable error) {
 		synchronized (this) {
 			if (this.link != connected) {
 				return;
@@ -300,14 +307,14 @@ final class RedisConnectionDriver {
 	}
 
 	private void down(Throwable error) {
-		List<CompletableFuture<Link>> waiters;
+		List<CompletableFuture<NodeConnection>> waiters;
 		long pause;
 		synchronized (this) {
 			if (this.closed) {
 				return;
 			}
 			if (this.failure == null) {
-				logger.warn("{}; trying again until it can", this.reasons.notConnected(error).getMessage());
+				logger.warn("{}. Retrying", this.reasons.notConnected(error).getMessage());
 			}
 			this.failure = error;
 			pause = pause(this.failures++);
@@ -317,7 +324,10 @@ final class RedisConnectionDriver {
 		CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, this.executor).execute(this::attempt);
 	}
 
-	/** Doubles, and spreads the instances that lost a node in the same moment. */
+	/**
+	 * Doubles the delay, with a random part that spreads instances that lost a node at
+	 * the same moment.
+	 */
 	private static long pause(int failures) {
 		long pause = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(failures, 10));
 		return pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);

@@ -1,9 +1,9 @@
 package dev.sm.storage.redis;
 
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeFullException;
@@ -12,26 +12,29 @@ import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisCommandTimeoutException;
 
 /**
- * What the errors of Redis and of its client mean to a node. Redis names no credentials
- * in its own messages; the client's are kept as causes only.
+ * Translator of errors from Redis and its client into the exceptions of nodes. Messages
+ * from Redis contain no credentials; those of the client are only used as causes.
  */
 final class RedisErrors {
 
-	/** Passing states of a server: the command was not executed, and may be later. */
+	/**
+	 * Temporary states of a server: the command was not executed, and a retry may
+	 * succeed.
+	 */
 	private static final Pattern NOT_NOW = Pattern
 		.compile("(^|-)(LOADING|READONLY|MASTERDOWN|BUSY|CLUSTERDOWN|TRYAGAIN|UNKILLABLE)( |$)");
 
-	/** No memory, disk or copies: nothing is written, and all else goes on. */
+	/** Lack of memory, disk or replicas: writes fail, and reads still work. */
 	private static final Pattern FULL = Pattern.compile("(^|-)(OOM|MISCONF|NOREPLICAS) ");
 
-	/** What only a client of the whole cluster could follow. */
+	/** Redirects that only a client of the whole cluster could follow. */
 	private static final Pattern ELSEWHERE = Pattern.compile("^(MOVED|ASK) ");
 
 	private RedisErrors() {
 	}
 
 	static NodeException translate(String node, Throwable error) {
-		Throwable cause = unwrap(error);
+		Throwable cause = Futures.unwrap(error);
 		if (cause instanceof NodeException known) {
 			return known;
 		}
@@ -39,41 +42,35 @@ final class RedisErrors {
 			return refused(node, refused);
 		}
 		if (timedOut(cause)) {
-			return new NodeUnavailableException("node '" + node + "' did not answer in time", cause);
+			return new NodeUnavailableException("node '" + node + "' did not respond in time", cause);
 		}
-		return new NodeUnavailableException("node '" + node + "' did not answer: " + cause.getMessage(), cause);
+		return new NodeUnavailableException("node '" + node + "' did not respond: " + cause.getMessage(), cause);
 	}
 
 	static NodeException unexpected(String node, RuntimeException error) {
-		return new NodeCommandException("node '" + node + "' answered something that the command has no place for",
-				error);
+		return new NodeCommandException("node '" + node + "' returned an unexpected response", error);
 	}
 
 	static boolean timedOut(Throwable error) {
-		Throwable cause = unwrap(error);
+		Throwable cause = Futures.unwrap(error);
 		return cause instanceof RedisCommandTimeoutException || cause instanceof TimeoutException;
 	}
 
-	/** Whether the server is one that only a new connection can get away from. */
+	/** Whether only a new connection can reach a suitable server. */
 	static boolean movedAway(Throwable error) {
-		String message = unwrap(error).getMessage();
-		return unwrap(error) instanceof RedisCommandExecutionException && message != null
+		String message = Futures.unwrap(error).getMessage();
+		return Futures.unwrap(error) instanceof RedisCommandExecutionException && message != null
 				&& message.contains("READONLY ");
 	}
 
-	/** Whether the server refused for now only. */
+	/** Whether the server rejects commands only temporarily. */
 	static boolean passing(RedisCommandExecutionException refusal) {
 		String message = refusal.getMessage();
 		return message != null && NOT_NOW.matcher(message).find();
 	}
 
-	static Throwable unwrap(Throwable error) {
-		Throwable cause = error.getCause();
-		return (error instanceof CompletionException && cause != null) ? cause : error;
-	}
-
 	private static NodeException refused(String node, RedisCommandExecutionException error) {
-		String answer = "node '" + node + "' answered: " + error.getMessage();
+		String answer = "node '" + node + "' returned: " + error.getMessage();
 		String message = String.valueOf(error.getMessage());
 		if (passing(error)) {
 			return new NodeUnavailableException(answer, error);
@@ -83,8 +80,8 @@ final class RedisErrors {
 		}
 		if (ELSEWHERE.matcher(message).find()) {
 			return new NodeCommandException("node '" + node + "' is one server of a Redis Cluster, and the key is on"
-					+ " another one (" + message + "): give the pool servers that are no cluster, or use the whole"
-					+ " cluster by 'spring.data.redis.cluster.nodes' and no pool of your own", error);
+					+ " another one (" + message + "): configure servers without cluster mode, or remove the pool and"
+					+ " set 'spring.data.redis.cluster.nodes'", error);
 		}
 		return new NodeCommandException(answer, error);
 	}

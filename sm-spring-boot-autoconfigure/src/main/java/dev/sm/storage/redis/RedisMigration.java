@@ -9,20 +9,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
+import dev.sm.concurrent.Futures;
+import dev.sm.storage.DecimalNumbers;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyCopy.Kind;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.MigrationCommand.Guard;
 import dev.sm.storage.NodeRecord;
-import dev.sm.storage.Peeked;
 import dev.sm.storage.PhaseMismatchException;
 import dev.sm.storage.ReservedKeys;
+import dev.sm.storage.SourceKeyState;
 import io.lettuce.core.RedisCommandExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a migration as calls of {@link MigrationScripts}.
+ * Translator of migration commands into calls of {@link MigrationScripts}.
  */
 final class RedisMigration {
 
@@ -44,7 +46,7 @@ final class RedisMigration {
 		this.sender = sender;
 	}
 
-	CompletionStage<?> send(Link link, MigrationCommand<?> command) {
+	CompletionStage<?> send(NodeConnection link, MigrationCommand<?> command) {
 		if (command instanceof MigrationCommand.ReadRecord read) {
 			return this.sender.reply(link, link.commands().hget(NODE, StepCodec.bytes(read.pool())), null,
 					RedisMigration::record);
@@ -83,7 +85,7 @@ final class RedisMigration {
 		return move(link, command);
 	}
 
-	private CompletionStage<?> move(Link link, MigrationCommand<?> command) {
+	private CompletionStage<?> move(NodeConnection link, MigrationCommand<?> command) {
 		List<byte[]> keys = new ArrayList<>();
 		List<byte[]> arguments = new ArrayList<>();
 		if (command instanceof MigrationCommand.Peek peek) {
@@ -100,7 +102,7 @@ final class RedisMigration {
 				keys.add(StepCodec.bytes(ReservedKeys.STAGE + staging.token()));
 				arguments.add(kind(copy));
 				arguments.add(copy.bytes());
-				arguments.add(FencedScript.ascii((copy.remaining() == KeyCopy.NEVER) ? 0 : copy.remaining()));
+				arguments.add(DecimalNumbers.encode((copy.remaining() == KeyCopy.NEVER) ? 0 : copy.remaining()));
 			});
 			return run(link, MigrationScripts.STAGE, stage.guard(), keys, arguments, (done) -> true);
 		}
@@ -110,7 +112,7 @@ final class RedisMigration {
 				keys.add(StepCodec.moved(marking.key()));
 				arguments.add(kind(marking.seen()));
 				arguments.add(marking.seen().bytes());
-				arguments.add(FencedScript.ascii(marking.seen().expiresAt()));
+				arguments.add(DecimalNumbers.encode(marking.seen().expiresAt()));
 				arguments.add(StepCodec.bytes(marking.token()));
 			});
 			return this.<List<Object>, Object>run(link, MigrationScripts.MARK, mark.guard(), keys, arguments,
@@ -141,7 +143,7 @@ final class RedisMigration {
 		return run(link, MigrationScripts.DISCARD, discard.guard(), keys, arguments, (done) -> true);
 	}
 
-	private CompletionStage<?> raiseFences(Link link, MigrationCommand.RaiseFences raise) {
+	private CompletionStage<?> raiseFences(NodeConnection link, MigrationCommand.RaiseFences raise) {
 		if (raise.fences().isEmpty()) {
 			return CompletableFuture.completedFuture(true);
 		}
@@ -151,28 +153,31 @@ final class RedisMigration {
 			.toArray(byte[][]::new);
 		byte[][] epochs = raise.fences()
 			.stream()
-			.map((fence) -> FencedScript.ascii(fence.epoch()))
+			.map((fence) -> DecimalNumbers.encode(fence.epoch()))
 			.toArray(byte[][]::new);
 		return this.sender.reply(link, MigrationScripts.FENCES.run(link, keys, epochs), null, (done) -> true);
 	}
 
-	private <T, R> CompletionStage<R> run(Link link, Script script, Guard guard, List<byte[]> keys,
+	private <T, R> CompletionStage<R> run(NodeConnection link, Script script, Guard guard, List<byte[]> keys,
 			List<byte[]> arguments, Function<T, R> mapper) {
 		List<byte[]> allKeys = new ArrayList<>(keys.size() + 1);
 		allKeys.add(NODE);
 		allKeys.addAll(keys);
 		List<byte[]> all = new ArrayList<>(arguments.size() + 2);
 		all.add(StepCodec.bytes(guard.pool()));
-		all.add(FencedScript.ascii(guard.m()));
+		all.add(DecimalNumbers.encode(guard.m()));
 		all.addAll(arguments);
 		return this.sender.reply(link, script.<T>run(link, allKeys.toArray(byte[][]::new), all.toArray(byte[][]::new)),
 				guard, mapper);
 	}
 
-	/** What a refusal by the record becomes, or {@code null} if it is another error. */
+	/**
+	 * Returns the exception for a rejection because of the record, or {@code null} for
+	 * other errors.
+	 */
 	static @Nullable PhaseMismatchException refusal(String node, Guard guard, Throwable error) {
-		String message = RedisErrors.unwrap(error).getMessage();
-		boolean refused = RedisErrors.unwrap(error) instanceof RedisCommandExecutionException && message != null
+		String message = Futures.unwrap(error).getMessage();
+		boolean refused = Futures.unwrap(error) instanceof RedisCommandExecutionException && message != null
 				&& message.startsWith(MigrationScripts.REFUSED);
 		return refused ? new PhaseMismatchException(node, guard,
 				Objects.requireNonNull(message).substring(MigrationScripts.REFUSED.length()).trim()) : null;
@@ -182,14 +187,14 @@ final class RedisMigration {
 		return Optional.ofNullable(text).map((bytes) -> NodeRecord.parse(new String(bytes, StandardCharsets.UTF_8)));
 	}
 
-	private static Peeked peeked(List<?> answer) {
+	private static SourceKeyState peeked(List<?> answer) {
 		if (answer.size() < 4) {
 			boolean marked = !answer.isEmpty() && answer.get(0) instanceof byte[];
-			return marked ? new Peeked(null, StepCodec.text((byte[]) answer.get(0))) : Peeked.ABSENT;
+			return marked ? new SourceKeyState(null, StepCodec.text((byte[]) answer.get(0))) : SourceKeyState.ABSENT;
 		}
 		boolean string = "string".equals(StepCodec.text((byte[]) answer.get(0)));
 		long remaining = (Long) answer.get(3);
-		return new Peeked(new KeyCopy(string ? Kind.STRING : Kind.REDIS_DUMP, (byte[]) answer.get(1),
+		return new SourceKeyState(new KeyCopy(string ? Kind.STRING : Kind.REDIS_DUMP, (byte[]) answer.get(1),
 				(Long) answer.get(2), (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining)), null);
 	}
 
@@ -198,13 +203,15 @@ final class RedisMigration {
 	}
 
 	private static byte[] flag(boolean flag) {
-		return FencedScript.ascii(flag ? 1 : 0);
+		return DecimalNumbers.encode(flag ? 1 : 0);
 	}
 
-	/** Turns what Lettuce tells into what the command promises. */
+	/**
+	 * Function that sends a script and converts Lettuce's result to that of the command.
+	 */
 	interface Sender {
 
-		<T extends @Nullable Object, R> CompletionStage<R> reply(Link link, CompletionStage<T> answer,
+		<T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection link, CompletionStage<T> answer,
 				@Nullable Guard guard, Function<T, R> mapper);
 
 	}

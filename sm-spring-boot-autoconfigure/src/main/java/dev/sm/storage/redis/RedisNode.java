@@ -9,18 +9,21 @@ import java.util.concurrent.TimeoutException;
 import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.KeyTracking;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeConfig;
 import dev.sm.storage.TrackingStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that is a Redis server, or what stands for one. All commands share one
- * connection, on which Lettuce pipelines them.
+ * Client of a Redis node: a single server, a primary behind sentinels, or a cluster. All
+ * commands share one connection, on which Lettuce pipelines them.
  */
 final class RedisNode implements TrackingStorage {
 
 	private final String id;
 
 	private final Duration timeout;
+
+	private final RedisServerSettings settings;
 
 	private final RedisClients clients;
 
@@ -35,6 +38,7 @@ final class RedisNode implements TrackingStorage {
 	RedisNode(String id, RedisServerSettings settings, Duration timeout, @Nullable ConnectionGuard guard) {
 		this.id = id;
 		this.timeout = timeout;
+		this.settings = settings;
 		this.reasons = new ConnectionFailures(id, settings.names(), settings.tls());
 		ConnectionNames names = new ConnectionNames(id, guard);
 		this.tracking = new RedisTracking(id);
@@ -46,15 +50,18 @@ final class RedisNode implements TrackingStorage {
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
-		Link link = this.driver.link();
+		NodeConnection link = this.driver.link();
 		return (link != null) ? this.commands.send(link, command) : whenConnected(command);
 	}
 
-	/** A command whose time is over before the connection stands is not sent any more. */
+	/**
+	 * A command that times out before the connection is open is not sent. It does so
+	 * before the caller stops waiting, so that the caller learns the reason.
+	 */
 	private <R> CompletionStage<R> whenConnected(NodeCommand<R> command) {
 		CompletableFuture<R> pending = new CompletableFuture<>();
 		CompletableFuture<R> answer = new CompletableFuture<>();
-		pending.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
+		pending.orTimeout(this.timeout.toMillis() * 9 / 10, TimeUnit.MILLISECONDS)
 			.whenComplete((value, error) -> settle(answer, value,
 					(error instanceof TimeoutException) ? this.reasons.late(error) : error));
 		this.driver.connected().whenComplete((link, error) -> {
@@ -75,6 +82,11 @@ final class RedisNode implements TrackingStorage {
 		else {
 			future.complete(value);
 		}
+	}
+
+	@Override
+	public boolean changeCredentials(NodeConfig config) {
+		return this.settings.changeCredentials(config);
 	}
 
 	@Override

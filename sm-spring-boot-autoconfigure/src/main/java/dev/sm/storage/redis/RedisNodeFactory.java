@@ -7,55 +7,54 @@ import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
+
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * Makes nodes that are Redis servers:
- * {@code redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE]}, and {@code rediss://} with
- * TLS. Making one neither connects nor loads the client.
+ * Factory of Redis nodes: {@code redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE]}, and
+ * {@code rediss://} with TLS, or
+ * {@code redis-sentinel://[[USER]:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/DATABASE]#PRIMARY}
+ * for a primary that Sentinel monitors. Creating a node neither connects nor loads the
+ * client.
  * <p>
- * Spring Data Redis configures the client, native Lettuce runs the commands. No command
- * is sent twice; commands on a lost connection fail, and it is opened again at once and
- * then about every second. Native operations are a {@code StringRedisTemplate} with
+ * Spring Data Redis configures the client; Lettuce executes the commands. No command is
+ * sent twice. Commands on a lost connection fail, and the connection is reopened at once
+ * and then about every second. Native operations are a {@code StringRedisTemplate} with
  * connections of its own.
  */
 public final class RedisNodeFactory implements NodeFactory {
 
 	@Override
 	public Set<String> schemes() {
-		return Set.of("redis", "rediss");
+		return Set.of("redis", "rediss", "redis-sentinel", "rediss-sentinel");
 	}
 
 	@Override
 	public NodeStorage create(NodeConfig config) {
-		return create(config, PropertyNames.ofNode(config.id()));
+		return new RedisNode(config.id(), RedisServerSettings.of(config), config.timeout(), config.guard());
 	}
 
 	/**
-	 * Makes a node of what is configured for Spring Boot, below
-	 * {@code spring.data.redis}: messages name those properties.
-	 * @param config where the server is and how to reach it
-	 * @return the node
-	 * @throws InvalidNodeException if the URL is none of a Redis node
+	 * Returns whether a connection factory of the application can be used as a node.
+	 * @param factory the connection factory
+	 * @return whether it is Lettuce's, and connects to one server, to sentinels or to a
+	 * cluster
 	 */
-	public static NodeStorage ofSpringProperties(NodeConfig config) {
-		return create(config, PropertyNames.ofSpring());
-	}
-
-	private static NodeStorage create(NodeConfig config, PropertyNames names) {
-		return new RedisNode(config.id(), RedisServerSettings.of(config, names), config.timeout(), config.guard());
+	public static boolean supports(RedisConnectionFactory factory) {
+		return factory instanceof LettuceConnectionFactory lettuce && !StaticReplicas.configured(lettuce);
 	}
 
 	/**
-	 * Makes a node of the server, the sentinels or the cluster that a connection factory
-	 * of the application leads to. The node takes over the settings and opens connections
-	 * of its own; the factory need not be started, and stays the application's. Reads go
-	 * to the primary. On a cluster, fenced commands are refused.
+	 * Creates a node for the server, the sentinels or the cluster of an application's
+	 * connection factory. The node copies the settings and opens connections of its own.
+	 * The factory need not be started, and still belongs to the application. Reads always
+	 * go to the primary. A cluster does not support fenced commands.
 	 * @param id the node's id in its pool, for messages
-	 * @param factory the connection factory, Lettuce's
-	 * @param timeout how long a command may take at most
+	 * @param factory the connection factory, which must be Lettuce's
+	 * @param timeout the timeout of a command
 	 * @return the node
-	 * @throws InvalidNodeException if the factory is not Lettuce's, or leads to a fixed
+	 * @throws InvalidNodeException if the factory is not Lettuce's, or has a fixed
 	 * primary with replicas
 	 */
 	public static NodeStorage ofConnectionFactory(String id, RedisConnectionFactory factory, Duration timeout) {
@@ -63,13 +62,13 @@ public final class RedisNodeFactory implements NodeFactory {
 	}
 
 	/**
-	 * Makes a node of a connection factory of the application, as
-	 * {@link #ofConnectionFactory(String, RedisConnectionFactory, Duration)} does, for a
-	 * pool that migrates.
-	 * @param config id, timeout and guard; the rest is the factory's
-	 * @param factory the connection factory, Lettuce's
+	 * Creates a node for an application's connection factory, like
+	 * {@link #ofConnectionFactory(String, RedisConnectionFactory, Duration)}, for a pool
+	 * that supports migrations.
+	 * @param config the id, timeout and guard; other settings come from the factory
+	 * @param factory the connection factory, which must be Lettuce's
 	 * @return the node
-	 * @throws InvalidNodeException if the factory is not Lettuce's, or leads to a fixed
+	 * @throws InvalidNodeException if the factory is not Lettuce's, or has a fixed
 	 * primary with replicas
 	 */
 	public static NodeStorage ofConnectionFactory(NodeConfig config, RedisConnectionFactory factory) {

@@ -7,26 +7,28 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.concurrent.DaemonThreads;
+import dev.sm.storage.AnswerThread;
 import io.lettuce.core.metrics.CommandLatencyRecorder;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that all Redis nodes of this JVM share: Lettuce's own, from the first
- * connection of the first node until the last node is closed, and a few that connect.
+ * Holder of the threads that all Redis nodes of this JVM share. Lettuce's own exist from
+ * the first connection of the first node until the last node is closed; a few others open
+ * connections.
  */
 final class RedisResourcesDriver {
 
 	private static final AtomicInteger threads = new AtomicInteger();
 
-	/** Loading the client and resolving names block; both are done here. */
+	/** Loading the client and resolving host names block, so both run here. */
 	private static final Executor connecting = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS,
-			new SynchronousQueue<>(), (task) -> {
-				Thread thread = new Thread(task, "sm-redis-connect-" + threads.incrementAndGet());
-				thread.setDaemon(true);
-				return thread;
-			});
+			new SynchronousQueue<>(),
+			(task) -> DaemonThreads.create("sm-redis-connect-" + threads.incrementAndGet(), task));
 
 	private static @Nullable ClientResources resources;
 
@@ -42,6 +44,7 @@ final class RedisResourcesDriver {
 	static synchronized ClientResources acquire() {
 		if (resources == null) {
 			resources = ClientResources.builder()
+				.threadFactoryProvider(AnswerThreads::new)
 				.commandLatencyRecorder(CommandLatencyRecorder.disabled())
 				.reconnectDelay(
 						Delay.exponential(Duration.ofMillis(50), Duration.ofSeconds(1), 2, TimeUnit.MILLISECONDS))
@@ -57,6 +60,29 @@ final class RedisResourcesDriver {
 			resources.shutdown(0, 2, TimeUnit.SECONDS);
 			resources = null;
 		}
+	}
+
+	/** Factory of Netty threads that are marked as {@link AnswerThread}. */
+	private static final class AnswerThreads extends DefaultThreadFactory {
+
+		private AnswerThreads(String name) {
+			super(name, true);
+		}
+
+		@Override
+		protected Thread newThread(Runnable task, String name) {
+			return new NettyThread(task, name);
+		}
+
+	}
+
+	/** Netty thread that receives responses. */
+	private static final class NettyThread extends FastThreadLocalThread implements AnswerThread {
+
+		private NettyThread(Runnable task, String name) {
+			super(task, name);
+		}
+
 	}
 
 }

@@ -13,8 +13,8 @@ import io.lettuce.core.ScanCursor;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 
 /**
- * Scans in Redis' terms: a prefix as a glob pattern, a page as what one {@code SCAN}
- * found.
+ * Translator of scans into Redis commands: a prefix becomes a glob pattern, and a page is
+ * the result of one {@code SCAN}.
  */
 final class RedisScan {
 
@@ -27,13 +27,13 @@ final class RedisScan {
 	 * @param scan the command, with a {@linkplain #known known} cursor
 	 * @return the page
 	 */
-	static CompletionStage<ScanPage> page(Link link, NodeCommand.Scan scan) {
+	static CompletionStage<ScanPage> page(NodeConnection link, NodeCommand.Scan scan) {
 		StatefulRedisClusterConnection<byte[], byte[]> cluster = link.cluster();
 		return (cluster != null) ? ClusterScan.page(cluster, scan)
 				: link.commands().scan(cursor(scan.cursor()), arguments(scan)).thenApply(RedisScan::page);
 	}
 
-	static boolean known(Link link, String cursor) {
+	static boolean known(NodeConnection link, String cursor) {
 		return ScanPage.START.equals(cursor)
 				|| ((link.cluster() != null) ? ClusterScan.known(cursor) : cursor.matches("[0-9]{1,20}"));
 	}

@@ -14,15 +14,14 @@ import io.lettuce.core.resource.ClientResources;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.RedisPassword;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * Where a server is and how it is spoken to, from a node's configuration or from a
- * connection factory of the user's.
+ * Settings of a Redis server and its client, from the configuration of a node or from an
+ * application's connection factory.
  */
 interface RedisServerSettings {
 
@@ -33,7 +32,7 @@ interface RedisServerSettings {
 	/** Whether connections are encrypted. */
 	boolean tls();
 
-	/** What all this is called where it is configured. */
+	/** Returns the names of the properties that contain these settings. */
 	PropertyNames names();
 
 	ClientOptions options();
@@ -41,15 +40,22 @@ interface RedisServerSettings {
 	LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout,
 			@Nullable String name);
 
-	static RedisServerSettings of(NodeConfig config, PropertyNames names) {
-		return new OfUrl(names, RedisUrl.of(config), config.ssl());
+	/** Uses other credentials from now on, if they are the node's own. */
+	default boolean changeCredentials(NodeConfig config) {
+		return false;
+	}
+
+	static RedisServerSettings of(NodeConfig config) {
+		SentinelUrl sentinels = SentinelUrl.of(config);
+		RedisUrl url = (sentinels != null) ? sentinels.server() : RedisUrl.of(config);
+		return new OfUrl(PropertyNames.ofNode(config.id()), url, sentinels, new CurrentCredentials(url), config.ssl());
 	}
 
 	static RedisServerSettings of(String id, RedisConnectionFactory factory) {
 		if (factory instanceof LettuceConnectionFactory lettuce) {
 			if (StaticReplicas.configured(lettuce)) {
 				throw new InvalidNodeException(id,
-						"its connection factory must lead to one server, to sentinels or to a cluster"
+						"its connection factory must connect to one server, to sentinels or to a cluster"
 								+ " (was a fixed primary with replicas)",
 						null);
 			}
@@ -61,25 +67,32 @@ interface RedisServerSettings {
 	}
 
 	/**
-	 * From a node's own configuration.
+	 * Settings from a node's own configuration.
 	 *
-	 * @param names what it is called
+	 * @param names the names of its properties
 	 * @param url the URL
-	 * @param ssl how to make a TLS context, or {@code null} for the JVM's own
+	 * @param sentinels the sentinels that lead to the server, or {@code null}
+	 * @param credentials the user and the password
+	 * @param ssl supplies the TLS context, or {@code null} for the JVM's default
 	 */
-	record OfUrl(PropertyNames names, RedisUrl url, @Nullable Supplier<SSLContext> ssl) implements RedisServerSettings {
+	record OfUrl(PropertyNames names, RedisUrl url, @Nullable SentinelUrl sentinels, CurrentCredentials credentials,
+			@Nullable Supplier<SSLContext> ssl) implements RedisServerSettings {
 
 		@Override
 		public RedisConfiguration server() {
+			if (this.sentinels != null) {
+				return this.sentinels.configuration();
+			}
 			RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(this.url.host(), this.url.port());
 			server.setDatabase(this.url.database());
-			if (this.url.username() != null) {
-				server.setUsername(this.url.username());
-			}
-			if (this.url.password() != null) {
-				server.setPassword(RedisPassword.of(this.url.password()));
-			}
 			return server;
+		}
+
+		@Override
+		public boolean changeCredentials(NodeConfig config) {
+			SentinelUrl others = SentinelUrl.of(config);
+			this.credentials.change((others != null) ? others.server() : RedisUrl.of(config));
+			return true;
 		}
 
 		@Override
@@ -113,7 +126,7 @@ interface RedisServerSettings {
 				.clientOptions(options)
 				.clientResources(resources)
 				.commandTimeout(timeout)
-				.redisCredentialsProviderFactory(ReadyCredentials.INSTANCE)
+				.redisCredentialsProviderFactory(this.credentials)
 				.shutdownQuietPeriod(Duration.ZERO);
 			Optional.ofNullable(name).ifPresent(builder::clientName);
 			return this.url.tls() ? builder.useSsl().build() : builder.build();
@@ -122,8 +135,8 @@ interface RedisServerSettings {
 	}
 
 	/**
-	 * From a factory that the application has. Reads go to the primary, whatever the
-	 * factory prefers: a copy may be older than what was acknowledged.
+	 * Settings from a connection factory of the application. Reads go to the primary,
+	 * whatever the factory prefers, because a replica may lack acknowledged writes.
 	 *
 	 * @param factory the factory, of which only the settings are used
 	 */
@@ -153,7 +166,10 @@ interface RedisServerSettings {
 			return this.factory.getClientConfiguration().isUseSsl();
 		}
 
-		/** What Boot makes a factory of, unless the application makes its own. */
+		/**
+		 * Returns the properties from which Boot creates a factory, unless the
+		 * application defines its own.
+		 */
 		@Override
 		public PropertyNames names() {
 			return PropertyNames.ofSpring();
@@ -164,13 +180,22 @@ interface RedisServerSettings {
 			return this.factory.getClientConfiguration().getClientOptions().orElseGet(ClientOptions::create);
 		}
 
+		/**
+		 * Combines the application's resources with the threads of nodes, which are
+		 * marked as {@link AnswerThread}.
+		 */
+		private static ClientResources withThreads(ClientResources theirs, ClientResources ours) {
+			return theirs.mutate().eventLoopGroupProvider(ours.eventLoopGroupProvider()).build();
+		}
+
 		@Override
 		public LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout,
 				@Nullable String name) {
 			LettuceClientConfiguration theirs = this.factory.getClientConfiguration();
 			LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 				.clientOptions(options)
-				.clientResources(theirs.getClientResources().orElse(resources))
+				.clientResources(
+						theirs.getClientResources().map((all) -> withThreads(all, resources)).orElse(resources))
 				.commandTimeout(timeout)
 				.redisCredentialsProviderFactory(
 						theirs.getRedisCredentialsProviderFactory().orElse(ReadyCredentials.INSTANCE))

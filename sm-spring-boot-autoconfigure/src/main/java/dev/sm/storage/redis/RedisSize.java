@@ -15,9 +15,9 @@ import io.lettuce.core.ScanArgs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates what a server holds: one {@code DBSIZE}, one {@code SCAN} (which goes by the
- * hashes of keys, so what it finds is a sample), and {@code MEMORY USAGE} of some of
- * those.
+ * Utility that estimates how much a server holds. It uses {@code DBSIZE}, one {@code
+ * SCAN} (whose order depends on the hashes of keys, so its page is a sample), and {@code
+ * MEMORY USAGE} of some of these keys.
  */
 final class RedisSize {
 
@@ -28,7 +28,7 @@ final class RedisSize {
 	private RedisSize() {
 	}
 
-	static CompletionStage<NodeSize> of(String node, Link link, byte[] prefix) {
+	static CompletionStage<NodeSize> of(String node, NodeConnection link, byte[] prefix) {
 		if (link.cluster() != null) {
 			return CompletableFuture.failedFuture(
 					new NodeCommandException("node '" + node + "' is a Redis Cluster, which cannot migrate", null));
@@ -40,7 +40,8 @@ final class RedisSize {
 			.thenCompose((size) -> size);
 	}
 
-	private static CompletionStage<NodeSize> size(Link link, byte[] prefix, KeyScanCursor<byte[]> found, long all) {
+	private static CompletionStage<NodeSize> size(NodeConnection link, byte[] prefix, KeyScanCursor<byte[]> found,
+			long all) {
 		List<byte[]> own = found.getKeys()
 			.stream()
 			.filter((key) -> !ReservedKeys.contains(key) && startsWith(key, prefix))
@@ -56,7 +57,7 @@ final class RedisSize {
 			.handle((done, failure) -> new NodeSize(keys, (failure == null) ? bytes(measured, keys) : null));
 	}
 
-	/** A server may not allow it, and a key may have gone. */
+	/** The server may not permit it, and a key may have been removed. */
 	private static @Nullable Long bytes(List<CompletableFuture<Long>> measured, long keys) {
 		long[] found = measured.stream()
 			.map(CompletableFuture::join)

@@ -19,8 +19,8 @@ import io.lettuce.core.KeyValue;
 import io.lettuce.core.ScanArgs;
 
 /**
- * Pages of everything that a server holds of a pool: one {@code SCAN}, and the tokens of
- * the marks that it found.
+ * Scanner of everything that a server holds for a pool: one {@code SCAN} per page, and
+ * the tokens of the marks in it.
  */
 final class RedisSurvey {
 
@@ -33,14 +33,14 @@ final class RedisSurvey {
 	private RedisSurvey() {
 	}
 
-	static CompletionStage<SurveyPage> page(Link link, MigrationCommand.Survey survey) {
+	static CompletionStage<SurveyPage> page(NodeConnection link, MigrationCommand.Survey survey) {
 		ScanArgs arguments = ScanArgs.Builder.limit(survey.count());
 		return link.commands()
 			.scan(RedisScan.cursor(survey.cursor()), arguments)
 			.thenCompose((found) -> page(link, survey, found));
 	}
 
-	private static CompletionStage<SurveyPage> page(Link link, MigrationCommand.Survey survey,
+	private static CompletionStage<SurveyPage> page(NodeConnection link, MigrationCommand.Survey survey,
 			KeyScanCursor<byte[]> found) {
 		String cursor = found.isFinished() ? ScanPage.END : found.getCursor();
 		byte[] own = StepCodec.bytes(survey.pool() + ":");
@@ -77,7 +77,7 @@ final class RedisSurvey {
 		return moves;
 	}
 
-	static CompletionStage<FencePage> fences(Link link, String cursor) {
+	static CompletionStage<FencePage> fences(NodeConnection link, String cursor) {
 		ScanArgs arguments = ScanArgs.Builder.limit(1000).match(RedisScan.pattern(FENCE));
 		return link.commands().scan(RedisScan.cursor(cursor), arguments).thenCompose((found) -> {
 			String next = found.isFinished() ? ScanPage.END : found.getCursor();
@@ -96,7 +96,7 @@ final class RedisSurvey {
 		return new Fence(scope, Long.parseLong(StepCodec.text(entry.getValue())));
 	}
 
-	/** Leases and notes move with the keys that they are about. */
+	/** Leases and load metadata move with the keys that they belong to. */
 	private static boolean movable(byte[] key) {
 		return !ReservedKeys.contains(key) || ReservedKeys.subject(key) != key;
 	}

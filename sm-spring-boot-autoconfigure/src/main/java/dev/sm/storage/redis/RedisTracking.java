@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.KeyTracking;
 import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -14,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the server tell of changes of the keys that are read on a connection, on that same
- * connection: what it tells and what it answers cannot overtake each other, and cannot
- * come from two servers.
+ * Client-side caching of a node: the server reports changes of the keys that were read on
+ * a connection, on that same connection. So invalidations and responses stay in order,
+ * and come from one server.
  */
 final class RedisTracking {
 
@@ -37,12 +38,12 @@ final class RedisTracking {
 	}
 
 	/**
-	 * Asks the server to track, if somebody wants to be told. Where it refuses, nobody is
-	 * told anything.
+	 * Enables tracking on the server, if there is a listener. If the server rejects this,
+	 * the listener is never called.
 	 * @param link a new connection, not used yet; closed on failure
 	 * @return the same connection, ready for use
 	 */
-	CompletionStage<Link> begin(Link link) {
+	CompletionStage<NodeConnection> begin(NodeConnection link) {
 		KeyTracking asked = this.told;
 		if (asked == null || !(link.connection() instanceof StatefulRedisConnection<byte[], byte[]> connection)) {
 			return CompletableFuture.completedFuture(link);
@@ -54,24 +55,24 @@ final class RedisTracking {
 			.thenCompose((settled) -> settled);
 	}
 
-	private CompletionStage<Link> settle(Link link, KeyTracking asked, @Nullable Throwable error) {
+	private CompletionStage<NodeConnection> settle(NodeConnection link, KeyTracking asked, @Nullable Throwable error) {
 		if (error == null) {
-			asked.began();
+			asked.onConnected();
 			return CompletableFuture.completedFuture(link);
 		}
-		if (Succession.refused(error)) {
-			warn(RedisErrors.unwrap(error));
+		if (StaleConnectionKiller.refused(error)) {
+			warn(Futures.unwrap(error));
 			return CompletableFuture.completedFuture(link);
 		}
 		link.connection().closeAsync();
-		return CompletableFuture.failedFuture(RedisErrors.unwrap(error));
+		return CompletableFuture.failedFuture(Futures.unwrap(error));
 	}
 
-	/** The connection is lost, or given up. */
+	/** Called when the connection is lost or abandoned. */
 	void ended() {
 		KeyTracking asked = this.told;
 		if (asked != null) {
-			asked.ended();
+			asked.onDisconnected();
 		}
 	}
 
@@ -104,8 +105,9 @@ final class RedisTracking {
 	private synchronized void warn(Throwable refusal) {
 		if (!this.warned) {
 			this.warned = true;
-			logger.warn("Node '{}' answered '{}': nothing of it is kept in memory. That needs Redis 6 or newer, RESP3,"
-					+ " and a user who may CLIENT TRACKING", this.node, refusal.getMessage());
+			logger
+				.warn("Node '{}' returned '{}': near cache disabled for this node. It requires Redis 6 or later, RESP3"
+						+ " and permission for CLIENT TRACKING", this.node, refusal.getMessage());
 		}
 	}
 

@@ -11,12 +11,12 @@ import dev.sm.storage.NodeConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the URL of a Redis node says. {@link #toString()} tells no secret.
+ * URL of a Redis node. {@link #toString()} contains no secrets.
  *
  * @param host the host
  * @param port the port
- * @param database the database's number
- * @param username the user, or {@code null}
+ * @param database the number of the database
+ * @param username the user name, or {@code null}
  * @param password the password, or {@code null}
  * @param tls whether the connection is encrypted
  */
@@ -39,7 +39,7 @@ record RedisUrl(String host, int port, int database, @Nullable String username, 
 			throw invalid(config, " (the host is missing, or has characters that a host cannot have)");
 		}
 		if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
-			throw invalid(config, " (it takes no parameters)");
+			throw invalid(config, " (parameters are not supported)");
 		}
 		String user = null;
 		String password = null;
@@ -53,7 +53,7 @@ record RedisUrl(String host, int port, int database, @Nullable String username, 
 				(config.password() != null) ? config.password() : password, scheme.equals("rediss"));
 	}
 
-	/** The parser's own message would show the URL, and with it the password. */
+	/** The parser's own message would contain the URL, including the password. */
 	private static URI parse(NodeConfig config) {
 		try {
 			return new URI(config.url());
@@ -90,7 +90,7 @@ record RedisUrl(String host, int port, int database, @Nullable String username, 
 		return Integer.parseInt(path.substring(1));
 	}
 
-	/** Unlike a form's, a plus in a URL's user information stands for itself. */
+	/** Unlike in a form, a plus in a URL's user information is a literal plus. */
 	private static String decode(String text) {
 		return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
 	}

@@ -8,11 +8,11 @@ import dev.sm.storage.NodeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer under way: what Lettuce tells, turned into what the command promises. Errors
- * reach the caller as they are, not wrapped.
+ * Future response that converts Lettuce's result to that of the command. Errors reach the
+ * caller as they are, not wrapped.
  *
- * @param <T> what Redis answers
- * @param <R> what the command answers
+ * @param <T> the type of the response from Redis
+ * @param <R> the type of the command's result
  */
 final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 		implements BiConsumer<T, @Nullable Throwable> {
@@ -21,13 +21,14 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 
 	private final Function<Throwable, NodeException> failure;
 
-	private final Link link;
+	private final NodeConnection link;
 
 	private final long answersBefore;
 
 	private final RedisConnectionDriver driver;
 
-	Reply(RedisConnectionDriver driver, Link link, Function<T, R> mapper, Function<Throwable, NodeException> failure) {
+	Reply(RedisConnectionDriver driver, NodeConnection link, Function<T, R> mapper,
+			Function<Throwable, NodeException> failure) {
 		this.mapper = mapper;
 		this.failure = failure;
 		this.link = link;

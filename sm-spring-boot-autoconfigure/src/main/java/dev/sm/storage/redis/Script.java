@@ -3,20 +3,21 @@ package dev.sm.storage.redis;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.concurrent.Futures;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.codec.Base16;
 
 /**
- * An atomic script, sent by its digest; its text goes only to a server that does not know
- * it.
+ * Lua script that is sent by its digest; the server only receives the text if it does not
+ * know the script yet.
  */
 final class Script {
 
 	/**
-	 * Adds {@code ARGV[1]} to {@code KEYS[1]}; a key that it creates lives for
-	 * {@code ARGV[2]} milliseconds. Sums are answered as text: numbers in scripts are
-	 * doubles, exact up to 2^53 only.
+	 * Adds {@code ARGV[1]} to {@code KEYS[1]}; a key that it creates gets a TTL of {@code
+	 * ARGV[2]} milliseconds. Sums are returned as text, because numbers in scripts are
+	 * doubles, which are only exact up to 2^53.
 	 */
 	static final Script INCREMENT = new Script(ScriptOutputType.VALUE, """
 			local absent = redis.call('EXISTS', KEYS[1]) == 0
@@ -25,8 +26,8 @@ final class Script {
 			return redis.call('GET', KEYS[1])""");
 
 	/**
-	 * Puts {@code ARGV[2]} in the place of {@code ARGV[1]}, for {@code ARGV[3]}
-	 * milliseconds; without it, removes that.
+	 * Replaces {@code ARGV[1]} by {@code ARGV[2]}, with a TTL of {@code ARGV[3]}
+	 * milliseconds; without {@code ARGV[2]}, removes the key.
 	 */
 	static final Script REPLACE = new Script(ScriptOutputType.INTEGER, """
 			if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
@@ -35,7 +36,7 @@ final class Script {
 			else redis.call('SET', KEYS[1], ARGV[2], 'PX', ARGV[3]) end
 			return 1""");
 
-	/** Tells a value and the milliseconds that it has to live. */
+	/** Returns a value and its remaining TTL in milliseconds. */
 	static final Script LOOK = new Script(ScriptOutputType.MULTI,
 			"return {redis.call('GET', KEYS[1]), redis.call('PTTL', KEYS[1])}");
 
@@ -53,18 +54,18 @@ final class Script {
 
 	/**
 	 * Runs the script.
-	 * @param link where to run it
+	 * @param link the connection
 	 * @param keys the keys
 	 * @param arguments the arguments
-	 * @param <T> what it answers
-	 * @return the answer
+	 * @param <T> the type of the response
+	 * @return the response
 	 */
-	<T> CompletableFuture<T> run(Link link, byte[][] keys, byte[][] arguments) {
+	<T> CompletableFuture<T> run(NodeConnection link, byte[][] keys, byte[][] arguments) {
 		CompletableFuture<T> first = link.commands()
 			.<T>evalsha(this.digest, this.type, keys, arguments)
 			.toCompletableFuture();
 		return first.exceptionallyCompose((error) -> {
-			if (RedisErrors.unwrap(error) instanceof RedisNoScriptException) {
+			if (Futures.unwrap(error) instanceof RedisNoScriptException) {
 				return link.commands().eval(this.text, this.type, keys, arguments);
 			}
 			return CompletableFuture.failedFuture(error);

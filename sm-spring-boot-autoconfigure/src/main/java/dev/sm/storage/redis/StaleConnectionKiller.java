@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import dev.sm.concurrent.Futures;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
@@ -16,35 +17,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a node's new connection begin only after the one before it has ended at the server
- * too.
+ * Protection against late commands: a node's new connection is only used after the server
+ * has closed the previous one.
  * <p>
- * A command that was given up may still be on its way: in the socket of a server that
- * hangs, or in a packet that is sent again. The server could execute it after commands of
- * a newer connection, so that an old value replaces a newer one that was acknowledged; no
- * fence helps, since both are of one owner. Closing a connection at the client's end does
- * not take back what was sent. So each connection asks for its number, and the next one
- * to that server has it killed, before any other command: what the server has executed by
- * then comes before all that follows, and what it has not is dropped.
+ * An abandoned command may still be on its way: in the socket of a server that hangs, or
+ * in a packet that is sent again. The server could execute it after commands of a newer
+ * connection, so that an old value replaces a newer, acknowledged one. A fence does not
+ * help, because both have the same owner. Closing a connection on the client does not
+ * revoke what was sent. So each connection requests its id, and the next one to that
+ * server kills it before any other command. Commands that the server has executed by then
+ * precede all later ones, and all others are dropped.
  * <p>
- * Numbers are remembered by the run of a server, since a restarted one counts afresh, and
- * the number could be that of somebody else's connection. What a server left unread dies
- * with it.
+ * Connection ids are stored with the run id of the server. After a restart, the same id
+ * could belong to another client. Commands that a server had not read are lost with it.
  */
-final class Succession {
+final class StaleConnectionKiller {
 
-	private static final Logger logger = LoggerFactory.getLogger(Succession.class);
+	private static final Logger logger = LoggerFactory.getLogger(StaleConnectionKiller.class);
 
 	private static final Pattern RUN = Pattern.compile("(?m)^run_id:(\\w+)");
 
-	/** Enough for all servers between which sentinels may choose. */
+	/**
+	 * The maximum number of remembered server runs, sufficient for all servers that
+	 * sentinels may choose.
+	 */
 	private static final int MAX_RUNS = 16;
 
 	private final String node;
 
 	/**
-	 * The last connection to each run of a server, by the run's id. One is enough: it was
-	 * not used before the one before it had ended.
+	 * The last connection to each run of a server, by the id of the run. One is enough,
+	 * because it was not used before its predecessor had ended.
 	 */
 	private final Map<String, Long> last = new LinkedHashMap<>(16, 0.75f, true) {
 
@@ -57,18 +60,19 @@ final class Succession {
 
 	private boolean warned;
 
-	Succession(String node) {
+	StaleConnectionKiller(String node) {
 		this.node = node;
 	}
 
 	/**
-	 * Ends the connection before this one. A first connection costs one trip, another one
-	 * two. Where the server refuses to, that is only warned of. To a Redis Cluster, whose
-	 * connections Lettuce opens by itself, this cannot be done.
+	 * Closes the previous connection. This takes one round trip for a first connection,
+	 * and two for a later one. If the server does not permit it, only a warning is
+	 * logged. It is not supported for a Redis Cluster, whose connections Lettuce opens
+	 * automatically.
 	 * @param next the new connection, not used yet; closed on failure
 	 * @return the same connection, ready for use
 	 */
-	CompletionStage<Link> begin(Link next) {
+	CompletionStage<NodeConnection> begin(NodeConnection next) {
 		if (next.cluster() != null) {
 			return CompletableFuture.completedFuture(next);
 		}
@@ -98,16 +102,16 @@ final class Succession {
 		});
 	}
 
-	private CompletionStage<Link> settle(Link next, @Nullable Throwable error) {
+	private CompletionStage<NodeConnection> settle(NodeConnection next, @Nullable Throwable error) {
 		if (error == null) {
 			return CompletableFuture.completedFuture(next);
 		}
 		if (refused(error)) {
-			warn(RedisErrors.unwrap(error));
+			warn(Futures.unwrap(error));
 			return CompletableFuture.completedFuture(next);
 		}
 		next.connection().closeAsync();
-		return CompletableFuture.failedFuture(RedisErrors.unwrap(error));
+		return CompletableFuture.failedFuture(Futures.unwrap(error));
 	}
 
 	private synchronized @Nullable Long previous(String run) {
@@ -122,15 +126,14 @@ final class Succession {
 		if (!this.warned) {
 			this.warned = true;
 			logger.warn(
-					"Node '{}' answered '{}': it cannot be ruled out that a command which a lost connection left"
-							+ " behind is executed after newer ones. Allow its user CLIENT ID, CLIENT KILL and INFO",
+					"Node '{}' returned '{}': after a lost connection, Redis may execute an old command"
+							+ " after newer ones. Give the Redis user permission for CLIENT ID, CLIENT KILL and INFO",
 					this.node, refusal.getMessage());
 		}
 	}
 
 	static boolean refused(Throwable error) {
-		return RedisErrors.unwrap(error) instanceof RedisCommandExecutionException refusal
-				&& !RedisErrors.passing(refusal);
+		return Futures.unwrap(error) instanceof RedisCommandExecutionException refusal && !RedisErrors.passing(refusal);
 	}
 
 	private static String run(String info) {

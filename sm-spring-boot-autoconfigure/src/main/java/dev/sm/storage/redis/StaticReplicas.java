@@ -4,13 +4,14 @@ import java.lang.reflect.Field;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * Finds factories that were given a fixed primary with replicas. Such a factory tells
- * nothing of it by its methods: it looks as if it led to the local host, and a node made
- * of that would silently be another server.
+ * Utility that detects connection factories with a fixed primary and replicas. The public
+ * methods of such a factory do not return its address. It seems to use the local host, so
+ * a node created from it would silently use another server.
  */
 final class StaticReplicas {
 
@@ -26,7 +27,7 @@ final class StaticReplicas {
 			return configuration.get(factory) instanceof RedisStaticMasterReplicaConfiguration;
 		}
 		catch (ReflectiveOperationException | RuntimeException ex) {
-			logger.debug("Cannot see whether a connection factory has fixed replicas", ex);
+			logger.debug("Cannot determine whether a connection factory has fixed replicas", ex);
 			return false;
 		}
 	}

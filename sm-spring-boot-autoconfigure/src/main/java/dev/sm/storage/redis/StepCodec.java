@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
+import dev.sm.storage.DecimalNumbers;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.MigrationCommand.Operation;
@@ -21,7 +22,7 @@ import dev.sm.storage.TimeToLive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations as {@link MigrationScripts#STEP} takes them, and its answers.
+ * Codec for the arguments and results of {@link MigrationScripts#STEP}.
  */
 final class StepCodec {
 
@@ -40,7 +41,7 @@ final class StepCodec {
 			keys.add((token != null) ? bytes(ReservedKeys.STAGE + token) : moved(key));
 			keys.add((fence != null) ? bytes(ReservedKeys.FENCE + fence.scope()) : key);
 			verb(operation.command(), arguments, (token != null) ? bytes(token) : NONE);
-			arguments.add((fence != null) ? FencedScript.ascii(fence.epoch()) : NONE);
+			arguments.add((fence != null) ? DecimalNumbers.encode(fence.epoch()) : NONE);
 		}
 	}
 
@@ -55,7 +56,7 @@ final class StepCodec {
 			add(arguments, "del", token, NONE, null);
 		}
 		else if (command instanceof NodeCommand.Increment increment) {
-			add(arguments, "inc", token, FencedScript.ascii(increment.delta()), increment.ttl());
+			add(arguments, "inc", token, DecimalNumbers.encode(increment.delta()), increment.ttl());
 		}
 		else if (command instanceof NodeCommand.Expire expire) {
 			add(arguments, "exp", token, NONE, expire.ttl());
@@ -72,8 +73,8 @@ final class StepCodec {
 	}
 
 	/**
-	 * What is expected and what is put there as one argument: the length of the first, a
-	 * sign, and both.
+	 * Encodes the expected and the new value in one argument: the length of the first, a
+	 * sign that shows whether there is a new value, and both.
 	 */
 	private static byte[] replacement(NodeCommand.Replace replace) {
 		byte[] value = replace.value();
@@ -91,7 +92,7 @@ final class StepCodec {
 		arguments.add(bytes(verb));
 		arguments.add(token);
 		arguments.add(value);
-		arguments.add(FencedScript.ascii((ttl != null) ? TimeToLive.toMillis(ttl) : 0));
+		arguments.add(DecimalNumbers.encode((ttl != null) ? TimeToLive.toMillis(ttl) : 0));
 	}
 
 	static List<StepAnswer> decode(String node, Step step, List<Object> answers) {
@@ -113,7 +114,7 @@ final class StepCodec {
 		}
 		if (kind == MigrationScripts.ERROR) {
 			return StepAnswer.failed(new NodeCommandException(
-					"node '" + node + "' answered: " + text(Objects.requireNonNull(text)), null));
+					"node '" + node + "' returned: " + text(Objects.requireNonNull(text)), null));
 		}
 		if (command instanceof NodeCommand.Get) {
 			return StepAnswer.done(Collections.singletonList(text));

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.storage.KeyCopy;
-import dev.sm.storage.Looked;
+import dev.sm.storage.ValueWithTtl;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.output.IntegerOutput;
 import io.lettuce.core.output.ValueListOutput;
@@ -19,15 +19,15 @@ import io.lettuce.core.protocol.RedisCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads values and how long they have to live, in one write. The time is asked first, so
- * that the server tracks the key from then on and tells if the value is another one.
+ * Command that reads values and their remaining TTL in one write. The TTL is requested
+ * first, so that the server tracks the key from then on and reports later changes.
  */
 final class TimedGet {
 
 	private TimedGet() {
 	}
 
-	static CompletionStage<List<Looked>> send(Link link, List<byte[]> keys) {
+	static CompletionStage<List<ValueWithTtl>> send(NodeConnection link, List<byte[]> keys) {
 		List<RedisCommand<byte[], byte[], ?>> commands = new ArrayList<>(keys.size() + 1);
 		List<AsyncCommand<byte[], byte[], Long>> times = new ArrayList<>(keys.size());
 		for (byte[] key : keys) {
@@ -55,17 +55,18 @@ final class TimedGet {
 		return new CommandArgs<>(ByteArrayCodec.INSTANCE);
 	}
 
-	private static List<Looked> answer(List<byte @Nullable []> found, List<AsyncCommand<byte[], byte[], Long>> times) {
-		List<Looked> all = new ArrayList<>(times.size());
+	private static List<ValueWithTtl> answer(List<byte @Nullable []> found,
+			List<AsyncCommand<byte[], byte[], Long>> times) {
+		List<ValueWithTtl> all = new ArrayList<>(times.size());
 		for (int i = 0; i < times.size(); i++) {
 			all.add(looked(found.get(i), times.get(i).join()));
 		}
 		return all;
 	}
 
-	private static Looked looked(byte @Nullable [] value, long remaining) {
-		return (value != null) ? new Looked(value, (remaining == -1) ? KeyCopy.NEVER : Math.max(0, remaining))
-				: Looked.ABSENT;
+	private static ValueWithTtl looked(byte @Nullable [] value, long remaining) {
+		return (value != null) ? new ValueWithTtl(value, (remaining == -1) ? KeyCopy.NEVER : Math.max(0, remaining))
+				: ValueWithTtl.ABSENT;
 	}
 
 }

@@ -1,5 +1,5 @@
 /**
- * Redis nodes: {@code redis://} and {@code rediss://}.
+ * Nodes on Redis servers: {@code redis://}, {@code redis-sentinel://}, and both with TLS.
  */
 @NullMarked
 package dev.sm.storage.redis;

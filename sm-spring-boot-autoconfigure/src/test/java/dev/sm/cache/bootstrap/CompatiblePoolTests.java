@@ -1,8 +1,12 @@
-package dev.sm.cache;
+package dev.sm.cache.bootstrap;
 
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.MissingIndexException;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithms;
 import org.junit.jupiter.api.Test;
@@ -18,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class CompatiblePoolTests {
 
-	private final PoolFactory factory = new PoolFactory(new ContinuumAlgorithms(List.of()), List.of(), () -> 0);
+	private final TopologyFactory factory = new TopologyFactory(new ContinuumAlgorithms(List.of()), List.of(), () -> 0);
 
 	private static PoolSettings.Builder pool(String algorithm) {
 		return PoolSettings.named("p").algorithm(algorithm);
@@ -73,7 +77,7 @@ class CompatiblePoolTests {
 		PoolSettings settings = pool("libketama").hash("sha1").node(node("x")).build();
 		assertThatExceptionOfType(InvalidPoolException.class)
 			.isThrownBy(() -> this.factory.continuum(settings, Map.of("x", 1)))
-			.withMessageContaining("Hash 'sha1' does not go with continuum algorithm 'libketama', must be md5");
+			.withMessageContaining("Hash 'sha1' does not go with continuum algorithm 'libketama'; it must be md5");
 	}
 
 }

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -7,6 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
+import dev.sm.cache.CacheCodecException;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ValueSettings;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.TestPools;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,7 +75,7 @@ class CompressedValueTests {
 		byte[] stored = CompressedValue.compress(new byte[1_000]);
 		stored[4] = 0x03;
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> CompressedValue.value(stored))
-			.withMessageContaining("it says that it has 50332");
+			.withMessageContaining("its header specifies 50332");
 	}
 
 	@Test

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.command;
 
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.json.JsonCacheCodec;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
@@ -16,15 +18,15 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Values and their bytes.
  */
-class PoolValuesTests {
+class ValueSerializerTests {
 
-	private final PoolValues json = new PoolValues(new JsonCacheCodec(JsonMapper.builder().build()));
+	private final ValueSerializer json = new ValueSerializer(new JsonCacheCodec(JsonMapper.builder().build()));
 
-	private final PoolValues plain = new PoolValues(new PlainCodec());
+	private final ValueSerializer plain = new ValueSerializer(new PlainCodec());
 
 	@Test
 	void wholeNumbersAreDigitsWhateverTheCodec() {
-		for (PoolValues values : List.of(this.json, this.plain)) {
+		for (ValueSerializer values : List.of(this.json, this.plain)) {
 			assertThat(text(values.encode("k", -5L))).isEqualTo("-5");
 			assertThat(values.<Long>decode("k", bytes("12"), Long.class)).isEqualTo(12L);
 			assertThat(values.<Integer>decode("k", bytes("12"), int.class)).isEqualTo(12);
@@ -42,10 +44,10 @@ class PoolValuesTests {
 	@Test
 	void plainCodecNamesTheLibraryThatIsMissing() {
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.plain.encode("k", Duration.ZERO))
-			.withMessageContainingAll("'k'", "java.time.Duration", "tools.jackson.core:jackson-databind");
+			.withMessageContainingAll("'k'", "java.time.Duration", "spring-boot-starter-jackson");
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.plain.decode("k", bytes("x"), Duration.class))
-			.withMessageContainingAll("'k'", "java.time.Duration", "tools.jackson.core:jackson-databind");
+			.withMessageContainingAll("'k'", "java.time.Duration", "spring-boot-starter-jackson");
 	}
 
 	@Test
@@ -72,7 +74,7 @@ class PoolValuesTests {
 
 	@Test
 	void codecThatThrowsAnythingIsACodecFailure() {
-		PoolValues broken = new PoolValues(new CacheCodec() {
+		ValueSerializer broken = new ValueSerializer(new CacheCodec() {
 
 			@Override
 			public byte[] encode(Object value) {

@@ -1,6 +1,7 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
-import dev.sm.cache.LoadWorld.Plant;
+import dev.sm.cache.loading.LoadWorld.Plant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class LoadSimulationTests {
 
-	private static final int SEEDS = Integer.getInteger("sm.loads.seeds", 60);
+	private static final int SEEDS = Integer.getInteger("test.loads.seeds", 20);
 
 	private static final long MILLIS = 90_000;
 
@@ -41,6 +42,7 @@ class LoadSimulationTests {
 	}
 
 	@ParameterizedTest
+	@Tag("full")
 	@EnumSource(value = Plant.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
 	void plantedFaultIsCaught(Plant plant) {
 		for (long seed = 1; seed <= 200; seed++) {

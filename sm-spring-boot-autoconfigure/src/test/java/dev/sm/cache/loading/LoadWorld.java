@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.loading;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -9,6 +9,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
+import dev.sm.cache.LoadSettings;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.SimulatedTime;
+import dev.sm.cache.command.PlainCodec;
+import dev.sm.cache.command.Request;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.command.ValueSerializer;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.TestPools;
+import dev.sm.cache.topology.KeyEncoder;
+import dev.sm.cache.topology.Topology;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.storage.KeyValue;
@@ -42,7 +53,7 @@ final class LoadWorld {
 
 	private final NodeStorage node;
 
-	private final Requests requests;
+	private final RequestFactory requests;
 
 	private final LoadSettings settings;
 
@@ -71,8 +82,8 @@ final class LoadWorld {
 		Topology topology = new Topology(Continuum.of(ContinuumSpec.of("weighted").with("n1", 1)),
 				List.of(new PoolNode(NodeSettings.of("n1", "memory:", 1), 0, this.node, TestPools.patientHealth())),
 				Map.of("n1", 1));
-		this.requests = new Requests("p", new PoolKeys("", null), new PoolValues(new PlainCodec()), () -> topology,
-				null, null);
+		this.requests = new RequestFactory("p", new KeyEncoder(""), new ValueSerializer(new PlainCodec()),
+				() -> topology, null);
 	}
 
 	/** Lets callers come for a while, waits until all must have ended, and judges. */
@@ -261,7 +272,7 @@ final class LoadWorld {
 				double random = 1 - this.world.time.below(1000) / 1000.0;
 				if (note != null && this.world.settings.notes()
 						&& note.due(value, looked.remaining(), this.world.settings.earlyRefresh(), random)) {
-					new Reload(steps, value, note).start().whenComplete((done, failure) -> settle(key));
+					new RefreshAhead(steps, value, note).start().whenComplete((done, failure) -> settle(key));
 				}
 				return null;
 			});

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,8 +37,8 @@ class FormerPoolDocumentsTests {
 			assertThat(PhaseDocument.format(PhaseDocument.parse(text))).as(phase).isEqualTo(text);
 		}
 		Phase turned = PhaseDocument.parse(this.former.get("phase turned"));
-		assertThat(turned.view().aware()).isTrue();
-		assertThat(turned.to()).isEqualTo(Map.of("n1", 100, "n2", 150, "n3", 0));
+		assertThat(turned.view().isMigrating()).isTrue();
+		assertThat(turned.to()).isEqualTo(new Layout(Map.of("n1", 100, "n2", 150, "n3", 0)));
 		assertThat(PhaseDocument.parse(this.former.get("phase finished")).sweep()).isTrue();
 	}
 

@@ -1,8 +1,12 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.util.Map;
 
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
 import dev.sm.cache.PoolSettings.OnChange;
+import dev.sm.cache.PoolWeightsChangedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,19 +19,19 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /**
  * Which weights a pool starts with, and the text in which they are stored.
  */
-class WeightsDecisionTests {
+class InitialWeightsTests {
 
 	@ParameterizedTest
 	@EnumSource
 	void equalWeightsStartWithoutWarning(OnChange onChange) {
-		WeightsDecision decision = WeightsDecision.of(settings(onChange), Map.of("n1", 100, "n2", 150));
+		InitialWeights decision = InitialWeights.of(settings(onChange), Map.of("n1", 100, "n2", 150));
 		assertThat(decision.weights()).isEqualTo(Map.of("n1", 100, "n2", 150));
 		assertThat(decision.warnings()).isEmpty();
 	}
 
 	@Test
 	void storedWeightsAreKeptWithAWarning() {
-		WeightsDecision decision = WeightsDecision.of(settings(OnChange.KEEP), Map.of("n1", 100, "n2", 50));
+		InitialWeights decision = InitialWeights.of(settings(OnChange.KEEP), Map.of("n1", 100, "n2", 50));
 		assertThat(decision.weights()).isEqualTo(Map.of("n1", 100, "n2", 50));
 		assertThat(decision.warnings()).singleElement()
 			.asString()
@@ -36,16 +40,16 @@ class WeightsDecisionTests {
 
 	@Test
 	void configuredNodeWithoutStoredWeightHoldsNothing() {
-		WeightsDecision decision = WeightsDecision.of(settings(OnChange.KEEP), Map.of("n1", 100));
+		InitialWeights decision = InitialWeights.of(settings(OnChange.KEEP), Map.of("n1", 100));
 		assertThat(decision.weights()).isEqualTo(Map.of("n1", 100, "n2", 0));
-		assertThat(decision.warnings()).hasSize(2).last().asString().contains("'n2'", "holds nothing");
+		assertThat(decision.warnings()).hasSize(2).last().asString().contains("'n2'", "holds no keys");
 	}
 
 	@ParameterizedTest
 	@EnumSource
 	void storedNodeThatIsNotConfiguredFailsTheStart(OnChange onChange) {
 		assertThatExceptionOfType(InvalidPoolException.class)
-			.isThrownBy(() -> WeightsDecision.of(settings(onChange), Map.of("n1", 100, "n2", 150, "n3", 1)))
+			.isThrownBy(() -> InitialWeights.of(settings(onChange), Map.of("n1", 100, "n2", 150, "n3", 1)))
 			.withMessageContainingAll("'p'", "'n3'")
 			.satisfies((ex) -> assertThat(ex.getPool()).isEqualTo("p"));
 	}
@@ -53,13 +57,13 @@ class WeightsDecisionTests {
 	@Test
 	void storedNodeThatHoldsNothingMayGo() {
 		Map<String, Integer> stored = Map.of("n1", 100, "n2", 150, "gone", 0);
-		assertThat(WeightsDecision.of(settings(OnChange.FAIL), stored).weights()).containsOnlyKeys("n1", "n2");
+		assertThat(InitialWeights.of(settings(OnChange.FAIL), stored).weights()).containsOnlyKeys("n1", "n2");
 	}
 
 	@Test
 	void changedWeightsFailTheStartIfAsked() {
 		assertThatExceptionOfType(PoolWeightsChangedException.class)
-			.isThrownBy(() -> WeightsDecision.of(settings(OnChange.FAIL), Map.of("n1", 1, "n2", 150)))
+			.isThrownBy(() -> InitialWeights.of(settings(OnChange.FAIL), Map.of("n1", 1, "n2", 150)))
 			.satisfies((ex) -> {
 				assertThat(ex.getStored()).isEqualTo(Map.of("n1", 1, "n2", 150));
 				assertThat(ex.getConfigured()).isEqualTo(Map.of("n1", 100, "n2", 150));
@@ -68,7 +72,7 @@ class WeightsDecisionTests {
 
 	@Test
 	void storedWeightsCountUntilTheMigrationToTheConfiguredOnesBegins() {
-		WeightsDecision decision = WeightsDecision.of(settings(OnChange.MIGRATE), Map.of("n1", 1, "n2", 150));
+		InitialWeights decision = InitialWeights.of(settings(OnChange.MIGRATE), Map.of("n1", 1, "n2", 150));
 		assertThat(decision.weights()).containsEntry("n1", 1).containsEntry("n2", 150);
 		assertThat(decision.warnings()).isEmpty();
 	}

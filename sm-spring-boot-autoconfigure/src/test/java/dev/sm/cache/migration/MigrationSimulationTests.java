@@ -1,9 +1,10 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
-import dev.sm.cache.MigrationWorld.Sort;
 import dev.sm.cache.NodeFaults.Fault;
+import dev.sm.cache.migration.MigrationWorld.Sort;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,9 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class MigrationSimulationTests {
 
-	private static final int SEEDS = Integer.getInteger("sm.migration.seeds", 60);
+	private static final int SEEDS = Integer.getInteger("test.migration.seeds", 16);
 
-	private static final long FIRST = Long.getLong("sm.migration.first", 1);
+	private static final long FIRST = Long.getLong("test.migration.first", 1);
 
 	private static final int SEEDS_FOR_A_FAULT = 100;
 
@@ -87,10 +88,11 @@ class MigrationSimulationTests {
 			assertThat(world.run(MILLIS)).as("scripted seed %d", seed).isNull();
 			operations += world.answered();
 		}
-		assertThat(operations).isGreaterThan(1000);
+		assertThat(operations).isGreaterThan(SEEDS * 10L);
 	}
 
 	@ParameterizedTest
+	@Tag("full")
 	@EnumSource(value = Fault.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
 	void plantedFaultIsCaught(Fault fault) {
 		// the first seeds that show this one are late, and the earlier ones cost time

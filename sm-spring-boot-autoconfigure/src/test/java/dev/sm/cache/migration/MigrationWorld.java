@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -6,16 +6,43 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.Optional;
 
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.GatedStore;
+import dev.sm.cache.History;
 import dev.sm.cache.History.Verb;
+import dev.sm.cache.LoadSettings;
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.NodeFaults;
 import dev.sm.cache.NodeFaults.Fault;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.SimulatedCoordination;
+import dev.sm.cache.SimulatedNode;
+import dev.sm.cache.SimulatedTime;
+import dev.sm.cache.bootstrap.TopologyFactory;
+import dev.sm.cache.command.PlainCodec;
+import dev.sm.cache.command.Request;
+import dev.sm.cache.command.RequestFactory;
+import dev.sm.cache.node.ConfiguredNodes;
+import dev.sm.cache.node.PoolNode;
+import dev.sm.cache.node.TestPools;
+import dev.sm.cache.node.TimeoutDriver;
+import dev.sm.cache.pool.CommandDispatcher;
+import dev.sm.cache.pool.InFlightLoads;
+import dev.sm.cache.pool.InFlightRequest;
+import dev.sm.cache.pool.Pool;
+import dev.sm.cache.topology.KeyMover;
+import dev.sm.cache.topology.MigratingRequest;
+import dev.sm.cache.topology.PoolNames;
+import dev.sm.cache.topology.Topology;
+import dev.sm.cache.topology.TopologyHistory;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.coordination.CoordinationStore;
@@ -39,8 +66,11 @@ final class MigrationWorld {
 
 	private static final PoolNames NAMES = PoolNames.of("/sm", "p");
 
-	/** The same few weights come again and again in many worlds. */
-	private static final Map<Map<String, Integer>, Continuum> CONTINUA = new ConcurrentHashMap<>();
+	/** The same few places come again and again in many worlds. */
+	private static final Map<Layout, Continuum> CONTINUA = new ConcurrentHashMap<>();
+
+	/** What pools come from and go to, two of them with hash tags and two without. */
+	private static final List<String> ALGORITHMS = List.of("weighted", "spymemcached-ketama", "jump", "modulo");
 
 	private static final int KEYS = 24;
 
@@ -68,7 +98,10 @@ final class MigrationWorld {
 
 	private final boolean scripted;
 
-	private final PoolFactory factory;
+	/** Whether migrations change the algorithm too. */
+	private final boolean changing;
+
+	private final TopologyFactory factory;
 
 	private long lastValue = 1000;
 
@@ -81,32 +114,33 @@ final class MigrationWorld {
 	MigrationWorld(long seed, Fault fault, Sort sort, boolean traced) {
 		this.hard = sort == Sort.SLEEPY;
 		this.scripted = sort == Sort.SCRIPTED;
+		this.changing = fault == Fault.NONE && seed % 5 == 3;
 		this.time = new SimulatedTime(seed, traced);
 		this.store = new SimulatedCoordination(this.time);
 		this.faults = new NodeFaults(fault, this.time, this::raised);
 		PoolSettings.Builder builder = PoolSettings.named("p");
 		MemoryNodeFactory memory = new MemoryNodeFactory(() -> this.time.now() / MS);
 		for (int i = 1; i <= NODES; i++) {
-			builder.node(NodeSettings.of("n" + i, "memory:", 100));
+			builder.node(NodeSettings.of("n" + i, "memory:", 100).index(i));
 			this.nodes.add(new SimulatedNode("n" + i, this.time,
 					memory.create(new NodeConfig("n" + i, "memory:", null, null, Duration.ofSeconds(1), null)),
 					this.faults));
 		}
 		this.settings = builder.build();
-		this.factory = new PoolFactory(new ContinuumAlgorithms(List.of()), List.of(), () -> 0);
-		Map<String, Integer> first = weights();
+		this.factory = new TopologyFactory(new ContinuumAlgorithms(List.of()), List.of(), () -> 0);
+		Layout first = new Layout(weights());
 		this.store.commit(Transaction.builder()
 			.put(NAMES.phase(), PhaseDocument.format(Phase.stable(Phase.FIRST, first)))
 			.build());
 		for (int i = 0; i < 3; i++) {
 			startInstance();
 		}
-		fill(first);
+		fill();
 		this.time.after(20 * MS, this::act);
 	}
 
 	/** Puts values where they belong, and some where they do not. */
-	private void fill(Map<String, Integer> weights) {
+	private void fill() {
 		Topology topology = this.instances.get(0).pool.topology();
 		for (int i = 0; i < KEYS; i++) {
 			byte[] key = key(i).getBytes(StandardCharsets.UTF_8);
@@ -134,9 +168,16 @@ final class MigrationWorld {
 		return weights;
 	}
 
-	private Continuum continuum(Map<String, Integer> weights) {
-		return CONTINUA.computeIfAbsent(new TreeMap<>(weights),
-				(asked) -> this.factory.continuum(this.settings, asked));
+	private Layout target(Layout source) {
+		if (!this.changing) {
+			return source.weights(weights());
+		}
+		String algorithm = ALGORITHMS.get(this.time.below(ALGORITHMS.size()));
+		return Layout.of(this.settings.withContinuum(algorithm, null, null), weights());
+	}
+
+	private Continuum continuum(Layout places) {
+		return CONTINUA.computeIfAbsent(places, (asked) -> this.factory.continuum(this.settings, asked));
 	}
 
 	private Instance startInstance() {
@@ -185,7 +226,7 @@ final class MigrationWorld {
 	private void finish() {
 		Phase phase = phase();
 		Progress progress = progress();
-		boolean clean = progress.m() == phase.m() && progress.clean();
+		boolean clean = progress.m() == phase.migrationId() && progress.clean();
 		if (phase.step() == Phase.Step.RUN && (!phase.copying() || clean)) {
 			change(phase.at(Phase.Step.CLOSED));
 		}
@@ -231,7 +272,7 @@ final class MigrationWorld {
 	}
 
 	private void change(Phase next) {
-		this.time.note("operator", next.step() + " " + next.m());
+		this.time.note("operator", next.step() + " " + next.migrationId());
 		this.store.commit(Transaction.builder().put(NAMES.phase(), PhaseDocument.format(next)).build());
 	}
 
@@ -254,11 +295,13 @@ final class MigrationWorld {
 		switch (phase.step()) {
 			case STABLE -> {
 				if (this.time.chance(0.2) && this.migrations < 4) {
-					Map<String, Integer> target = weights();
-					if (!target.equals(phase.to())) {
+					Layout source = this.changing ? Layout.of(phase.to().apply(this.settings), phase.to().weights())
+							: phase.to();
+					Layout target = target(source);
+					if (!target.equals(source)) {
 						this.migrations++;
 						MigrationMode mode = this.time.chance(0.75) ? MigrationMode.ACTIVE : MigrationMode.PASSIVE;
-						change(phase.begin(target, mode, this.time.chance(0.3), 1));
+						change(phase.begin(source, target, mode, this.time.chance(0.3), 1));
 					}
 				}
 			}
@@ -323,11 +366,12 @@ final class MigrationWorld {
 	}
 
 	long migrationNumber() {
-		return phase().m();
+		return phase().migrationId();
 	}
 
-	private static String key(int i) {
-		return "k" + i;
+	/** Where the algorithm changes, some know the hash tag and others do not. */
+	private String key(int i) {
+		return this.changing ? "k{" + i % 8 + "}" + i : "k" + i;
 	}
 
 	private static byte[] bytes(long number) {
@@ -361,7 +405,7 @@ final class MigrationWorld {
 
 		private Pool pool;
 
-		private PoolMember member;
+		private MigrationParticipant member;
 
 		private String session;
 
@@ -392,34 +436,35 @@ final class MigrationWorld {
 						this.world.nodes.get(i).client(new Guard(), this::receive), TestPools.patientHealth()));
 			}
 			CoordinationStore client = new GatedStore(this.world.store.client(() -> !this.dead), this::gated);
-			Topologies topologies = new Topologies(topology(phase.view()), this.world.scripted) {
+			TopologyHistory topologies = new TopologyHistory(topology(phase.view()), this.world.scripted) {
 
 				@Override
-				synchronized boolean drained() {
+				public synchronized boolean drained() {
 					return Instance.this.world.faults.is(Fault.CONFIRM_IN_FLIGHT) || super.drained();
 				}
 
 			};
 			long patience = this.world.faults.is(Fault.NO_BARRIER) ? 0 : 6_000 * MS;
-			Parts parts = new Parts("p", NAMES, name(), client, topologies, this::topology,
-					new ConfiguredNodes(this.world.settings, this.poolNodes), (node, weights) -> "f", patience);
-			DeadlineDriver deadlines = new DeadlineDriver(this.world.time::now);
-			PoolRunner runner = new PoolRunner("p", Duration.ofSeconds(2), deadlines, CacheListener.NONE,
-					new MovingCall.Context("p", topologies, this::later, this.world.time::now), null);
+			MigrationContext parts = new MigrationContext("p", NAMES, name(), client, topologies, this::topology,
+					new ConfiguredNodes(this.world.settings, this.poolNodes), (node, places) -> "f", patience);
+			TimeoutDriver deadlines = new TimeoutDriver(this.world.time::now);
+			CommandDispatcher runner = new CommandDispatcher("p", Duration.ofSeconds(2), deadlines, CacheListener.NONE,
+					new MigratingRequest.Context("p", topologies, this::later, this.world.time::now), null);
 			this.pool = new Pool(this.world.settings, topologies, new PlainCodec(), runner,
-					new Loads("p", LoadSettings.DEFAULT, deadlines), Runnable::run);
-			MigrationTools tools = new MigrationTools("p", this.pool.keys(), new KeyMover("p", this.id),
-					new Survey("p", new byte[0], 8, 0, this::later), null, (Executor) this::soon, this::later,
+					new InFlightLoads("p", LoadSettings.DEFAULT, deadlines), Runnable::run);
+			MigrationSupport tools = new MigrationSupport("p", new KeyMover("p", this.id),
+					new KeyspaceScan("p", new byte[0], 8, 0, this::later), null, (Executor) this::soon, this::later,
 					this.world.time::now);
-			this.member = new PoolMember(parts, tools, phase, entry.revision(), CacheListener.NONE);
+			this.member = new MigrationParticipant(parts, tools, phase, entry.revision(), CacheListener.NONE);
 			this.member.start();
 			beginSession();
 			beat();
 		}
 
 		private Topology topology(Phase.View view) {
-			return new Topology(view.m(), this.world.continuum(view.from()),
-					view.aware() ? this.world.continuum(view.to()) : null, this.poolNodes, view.from(), view.to());
+			return new Topology(view.migrationId(), this.world.continuum(view.from()),
+					view.isMigrating() ? this.world.continuum(view.to()) : null, this.poolNodes, view.from().weights(),
+					view.to().weights());
 		}
 
 		private void beginSession() {
@@ -539,7 +584,7 @@ final class MigrationWorld {
 					this.world.time.now());
 			this.world.time.note(this.id,
 					"begins " + operation + " of " + key + " at " + this.member.known().phase().step());
-			Requests requests = this.pool.requests();
+			RequestFactory requests = this.pool.requests();
 			Duration time = Duration.ofMillis(ttl / MS);
 			String value = String.valueOf(argument);
 			switch (verb) {
@@ -557,12 +602,12 @@ final class MigrationWorld {
 		/** At times a thread is slow between looking where a key is and asking there. */
 		private <R, T> void send(History.Operation operation, Request<R, T> request, Function<T, Long> result) {
 			Topology topology = this.pool.topologies().current();
-			if (!topology.aware() && this.world.time.chance(0.06)) {
-				Topology begun = this.pool.topologies().begin();
+			if (!topology.isMigrating() && this.world.time.chance(0.06)) {
+				Topology begun = this.pool.topologies().acquire();
 				PoolNode node = request.node(begun);
-				if (!this.pool.topologies().steps(begun, request.placed(), node)) {
+				if (!this.pool.topologies().needsMigrationCheck(begun, request.placed(), node)) {
 					later(this.world.time.between(MS, 1_500 * MS), () -> answer(operation, request, result,
-							new Sent<>(node, node.send(request.command(), null), begun.inFlight())));
+							new InFlightRequest<>(node, node.send(request.command(), null), begun.inFlight())));
 					return;
 				}
 				begun.inFlight().end();
@@ -571,7 +616,7 @@ final class MigrationWorld {
 		}
 
 		private <R, T> void answer(History.Operation operation, Request<R, T> request, Function<T, Long> result,
-				Sent<R> sent) {
+				InFlightRequest<R> sent) {
 			sent.future().whenComplete((answer, failure) -> {
 				sent.end();
 				gated(() -> {

@@ -1,13 +1,17 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import dev.sm.cache.loading.LoadMetadata;
+import dev.sm.cache.topology.KeyEncoder;
+import dev.sm.cache.topology.TaggedContinuum;
 import dev.sm.fuzz.FuzzTarget;
 import dev.sm.fuzz.Fuzzing;
 import dev.sm.storage.NodeRecord;
+import dev.sm.storage.ReservedKeys;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
@@ -30,23 +34,25 @@ public class PoolDocumentFuzzTests {
 	 * @return the targets
 	 */
 	public static List<FuzzTarget> targets() {
-		PoolKeys keys = new PoolKeys("p:", "{}");
+		KeyEncoder keys = new KeyEncoder("p:");
 		return List.of(FuzzTarget.text("phase", REFUSED, (text) -> {
 			Phase phase = PhaseDocument.parse(text);
 			phase.view();
 			assertThat(PhaseDocument.parse(PhaseDocument.format(phase))).isEqualTo(phase);
 		}, "sm-phase 1\nm=3\nstep=RUN\nmode=ACTIVE\ncopying=true\nautomatic=false\nsweep=true\nstartedAt=1700000000000\n"
-				+ "from.n1=100\nfrom.n2=1\nto.n1=0\nto.n2=5\n"), FuzzTarget.text("weights", REFUSED, (text) -> {
+				+ "from.n1=100\nfrom.n2=1\nto.n1=0\nto.n2=5\n",
+				"sm-phase 2\nm=3\nstep=RUN\nmode=PASSIVE\nstartedAt=1\ncontinuum.from=jump\nhash.from=\n"
+						+ "hash-tag.from={}\nfrom.n1=1\ncontinuum.to=weighted\nhash.to=x\nhash-tag.to=\nto.n1=5\n"),
+				FuzzTarget.text("weights", REFUSED, (text) -> {
 					var weights = WeightsDocument.parse(text);
 					assertThat(WeightsDocument.parse(WeightsDocument.format(weights))).isEqualTo(weights);
 				}, "sm-weights 1\nn1=100\nn2=0\n"),
-				FuzzTarget.text("placement", Set.of(),
-						(text) -> PlacementDocument.differences(text,
-								"sm-placement 1\ncontinuum=jump\nhash=\nhash-tag={}\nkey-prefix=x\nnode.n1=n1 0\n"),
+				FuzzTarget.text("placement", Set.of(), (text) -> PlacementDocument.differences(text,
+						"sm-placement 1\ncontinuum=jump\nhash=\nhash-tag={}\nkey-prefix=x\nnode.n1=n1 0\n", false),
 						"sm-placement 1\ncontinuum=weighted\nhash=\nhash-tag={}\nkey-prefix=\nnode.n1=n1\n"),
 				FuzzTarget.text("confirmation", Set.of(), Confirmation::parse, "sm-participant 1 7 AWARE sm:p:a:1"),
 				FuzzTarget.bytes("load note", Set.of(), (bytes) -> {
-					LoadNote note = LoadNote.parse(bytes);
+					LoadMetadata note = LoadMetadata.parse(bytes);
 					if (note != null) {
 						note.due(new byte[3], 5, 1.5, 0.5);
 					}
@@ -55,11 +61,11 @@ public class PoolDocumentFuzzTests {
 					NodeRecord record = NodeRecord.parse(text);
 					assertThat(NodeRecord.parse(record.format())).isEqualTo(record);
 				}, "7 RUN abc", "0 PREP "), FuzzTarget.text("key", REFUSED, (text) -> {
-					byte[] stored = keys.stored(text);
-					keys.placed(stored);
+					byte[] stored = keys.encode(text);
+					TaggedContinuum.placed(text, "{}");
 					assertThat(keys.user(stored)).isEqualTo(text);
 				}, "a{b}c", "{}", "user:1"), FuzzTarget.bytes("key found", Set.of(), (bytes) -> {
-					keys.placedFound(bytes);
+					ReservedKeys.subject(bytes);
 					keys.user(bytes);
 				}, "p:a".getBytes(StandardCharsets.UTF_8), "sm:lease:p:{a}".getBytes(StandardCharsets.UTF_8)));
 	}

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.migration;
 
 import org.junit.jupiter.api.Test;
 

@@ -10,15 +10,17 @@ import java.util.concurrent.ConcurrentMap;
 import dev.sm.race.Races;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyTracking;
-import dev.sm.storage.Looked;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.TrackingStorage;
+import dev.sm.storage.ValueWithTtl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A read is under way while its key changes: what is kept in memory afterwards is what
  * the node has.
  */
+@Tag("full")
 class NearNodeRaceTests {
 
 	private static final byte[] KEY = { 'k' };
@@ -44,10 +46,10 @@ class NearNodeRaceTests {
 		Races.holds("near cache, lost", () -> {
 			World world = new World(new ConcurrentHashMap<>());
 			Races.atOnce(world::read, () -> {
-				world.near.ended();
+				world.near.onDisconnected();
 				// nobody is told
 				world.node.value = 2;
-				world.near.began();
+				world.near.onConnected();
 			});
 			Races.require(world.read() == 2, "what is kept is what the node has");
 		});
@@ -95,7 +97,7 @@ class NearNodeRaceTests {
 
 		World(ConcurrentMap<NearKey, NearEntry> entries) {
 			this.near = new NearNode(this.node, entries, new Tracking(STALENESS), () -> 0, new NearCounters());
-			this.near.began();
+			this.near.onConnected();
 		}
 
 		private int read() {
@@ -123,7 +125,7 @@ class NearNodeRaceTests {
 			}
 			byte[] found = { (byte) this.value };
 			return (CompletionStage<R>) CompletableFuture.completedFuture((command instanceof NodeCommand.GetTimed)
-					? List.of(new Looked(found, KeyCopy.NEVER)) : List.of(found));
+					? List.of(new ValueWithTtl(found, KeyCopy.NEVER)) : List.of(found));
 		}
 
 		@Override

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import dev.sm.cache.NearCaching.NearStorage;
+import dev.sm.cache.NearCache.NearStorage;
 import dev.sm.cache.NearSettings;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyTracking;
 import dev.sm.storage.NodeCommand;
-import dev.sm.storage.Looked;
 import dev.sm.storage.TrackingStorage;
+import dev.sm.storage.ValueWithTtl;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +40,7 @@ class NearNodeTests {
 	void wrap() {
 		this.caching = new CaffeineNearCaching(new NearSettings(100, Duration.ofSeconds(1)), () -> this.now);
 		this.near = this.caching.of(this.node);
-		this.node.tracking.began();
+		this.node.tracking.onConnected();
 		this.node.values.put("k", "1");
 	}
 
@@ -54,9 +54,9 @@ class NearNodeTests {
 
 	@Test
 	void keepsNothingBeforeTheWatch() {
-		this.node.tracking.ended();
+		this.node.tracking.onDisconnected();
 		read("k");
-		this.node.tracking.began();
+		this.node.tracking.onConnected();
 		this.node.values.put("k", "2");
 		assertThat(read("k")).isEqualTo("2");
 	}
@@ -104,10 +104,10 @@ class NearNodeTests {
 	@Test
 	void aLostConnectionDropsAllThatWasRead() {
 		read("k");
-		this.node.tracking.ended();
+		this.node.tracking.onDisconnected();
 		this.node.values.put("k", "2");
 		assertThat(read("k")).isEqualTo("2");
-		this.node.tracking.began();
+		this.node.tracking.onConnected();
 		assertThat(read("k")).isEqualTo("2");
 		this.node.values.put("k", "3");
 		assertThat(read("k")).as("kept in the new watch").isEqualTo("2");
@@ -117,8 +117,8 @@ class NearNodeTests {
 	@Test
 	void anAnswerOfALostConnectionIsNotKept() {
 		CompletableFuture<String> reading = this.node.held(() -> get("k"));
-		this.node.tracking.ended();
-		this.node.tracking.began();
+		this.node.tracking.onDisconnected();
+		this.node.tracking.onConnected();
 		this.node.answer();
 		reading.join();
 		this.node.values.put("k", "2");
@@ -276,7 +276,7 @@ class NearNodeTests {
 
 		private Object result(NodeCommand<?> command) {
 			if (command instanceof NodeCommand.GetTimed get) {
-				return get.keys().stream().map((key) -> new Looked(value(key), this.remaining)).toList();
+				return get.keys().stream().map((key) -> new ValueWithTtl(value(key), this.remaining)).toList();
 			}
 			if (command instanceof NodeCommand.Get get) {
 				List<byte[]> found = new ArrayList<>();
@@ -304,7 +304,7 @@ class NearNodeTests {
 
 		@Override
 		public void close() {
-			this.tracking.ended();
+			this.tracking.onDisconnected();
 		}
 
 	}

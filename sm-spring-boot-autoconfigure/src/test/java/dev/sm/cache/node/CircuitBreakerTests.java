@@ -1,11 +1,12 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-import dev.sm.cache.Circuit.State;
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.node.CircuitBreaker.State;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,13 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link Circuit}.
+ * Tests for {@link CircuitBreaker}.
  */
-class CircuitTests {
+class CircuitBreakerTests {
 
 	private static final long MS = 1_000_000;
 
-	private final Circuit circuit = new Circuit(
+	private final CircuitBreaker circuit = new CircuitBreaker(
 			new HealthSettings(3, Duration.ofMillis(100), Duration.ofMillis(400), 10));
 
 	@Test

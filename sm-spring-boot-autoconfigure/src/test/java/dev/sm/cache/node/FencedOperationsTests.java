@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,6 +6,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import dev.sm.cache.AsyncShardedOperations;
+import dev.sm.cache.PartialResultException;
+import dev.sm.cache.ShardedOperations;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.StaleEpochException;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.storage.Fence;
@@ -22,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * The verbs under an ownership.
  */
-class FencedOperationsTests {
+public class FencedOperationsTests {
 
 	private final ScriptedNodes nodes = new ScriptedNodes();
 
@@ -130,7 +136,7 @@ class FencedOperationsTests {
 		return new NodeCommand.RaiseFence(new Fence("orders/17", epoch));
 	}
 
-	record TestShard(long epoch) implements Shard {
+	public record TestShard(long epoch) implements Shard {
 
 		@Override
 		public String id() {

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +16,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.cache.CacheCodecException;
+import dev.sm.cache.CacheLoadException;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -212,6 +216,43 @@ class GetOrLoadTests {
 	void valueThatCannotBeEncodedFailsTheLoad() {
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.template.getOrLoad("k", Object.class, TTL, () -> new Unwritable("x")));
+	}
+
+	@Test
+	void whatAnotherVersionHasWrittenIsLoadedAnewOnce() {
+		this.template.getOrLoad("k", User1.class, TTL, () -> new User1("Ada"));
+		this.template.getOrLoad("l", User1.class, TTL, () -> new User1("Ada"));
+		for (int i = 0; i < 3; i++) {
+			assertThat(this.template.getOrLoad("k", User2.class, TTL, this::user)).isEqualTo(new User2("Ada", 1));
+			assertThat(this.template.async().getOrLoad("l", User2.class, TTL, this::user).join().name())
+				.isEqualTo("Ada");
+		}
+		assertThat(this.loads).hasValue(2);
+	}
+
+	@Test
+	void whatCouldNotBeReadAgainIsRefusedAtOnce() {
+		for (int i = 0; i < 2; i++) {
+			assertThatExceptionOfType(CacheCodecException.class)
+				.isThrownBy(() -> this.template.getOrLoad("k", Object.class, TTL, () -> "text"))
+				.withMessageContaining("request the stored type");
+			assertThatExceptionOfType(CacheCodecException.class)
+				.isThrownBy(() -> this.template.getOrLoad("k", Object.class, TTL, () -> new User1("Ada")))
+				.withMessageContaining("request the stored type");
+		}
+		assertThat(this.template.get("k", String.class)).isNull();
+	}
+
+	private User2 user() {
+		return new User2("Ada", this.loads.incrementAndGet());
+	}
+
+	record User1(String name) {
+
+	}
+
+	record User2(String name, int logins) {
+
 	}
 
 	private String count() {

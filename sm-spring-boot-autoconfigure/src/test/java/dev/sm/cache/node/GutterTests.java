@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +10,16 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import dev.sm.cache.GutterSettings;
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
+import dev.sm.cache.ShardedOperations;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -231,7 +240,7 @@ class GutterTests {
 				assertThat(ex).hasMessageContaining("'n1'");
 			}
 		}
-		assertThat(state(template)).isEqualTo(NodeState.LEFT_ALONE);
+		assertThat(state(template)).isEqualTo(NodeState.CIRCUIT_OPEN);
 	}
 
 	private static NodeState state(ShardedTemplate template) {

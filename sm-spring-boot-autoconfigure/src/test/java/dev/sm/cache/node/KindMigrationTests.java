@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -7,14 +7,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import dev.sm.storage.KeyCopy;
-import dev.sm.storage.Looked;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
+import dev.sm.storage.ValueWithTtl;
 import dev.sm.storage.jdbc.JdbcNodeFactory;
 import dev.sm.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.redis.RedisNodeFactory;
@@ -22,6 +27,7 @@ import dev.sm.testkit.DatabaseServerFixture;
 import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +37,7 @@ import static org.awaitility.Awaitility.await;
  * Everything a pool has goes from one kind of node to the next, there and back, while it
  * is in use: memory, a real Redis, a database.
  */
+@Tag("full")
 class KindMigrationTests {
 
 	private static final JdbcNodeFactory DATABASES = new JdbcNodeFactory(
@@ -97,7 +104,7 @@ class KindMigrationTests {
 		try (CoordinationStore store = LocalCoordinationStore.shared("kinds-" + UUID.randomUUID());
 				Pools pools = TestPools.builder(new RedisNodeFactory(), DATABASES)
 					.pools(List.of(settings))
-					.weightsIn(store, "/sm", Duration.ofSeconds(20))
+					.coordinationStore(store, "/sm", Duration.ofSeconds(20))
 					.participant("i", Duration.ofSeconds(30))
 					.build()) {
 			ShardedTemplate template = pools.get("p");
@@ -142,8 +149,8 @@ class KindMigrationTests {
 		try (NodeStorage node = factory(config).create(config)) {
 			for (int i = 0; i < KEYS; i++) {
 				String value = "value" + round + "-" + i;
-				Looked lasting = look(node, "key" + i);
-				Looked timed = look(node, "timed" + i);
+				ValueWithTtl lasting = look(node, "key" + i);
+				ValueWithTtl timed = look(node, "timed" + i);
 				assertThat(lasting.value()).asString(StandardCharsets.UTF_8).isEqualTo(value);
 				assertThat(lasting.remaining()).isEqualTo(KeyCopy.NEVER);
 				assertThat(timed.value()).asString(StandardCharsets.UTF_8).isEqualTo(value);
@@ -161,7 +168,7 @@ class KindMigrationTests {
 				: node.url().startsWith("redis:") ? new RedisNodeFactory() : new MemoryNodeFactory();
 	}
 
-	private static Looked look(NodeStorage node, String key) {
+	private static ValueWithTtl look(NodeStorage node, String key) {
 		return node.execute(new NodeCommand.Look(key.getBytes(StandardCharsets.UTF_8))).toCompletableFuture().join();
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +15,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.sm.cache.LoadSettings;
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import dev.sm.storage.redis.RedisNodeFactory;
@@ -207,7 +215,7 @@ class LiveMigrationTests {
 		assertRefused(() -> migrations.abort("p"), "no migration");
 		fill(pools.get("p"), 10);
 		migrations.begin("p", FOUR, MigrationMode.PASSIVE);
-		assertRefused(() -> migrations.begin("p", FOUR, MigrationMode.ACTIVE), "runs already");
+		assertRefused(() -> migrations.begin("p", FOUR, MigrationMode.ACTIVE), "already running");
 	}
 
 	private static void assertRefused(ThrowingCallable call, String message) {
@@ -271,7 +279,7 @@ class LiveMigrationTests {
 		}
 		Pools pools = TestPools.builder(new RedisNodeFactory())
 			.pools(List.of(change.apply(settings).build()))
-			.weightsIn(this.store, "/sm", Duration.ofSeconds(5))
+			.coordinationStore(this.store, "/sm", Duration.ofSeconds(5))
 			.participant("i" + this.opened.size(), Duration.ofSeconds(30))
 			.loadExecutor((task) -> new Thread(task).start())
 			.build();

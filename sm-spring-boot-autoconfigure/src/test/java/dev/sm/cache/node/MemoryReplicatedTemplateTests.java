@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,6 +6,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicatedTemplateContractTests;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.memory.MemoryNodeFactory;

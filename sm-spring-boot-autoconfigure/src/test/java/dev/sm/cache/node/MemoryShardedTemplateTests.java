@@ -1,4 +1,7 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
+
+import dev.sm.cache.ShardedTemplateContractTests;
+import dev.sm.cache.bootstrap.Pools;
 
 /**
  * A pool of memory nodes.

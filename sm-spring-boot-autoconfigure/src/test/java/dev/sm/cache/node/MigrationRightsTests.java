@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -6,7 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPlan;
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
 import dev.sm.cache.PoolSettings.MigrationFence;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import dev.sm.storage.redis.RedisNodeFactory;
@@ -15,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.data.redis.core.StringRedisTemplate;
@@ -27,6 +35,7 @@ import static org.awaitility.Awaitility.await;
  * What a user of a real Redis must be allowed for a migration, and what happens where it
  * is not.
  */
+@Tag("full")
 class MigrationRightsTests {
 
 	/** As docs/migration.md lists them. */
@@ -148,7 +157,7 @@ class MigrationRightsTests {
 		}
 		Pools pools = TestPools.builder(new RedisNodeFactory())
 			.pools(List.of(settings.build()))
-			.weightsIn(this.store, "/sm", Duration.ofSeconds(20))
+			.coordinationStore(this.store, "/sm", Duration.ofSeconds(20))
 			.participant("i" + this.opened.size(), Duration.ofSeconds(30))
 			.build();
 		this.opened.add(pools);

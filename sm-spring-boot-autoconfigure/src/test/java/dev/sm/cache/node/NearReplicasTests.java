@@ -1,11 +1,17 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.cache.NearSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
 import dev.sm.cache.ReplicaSettings.Write;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.TrackedNodes;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.cache.near.CaffeineNearCaching;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,22 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.NearSettings;
+import dev.sm.cache.PoolDescription;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
 import dev.sm.cache.ReplicaSettings.Write;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.StaleReads;
 import dev.sm.testkit.TcpProxyFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -21,6 +29,7 @@ import static org.awaitility.Awaitility.await;
  * A replicated pool of three real Redis servers with values in memory, whose connections
  * are killed and cut, whose packets stop and whose servers sleep.
  */
+@Tag("full")
 class NearReplicatedRedisTests {
 
 	private static final Duration BOUND = Duration.ofMillis(200);

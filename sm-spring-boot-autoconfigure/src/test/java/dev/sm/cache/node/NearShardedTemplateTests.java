@@ -1,8 +1,12 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.cache.NearSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ShardedTemplateContractTests;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.cache.near.CaffeineNearCaching;
 import dev.sm.storage.redis.RedisNodeFactory;
 import dev.sm.testkit.RedisServerFixture;

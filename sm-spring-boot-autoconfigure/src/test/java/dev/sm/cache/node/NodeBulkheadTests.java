@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +10,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.NodeCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +30,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * What pools do about nodes that do not answer.
  */
-class NodeHealthTests {
+class NodeBulkheadTests {
 
 	private static final long SECOND = 1_000_000_000;
 
@@ -41,7 +46,7 @@ class NodeHealthTests {
 
 		@Override
 		public void onEvent(String pool, String node, Event event) {
-			NodeHealthTests.this.events.add(node + " " + event);
+			NodeBulkheadTests.this.events.add(node + " " + event);
 		}
 
 	})
@@ -66,10 +71,10 @@ class NodeHealthTests {
 		int sent = this.nodes.sent().size();
 		assertThatExceptionOfType(DataAccessResourceFailureException.class)
 			.isThrownBy(() -> this.template.get(this.key, String.class))
-			.withMessageContainingAll("'n2'", "'p'", "not asked", "3 operations in a row");
+			.withMessageContainingAll("'n2'", "'p'", "circuit breaker is open", "3 operations in a row");
 		assertThat(this.template.async().get(this.key, String.class)).isCompletedExceptionally();
 		assertThat(this.nodes.sent()).hasSize(sent);
-		assertThat(state()).isEqualTo(NodeState.LEFT_ALONE);
+		assertThat(state()).isEqualTo(NodeState.CIRCUIT_OPEN);
 		assertThat(this.template.describe().unserved()).isPositive();
 		this.nodes.heal("n2");
 		await().until(() -> state() == NodeState.SERVING);
@@ -132,36 +137,36 @@ class NodeHealthTests {
 	@Test
 	void crowdIsBorneWhileTheNodeAnswersAndTurnedAwayWhileItIsSlow() {
 		AtomicLong clock = new AtomicLong();
-		NodeHealth health = new NodeHealth(new HealthSettings(5, Duration.ofSeconds(1), Duration.ofSeconds(1), 64),
+		NodeBulkhead health = new NodeBulkhead(new HealthSettings(5, Duration.ofSeconds(1), Duration.ofSeconds(1), 64),
 				2 * SECOND, clock::get);
 		assertThat(enter(health, 64)).isEqualTo(64);
-		assertThat(health.entered()).as("the most").isFalse();
+		assertThat(health.tryAcquirePermission()).as("the most").isFalse();
 		leave(health, 64);
 		clock.addAndGet(10 * SECOND);
 		assertThat(enter(health, 64)).as("after a quiet time").isEqualTo(64);
 		leave(health, 64);
-		health.answered(SECOND, clock.get());
+		health.onSuccess(SECOND, clock.get());
 		assertThat(enter(health, 64)).as("slow").isEqualTo(4);
 		leave(health, 4);
 		clock.addAndGet(SECOND);
-		health.answered(1_000, clock.get());
+		health.onSuccess(1_000, clock.get());
 		assertThat(enter(health, 10)).isEqualTo(10);
 		clock.addAndGet(SECOND);
-		assertThat(health.entered()).as("silent").isFalse();
+		assertThat(health.tryAcquirePermission()).as("silent").isFalse();
 		assertThat(health.inFlight()).isEqualTo(10);
 	}
 
-	private static int enter(NodeHealth health, int times) {
+	private static int enter(NodeBulkhead health, int times) {
 		int entered = 0;
 		for (int i = 0; i < times; i++) {
-			entered += health.entered() ? 1 : 0;
+			entered += health.tryAcquirePermission() ? 1 : 0;
 		}
 		return entered;
 	}
 
-	private static void leave(NodeHealth health, int times) {
+	private static void leave(NodeBulkhead health, int times) {
 		for (int i = 0; i < times; i++) {
-			health.left();
+			health.releasePermission();
 		}
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.cache.PartialResultException;
+import dev.sm.cache.PoolDescription;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.NodeCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

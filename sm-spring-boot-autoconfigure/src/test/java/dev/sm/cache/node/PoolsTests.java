@@ -1,10 +1,21 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.InvalidAlgorithmException;
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.LoadSettings;
+import dev.sm.cache.MissingIndexException;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.Placement;
+import dev.sm.cache.PoolDescription;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.UnknownNodeSchemeException;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeCommand;
 import org.junit.jupiter.api.Test;
@@ -93,7 +104,7 @@ class PoolsTests {
 
 	@Test
 	void unknownAlgorithmIsNamed() {
-		assertThatExceptionOfType(UnknownAlgorithmException.class)
+		assertThatExceptionOfType(InvalidAlgorithmException.class)
 			.isThrownBy(() -> TestPools.open(TestPools.memory(1, (pool) -> pool.algorithm("weihgted"))))
 			.satisfies((ex) -> {
 				assertThat(ex.getPool()).isEqualTo("p");
@@ -220,7 +231,7 @@ class PoolsTests {
 				Map.entry("'load.stale-ttl'", () -> load(new LoadSettings(TTL, TTL.negated(), 0, null))),
 				Map.entry("'load.early-refresh'", () -> load(new LoadSettings(TTL, TTL, Double.NaN, null))),
 				Map.entry("'load.negative-ttl'", () -> load(new LoadSettings(TTL, TTL, 0, Duration.ZERO))),
-				Map.entry("a node at least", () -> TestPools.memory(0)),
+				Map.entry("at least one node", () -> TestPools.memory(0)),
 				Map.entry("configured twice",
 						() -> TestPools.memory(1, (pool) -> pool.node(NodeSettings.of("n1", "memory:", 1)))),
 				Map.entry("the label 'n1'",

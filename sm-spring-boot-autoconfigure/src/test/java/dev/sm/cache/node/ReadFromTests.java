@@ -1,10 +1,17 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.NearSettings;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.redis.RedisNodeFactory;
 import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,7 +7,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.cache.GutterSettings;
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.RedisCondition;
+import dev.sm.cache.ShardedTemplate;
 import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +90,8 @@ class RedisGutterTests {
 		mine.forEach((key) -> this.template.set(key, "before"));
 		others.forEach((key) -> this.template.set(key, "before"));
 
+		// so that it still has them after its restart
+		this.victim.execute("SAVE");
 		this.victim.kill();
 		long killed = System.nanoTime();
 		int failed = 0;
@@ -118,9 +126,7 @@ class RedisGutterTests {
 		assertThat(this.living.execute("DBSIZE")).as("no key has moved to the living").isEqualTo(":" + KEYS);
 		assertThat(this.template.describe().unserved()).isZero();
 
-		// as if it had kept what it had
 		this.victim.restart();
-		mine.forEach((key) -> this.victim.execute("SET", key, "before"));
 		await().atMost(Duration.ofSeconds(30)).until(() -> state() == NodeState.SERVING);
 		for (String key : mine) {
 			assertThat(this.template.get(key, String.class)).as("neither what was before nor what stood in").isNull();

@@ -1,14 +1,21 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.PartialResultException;
+import dev.sm.cache.PoolDescription;
+import dev.sm.cache.ShardedOperations;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.StaleEpochException;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.redis.RedisNodeFactory;
 import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.dao.DataAccessException;
@@ -21,6 +28,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * What a Redis server that is dead, slow or owned by somebody else costs.
  */
+@Tag("full")
 class RedisPoolFailuresTests {
 
 	private static final long TIMEOUT = 500;

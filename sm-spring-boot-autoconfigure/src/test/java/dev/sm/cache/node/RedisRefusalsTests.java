@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -9,7 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.PartialResultException;
+import dev.sm.cache.PoolDescription;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
 import dev.sm.cache.ReplicaSettings.Write;
+import dev.sm.cache.ShardedOperations;
+import dev.sm.cache.ShardedTemplate;
 import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -6,6 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
+import dev.sm.cache.ReplicatedTemplateContractTests;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.bootstrap.PoolsBuilder;
 import dev.sm.cache.near.CaffeineNearCaching;
 import dev.sm.storage.redis.RedisNodeFactory;
 import dev.sm.testkit.RedisServerFixture;
@@ -19,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Real servers that all tests of a class share, emptied before each, and pools that are
  * closed after it. To be registered in a static field.
  */
-final class RedisServers implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+public final class RedisServers implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 
 	private final int count;
 
@@ -29,16 +33,16 @@ final class RedisServers implements BeforeAllCallback, BeforeEachCallback, After
 
 	private final List<Pools> opened = new ArrayList<>();
 
-	RedisServers(int count, String... options) {
+	public RedisServers(int count, String... options) {
 		this.count = count;
 		this.options = options;
 	}
 
-	RedisServerFixture get(int index) {
+	public RedisServerFixture get(int index) {
 		return this.servers.get(index);
 	}
 
-	Stream<RedisServerFixture> stream() {
+	public Stream<RedisServerFixture> stream() {
 		return this.servers.stream();
 	}
 
@@ -52,17 +56,17 @@ final class RedisServers implements BeforeAllCallback, BeforeEachCallback, After
 	}
 
 	/** Opens a pool {@code p}. */
-	ShardedTemplate open(List<String> urls, UnaryOperator<PoolSettings.Builder> change) {
+	public ShardedTemplate open(List<String> urls, UnaryOperator<PoolSettings.Builder> change) {
 		return keep(builder().pools(List.of(TestPools.settings(urls, change))).build()).get("p");
 	}
 
 	/** Pools are to be closed after the test. */
-	Pools keep(Pools pools) {
+	public Pools keep(Pools pools) {
 		this.opened.add(pools);
 		return pools;
 	}
 
-	static PoolsBuilder builder() {
+	public static PoolsBuilder builder() {
 		return TestPools.builder(new RedisNodeFactory()).near(CaffeineNearCaching::new);
 	}
 

@@ -1,8 +1,11 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplateContractTests;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.redis.RedisNodeFactory;
 import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,9 +6,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
 import dev.sm.cache.ReplicaSettings.Write;
-import dev.sm.storage.Looked;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.ValueWithTtl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +88,7 @@ class ReplicaRepairCostTests {
 		open(Write.ALL);
 		String first = this.template.nodeFor("k");
 		lose(first);
-		CompletableFuture<Looked> looked = new CompletableFuture<>();
+		CompletableFuture<ValueWithTtl> looked = new CompletableFuture<>();
 		for (String node : List.of("n1", "n2", "n3")) {
 			this.nodes.script(node, (command) -> (command instanceof NodeCommand.Look) ? looked : null);
 		}
@@ -92,7 +97,7 @@ class ReplicaRepairCostTests {
 			assertThat(this.template.get("k", String.class)).isEqualTo("v");
 		}
 		assertThat(cost()).isEqualTo(Map.of("Get", 100, "Look", 2));
-		looked.complete(Looked.ABSENT);
+		looked.complete(ValueWithTtl.ABSENT);
 	}
 
 	@Test

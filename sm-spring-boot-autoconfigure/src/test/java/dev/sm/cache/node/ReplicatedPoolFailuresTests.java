@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,8 +7,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
 import dev.sm.cache.ReplicaSettings.Write;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.StaleEpochException;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.NodeCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -133,7 +140,7 @@ class ReplicatedPoolFailuresTests {
 		for (int i = 0; i < 10; i++) {
 			template.set("k" + i, i);
 		}
-		assertThat(state(template)).isEqualTo(NodeState.LEFT_ALONE);
+		assertThat(state(template)).isEqualTo(NodeState.CIRCUIT_OPEN);
 		this.nodes.heal("n1");
 		await().until(() -> state(template) == NodeState.WARMING || state(template) == NodeState.SERVING);
 		await().until(() -> {

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
+import dev.sm.cache.PoolSettings;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
@@ -21,9 +22,9 @@ import dev.sm.storage.memory.MemoryNodeFactory;
 /**
  * Memory nodes that a test can make fail, hang or answer late: {@code scripted:}.
  */
-final class ScriptedNodes implements NodeFactory {
+public final class ScriptedNodes implements NodeFactory {
 
-	static final String URL = "scripted:";
+	public static final String URL = "scripted:";
 
 	private final MemoryNodeFactory memory = new MemoryNodeFactory();
 
@@ -41,7 +42,7 @@ final class ScriptedNodes implements NodeFactory {
 	/**
 	 * Lets a node do something else than answer; {@code null} from it means to answer.
 	 */
-	void script(String node, Function<NodeCommand<?>, CompletionStage<?>> script) {
+	public void script(String node, Function<NodeCommand<?>, CompletionStage<?>> script) {
 		this.scripts.put(node, script);
 	}
 

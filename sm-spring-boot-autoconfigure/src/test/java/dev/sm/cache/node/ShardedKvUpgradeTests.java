@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -11,6 +11,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPlan;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import dev.sm.storage.redis.RedisNodeFactory;
@@ -21,9 +27,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The upgrade from ShardedKV in docs/migration.md: nodes that were filled as ShardedKV
- * places keys (told by its own continuum, not by ours) are read where they are, written
- * so that ShardedKV finds it, and then given another node.
+ * The upgrade from ShardedKV in docs/compatibility.md: nodes that were filled as
+ * ShardedKV places keys (told by its own continuum, not by ours) are read where they are,
+ * written so that ShardedKV finds it, and then given another node.
  */
 class ShardedKvUpgradeTests {
 
@@ -86,7 +92,7 @@ class ShardedKvUpgradeTests {
 			.build();
 		return TestPools.builder(new RedisNodeFactory())
 			.pools(List.of(settings))
-			.weightsIn(store, "/sm", Duration.ofSeconds(20))
+			.coordinationStore(store, "/sm", Duration.ofSeconds(20))
 			.participant("i", Duration.ofSeconds(30))
 			.build();
 	}

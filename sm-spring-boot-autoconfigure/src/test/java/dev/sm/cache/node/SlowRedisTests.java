@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -10,9 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 
+import dev.sm.cache.HealthSettings;
 import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.redis.RedisNodeFactory;
 import dev.sm.testkit.TcpProxyFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +29,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * What one of three Redis servers costs whose answers come two seconds late.
  */
+@Tag("full")
 class SlowRedisTests {
 
 	private static final int THREADS = 100;

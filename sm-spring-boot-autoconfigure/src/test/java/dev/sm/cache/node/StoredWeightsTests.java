@@ -1,14 +1,19 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.cache.InvalidPoolException;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
 import dev.sm.cache.PoolSettings.OnChange;
+import dev.sm.cache.PoolWeightsChangedException;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
@@ -107,7 +112,7 @@ class StoredWeightsTests {
 			.node(NodeSettings.of("n1", "memory:", first))
 			.node(NodeSettings.of("n2", "memory:", second))
 			.build();
-		return TestPools.builder().pools(List.of(settings)).weightsIn(this.store, "/sm", patience).build();
+		return TestPools.builder().pools(List.of(settings)).coordinationStore(this.store, "/sm", patience).build();
 	}
 
 	/** Keys that fail, or change behind one's back, when told. */

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.util.List;
 import java.util.Set;
@@ -6,6 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.PrefixRules;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;

@@ -1,10 +1,16 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.NodeSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.bootstrap.PoolsBuilder;
 import dev.sm.cache.json.JsonCacheCodec;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.memory.MemoryNodeFactory;
@@ -13,13 +19,13 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Makes pools for tests.
  */
-final class TestPools {
+public final class TestPools {
 
 	private TestPools() {
 	}
 
 	/** The settings of a pool {@code p} with one node per URL: n1, n2, ... */
-	static PoolSettings settings(List<String> urls, UnaryOperator<PoolSettings.Builder> change) {
+	public static PoolSettings settings(List<String> urls, UnaryOperator<PoolSettings.Builder> change) {
 		PoolSettings.Builder builder = PoolSettings.named("p");
 		for (int i = 0; i < urls.size(); i++) {
 			builder.node(NodeSettings.of("n" + (i + 1), urls.get(i), 100).index(i));
@@ -27,7 +33,7 @@ final class TestPools {
 		return change.apply(builder).build();
 	}
 
-	static PoolSettings memory(int nodes, UnaryOperator<PoolSettings.Builder> change) {
+	public static PoolSettings memory(int nodes, UnaryOperator<PoolSettings.Builder> change) {
 		return settings(Collections.nCopies(nodes, "memory:"), change);
 	}
 
@@ -35,26 +41,26 @@ final class TestPools {
 		return memory(nodes, UnaryOperator.identity());
 	}
 
-	static PoolsBuilder builder(NodeFactory... factories) {
+	public static PoolsBuilder builder(NodeFactory... factories) {
 		return Pools.builder()
 			.nodeFactories(List.of(factories))
 			.nodeFactories(List.of(new MemoryNodeFactory()))
 			.codec(new JsonCacheCodec(JsonMapper.builder().build()));
 	}
 
-	static Pools open(PoolSettings settings, NodeFactory... factories) {
+	public static Pools open(PoolSettings settings, NodeFactory... factories) {
 		return builder(factories).pools(List.of(settings)).build();
 	}
 
 	/** Never keeps operations from a node. */
-	static NodeHealth patientHealth() {
-		return new NodeHealth(
+	public static NodeBulkhead patientHealth() {
+		return new NodeBulkhead(
 				new HealthSettings(Integer.MAX_VALUE, Duration.ofDays(1), Duration.ofDays(1), Integer.MAX_VALUE),
 				Long.MAX_VALUE, () -> 0);
 	}
 
 	/** A key that is placed on a node. */
-	static String keyOn(ShardedTemplate template, String node) {
+	public static String keyOn(ShardedTemplate template, String node) {
 		return keyOn(template, node, 0);
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.node;
 
 import org.junit.jupiter.api.Test;
 
@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Ends of what takes too long.
  */
-class DeadlinesTests {
+class TimeoutQueueTests {
 
-	private final Deadlines deadlines = new Deadlines();
+	private final TimeoutQueue deadlines = new TimeoutQueue();
 
 	@Test
 	void whatHasReachedItsDeadlineEnds() {
@@ -55,7 +55,7 @@ class DeadlinesTests {
 		assertThat(thing.expired).isTrue();
 	}
 
-	private static final class Thing implements Deadlines.Expiring {
+	private static final class Thing implements TimeoutQueue.Expiring {
 
 		private final long deadline;
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.sm.cache.CacheLoadException;
+import dev.sm.cache.LoadSettings;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.TestPools;
 import dev.sm.storage.NodeFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,30 +1,37 @@
-package dev.sm.cache;
+package dev.sm.cache.pool;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.LoadSettings;
+import dev.sm.cache.node.KnownFences;
+import dev.sm.cache.node.NodeBulkhead;
+import dev.sm.cache.node.TimeoutDriver;
 import dev.sm.hedging.HedgeBudget;
 import dev.sm.race.Races;
 import dev.sm.storage.Fence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What many callers share: one load per key, one message per ownership, a budget, and the
  * places of those who wait for a node.
  */
+@Tag("full")
 class LoadRaceTests {
 
-	private static final Loads.Key KEY = new Loads.Key("k", null, false);
+	private static final InFlightLoads.Key KEY = new InFlightLoads.Key("k", null, false);
 
-	private static final DeadlineDriver driver = new DeadlineDriver(() -> 0);
+	private static final TimeoutDriver driver = new TimeoutDriver(() -> 0);
 
 	@BeforeAll
 	static void startItsThread() {
-		new Loads("p", LoadSettings.within(Duration.ofHours(1)), driver).begin(KEY, null).load().loaded(null);
+		new InFlightLoads("p", LoadSettings.within(Duration.ofHours(1)), driver).begin(KEY, null).load().loaded(null);
 	}
 
 	@AfterAll
@@ -35,7 +42,7 @@ class LoadRaceTests {
 	@Test
 	void oneLoadsAtATimeAndEverybodyGetsSomething() {
 		Races.holds("single flight", () -> {
-			Loads loads = new Loads("p", LoadSettings.within(Duration.ofHours(1)), driver);
+			InFlightLoads loads = new InFlightLoads("p", LoadSettings.within(Duration.ofHours(1)), driver);
 			AtomicInteger running = new AtomicInteger();
 			Runnable caller = () -> load(loads.begin(KEY, null), running);
 			Races.atOnce(caller, caller);
@@ -45,8 +52,8 @@ class LoadRaceTests {
 	@Test
 	void twoThatLookBeforeTheyBeginAreCaught() {
 		Races.breaks("single flight, looked up first", () -> {
-			Loads loads = new Loads("p", LoadSettings.within(Duration.ofHours(1)), driver);
-			ConcurrentHashMap<Loads.Key, Load> known = new ConcurrentHashMap<>();
+			InFlightLoads loads = new InFlightLoads("p", LoadSettings.within(Duration.ofHours(1)), driver);
+			ConcurrentHashMap<InFlightLoads.Key, Load> known = new ConcurrentHashMap<>();
 			AtomicInteger running = new AtomicInteger();
 			Runnable caller = () -> {
 				Load other = known.get(KEY);
@@ -54,14 +61,15 @@ class LoadRaceTests {
 				if (other == null) {
 					known.put(KEY, mine);
 				}
-				load((other != null) ? new Loads.Ticket(other, false) : new Loads.Ticket(mine, true), running);
+				load((other != null) ? new InFlightLoads.Ticket(other, false) : new InFlightLoads.Ticket(mine, true),
+						running);
 			};
 			Races.atOnce(caller, caller);
 		});
 	}
 
-	private static void load(Loads.Ticket ticket, AtomicInteger running) {
-		if (ticket.mine()) {
+	private static void load(InFlightLoads.Ticket ticket, AtomicInteger running) {
+		if (ticket.isLeader()) {
 			Races.require(running.incrementAndGet() == 1, "one load at a time");
 			running.decrementAndGet();
 			ticket.load().loaded(new byte[1]);
@@ -72,7 +80,7 @@ class LoadRaceTests {
 	@Test
 	void aNodeIsToldOnceOfAnOwnershipAndBeforeAnybodyGoesOn() {
 		Races.holds("raised fences", () -> {
-			RaisedFences fences = new RaisedFences();
+			KnownFences fences = new KnownFences();
 			AtomicInteger told = new AtomicInteger();
 			Runnable writer = () -> {
 				CompletableFuture<Boolean> answer = fences.ensure(new Fence("s", 7), (fence) -> {
@@ -136,13 +144,13 @@ class LoadRaceTests {
 	void noMoreWaitForANodeThanMay() {
 		HealthSettings settings = new HealthSettings(5, Duration.ofMillis(200), Duration.ofSeconds(5), 1);
 		Races.holds("places", () -> {
-			NodeHealth health = new NodeHealth(settings, 1_000_000_000, () -> 0);
+			NodeBulkhead health = new NodeBulkhead(settings, 1_000_000_000, () -> 0);
 			AtomicInteger waiting = new AtomicInteger();
 			Runnable caller = () -> {
-				if (health.entered()) {
+				if (health.tryAcquirePermission()) {
 					Races.require(waiting.incrementAndGet() == 1, "one place");
 					waiting.decrementAndGet();
-					health.left();
+					health.releasePermission();
 				}
 			};
 			Races.atOnce(caller, caller);

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,9 +16,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
+import dev.sm.cache.CacheListener;
+import dev.sm.cache.HealthSettings;
+import dev.sm.cache.PoolSettings;
+import dev.sm.cache.ReplicaSettings;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.ScriptedNodes;
+import dev.sm.cache.node.TestPools;
 import dev.sm.race.Races;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeUnavailableException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,10 +38,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Nodes answer a read at the same time, or just when it is sent to a second one.
  */
+@Tag("full")
 @Timeout(120)
 class HedgeRaceTests {
 
-	private static final int READS = Math.max(1_000, Integer.getInteger("sm.test.race.schedules", 0));
+	private static final int READS = Math.max(1_000, Integer.getInteger("test.race.schedules", 0));
 
 	private final ScriptedNodes nodes = new ScriptedNodes();
 

@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,13 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link OpenWrites} and {@link MissedKeysFile}.
+ * Tests for {@link PendingWrites} and {@link MissedKeysFile}.
  */
-class OpenWritesTests {
+class PendingWritesTests {
 
 	private static final byte[] KEY = { 'k', -1 };
 
-	private final OpenWrites writes = new OpenWrites(2, MissedKeys.FORGETFUL);
+	private final PendingWrites writes = new PendingWrites(2, Hints.FORGETFUL);
 
 	@Test
 	void keyIsUnsureWhileAWriteIsUnderWay() {
@@ -35,13 +35,13 @@ class OpenWritesTests {
 	void missedKeyIsUnsureUntilItIsRemoved() {
 		assertThat(this.writes.ended(KEY, this.writes.begun(KEY), false)).isTrue();
 		assertThat(this.writes.unsure(KEY)).isTrue();
-		List<OpenWrites.Removal> removals = this.writes.removals(10);
+		List<PendingWrites.Removal> removals = this.writes.removals(10);
 		assertThat(removals).hasSize(1);
 		assertThat(removals.get(0).key()).isEqualTo(KEY);
 		assertThat(this.writes.removals(10)).as("one at a time").isEmpty();
 		this.writes.ended(KEY, removals.get(0).number(), false);
 		assertThat(this.writes.missed()).isEqualTo(1);
-		OpenWrites.Removal again = this.writes.removals(10).get(0);
+		PendingWrites.Removal again = this.writes.removals(10).get(0);
 		this.writes.ended(KEY, again.number(), true);
 		assertThat(this.writes.missed()).isZero();
 		assertThat(this.writes.unsure(KEY)).isFalse();
@@ -70,19 +70,19 @@ class OpenWritesTests {
 		this.writes.ended(KEY, third, true);
 		this.writes.ended(KEY, second, false);
 		assertThat(settled).isNotDone();
-		assertThat(this.writes.state(KEY)).isEqualTo(OpenWrites.State.WRITTEN);
+		assertThat(this.writes.state(KEY)).isEqualTo(PendingWrites.State.WRITTEN);
 		this.writes.ended(KEY, first, true);
 		assertThat(settled).isDone();
-		assertThat(this.writes.state(KEY)).isEqualTo(OpenWrites.State.KNOWN);
+		assertThat(this.writes.state(KEY)).isEqualTo(PendingWrites.State.KNOWN);
 	}
 
 	@Test
 	void whatNobodyHasMakesUpForNothing() {
-		this.writes.ended(KEY, this.writes.begun(KEY), OpenWrites.End.VOID);
-		assertThat(this.writes.state(KEY)).isEqualTo(OpenWrites.State.KNOWN);
-		this.writes.ended(KEY, this.writes.begun(KEY), OpenWrites.End.MISSED);
-		this.writes.ended(KEY, this.writes.begun(KEY), OpenWrites.End.VOID);
-		assertThat(this.writes.state(KEY)).isEqualTo(OpenWrites.State.MISSED);
+		this.writes.ended(KEY, this.writes.begun(KEY), PendingWrites.End.VOID);
+		assertThat(this.writes.state(KEY)).isEqualTo(PendingWrites.State.KNOWN);
+		this.writes.ended(KEY, this.writes.begun(KEY), PendingWrites.End.MISSED);
+		this.writes.ended(KEY, this.writes.begun(KEY), PendingWrites.End.VOID);
+		assertThat(this.writes.state(KEY)).isEqualTo(PendingWrites.State.MISSED);
 	}
 
 	@Test
@@ -110,9 +110,9 @@ class OpenWritesTests {
 
 	@Test
 	void fileKeepsMissedKeysAndForgetsThemWhenTheyAreRemoved(@TempDir Path directory) {
-		OpenWrites before = new OpenWrites(2, new MissedKeysFile(directory, "p", "n1"));
+		PendingWrites before = new PendingWrites(2, new MissedKeysFile(directory, "p", "n1"));
 		before.ended(KEY, before.begun(KEY), false);
-		OpenWrites after = new OpenWrites(2, new MissedKeysFile(directory, "p", "n1"));
+		PendingWrites after = new PendingWrites(2, new MissedKeysFile(directory, "p", "n1"));
 		assertThat(after.unsure(KEY)).isTrue();
 		after.removals(1).forEach((removal) -> after.ended(removal.key(), removal.number(), true));
 		assertThat(new MissedKeysFile(directory, "p", "n1").read().keys()).isEmpty();
@@ -121,12 +121,12 @@ class OpenWritesTests {
 
 	@Test
 	void whatCannotBeReadCountsAsForgotten(@TempDir Path directory) throws IOException {
-		OpenWrites before = new OpenWrites(9, new MissedKeysFile(directory, "p", "n1"));
+		PendingWrites before = new PendingWrites(9, new MissedKeysFile(directory, "p", "n1"));
 		before.ended(KEY, before.begun(KEY), false);
 		Path file = directory.resolve("missed-p-n1.keys");
 		Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1) + "%%%",
 				StandardCharsets.ISO_8859_1);
-		OpenWrites after = new OpenWrites(9, new MissedKeysFile(directory, "p", "n1"));
+		PendingWrites after = new PendingWrites(9, new MissedKeysFile(directory, "p", "n1"));
 		assertThat(after.overflowed()).isTrue();
 		assertThat(after.missed()).isEqualTo(1);
 	}

@@ -1,12 +1,14 @@
-package dev.sm.cache;
+package dev.sm.cache.replication;
 
 import dev.sm.race.Races;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A node that does not answer any more may have missed writes, whatever is told of its
  * copies at the same time.
  */
+@Tag("full")
 class ReplicaRaceTests {
 
 	@Test
@@ -28,7 +30,7 @@ class ReplicaRaceTests {
 	}
 
 	private static Replica warming(long until) {
-		Replica replica = new Replica(null, new OpenWrites(1, MissedKeys.FORGETFUL), true);
+		Replica replica = new Replica(null, new PendingWrites(1, Hints.FORGETFUL), true);
 		replica.away();
 		replica.begin();
 		replica.caughtUp(until);

@@ -6,19 +6,23 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolSettings;
-import dev.sm.cache.Pools;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.cache.json.JsonCacheCodec;
 import dev.sm.cache.spring.ShardedCacheManager.Counted;
 import dev.sm.cache.spring.ShardedCacheManager.Settings;
+import dev.sm.storage.AnswerThread;
 import dev.sm.storage.memory.MemoryNodeFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -225,14 +229,42 @@ class ShardedCacheTests {
 	@Test
 	void keysAreTexts() {
 		Cache cache = cache();
+		cache.put("978-0", "text");
+		cache.put(7L, "number");
 		cache.put(new SimpleKey("a", 1), "simple");
-		cache.put(List.of("a", Map.of("b", 2)), "list");
+		cache.put(List.of("a b", Map.of("b", 2)), "list");
 		cache.put(new int[] { 1, 2 }, "array");
 		cache.put(new Book("1", List.of()), "record");
-		assertThat(this.template.scan("").toList()).containsExactlyInAnyOrder("books::SimpleKey [a, 1]",
-				"books::[a,{b=2}]", "books::[1,2]", "books::Book[isbn=1, authors=[]]");
-		assertThatIllegalArgumentException().isThrownBy(() -> cache.put(new Object(), "x"))
-			.withMessageContaining("toString");
+		assertThat(this.template.scan("").toList()).containsExactlyInAnyOrder("books::978-0", "books::(Long)7",
+				"books::(SimpleKey)[a,(Integer)1]", "books::(List)[\"a b\",(Map)[b=(Integer)2]]",
+				"books::(int[])[(Integer)1,(Integer)2]", "books::(" + Book.class.getName() + ")[1,(List)[]]");
+	}
+
+	@Test
+	void aThreadThatReadsAnswersNeverWaitsForOne() throws Exception {
+		BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+		Cache cache = ShardedCacheManager
+			.builder(this.pools::get, JsonCacheCodec.typed(JsonMapper.builder().build(), List.of("dev.sm.cache")))
+			.cache("books", new Settings("p", null, true))
+			.executor(tasks::add)
+			.build()
+			.getCache("books");
+		cache.put("there", "x");
+		AtomicReference<Thread> loader = new AtomicReference<>();
+		Thread reader = new AnswerReader(() -> {
+			cache.retrieve("1").thenAccept((missing) -> {
+				loader.set(Thread.currentThread());
+				cache.put("1", BOOK);
+			});
+			cache.put("2", BOOK);
+			cache.evict("there");
+		});
+		reader.start();
+		reader.join();
+		tasks.remove().run();
+		assertThat(loader.get()).isSameAs(Thread.currentThread());
+		assertThat(cache.get("1").get()).isEqualTo(BOOK);
+		await().until(() -> cache.get("2") != null && cache.get("there") == null);
 	}
 
 	@Test
@@ -275,6 +307,14 @@ class ShardedCacheTests {
 		cache.evict("1");
 		cache.clear();
 		assertThat(cache.counts()).isEqualTo(new ShardedCacheManager.Counts(2, 2, 2, 2));
+	}
+
+	private static final class AnswerReader extends Thread implements AnswerThread {
+
+		private AnswerReader(Runnable task) {
+			super(task, "answers");
+		}
+
 	}
 
 	private static <T> T load(AtomicInteger loads, T value) {

@@ -1,10 +1,9 @@
-package dev.sm.cache;
+package dev.sm.cache.topology;
 
 import java.nio.charset.StandardCharsets;
 
+import dev.sm.cache.KeyText;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -12,30 +11,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /**
  * Keys as users, nodes and the continuum see them.
  */
-class PoolKeysTests {
+class KeyEncoderTests {
 
-	private final PoolKeys keys = new PoolKeys("app:", null);
-
-	@ParameterizedTest
-	@CsvSource({ "{user1}.name, user1", "{user1}.mail, user1", "x{a}y{b}, a", "x{}y{b}, app:x{}y{b}", "x{a, app:x{a",
-			"x}a{, app:x}a{", "{{a}}, {a", "plain, app:plain" })
-	void keyIsPlacedByItsHashTagAsInRedisCluster(String key, String placed) {
-		assertThat(this.keys.placedText(key)).isEqualTo(placed);
-	}
-
-	@Test
-	void otherTagsMayBeChosen() {
-		assertThat(new PoolKeys("", "<>").placedText("a<b>{c}")).isEqualTo("b");
-	}
-
-	@Test
-	void tagsMayBeTurnedOff() {
-		assertThat(new PoolKeys("", "").placedText("{a}b")).isEqualTo("{a}b");
-	}
+	private final KeyEncoder keys = new KeyEncoder("app:");
 
 	@Test
 	void prefixIsPutBeforeAndTakenOff() {
-		byte[] stored = this.keys.stored("grün");
+		byte[] stored = this.keys.encode("grün");
 		assertThat(new String(stored, StandardCharsets.UTF_8)).isEqualTo("app:grün");
 		assertThat(this.keys.user(stored)).isEqualTo("grün");
 	}
@@ -48,36 +30,36 @@ class PoolKeysTests {
 
 	@Test
 	void replacementCharacterIsACharacter() {
-		assertThat(this.keys.user(this.keys.stored("\uFFFD"))).isEqualTo("\uFFFD");
+		assertThat(this.keys.user(this.keys.encode("\uFFFD"))).isEqualTo("\uFFFD");
 	}
 
 	@Test
 	void nullIsRefused() {
-		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.stored(null)).withMessageContaining("null");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode(null)).withMessageContaining("null");
 	}
 
 	@Test
 	void halfASurrogatePairIsRefused() {
-		assertThat(this.keys.stored("a\uD83C\uDF3F")).hasSize(9);
-		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.stored("a\uD83Cb"))
+		assertThat(this.keys.encode("a\uD83C\uDF3F")).hasSize(9);
+		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode("a\uD83Cb"))
 			.withMessageContaining("index 1");
-		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.stored("a\uDF3F"));
-		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.stored("a\uD83C"));
+		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode("a\uDF3F"));
+		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode("a\uD83C"));
 	}
 
 	@Test
 	void longKeyIsRefusedAndNotToldInFull() {
-		String longest = "x".repeat(PoolKeys.MAX_BYTES - 4);
-		assertThat(this.keys.stored(longest)).hasSize(PoolKeys.MAX_BYTES);
-		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.stored(longest + "x"))
+		String longest = "x".repeat(KeyEncoder.MAX_BYTES - 4);
+		assertThat(this.keys.encode(longest)).hasSize(KeyEncoder.MAX_BYTES);
+		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode(longest + "x"))
 			.withMessageContaining("65536")
 			.satisfies((ex) -> assertThat(ex.getMessage()).hasSizeLessThan(200));
 	}
 
 	@Test
 	void messagesShowKeysOnOneShortLine() {
-		assertThat(PoolKeys.shown("a\nb")).isEqualTo("a?b");
-		assertThat(PoolKeys.shown("x".repeat(100))).isEqualTo("x".repeat(64) + "...");
+		assertThat(KeyText.abbreviate("a\nb")).isEqualTo("a?b");
+		assertThat(KeyText.abbreviate("x".repeat(100))).isEqualTo("x".repeat(64) + "...");
 	}
 
 }

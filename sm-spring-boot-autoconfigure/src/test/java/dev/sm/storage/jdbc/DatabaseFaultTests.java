@@ -19,6 +19,7 @@ import dev.sm.storage.NodeUnavailableException;
 import dev.sm.testkit.DatabaseServerFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +30,7 @@ import static org.awaitility.Awaitility.await;
  * A database whose rows and tables are locked and whose connections are ended while it is
  * used.
  */
+@Tag("full")
 abstract class DatabaseFaultTests {
 
 	private DatabaseServerFixture server;

@@ -88,7 +88,7 @@ class DialectTests {
 		assertThat(new JdbcErrors(config("jdbc:mariadb://h/c"))
 			.translate(new CompletionException(new SQLException("The table is full", state, code))))
 			.isInstanceOf(NodeFullException.class)
-			.hasMessage("node 'n' answered: The table is full");
+			.hasMessage("node 'n' returned: The table is full");
 	}
 
 	/**

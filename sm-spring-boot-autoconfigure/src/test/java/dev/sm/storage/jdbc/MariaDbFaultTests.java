@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeUnavailableException;
 import dev.sm.testkit.DatabaseServerFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +19,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * A MariaDB that is killed, paused and locked while it is used.
  */
+@Tag("full")
 class MariaDbFaultTests extends DatabaseFaultTests {
 
 	@Override

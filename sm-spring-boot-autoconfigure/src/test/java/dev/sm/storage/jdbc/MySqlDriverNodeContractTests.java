@@ -4,10 +4,12 @@ import dev.sm.storage.NodeStorage;
 import dev.sm.testkit.DatabaseServerFixture;
 import dev.sm.testkit.NodeStorageContractTests;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /**
  * MySQL's driver and dialect, on a MariaDB.
  */
+@Tag("full")
 class MySqlDriverNodeContractTests extends NodeStorageContractTests {
 
 	private static DatabaseServerFixture server;

@@ -1,7 +1,9 @@
 package dev.sm.storage.jdbc;
 
 import dev.sm.testkit.DatabaseServerFixture;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class MySqlFaultTests extends DatabaseFaultTests {
 
 	@Override

@@ -4,7 +4,9 @@ import dev.sm.storage.NodeStorage;
 import dev.sm.testkit.DatabaseServerFixture;
 import dev.sm.testkit.NodeMigrationContractTests;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class MySqlNodeMigrationTests extends NodeMigrationContractTests {
 
 	private static DatabaseServerFixture server;

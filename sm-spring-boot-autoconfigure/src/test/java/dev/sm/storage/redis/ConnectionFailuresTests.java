@@ -1,6 +1,7 @@
 package dev.sm.storage.redis;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -17,18 +18,19 @@ import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisCredentialsProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import reactor.core.publisher.Mono;
+
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
-import reactor.core.publisher.Mono;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is told first of servers that cannot be connected to; {@code MistakesTests} has
- * more of them.
+ * What is told first of servers that is not reachable; {@code MistakesTests} has more of
+ * them.
  */
 @Timeout(120)
 class ConnectionFailuresTests {
@@ -45,9 +47,23 @@ class ConnectionFailuresTests {
 	}
 
 	@Test
+	void endBeforeTheClientWasReadyIsAnEndWithoutAReason() {
+		assertThat(ConnectionFailures.unexplained(new IllegalStateException("RedisHandshakeHandler not registered")))
+			.isTrue();
+	}
+
+	@Test
+	void refusalOfNettysNativeTransportNamesTheProperty() {
+		ConnectException refused = new ConnectException(
+				"finishConnect(..) failed with error(-111): Connection refused: /127.0.0.1:1");
+		assertThat(new ConnectionFailures("n1", PropertyNames.ofNode("n1"), false).notConnected(refused))
+			.hasMessageEndingWith("Connection refused: start the server, or correct 'sm.cache.pools.*.nodes.n1.url'");
+	}
+
+	@Test
 	void endWithoutAReasonNamesWhatMayBeOne() throws Exception {
 		try (Scripted server = new Scripted(List.of("", ""))) {
-			assertSays(node(server), "did not say why", "'maxclients'", "'sm.cache.pools.*.nodes.n1.password'",
+			assertSays(node(server), "without a reason", "'maxclients'", "'sm.cache.pools.*.nodes.n1.password'",
 					"'sm.cache.pools.*.nodes.n1.url' must begin with rediss://");
 		}
 	}
@@ -59,7 +75,7 @@ class ConnectionFailuresTests {
 			taken.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.UTF_8));
 			assertThat(taken.getInputStream().read()).isEqualTo('+');
 			for (int i = 0; i < 10; i++) {
-				assertSays(node(server.url().replace("//", "//:secret@")), "raise its 'maxclients'");
+				assertSays(node(server.url().replace("//", "//:secret@")), "raise 'maxclients'");
 			}
 		}
 	}
@@ -119,7 +135,7 @@ class ConnectionFailuresTests {
 			assertThat(node.execute(new NodeCommand.Ping()).toCompletableFuture()).failsWithin(PATIENT)
 				.withThrowableThat()
 				.withCauseInstanceOf(NodeUnavailableException.class)
-				.withMessageContaining("node 'n1' cannot be connected to")
+				.withMessageContaining("node 'n1' is not reachable")
 				.withMessageContainingAll(words);
 		}
 	}

@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(60)
 class HostileRedisTests {
 
-	private static final long SEED = Long.getLong("sm.test.fuzz.seed", 1);
+	private static final long SEED = Long.getLong("test.fuzz.seed", 1);
 
 	private static final int ANSWERS = 40;
 

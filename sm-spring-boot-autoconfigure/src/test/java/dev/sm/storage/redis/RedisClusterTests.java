@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
@@ -37,6 +38,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * A Redis Cluster that the application has configured, seen as one node.
  */
+@Tag("full")
 class RedisClusterTests {
 
 	private static final List<RedisServerFixture> servers = new ArrayList<>();
@@ -116,7 +118,7 @@ class RedisClusterTests {
 	void fencedCommandsAreRefusedWithTheReason() {
 		assertThatExceptionOfType(NodeCommandException.class)
 			.isThrownBy(() -> run(new NodeCommand.RaiseFence(new Fence("orders/1", 3))))
-			.withMessageContaining("node 'n1' is a Redis Cluster, which cannot fence");
+			.withMessageContaining("node 'n1' is a Redis Cluster, which does not support fenced writes");
 	}
 
 	/** Its URL leads to one server, which has some of the keys. */

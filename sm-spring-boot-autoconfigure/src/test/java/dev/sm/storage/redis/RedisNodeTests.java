@@ -4,10 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.InvalidNodeException;
@@ -15,6 +18,7 @@ import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeConfig;
+import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
 import dev.sm.testkit.RedisServerFixture;
@@ -94,6 +98,36 @@ class RedisNodeTests {
 	}
 
 	@Test
+	void nodeClosesThoughItsGuardNeverAnswers() {
+		CompletableFuture<Void> asked = new CompletableFuture<>();
+		ConnectionGuard silent = new ConnectionGuard() {
+
+			@Override
+			public String pool() {
+				return "orders";
+			}
+
+			@Override
+			public String connectionName() {
+				return "sm:orders:a";
+			}
+
+			@Override
+			public CompletionStage<Void> admit(Optional<NodeRecord> record) {
+				asked.complete(null);
+				return new CompletableFuture<>();
+			}
+
+		};
+		NodeStorage node = new RedisNodeFactory()
+			.create(new NodeConfig("n1", server.url(), null, null, Duration.ofSeconds(1), null, silent));
+		CompletableFuture<Object> used = CompletableFuture.supplyAsync(node::nativeOperations);
+		asked.join();
+		assertThat(CompletableFuture.runAsync(node::close)).succeedsWithin(Duration.ofSeconds(20));
+		assertThat(used).succeedsWithin(Duration.ofSeconds(20));
+	}
+
+	@Test
 	void valueOfAnotherTypeIsAnError() {
 		server.execute("LPUSH", "list", "a");
 		assertFails(node(), NodeCommandException.class, NodeCommand.Get.of(bytes("list")), "WRONGTYPE");
@@ -139,8 +173,8 @@ class RedisNodeTests {
 	@Test
 	void nodeThatIsDownFailsAtOnce() {
 		NodeStorage node = node("redis://127.0.0.1:" + RedisServerFixture.freePort());
-		assertFails(node, NodeUnavailableException.class, new NodeCommand.Ping(), "node 'n1' cannot be connected to");
-		assertFails(node, NodeUnavailableException.class, new NodeCommand.Ping(), "node 'n1' cannot be connected to");
+		assertFails(node, NodeUnavailableException.class, new NodeCommand.Ping(), "node 'n1' is not reachable");
+		assertFails(node, NodeUnavailableException.class, new NodeCommand.Ping(), "node 'n1' is not reachable");
 	}
 
 	@Test
@@ -298,7 +332,7 @@ class RedisNodeTests {
 		NodeStorage node = node();
 		run(node, new NodeCommand.RaiseFence(new Fence("orders/1", 5)));
 		assertFails(node, FencedOffException.class, new NodeCommand.RaiseFence(new Fence("orders/1", 4)),
-				"node 'n1' refused epoch 4 of 'orders/1'");
+				"node 'n1' rejected epoch 4 of 'orders/1'");
 	}
 
 	@Test

@@ -15,6 +15,7 @@ import dev.sm.testkit.RedisServerFixture;
 import dev.sm.testkit.TcpProxyFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,12 +30,13 @@ import static org.awaitility.Awaitility.await;
 /**
  * In which order commands are executed when a connection takes the place of another.
  */
+@Tag("full")
 @ExtendWith(OutputCaptureExtension.class)
 class RedisSuccessionTests {
 
 	private static final Duration TIMEOUT = Duration.ofMillis(400);
 
-	private static final String WARNING = "it cannot be ruled out that a command which a lost connection left behind";
+	private static final String WARNING = "Redis may execute an old command after newer ones";
 
 	private RedisServerFixture server;
 
@@ -122,7 +124,7 @@ class RedisSuccessionTests {
 		}
 		eventuallyPut("2");
 		assertThat(output.getOut().split(WARNING, -1)).as("one warning").hasSize(2);
-		assertThat(output).contains("Node 'n1' answered 'NOPERM").doesNotContain(">pw");
+		assertThat(output).contains("Node 'n1' returned 'NOPERM").doesNotContain(">pw");
 	}
 
 	@Test

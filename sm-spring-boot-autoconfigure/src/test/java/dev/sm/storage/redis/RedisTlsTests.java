@@ -72,7 +72,7 @@ class RedisTlsTests {
 			assertThat(node.execute(new NodeCommand.Ping()).toCompletableFuture()).failsWithin(Duration.ofSeconds(10))
 				.withThrowableThat()
 				.withCauseInstanceOf(NodeUnavailableException.class)
-				.withMessageContaining("cannot be connected to");
+				.withMessageContaining("is not reachable");
 		}
 	}
 
