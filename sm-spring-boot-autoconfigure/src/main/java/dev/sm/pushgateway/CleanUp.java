@@ -13,16 +13,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be removed, and from where, so that each group is at one gateway with its
- * latest values. Pure.
+ * Plan for a cleanup, after which each group has its latest metrics on one gateway.
  * <p>
- * Of several copies the one that was pushed last stays. A copy is never removed from the
- * gateway that takes pushes of its group at present: a push may be on its way there. A
- * copy that is the only one stays where it is until its group is pushed again.
+ * If there are several copies, the one with the latest push stays. A copy is never
+ * removed from the gateway that currently receives the pushes of its group, because a
+ * push may be in flight. A single copy stays where it is until its group is pushed again.
  *
- * @param removals what to remove
- * @param duplicates how many groups are at several gateways
- * @param misplaced how many groups have their latest copy where they are not pushed now
+ * @param removals the copies to remove
+ * @param duplicates the number of groups on several gateways
+ * @param misplaced the number of groups whose latest copy is not on their current gateway
  */
 record CleanUp(List<Removal> removals, int duplicates, int misplaced) {
 
@@ -31,10 +30,11 @@ record CleanUp(List<Removal> removals, int duplicates, int misplaced) {
 	}
 
 	/**
-	 * Looks at all copies.
-	 * @param copies what each gateway has
-	 * @param owner the gateway that takes the pushes of a group, or {@code null}
-	 * @return what to do
+	 * Creates a plan from all copies.
+	 * @param copies the copies on each gateway
+	 * @param owner returns the gateway that receives the pushes of a group, or
+	 * {@code null}
+	 * @return the plan
 	 */
 	static CleanUp of(Map<String, List<GroupCopy>> copies, Function<GroupKey, @Nullable String> owner) {
 		Map<GroupKey, Map<String, GroupCopy>> byGroup = new LinkedHashMap<>();
@@ -65,7 +65,10 @@ record CleanUp(List<Removal> removals, int duplicates, int misplaced) {
 			.orElseThrow();
 	}
 
-	/** Metrics that were pushed by POST before, and not since, go along. */
+	/**
+	 * Creates the removal of a copy. It carries along metrics from earlier POST requests
+	 * that the latest copy lacks.
+	 */
 	private static Removal removal(String node, GroupCopy copy, String latest, GroupCopy kept) {
 		Set<String> missing = new TreeSet<>(copy.families().keySet());
 		missing.removeAll(kept.families().keySet());
@@ -75,13 +78,13 @@ record CleanUp(List<Removal> removals, int duplicates, int misplaced) {
 	}
 
 	/**
-	 * A copy to remove.
+	 * Copy to remove.
 	 *
-	 * @param node where it is
+	 * @param node its gateway
 	 * @param key its labels
-	 * @param latest where the latest copy is
-	 * @param carried metrics in text form that only this copy has, to be pushed there
-	 * before, or {@code ""}
+	 * @param latest the gateway with the latest copy
+	 * @param carried metrics in text form that only this copy has, which are first pushed
+	 * to that gateway, or {@code ""}
 	 */
 	record Removal(String node, GroupKey key, String latest, String carried) {
 

@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Writes the metrics of one name, as a gateway lists them, in Prometheus's text form.
+ * Formatter for the metrics of one name, from a gateway's list to Prometheus's text
+ * format.
  */
 final class FamilyText {
 

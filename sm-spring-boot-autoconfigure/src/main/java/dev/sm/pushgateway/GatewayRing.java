@@ -9,25 +9,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which gateways take groups, and which did before. Immutable.
+ * Set of the active gateways, and of former ones. Immutable.
  *
- * @param members the gateways that take groups, host and port each, with their weights
- * @param leaving those that took groups and take none now, for as long as they are to be
- * looked after
+ * @param members the active gateways, host and port each, with their weights
+ * @param leaving former gateways that the cleanup still has to check
  */
-public record Ring(SortedMap<String, Integer> members, SortedSet<String> leaving) {
+public record GatewayRing(SortedMap<String, Integer> members, SortedSet<String> leaving) {
 
 	private static final String FORMAT = "pushgateway-ring 1";
 
-	static final Ring EMPTY = new Ring(new TreeMap<>(), new TreeSet<>());
+	static final GatewayRing EMPTY = new GatewayRing(new TreeMap<>(), new TreeSet<>());
 
-	public Ring {
+	public GatewayRing {
 		members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
 		leaving = Collections.unmodifiableSortedSet(new TreeSet<>(leaving));
 	}
 
-	static Ring of(Map<String, Integer> members, Set<String> leaving) {
-		return new Ring(new TreeMap<>(members), new TreeSet<>(leaving));
+	static GatewayRing of(Map<String, Integer> members, Set<String> leaving) {
+		return new GatewayRing(new TreeMap<>(members), new TreeSet<>(leaving));
 	}
 
 	String encode() {
@@ -38,15 +37,15 @@ public record Ring(SortedMap<String, Integer> members, SortedSet<String> leaving
 	}
 
 	/**
-	 * Reads what {@link #encode()} wrote.
+	 * Parses the result of {@link #encode()}.
 	 * @param text the document
-	 * @return the ring
-	 * @throws IllegalArgumentException if it is not one
+	 * @return the set
+	 * @throws IllegalArgumentException if it is invalid
 	 */
-	static Ring decode(String text) {
+	static GatewayRing decode(String text) {
 		String[] lines = text.split("\n");
 		if (lines.length == 0 || !lines[0].equals(FORMAT)) {
-			throw new IllegalArgumentException("the ring of gateways must start with '" + FORMAT + "'");
+			throw new IllegalArgumentException("the list of Pushgateways must start with '" + FORMAT + "'");
 		}
 		TreeMap<String, Integer> members = new TreeMap<>();
 		TreeSet<String> leaving = new TreeSet<>();
@@ -59,10 +58,10 @@ public record Ring(SortedMap<String, Integer> members, SortedSet<String> leaving
 				leaving.add(words[1]);
 			}
 			else {
-				throw new IllegalArgumentException("the ring of gateways has an unknown line: '" + lines[i] + "'");
+				throw new IllegalArgumentException("the list of Pushgateways has an unknown line: '" + lines[i] + "'");
 			}
 		}
-		return new Ring(members, leaving);
+		return new GatewayRing(members, leaving);
 	}
 
 }

@@ -3,8 +3,8 @@ package dev.sm.pushgateway;
 import java.util.List;
 
 /**
- * What is asked of gateways themselves. Calls block for a bounded time; failures are
- * thrown as {@link RuntimeException}s. Implementations are thread-safe.
+ * Client for the API of gateways. Calls block for a limited time, and failures are thrown
+ * as {@link RuntimeException}s. Implementations are thread-safe.
  */
 interface Gateways {
 

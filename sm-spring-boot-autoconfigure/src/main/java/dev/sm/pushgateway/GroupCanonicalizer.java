@@ -3,8 +3,8 @@ package dev.sm.pushgateway;
 import dev.sm.routing.key.KeyCanonicalizer;
 
 /**
- * Makes paths of metrics alike that name one group; others are left as they are.
- * Thread-safe.
+ * Key canonicalizer that maps all paths of one group of metrics to the same key. Other
+ * paths stay unchanged. Thread-safe.
  */
 public final class GroupCanonicalizer implements KeyCanonicalizer {
 

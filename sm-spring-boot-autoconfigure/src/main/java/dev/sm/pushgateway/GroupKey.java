@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import org.springframework.web.util.UriUtils;
 
 /**
- * What a Pushgateway groups metrics by: the labels of a path such as
- * {@code /metrics/job/backup/instance/db1}. Paths that name the same labels, in whatever
- * order and form, are one group. Immutable.
+ * Key of a group of metrics on a Pushgateway: the labels of a path such as
+ * {@code /metrics/job/backup/instance/db1}. Paths with the same labels are one group,
+ * whatever their order and encoding. Immutable.
  *
- * @param labels the labels, {@code job} among them
+ * @param labels the labels, including {@code job}
  */
 public record GroupKey(SortedMap<String, String> labels) {
 
@@ -29,27 +29,27 @@ public record GroupKey(SortedMap<String, String> labels) {
 	}
 
 	/**
-	 * Makes a group of labels as a gateway lists them.
+	 * Creates a key from the labels in a gateway's list.
 	 * @param labels the labels
-	 * @return the group
+	 * @return the key
 	 */
 	public static GroupKey of(Map<String, String> labels) {
 		return new GroupKey(new TreeMap<>(labels));
 	}
 
 	/**
-	 * Reads a path.
+	 * Parses a path.
 	 * @param path the path as it was sent, percent-encoded
-	 * @return the group
-	 * @throws IllegalArgumentException if a gateway would refuse it as well
+	 * @return the key
+	 * @throws IllegalArgumentException if a gateway would reject it too
 	 */
 	public static GroupKey parse(String path) {
 		String decoded = UriUtils.decode(path, StandardCharsets.UTF_8);
 		if (!decoded.startsWith(PREFIX + JOB)) {
-			throw new IllegalArgumentException("a path of metrics must start with '/metrics/job/'");
+			throw new IllegalArgumentException("a metrics path must start with '/metrics/job/'");
 		}
 		if (!StandardCharsets.UTF_8.newEncoder().canEncode(decoded)) {
-			throw new IllegalArgumentException("a path of metrics must not contain half of a surrogate pair");
+			throw new IllegalArgumentException("a metrics path must not contain half of a surrogate pair");
 		}
 		String rest = decoded.substring(PREFIX.length());
 		String[] parts = (rest.endsWith("/") ? rest.substring(0, rest.length() - 1) : rest).split("/", -1);
@@ -61,25 +61,29 @@ public record GroupKey(SortedMap<String, String> labels) {
 			boolean encoded = parts[i].endsWith(BASE64);
 			String name = encoded ? parts[i].substring(0, parts[i].length() - BASE64.length()) : parts[i];
 			if ((i == 0) != name.equals(JOB) || name.isEmpty()) {
-				throw new IllegalArgumentException("the labels of a group must have names, 'job' first and once");
+				throw new IllegalArgumentException(
+						"each label of a group must have a name, and 'job' must occur once, as the first");
 			}
 			labels.put(name, encoded ? decode(parts[i + 1]) : parts[i + 1]);
 		}
 		if (labels.getOrDefault(JOB, "").isEmpty()) {
-			throw new IllegalArgumentException("'job' of a group must not be empty");
+			throw new IllegalArgumentException("the label 'job' of a group must not be empty");
 		}
 		return new GroupKey(labels);
 	}
 
-	/** With or without padding; an empty value is written as padding alone. */
+	/**
+	 * Decodes a Base64 value, with or without padding. An empty value is written as
+	 * padding alone.
+	 */
 	private static String decode(String value) {
 		String unpadded = value.replaceAll("=+$", "");
 		return new String(Base64.getUrlDecoder().decode(unpadded), StandardCharsets.UTF_8);
 	}
 
 	/**
-	 * The key that is placed: the plain path with its labels in order, which is what
-	 * clients send that sort them and encode nothing.
+	 * Returns the key for the continuum: the path with sorted labels and without
+	 * encoding. Clients that sort labels and encode nothing send the same path.
 	 * @return the key
 	 */
 	public String canonical() {
@@ -93,7 +97,7 @@ public record GroupKey(SortedMap<String, String> labels) {
 	}
 
 	/**
-	 * A path of this group that needs no encoding.
+	 * Returns a path of this group that needs no encoding.
 	 * @return the path
 	 */
 	public String path() {

@@ -7,22 +7,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides which gateways take groups, by what discovery says and how they answer.
- * Passive; not thread-safe.
+ * State machine that decides which gateways are active, based on service discovery and
+ * health probes. Passive; not thread-safe.
  */
 final class Membership {
 
-	/** So many unanswered probes in a row count as dead. */
+	/**
+	 * The number of failed probes in a row after which a gateway counts as unavailable.
+	 */
 	private static final int PATIENCE = 2;
 
-	/** And after so many, one that has left is looked after no longer. */
+	/** The number of failed probes after which a former gateway is no longer checked. */
 	private static final int FAREWELL = 60;
 
 	private final Map<String, Integer> failures = new HashMap<>();
 
 	/**
-	 * Takes the answers to one round of probes.
-	 * @param answers whether each gateway that was asked has answered well
+	 * Processes the results of one round of probes.
+	 * @param answers whether each gateway has responded successfully
 	 */
 	void probed(Map<String, Boolean> answers) {
 		this.failures.keySet().retainAll(answers.keySet());
@@ -34,19 +36,19 @@ final class Membership {
 		return this.failures.getOrDefault(node, PATIENCE) < PATIENCE;
 	}
 
-	/** Whether it answered the last probe. */
+	/** Whether a gateway responded to the last probe. */
 	boolean answers(String node) {
 		return this.failures.getOrDefault(node, 1) == 0;
 	}
 
 	/**
-	 * The ring that ought to be.
-	 * @param ring the ring that is
-	 * @param candidates the gateways that discovery tells of, with their weights
-	 * @param clean those that hold no older copy of anything
-	 * @return the ring
+	 * Returns the new set of gateways.
+	 * @param ring the current set
+	 * @param candidates the gateways from discovery, with their weights
+	 * @param clean the gateways without outdated copies
+	 * @return the new set
 	 */
-	Ring next(Ring ring, Map<String, Integer> candidates, Set<String> clean) {
+	GatewayRing next(GatewayRing ring, Map<String, Integer> candidates, Set<String> clean) {
 		Map<String, Integer> members = new TreeMap<>();
 		candidates.forEach((node, weight) -> {
 			boolean stays = ring.members().containsKey(node) && isAlive(node);
@@ -55,14 +57,14 @@ final class Membership {
 			}
 		});
 		if (members.isEmpty()) {
-			// nobody to take over: whatever is left of them may come back
+			// no gateway can take over: its groups may come back
 			return ring;
 		}
 		Set<String> leaving = new TreeSet<>(ring.leaving());
 		leaving.addAll(ring.members().keySet());
 		leaving.removeAll(members.keySet());
 		leaving.removeIf((node) -> this.failures.getOrDefault(node, 0) > FAREWELL);
-		return Ring.of(members, leaving);
+		return GatewayRing.of(members, leaving);
 	}
 
 }

@@ -18,17 +18,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
+import dev.sm.concurrent.DaemonThreads;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.web.client.RestClient;
 
 /**
- * Follows the ring of gateways on every instance. Where the shard of the clean-up is
- * held, it also decides the ring and removes what is left of groups elsewhere: a gateway
- * takes groups once nothing older than what others have is on it. Thread-safe.
+ * Driver that follows the set of active gateways on every instance. The instance that
+ * owns the shard of the cleanup also updates this set, and removes outdated copies of
+ * groups. A gateway becomes active once it has no copy that is older than another one.
+ * Thread-safe.
  */
 public final class PushgatewayDriver implements AutoCloseable {
 
@@ -62,7 +65,7 @@ public final class PushgatewayDriver implements AutoCloseable {
 
 	private volatile CleanUp last = new CleanUp(List.of(), 0, 0);
 
-	private Ring lastRing = Ring.EMPTY;
+	private GatewayRing lastRing = GatewayRing.EMPTY;
 
 	private long changedAt = System.nanoTime();
 
@@ -72,14 +75,15 @@ public final class PushgatewayDriver implements AutoCloseable {
 
 	/**
 	 * Creates a driver that does nothing yet.
-	 * @param store where the instances of the layer agree on the ring
-	 * @param prefix the path in the store below which everything is
-	 * @param name the name of the service that the gateways are
-	 * @param router is told the ring
-	 * @param discovery tells the gateways that there are, host and port each, with their
-	 * weights; may throw, and then nothing changes
-	 * @param rest asks gateways; has time limits
-	 * @param settle how long the ring stays as it is before copies are removed, so that
+	 * @param store the coordination store through which the instances share the set of
+	 * gateways
+	 * @param prefix the key prefix for all data in the store
+	 * @param name the service name of the gateways
+	 * @param router receives the set of gateways
+	 * @param discovery returns the gateways, host and port each, with their weights;
+	 * after an exception nothing changes
+	 * @param rest the client for gateways; has timeouts
+	 * @param settle how long the set must be unchanged before copies are removed, so that
 	 * all instances know it
 	 */
 	public PushgatewayDriver(CoordinationStore store, String prefix, String name, PushgatewayRouter router,
@@ -95,24 +99,20 @@ public final class PushgatewayDriver implements AutoCloseable {
 		this.gateways = gateways;
 		this.settle = settle;
 		this.pause = settle;
-		ThreadFactory threads = (task) -> {
-			Thread thread = new Thread(task, "sm-pushgateway");
-			thread.setDaemon(true);
-			return thread;
-		};
+		ThreadFactory threads = DaemonThreads.named("sm-pushgateway");
 		this.loop = new ScheduledThreadPoolExecutor(1, threads);
 		this.probes = Executors.newCachedThreadPool(threads);
 	}
 
 	/**
-	 * Begins.
-	 * @param interval how often gateways are asked whether they live
+	 * Starts the driver.
+	 * @param interval the interval of health probes
 	 */
 	public void start(Duration interval) {
 		this.loop.scheduleWithFixedDelay(this::safely, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
-	/** Looks at the gateways now: discovery has told of a change. */
+	/** Checks the gateways now, because discovery has reported a change. */
 	public void wakeUp() {
 		if (!this.loop.isShutdown()) {
 			this.loop.execute(this::safely);
@@ -120,8 +120,8 @@ public final class PushgatewayDriver implements AutoCloseable {
 	}
 
 	/**
-	 * Takes the shard of the clean-up, or gives it back.
-	 * @param shard the shard, or {@code null}
+	 * Starts or stops the cleanup on this instance.
+	 * @param shard the shard of the cleanup, or {@code null}
 	 */
 	public void lead(@Nullable Shard shard) {
 		this.shard = shard;
@@ -144,7 +144,7 @@ public final class PushgatewayDriver implements AutoCloseable {
 		catch (RuntimeException ex) {
 			// once for each absence, not every second
 			if (this.told.getAndIncrement() == 0) {
-				logger.warn("The gateways could not be looked after, will be tried again: {}", ex.getMessage());
+				logger.warn("Could not clean up the Pushgateways. Retrying: {}", ex.getMessage());
 			}
 		}
 	}
@@ -152,7 +152,7 @@ public final class PushgatewayDriver implements AutoCloseable {
 	private void tick() {
 		Map<String, Integer> known = this.discovery.get();
 		this.candidates = Map.copyOf(known);
-		Ring ring = this.router.ring();
+		GatewayRing ring = this.router.ring();
 		if (!ring.equals(this.lastRing)) {
 			this.lastRing = ring;
 			this.changedAt = System.nanoTime();
@@ -163,7 +163,7 @@ public final class PushgatewayDriver implements AutoCloseable {
 		all.addAll(ring.members().keySet());
 		all.addAll(ring.leaving());
 		this.membership.probed(probe(all));
-		Ring next = this.membership.next(ring, known, cleaned(ring, known));
+		GatewayRing next = this.membership.next(ring, known, cleaned(ring, known));
 		if (!next.equals(ring)) {
 			this.ringStore.replace(next);
 		}
@@ -181,8 +181,11 @@ public final class PushgatewayDriver implements AutoCloseable {
 		return answers;
 	}
 
-	/** Removes from gateways that are about to take groups what is newer elsewhere. */
-	private Set<String> cleaned(Ring ring, Map<String, Integer> known) {
+	/**
+	 * Removes copies with a newer version elsewhere from gateways that are about to
+	 * become active.
+	 */
+	private Set<String> cleaned(GatewayRing ring, Map<String, Integer> known) {
 		Set<String> clean = new HashSet<>();
 		Set<String> arriving = new TreeSet<>(known.keySet());
 		arriving.removeAll(ring.members().keySet());
@@ -202,7 +205,7 @@ public final class PushgatewayDriver implements AutoCloseable {
 		return clean;
 	}
 
-	private void sweep(Ring ring) {
+	private void sweep(GatewayRing ring) {
 		Set<String> living = new TreeSet<>(ring.members().keySet());
 		living.addAll(ring.leaving());
 		living.removeIf((node) -> !this.membership.answers(node));
@@ -228,7 +231,7 @@ public final class PushgatewayDriver implements AutoCloseable {
 		return copies;
 	}
 
-	/** Not if the shard may be somebody else's by now. */
+	/** Removes a copy, unless another instance may own the shard by now. */
 	private boolean remove(CleanUp.Removal removal) {
 		if (!leads()) {
 			return false;
@@ -238,17 +241,17 @@ public final class PushgatewayDriver implements AutoCloseable {
 		}
 		this.gateways.delete(removal.node(), removal.key());
 		this.removed.incrementAndGet();
-		logger.debug("Group {} was removed from {}: {} has it newer", removal.key().labels(), removal.node(),
+		logger.debug("Removed group {} from {}: {} has a newer copy", removal.key().labels(), removal.node(),
 				removal.latest());
 		return true;
 	}
 
 	/**
-	 * How the gateways stand.
-	 * @return what this instance knows
+	 * Returns the status of the gateways.
+	 * @return the status as this instance knows it
 	 */
 	public PushgatewayStatus status() {
-		Ring ring = this.router.ring();
+		GatewayRing ring = this.router.ring();
 		Map<String, Integer> known = this.candidates;
 		List<PushgatewayStatus.Gateway> list = new ArrayList<>();
 		Set<String> all = new TreeSet<>(known.keySet());

@@ -10,6 +10,7 @@ import java.util.Set;
 import jakarta.servlet.http.HttpServletRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
@@ -20,14 +21,17 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /**
- * Passes a push on to the gateway of its group, with path, query and body as they came,
- * or tells the client to go there. Thread-safe.
+ * Handler that forwards a push to the gateway of its group unchanged, or redirects the
+ * client. Thread-safe.
  */
 public final class PushgatewayHandler implements HandlerFunction<ServerResponse> {
 
 	private static final Logger logger = LoggerFactory.getLogger(PushgatewayHandler.class);
 
-	/** Of this connection only (RFC 9110, 7.6.1), or set anew for the next. */
+	/**
+	 * The headers that are not forwarded: they apply to one connection only (RFC 9110,
+	 * 7.6.1), or are set again.
+	 */
 	private static final Set<String> NOT_PASSED_ON = Set.of("connection", "keep-alive", "proxy-authenticate",
 			"proxy-authorization", "te", "trailer", "transfer-encoding", "upgrade", "host", "content-length", "expect");
 
@@ -41,11 +45,12 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 
 	/**
 	 * Creates a handler.
-	 * @param router knows the gateways
-	 * @param exchange sends requests on; has time limits
-	 * @param redirects whether clients are sent to the gateway with status 307 instead
-	 * @param triesNext whether the next gateway for the group is asked when one cannot be
-	 * reached
+	 * @param router selects the gateways
+	 * @param exchange forwards requests; has timeouts
+	 * @param redirects whether clients are redirected to the gateway with status 307
+	 * instead
+	 * @param triesNext whether to try the next gateway for the group if one is
+	 * unreachable
 	 */
 	public PushgatewayHandler(PushgatewayRouter router, ProxyExchange exchange, boolean redirects, boolean triesNext) {
 		this.router = router;
@@ -58,7 +63,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	public ServerResponse handle(ServerRequest request) {
 		HttpServletRequest raw = request.servletRequest();
 		String path = raw.getRequestURI().substring(raw.getContextPath().length());
-		// a gateway takes a slash at the end behind the job only
+		// a gateway accepts a trailing slash after the job only
 		String target = (path.endsWith("/") ? path.substring(0, path.length() - 1) : path)
 				+ ((raw.getQueryString() != null) ? "?" + raw.getQueryString() : "");
 		GroupKey key;
@@ -95,7 +100,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 			catch (ResourceAccessException ex) {
 				answer = failed(node, ex);
 				if (!(ex.getCause() instanceof ConnectException)) {
-					// what was sent of the body is gone
+					// the part of the body that was sent cannot be repeated
 					return answer;
 				}
 			}
@@ -110,7 +115,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 			return unavailable("Pushgateway " + node + " cannot be reached");
 		}
 		return (cause instanceof HttpTimeoutException)
-				? text(HttpStatus.GATEWAY_TIMEOUT, "Pushgateway " + node + " did not answer in time")
+				? text(HttpStatus.GATEWAY_TIMEOUT, "Pushgateway " + node + " did not respond in time")
 				: text(HttpStatus.BAD_GATEWAY, "Pushgateway " + node + " failed");
 	}
 
@@ -133,7 +138,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		}
 		long length = request.servletRequest().getContentLengthLong();
 		if (length > 0) {
-			// else the body goes in chunks
+			// otherwise the body would be sent in chunks
 			passed.setContentLength(length);
 		}
 		return passed;

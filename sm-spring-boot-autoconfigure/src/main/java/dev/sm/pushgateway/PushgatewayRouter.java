@@ -6,33 +6,32 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import dev.sm.continuum.Continuum;
-import dev.sm.continuum.ContinuumSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which gateway takes a group at present. Thread-safe; reads never block.
+ * Router that selects the current gateway of a group. Thread-safe; reads never block.
  */
 public final class PushgatewayRouter {
 
 	private final Algorithm algorithm;
 
-	private volatile Topology topology = new Topology(Ring.EMPTY, null, 0);
+	private volatile Topology topology = new Topology(GatewayRing.EMPTY, null, 0);
 
 	/**
-	 * Creates a router that knows no gateways yet.
-	 * @param algorithm makes a continuum of gateways and weights
+	 * Creates a router without gateways.
+	 * @param algorithm creates a continuum from gateways and weights
 	 */
 	public PushgatewayRouter(Algorithm algorithm) {
 		this.algorithm = algorithm;
 	}
 
-	void use(Ring ring, long revision) {
+	void use(GatewayRing ring, long revision) {
 		Topology before = this.topology;
 		Continuum continuum = ring.members().equals(before.ring.members()) ? before.continuum : continuum(ring);
 		this.topology = new Topology(ring, continuum, revision);
 	}
 
-	private @Nullable Continuum continuum(Ring ring) {
+	private @Nullable Continuum continuum(GatewayRing ring) {
 		Map<String, Integer> weights = new TreeMap<>(ring.members());
 		if (weights.values().stream().allMatch((weight) -> weight == 0)) {
 			weights.replaceAll((node, weight) -> 1);
@@ -41,7 +40,7 @@ public final class PushgatewayRouter {
 	}
 
 	/**
-	 * The gateway that takes a group.
+	 * Returns the gateway of a group.
 	 * @param key the group
 	 * @return host and port; empty while no gateway is known
 	 */
@@ -51,10 +50,10 @@ public final class PushgatewayRouter {
 	}
 
 	/**
-	 * The gateways that a group prefers.
+	 * Returns the preferred gateways of a group.
 	 * @param key the group
-	 * @param count how many
-	 * @return host and port each, the one that takes it first
+	 * @param count the number of gateways
+	 * @return host and port each, the current gateway first
 	 */
 	public List<String> nodesFor(GroupKey key, int count) {
 		Topology present = this.topology;
@@ -64,10 +63,10 @@ public final class PushgatewayRouter {
 	}
 
 	/**
-	 * Which gateways take groups.
-	 * @return the ring
+	 * Returns the active gateways.
+	 * @return the set of gateways
 	 */
-	public Ring ring() {
+	public GatewayRing ring() {
 		return this.topology.ring;
 	}
 
@@ -75,29 +74,21 @@ public final class PushgatewayRouter {
 		return this.topology.revision;
 	}
 
-	/** Makes a continuum. */
+	/** Factory for a continuum over the gateways. */
 	@FunctionalInterface
 	public interface Algorithm {
 
 		/**
-		 * Makes a continuum.
+		 * Creates a continuum.
 		 * @param weights the gateways with their weights, at least one above 0
 		 * @return the continuum
 		 */
 		Continuum create(Map<String, Integer> weights);
 
-		/**
-		 * An algorithm of sm's own.
-		 * @param name its name
-		 * @return makes continua of it
-		 */
-		static Algorithm named(String name) {
-			return (weights) -> Continuum.of(new ContinuumSpec(name, weights, null, null));
-		}
-
 	}
 
-	private record Topology(Ring ring, @Nullable Continuum continuum, long revision) {
+	/** Set of gateways with its continuum. */
+	private record Topology(GatewayRing ring, @Nullable Continuum continuum, long revision) {
 
 	}
 

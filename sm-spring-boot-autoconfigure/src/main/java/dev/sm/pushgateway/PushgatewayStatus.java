@@ -3,14 +3,15 @@ package dev.sm.pushgateway;
 import java.util.List;
 
 /**
- * How the gateways stand, as this instance knows. What is counted is known where the
- * clean-up runs only.
+ * Status of the gateways, as this instance knows it. Counts are known only on the
+ * instance that runs the cleanup.
  *
- * @param cleaning whether the clean-up runs on this instance
+ * @param cleaning whether the cleanup runs on this instance
  * @param gateways the gateways
- * @param duplicates how many groups are at several gateways, as last seen
- * @param misplaced how many groups are not where they are pushed now, as last seen
- * @param removed how many copies were removed so far
+ * @param duplicates the number of groups on several gateways in the last cleanup
+ * @param misplaced the number of groups that were not on their current gateway in the
+ * last cleanup
+ * @param removed the number of copies removed so far
  */
 public record PushgatewayStatus(boolean cleaning, List<Gateway> gateways, int duplicates, int misplaced, long removed) {
 
@@ -19,13 +20,13 @@ public record PushgatewayStatus(boolean cleaning, List<Gateway> gateways, int du
 	}
 
 	/**
-	 * One gateway.
+	 * Status of one gateway.
 	 *
 	 * @param node host and port
-	 * @param state {@code member} (takes groups), {@code leaving} (has taken them) or
-	 * {@code waiting} (known, and takes none yet)
+	 * @param state {@code member} (active), {@code leaving} (formerly active) or
+	 * {@code waiting} (known, but not active yet)
 	 * @param weight its weight
-	 * @param up whether it answered last
+	 * @param up whether it responded to the last probe
 	 */
 	public record Gateway(String node, String state, int weight, boolean up) {
 

@@ -14,21 +14,22 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.web.servlet.function.ServerRequest;
 
 /**
- * Keeps bodies from being read as forms: {@code curl --data-binary} calls everything one,
- * and Spring's and the gateway's filters would take it apart and put it together again.
- * To be put before all other filters, for paths of metrics only.
+ * Filter that prevents bodies from being parsed as forms. {@code curl --data-binary}
+ * declares every body as a form, and the filters of Spring and the gateway would parse it
+ * and write it again. It must precede all other filters, for paths of metrics only.
  */
 public final class RawBodyFilter implements Filter {
 
 	private static final String CONTENT_TYPE = RawBodyFilter.class.getName() + ".contentType";
 
 	/**
-	 * What the client called the body.
+	 * Returns the original content type of the body.
 	 * @param request a request that has passed this filter
 	 * @return the type, or {@code null} if this filter has not changed it
 	 */
@@ -49,7 +50,7 @@ public final class RawBodyFilter implements Filter {
 	}
 
 	/**
-	 * A request without form.
+	 * Request whose body is not a form.
 	 */
 	private static final class NoForm extends HttpServletRequestWrapper {
 

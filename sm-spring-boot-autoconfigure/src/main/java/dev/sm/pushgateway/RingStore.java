@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ring that all instances of the layer share, in the coordination store. Follows it
- * by a watch, which is begun anew after a gap.
+ * Store for the set of active gateways, which all instances share through the
+ * coordination store. It watches the set, and starts a new watch after a gap.
  */
 final class RingStore implements WatchListener {
 
@@ -40,7 +40,7 @@ final class RingStore implements WatchListener {
 		this.router = router;
 	}
 
-	/** Reads the ring if nothing tells of its changes at present. */
+	/** Reads the set if there is currently no watch. */
 	void follow() {
 		synchronized (this) {
 			if (this.watch != null) {
@@ -55,11 +55,11 @@ final class RingStore implements WatchListener {
 	}
 
 	/**
-	 * Replaces the ring, if it is still the one that this instance knows.
-	 * @param ring the ring
-	 * @return whether it was
+	 * Replaces the set if it has not changed since this instance read it.
+	 * @param ring the new set
+	 * @return whether it was replaced
 	 */
-	boolean replace(Ring ring) {
+	boolean replace(GatewayRing ring) {
 		CommitResult result = answer(this.store.commit(Transaction.builder()
 			.ifUnchanged(this.key, this.router.revision())
 			.put(this.key, ring.encode())
@@ -80,21 +80,19 @@ final class RingStore implements WatchListener {
 			throw new CoordinationException("interrupted", ex);
 		}
 		catch (Exception ex) {
-			throw new CoordinationException("the ring of gateways could not be read or written: " + ex.getMessage(),
-					ex);
+			throw new CoordinationException("could not read or write the list of Pushgateways: " + ex.getMessage(), ex);
 		}
 	}
 
 	private synchronized void take(Entry entry) {
 		if (entry.key().equals(this.key) && entry.revision() != this.router.revision()) {
 			try {
-				Ring ring = Ring.decode(entry.value());
-				logger.info("Gateways that take groups: {}", ring.members().keySet());
+				GatewayRing ring = GatewayRing.decode(entry.value());
+				logger.info("Active Pushgateways: {}", ring.members().keySet());
 				this.router.use(ring, entry.revision());
 			}
 			catch (IllegalArgumentException ex) {
-				logger.error("The ring of gateways in '{}' cannot be read and is passed over: {}", this.key,
-						ex.getMessage());
+				logger.error("Ignoring the unreadable set of Pushgateways in '{}': {}", this.key, ex.getMessage());
 			}
 		}
 	}

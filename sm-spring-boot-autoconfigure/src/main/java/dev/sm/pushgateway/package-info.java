@@ -1,6 +1,6 @@
 /**
- * An access layer in front of Prometheus Pushgateways: each group of metrics has one
- * gateway, and what is left of it elsewhere is removed.
+ * A proxy for Prometheus Pushgateways, which sends each group of metrics to one gateway
+ * and removes outdated copies from the others.
  */
 @NullMarked
 package dev.sm.pushgateway;

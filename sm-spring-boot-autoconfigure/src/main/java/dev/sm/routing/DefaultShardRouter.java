@@ -4,20 +4,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
+import dev.sm.shard.EncodedId;
 import dev.sm.shard.Ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes by what a {@link ShardManager} last knew, also while the store is away. Keys go
- * to fixed shards by the {@code jump} continuum over their UTF-8 bytes, so that all
- * instances with the same number of shards agree, and another number moves as few keys as
- * can be. An owner that is not registered any more is none. Thread-safe.
+ * Router that uses the last known assignment of a {@link ShardManager}, also while the
+ * coordination store is unavailable. The {@code jump} continuum maps the UTF-8 bytes of
+ * keys to fixed shards. So all instances with the same number of shards agree, and
+ * another number moves as few keys as possible. An owner that is no longer registered is
+ * ignored. Thread-safe.
  */
 public final class DefaultShardRouter implements ShardRouter {
 
@@ -25,16 +28,19 @@ public final class DefaultShardRouter implements ShardRouter {
 
 	private final Map<String, Integer> counts;
 
-	private final @Nullable Continuum fixedShards;
+	private final int configured;
 
 	private final Map<String, ShardRouter> routers;
+
+	private volatile FixedShards fixedShards;
 
 	private volatile Directory directory;
 
 	/**
 	 * Creates a router for the manager's service.
-	 * @param manager knows the assignment, of this and of the other services
-	 * @param counts how many fixed shards each service has, by its name
+	 * @param manager provides the assignment of this and of the other services
+	 * @param counts the configured number of fixed shards of each service, by its name;
+	 * only used until the manager knows the current number
 	 */
 	public DefaultShardRouter(ShardManager manager, Map<String, Integer> counts) {
 		this(manager, Map.copyOf(counts), new ConcurrentHashMap<>());
@@ -45,22 +51,50 @@ public final class DefaultShardRouter implements ShardRouter {
 		this.manager = manager;
 		this.counts = counts;
 		this.routers = routers;
-		this.fixedShards = FixedShards.continuum(this.counts.getOrDefault(manager.service(), 0));
+		this.configured = this.counts.getOrDefault(manager.service(), 0);
+		this.fixedShards = FixedShards.of(this.configured);
 		this.directory = new Directory(manager.describe());
 	}
 
 	@Override
+	public boolean isOwner(String key) {
+		this.manager.participate();
+		Continuum continuum = mapping().continuum();
+		return this.manager.held((continuum != null) ? continuum.nodeFor(key) : key).isPresent();
+	}
+
+	@Override
 	public String shardFor(String key) {
-		if (this.fixedShards == null) {
+		Continuum continuum = mapping().continuum();
+		if (continuum == null) {
 			throw new IllegalStateException("service '" + this.manager.service()
-					+ "' must have fixed shards to find one by key (it has only those added at run time)");
+					+ "' has no fixed shards, so keys do not belong to a shard; use the id of a shard instead");
 		}
-		return this.fixedShards.nodeFor(key);
+		return continuum.nodeFor(key);
+	}
+
+	@Override
+	public OptionalInt fixedShards() {
+		return this.manager.fixedShards();
+	}
+
+	/**
+	 * Returns the mapping for the current number of shards, which changes for all
+	 * instances together.
+	 */
+	private FixedShards mapping() {
+		FixedShards known = this.fixedShards;
+		int count = this.manager.fixedShards().orElse(this.configured);
+		if (known.count() != count) {
+			known = FixedShards.of(count);
+			this.fixedShards = known;
+		}
+		return known;
 	}
 
 	@Override
 	public Optional<ShardOwner> ownerOf(String shardId) {
-		Ownership ownership = this.manager.assignment().owners().get(shardId);
+		Ownership ownership = this.manager.assignment().owners().get(EncodedId.encode(shardId));
 		return Optional.ofNullable((ownership != null) ? owner(shardId, ownership) : null);
 	}
 
@@ -70,7 +104,7 @@ public final class DefaultShardRouter implements ShardRouter {
 		List<ShardOwner> owners = new ArrayList<>();
 		ownerOf(shardId).ifPresent(owners::add);
 		long epoch = owners.isEmpty() ? 0 : owners.get(0).epoch();
-		for (String standby : directory.standbys(shardId)) {
+		for (String standby : directory.standbys(EncodedId.encode(shardId))) {
 			if (directory.isLive(standby)) {
 				owners
 					.add(new ShardOwner(shardId, standby, directory.address(standby), epoch, ShardOwner.Role.STANDBY));

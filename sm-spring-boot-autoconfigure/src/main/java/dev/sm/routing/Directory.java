@@ -13,7 +13,8 @@ import dev.sm.manager.ServiceDescription.ShardInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where participants are, looked up in one description of a service. Immutable.
+ * Directory of the participants and their addresses in one description of a service.
+ * Immutable.
  */
 final class Directory {
 
@@ -52,7 +53,7 @@ final class Directory {
 	}
 
 	/**
-	 * An address comes from another instance, so it may be anything.
+	 * An address comes from another instance, so it may be invalid.
 	 */
 	private static Optional<URI> parse(@Nullable String address) {
 		try {

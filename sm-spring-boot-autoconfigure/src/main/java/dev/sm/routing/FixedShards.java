@@ -8,25 +8,25 @@ import dev.sm.continuum.ContinuumSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mapping of keys to fixed shards: part of what is promised, since another one would
- * send every key elsewhere.
+ * Mapping of keys to fixed shards. It must not change between versions, because another
+ * mapping would send every key elsewhere.
+ *
+ * @param count the number of fixed shards
+ * @param continuum maps keys to shards, or {@code null} if there are none
  */
-final class FixedShards {
+record FixedShards(int count, @Nullable Continuum continuum) {
 
 	private static final String ALGORITHM = "jump";
 
-	private FixedShards() {
-	}
-
-	static @Nullable Continuum continuum(int count) {
+	static FixedShards of(int count) {
 		if (count == 0) {
-			return null;
+			return new FixedShards(0, null);
 		}
 		Map<String, Integer> shards = new LinkedHashMap<>();
 		for (int shard = 0; shard < count; shard++) {
 			shards.put(Integer.toString(shard), 1);
 		}
-		return Continuum.of(new ContinuumSpec(ALGORITHM, shards, null, null));
+		return new FixedShards(count, Continuum.of(new ContinuumSpec(ALGORITHM, shards, null, null)));
 	}
 
 }

@@ -1,11 +1,12 @@
 package dev.sm.routing;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets callers wait until something that routing depends on has changed: the assignment,
- * who is there, or what is served here. This is where a request for a moving shard waits.
+ * Notifier for changes that affect routing: of the assignment, of the participants, or of
+ * the shards that this instance serves. Requests for a moving shard wait here.
  * Thread-safe.
  */
 public final class RoutingChanges {
@@ -14,14 +15,36 @@ public final class RoutingChanges {
 
 	private final Condition changed = this.lock.newCondition();
 
+	private CompletableFuture<Boolean> next = new CompletableFuture<>();
+
 	private long version;
 
-	/** Wakes all that wait. */
+	/** Notifies all waiting callers. */
 	public void changed() {
+		CompletableFuture<Boolean> now;
 		this.lock.lock();
 		try {
 			this.version++;
 			this.changed.signalAll();
+			now = this.next;
+			this.next = new CompletableFuture<>();
+		}
+		finally {
+			this.lock.unlock();
+		}
+		now.complete(true);
+	}
+
+	/**
+	 * Waits for a change without blocking.
+	 * @param version the last version that the caller has seen
+	 * @return a future that completes with {@code true} at the first change after that
+	 * version
+	 */
+	public CompletableFuture<Boolean> after(long version) {
+		this.lock.lock();
+		try {
+			return (this.version == version) ? this.next.copy() : CompletableFuture.completedFuture(true);
 		}
 		finally {
 			this.lock.unlock();
@@ -29,7 +52,7 @@ public final class RoutingChanges {
 	}
 
 	/**
-	 * How many changes there were. To be read before what may change is looked at.
+	 * Returns the number of changes so far. Read it before the state that may change.
 	 * @return a number that only grows
 	 */
 	public long version() {
@@ -44,8 +67,8 @@ public final class RoutingChanges {
 
 	/**
 	 * Waits for a change.
-	 * @param version the version that was seen
-	 * @param nanos how long to wait at most
+	 * @param version the last version that the caller has seen
+	 * @param nanos the maximum time to wait, in nanoseconds
 	 * @return whether there was a change after that version
 	 * @throws InterruptedException if the thread was interrupted
 	 */

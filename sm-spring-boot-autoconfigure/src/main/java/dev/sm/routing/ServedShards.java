@@ -1,76 +1,102 @@
 package dev.sm.routing;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-import dev.sm.manager.ShardCallback;
+import dev.sm.manager.ShardCallInterceptor;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards that requests are served for here: from the time when their handler has
- * added them until it is told to drop them. Before it is told, requests under way get
- * time to finish, while the shard is still held; new ones find the next owner.
- * Thread-safe.
+ * Registry of the shards for which this instance serves requests, from the end of the
+ * handler's {@code add} to the start of its {@code drop}. Before the drop, requests in
+ * flight get time to finish while the instance still holds the shard; new ones go to the
+ * next owner. Thread-safe.
  */
-public final class ServedShards {
+public final class ServedShards implements ShardCallInterceptor {
 
 	private final Map<Id, Served> served = new ConcurrentHashMap<>();
+
+	private final List<Consumer<Shard>> leaving = new CopyOnWriteArrayList<>();
 
 	private final RoutingChanges changes;
 
 	private final LongSupplier clock;
 
-	private final long patience;
+	private final long drainTimeout;
 
 	/**
-	 * Creates an empty set.
-	 * @param changes is told when a shard is served, is served no longer, or its last
-	 * request is done
+	 * Creates an empty registry.
+	 * @param changes notified when a shard is served or no longer served, and when its
+	 * last request ends
 	 * @param clock the monotonic time in nanoseconds
-	 * @param patience how long a drop waits for requests under way, in nanoseconds
+	 * @param patience the drain timeout: how long a drop waits for requests in flight, in
+	 * nanoseconds
 	 */
 	public ServedShards(RoutingChanges changes, LongSupplier clock, long patience) {
 		this.changes = changes;
 		this.clock = clock;
-		this.patience = patience;
+		this.drainTimeout = patience;
 	}
 
 	/**
-	 * Follows what a callback is told.
-	 * @param service the service that it is for
-	 * @param callback the callback
-	 * @return one that does the same
+	 * Adds a listener.
+	 * @param listener called with each shard that no longer accepts requests, before
+	 * requests in flight get time to finish
 	 */
-	public ShardCallback follow(String service, ShardCallback callback) {
-		return new FollowedCallback(callback, this);
+	public void whenLeaving(Consumer<Shard> listener) {
+		this.leaving.add(listener);
+	}
+
+	/** Lets the requests for a shard finish before it is dropped. */
+	@Override
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		if (event == Event.DROP) {
+			try {
+				dropping(shard);
+			}
+			catch (RuntimeException ex) {
+				call.proceed();
+				throw ex;
+			}
+		}
+		byte[] state = call.proceed();
+		if (event == Event.ADD) {
+			added(shard);
+		}
+		return state;
 	}
 
 	/**
-	 * Begins a request, if the shard is served here.
+	 * Starts a request, if this instance serves the shard.
 	 * @param service the name of the service
 	 * @param shardId the shard
-	 * @return what ends the request, or {@code null} if the shard is not served here
+	 * @return the request, to be closed at its end, or {@code null} if this instance does
+	 * not serve the shard
 	 */
 	public @Nullable Visit enter(String service, String shardId) {
 		Served served = this.served.get(new Id(service, shardId));
 		return (served != null && served.enter()) ? new Visit(served, this.changes) : null;
 	}
 
-	void added(Shard shard) {
+	private void added(Shard shard) {
 		this.served.put(Id.of(shard), new Served(shard));
 		this.changes.changed();
 	}
 
-	void dropping(Shard shard) throws InterruptedException {
+	private void dropping(Shard shard) throws InterruptedException {
 		Served leaving = this.served.remove(Id.of(shard));
 		if (leaving == null) {
 			return;
 		}
 		leaving.leave();
 		this.changes.changed();
-		long deadline = this.clock.getAsLong() + this.patience;
+		this.leaving.forEach((listener) -> listener.accept(leaving.shard));
+		long deadline = this.clock.getAsLong() + this.drainTimeout;
 		for (long version = this.changes.version(); leaving.isVisited(); version = this.changes.version()) {
 			if (!shard.held() || !leaving.isVisited()
 					|| !this.changes.awaitAfter(version, deadline - this.clock.getAsLong())) {
@@ -79,6 +105,7 @@ public final class ServedShards {
 		}
 	}
 
+	/** Identity of a shard: its service and its id. */
 	private record Id(String service, String shardId) {
 
 		static Id of(Shard shard) {
@@ -87,7 +114,7 @@ public final class ServedShards {
 
 	}
 
-	/** A shard and the requests for it that are under way. */
+	/** Shard with the number of its requests in flight. */
 	private static final class Served {
 
 		private final Shard shard;
@@ -123,7 +150,7 @@ public final class ServedShards {
 
 	}
 
-	/** A request for a shard that is under way. Thread-safe. */
+	/** Request in flight for a shard. Thread-safe. */
 	public static final class Visit implements AutoCloseable {
 
 		private final Served served;
@@ -138,7 +165,7 @@ public final class ServedShards {
 		}
 
 		/**
-		 * The shard that is served.
+		 * Returns the shard of the request.
 		 * @return the shard, at its epoch
 		 */
 		public Shard shard() {

@@ -5,24 +5,23 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant that holds a shard or keeps a copy of it.
+ * Owner or standby of a shard, with its address.
  *
  * @param shardId the shard
  * @param participantId the participant
- * @param address where requests for the shard go, or {@code null} if the participant
- * serves none
+ * @param address the address for requests, or {@code null} if the participant serves none
  * @param epoch the fencing token of the shard's ownership
- * @param role what the participant is to the shard
+ * @param role the role of the participant
  */
 public record ShardOwner(String shardId, String participantId, @Nullable URI address, long epoch, Role role) {
 
-	/** What a participant is to a shard. */
+	/** Role of a participant for a shard. */
 	public enum Role {
 
-		/** Owns it. */
+		/** The participant owns the shard. */
 		OWNER,
 
-		/** Keeps a copy of it. */
+		/** The participant keeps a warm copy of the shard. */
 		STANDBY
 
 	}

@@ -2,15 +2,24 @@ package dev.sm.routing;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
- * Finds the owner of a key or of a shard, from the last known assignment. Thread-safe,
- * and never waits for the store.
+ * Router that finds the owner of a key or of a shard in the last known assignment. Only
+ * the first call may wait for the assignment, for at most one second. Thread-safe.
  */
 public interface ShardRouter {
 
 	/**
-	 * The fixed shard that a key belongs to.
+	 * Returns whether this instance currently owns a key. At most one instance does. An
+	 * application without a handler joins the service with its first call.
+	 * @param key a key; if the service has no fixed shards, the id of a shard
+	 * @return whether this instance holds the key's shard
+	 */
+	boolean isOwner(String key);
+
+	/**
+	 * Returns the fixed shard of a key.
 	 * @param key the key
 	 * @return the id of the shard
 	 * @throws IllegalStateException if the service has no fixed shards
@@ -18,14 +27,23 @@ public interface ShardRouter {
 	String shardFor(String key);
 
 	/**
-	 * The owner of a shard.
+	 * Returns the number of fixed shards that keys are mapped to, which is the same for
+	 * all instances.
+	 * @return the number; empty while it is unknown
+	 */
+	default OptionalInt fixedShards() {
+		return OptionalInt.empty();
+	}
+
+	/**
+	 * Returns the owner of a shard.
 	 * @param shardId the shard
 	 * @return its owner, if it has one
 	 */
 	Optional<ShardOwner> ownerOf(String shardId);
 
 	/**
-	 * The owner of the fixed shard that a key belongs to.
+	 * Returns the owner of a key's fixed shard.
 	 * @param key the key
 	 * @return the owner, if the shard has one
 	 * @throws IllegalStateException if the service has no fixed shards
@@ -35,14 +53,14 @@ public interface ShardRouter {
 	}
 
 	/**
-	 * All participants that can answer for a shard.
+	 * Returns all participants that can serve reads of a shard.
 	 * @param shardId the shard
 	 * @return the owner first, if there is one, then the standbys
 	 */
 	List<ShardOwner> ownersOf(String shardId);
 
 	/**
-	 * The router of another service that this application takes part in.
+	 * Returns the router of another service that this application takes part in.
 	 * @param service the name of the service
 	 * @return its router
 	 * @throws IllegalArgumentException if the application does not take part in it

@@ -1,5 +1,5 @@
 /**
- * Who owns a key.
+ * Routing of keys and shards to their owners.
  */
 @NullMarked
 package dev.sm.routing;

@@ -34,8 +34,8 @@ public class GroupFuzzTests {
 			assertThat(key.canonical()).startsWith("/metrics/job/");
 		}, "/metrics/job/backup/instance/db1", "/metrics/job@base64/YQ/x@base64/=", "/metrics/job/a%2Fb/c/%20/"),
 				FuzzTarget.text("ring of gateways", REFUSED, (text) -> {
-					Ring ring = Ring.decode(text);
-					assertThat(Ring.decode(ring.encode())).isEqualTo(ring);
+					GatewayRing ring = GatewayRing.decode(text);
+					assertThat(GatewayRing.decode(ring.encode())).isEqualTo(ring);
 				}, "pushgateway-ring 1\nmember a:9091 1\nmember b:9091 2\nleaving c:9091", "pushgateway-ring 1"));
 	}
 

@@ -10,15 +10,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 class MembershipTests {
 
-	private static final Ring AB = Ring.of(Map.of("a:1", 100, "b:1", 100), Set.of());
+	private static final GatewayRing AB = GatewayRing.of(Map.of("a:1", 100, "b:1", 100), Set.of());
 
 	private final Membership membership = new Membership();
 
 	@Test
 	void takesWhoAnswersAndIsClean() {
 		this.membership.probed(Map.of("a:1", true, "b:1", true, "c:1", false));
-		Ring ring = this.membership.next(Ring.EMPTY, Map.of("a:1", 100, "b:1", 50, "c:1", 100), Set.of("b:1", "c:1"));
-		assertThat(ring).isEqualTo(Ring.of(Map.of("b:1", 50), Set.of()));
+		GatewayRing ring = this.membership.next(GatewayRing.EMPTY, Map.of("a:1", 100, "b:1", 50, "c:1", 100),
+				Set.of("b:1", "c:1"));
+		assertThat(ring).isEqualTo(GatewayRing.of(Map.of("b:1", 50), Set.of()));
 	}
 
 	@Test
@@ -28,7 +29,8 @@ class MembershipTests {
 		this.membership.probed(Map.of("a:1", true, "b:1", false));
 		assertThat(this.membership.next(AB, known, Set.of())).isEqualTo(AB);
 		this.membership.probed(Map.of("a:1", true, "b:1", false));
-		assertThat(this.membership.next(AB, known, Set.of())).isEqualTo(Ring.of(Map.of("a:1", 100), Set.of("b:1")));
+		assertThat(this.membership.next(AB, known, Set.of()))
+			.isEqualTo(GatewayRing.of(Map.of("a:1", 100), Set.of("b:1")));
 	}
 
 	@Test
@@ -42,25 +44,25 @@ class MembershipTests {
 	void whoIsKnownNoLongerLeaves() {
 		this.membership.probed(Map.of("a:1", true, "b:1", true));
 		assertThat(this.membership.next(AB, Map.of("a:1", 100), Set.of()))
-			.isEqualTo(Ring.of(Map.of("a:1", 100), Set.of("b:1")));
+			.isEqualTo(GatewayRing.of(Map.of("a:1", 100), Set.of("b:1")));
 	}
 
 	@Test
 	void whoLeftAndDoesNotAnswerIsForgotten() {
-		Ring left = Ring.of(Map.of("a:1", 100), Set.of("b:1"));
+		GatewayRing left = GatewayRing.of(Map.of("a:1", 100), Set.of("b:1"));
 		for (int i = 0; i < 100; i++) {
 			this.membership.probed(Map.of("a:1", true, "b:1", false));
 		}
 		assertThat(this.membership.next(left, Map.of("a:1", 100), Set.of()))
-			.isEqualTo(Ring.of(Map.of("a:1", 100), Set.of()));
+			.isEqualTo(GatewayRing.of(Map.of("a:1", 100), Set.of()));
 	}
 
 	@Test
 	void ringIsReadAsItWasWritten() {
-		Ring ring = Ring.of(Map.of("a:1", 100, "[::1]:9091", 0), Set.of("b:1"));
-		assertThat(Ring.decode(ring.encode())).isEqualTo(ring);
-		assertThatIllegalArgumentException().isThrownBy(() -> Ring.decode("something"));
-		assertThatIllegalArgumentException().isThrownBy(() -> Ring.decode("pushgateway-ring 1\nmember a:1"));
+		GatewayRing ring = GatewayRing.of(Map.of("a:1", 100, "[::1]:9091", 0), Set.of("b:1"));
+		assertThat(GatewayRing.decode(ring.encode())).isEqualTo(ring);
+		assertThatIllegalArgumentException().isThrownBy(() -> GatewayRing.decode("something"));
+		assertThatIllegalArgumentException().isThrownBy(() -> GatewayRing.decode("pushgateway-ring 1\nmember a:1"));
 	}
 
 }

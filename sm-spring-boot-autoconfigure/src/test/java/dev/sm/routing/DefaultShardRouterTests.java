@@ -1,6 +1,7 @@
 package dev.sm.routing;
 
 import java.net.URI;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -207,6 +208,21 @@ class DefaultShardRouterTests {
 
 		@Override
 		public void add(ShardSpec spec) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void ensure(Collection<ShardSpec> specs) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void refresh() {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void resumeShard(String shardId) {
 			throw new UnsupportedOperationException();
 		}
 

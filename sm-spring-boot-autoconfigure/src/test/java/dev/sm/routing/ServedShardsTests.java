@@ -23,7 +23,7 @@ class ServedShardsTests {
 
 	private final Handler handler = new Handler();
 
-	private final ShardCallback followed = this.served.follow("orders", this.handler);
+	private final ShardCallback followed = this.served.around(this.handler);
 
 	private final KnownShard shard = new KnownShard();
 
@@ -69,7 +69,7 @@ class ServedShardsTests {
 	@Test
 	void aDropDoesNotWaitForEver() throws Exception {
 		ServedShards impatient = new ServedShards(this.changes, System::nanoTime, 1);
-		ShardCallback callback = impatient.follow("orders", this.handler);
+		ShardCallback callback = impatient.around(this.handler);
 		callback.add(this.shard);
 		assertThat(impatient.enter("orders", "7")).isNotNull();
 		callback.drop(this.shard);

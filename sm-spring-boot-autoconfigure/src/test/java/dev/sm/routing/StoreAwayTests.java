@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.coordination.local.LocalCoordinationStore;
-import dev.sm.manager.OwnershipDriver;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.ShardCallback;
+import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.shard.Shard;
 import dev.sm.testkit.SwitchableStore;
 import org.awaitility.Awaitility;

@@ -19,14 +19,17 @@ import dev.sm.routing.ShardOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owners that answers have told: of each shard the one with the highest epoch, until
- * nobody answers there.
+ * Owners that a client learns from responses: for each shard the one with the highest
+ * epoch, until it no longer responds.
  */
 final class LearningOwners implements Owners {
 
 	private static final int MAX_TARGETS = 4;
 
-	/** How long one that was about to stop is asked last: until it should be back. */
+	/**
+	 * How long an instance that is shutting down is tried last: until it should have
+	 * restarted.
+	 */
 	private static final long AWAY = Duration.ofSeconds(30).toNanos();
 
 	private static final int MAX_KNOWN = 100_000;
@@ -65,7 +68,7 @@ final class LearningOwners implements Owners {
 		return new ArrayList<>(targets).subList(0, Math.min(targets.size(), MAX_TARGETS));
 	}
 
-	/** All seeds, those last that are about to stop. */
+	/** Returns all seeds, with those that are shutting down last. */
 	private List<URI> inTurn() {
 		List<URI> inTurn = new ArrayList<>(this.seeds);
 		Collections.rotate(inTurn, -Math.floorMod(this.turn.getAndIncrement(), this.seeds.size()));
@@ -89,7 +92,7 @@ final class LearningOwners implements Owners {
 		}
 	}
 
-	/** As the instances place keys on their fixed shards. */
+	/** Returns the mapping of keys to fixed shards that the instances use. */
 	private static Continuum continuum(int count) {
 		Map<String, Integer> shards = new LinkedHashMap<>();
 		for (int shard = 0; shard < count; shard++) {
@@ -110,6 +113,7 @@ final class LearningOwners implements Owners {
 		}
 	}
 
+	/** Mapping of keys to a number of fixed shards. */
 	private record Fixed(int count, Continuum continuum) {
 
 	}

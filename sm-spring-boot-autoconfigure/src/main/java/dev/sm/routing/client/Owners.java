@@ -9,52 +9,53 @@ import dev.sm.routing.ShardRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client knows of the owners of one service's shards. Thread-safe.
+ * Known owners of a service's shards, for a client. Thread-safe.
  */
 public interface Owners {
 
 	/**
-	 * The shard of a key.
+	 * Returns the shard of a key.
 	 * @param key the key
-	 * @return the id of the fixed shard, or {@code null} while that cannot be told
+	 * @return the id of the fixed shard, or {@code null} while it is unknown
 	 */
 	@Nullable String shardFor(String key);
 
 	/**
-	 * Where a request may go, best first. Whoever is not the owner sends it on.
+	 * Returns the addresses for a request, best first. An instance that is not the owner
+	 * forwards the request.
 	 * @param shardId the shard, or {@code null} if it is not known
-	 * @param standby whether a standby may answer
-	 * @return addresses
+	 * @param standby whether a standby may serve the request
+	 * @return the addresses
 	 */
 	List<URI> targets(@Nullable String shardId, boolean standby);
 
 	/**
-	 * Takes what an answer says of the owner.
+	 * Records the owner that a response names.
 	 * @param owner the owner
-	 * @param shards how many fixed shards the service has
+	 * @param shards the number of fixed shards of the service
 	 */
 	void learn(ShardOwner owner, int shards);
 
 	/**
-	 * Takes that nobody answers at an address.
+	 * Marks an address as unreachable.
 	 * @param target the address
 	 */
 	void failed(URI target);
 
 	/**
-	 * Takes that an instance is about to stop. It still sends requests on, but what any
-	 * instance could take should go to another one.
-	 * @param target its address
+	 * Records that an instance is shutting down. It still forwards requests, but those
+	 * that any instance can serve should go to another one.
+	 * @param target the address of the instance
 	 */
 	default void leaving(URI target) {
 	}
 
 	/**
-	 * The owners that this application knows from the assignment, as a participant or
-	 * with {@code sm.participant.enabled=false}.
+	 * Returns the owners that this application knows from the assignment, as a
+	 * participant or with {@code sm.participant.enabled=false}.
 	 * @param router the router of the service
-	 * @param participants the addresses of all participants, for when the owner is not
-	 * known or does not answer
+	 * @param participants the addresses of all participants, used if the owner is unknown
+	 * or does not respond
 	 * @return the owners
 	 */
 	static Owners of(ShardRouter router, Supplier<List<URI>> participants) {
@@ -62,11 +63,11 @@ public interface Owners {
 	}
 
 	/**
-	 * The owners that answers tell, for a program without access to the coordination
-	 * store. The instances must have {@code sm.routing.forward.tell-owner}.
-	 * @param seeds addresses of some instances, or of a load balancer before them: at
-	 * least one
-	 * @return the owners, none of them known yet
+	 * Returns owners that are learned from responses, for clients without access to the
+	 * coordination store. The instances must set {@code sm.routing.forward.expose-owner}.
+	 * @param seeds the addresses of some instances, or of their load balancer: at least
+	 * one
+	 * @return the owners, all of them still unknown
 	 */
 	static Owners learning(List<URI> seeds) {
 		return new LearningOwners(seeds);

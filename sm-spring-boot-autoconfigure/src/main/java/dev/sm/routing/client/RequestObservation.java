@@ -5,7 +5,7 @@ import java.net.URI;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 
-/** Observes each attempt to send a request to an instance. */
+/** Factory of observations, one for each attempt to send a request to an instance. */
 final class RequestObservation {
 
 	static final String NAME = "sm.client.request";

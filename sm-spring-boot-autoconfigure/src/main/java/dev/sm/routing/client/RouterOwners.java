@@ -12,7 +12,8 @@ import dev.sm.routing.ShardRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owners that the assignment knows. It corrects itself.
+ * Owners from the current assignment. It is updated automatically, so responses need not
+ * correct it.
  *
  * @param router the router of the service
  * @param participants the addresses of all participants

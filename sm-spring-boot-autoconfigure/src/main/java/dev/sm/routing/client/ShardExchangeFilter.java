@@ -18,9 +18,9 @@ import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
 
 /**
- * Sends the requests of a {@code WebClient}, or of an HTTP interface on one, to the owner
- * of the key that {@link ShardRequest} names, by the rules of
- * {@link ShardRequestInterceptor}. Thread-safe.
+ * Filter for {@code WebClient} that sends requests to the owner of the key that
+ * {@link ShardRequest} specifies. It also applies to HTTP interfaces, and follows the
+ * rules of {@link ShardRequestInterceptor}. Thread-safe.
  */
 public final class ShardExchangeFilter implements ExchangeFilterFunction {
 
@@ -34,16 +34,16 @@ public final class ShardExchangeFilter implements ExchangeFilterFunction {
 
 	/**
 	 * Creates a filter.
-	 * @param owners what is known of the owners
+	 * @param owners the known owners
 	 */
 	public ShardExchangeFilter(Owners owners) {
 		this(owners, ObservationRegistry.NOOP);
 	}
 
 	/**
-	 * Creates a filter whose attempts are observed.
-	 * @param owners what is known of the owners
-	 * @param observations observes them
+	 * Creates a filter with observations for each attempt.
+	 * @param owners the known owners
+	 * @param observations the observation registry
 	 */
 	public ShardExchangeFilter(Owners owners, ObservationRegistry observations) {
 		this.owners = owners;
@@ -63,8 +63,7 @@ public final class ShardExchangeFilter implements ExchangeFilterFunction {
 	private Mono<ClientResponse> send(ClientRequest request, ExchangeFunction next) {
 		String shardId = ShardRequest.shardId(request.attributes(), this.owners);
 		List<URI> targets = this.owners.targets(shardId, ShardRequest.allowsStandby(request.attributes()));
-		return targets.isEmpty()
-				? Mono.error(new ConnectException("no instance is known that could answer for shard " + shardId))
+		return targets.isEmpty() ? Mono.error(new ConnectException("no known instance can serve shard " + shardId))
 				: send(request, next, targets);
 	}
 
@@ -109,7 +108,7 @@ public final class ShardExchangeFilter implements ExchangeFilterFunction {
 				|| ShardRequest.isRepeatable(request.method(), request.headers());
 	}
 
-	/** What one instance answered, or why it did not. */
+	/** Response of an instance, or the reason for its failure. */
 	private record Answer(@Nullable ClientResponse response, @Nullable Throwable error) {
 
 		int status() {

@@ -11,18 +11,18 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 
 /**
- * Attributes of requests that are to go to the owner of a key. In an HTTP interface, a
- * parameter with {@code @RequestAttribute(ShardRequest.KEY)} sets one.
+ * Request attributes that select the owner of a key. In an HTTP interface, use a
+ * parameter with {@code @RequestAttribute(ShardRequest.KEY)}.
  */
 public final class ShardRequest {
 
-	/** The key whose owner is to answer. */
+	/** The key whose owner receives the request. */
 	public static final String KEY = "sm.shard.key";
 
-	/** The id of the shard whose owner is to answer. */
+	/** The id of the shard whose owner receives the request. */
 	public static final String SHARD = "sm.shard.id";
 
-	/** Whether a standby may answer: {@code true} or {@code false}. */
+	/** Whether a standby may serve the request: {@code true} or {@code false}. */
 	public static final String STANDBY = "sm.shard.standby";
 
 	private static final Set<HttpMethod> IDEMPOTENT = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.PUT,
@@ -34,7 +34,7 @@ public final class ShardRequest {
 	/**
 	 * Sends a request to the owner of a key.
 	 * @param key the key
-	 * @return what sets the attributes of the request
+	 * @return a function that sets the attributes of the request
 	 */
 	public static Consumer<Map<String, Object>> key(String key) {
 		return (attributes) -> attributes.put(KEY, key);
@@ -43,15 +43,15 @@ public final class ShardRequest {
 	/**
 	 * Sends a request to the owner of a shard.
 	 * @param shardId the shard
-	 * @return what sets the attributes of the request
+	 * @return a function that sets the attributes of the request
 	 */
 	public static Consumer<Map<String, Object>> shard(String shardId) {
 		return (attributes) -> attributes.put(SHARD, shardId);
 	}
 
 	/**
-	 * Lets a standby answer when the owner does not.
-	 * @return what sets the attributes of the request
+	 * Permits a standby to serve the request if the owner does not respond.
+	 * @return a function that sets the attributes of the request
 	 */
 	public static Consumer<Map<String, Object>> standby() {
 		return (attributes) -> attributes.put(STANDBY, true);
@@ -75,14 +75,14 @@ public final class ShardRequest {
 	}
 
 	/**
-	 * Whether a request may be sent again when nobody knows whether it was executed: by
-	 * its method, or because it says by what the application knows it again.
+	 * Whether a request may be repeated although it may have been executed: because of
+	 * its method or its idempotency key.
 	 */
 	static boolean isRepeatable(HttpMethod method, HttpHeaders headers) {
 		return IDEMPOTENT.contains(method) || headers.containsHeader("Idempotency-Key");
 	}
 
-	/** The same request, at another address. */
+	/** Returns the URI of the request at another address. */
 	static URI at(URI target, URI request) {
 		String base = target.getRawPath();
 		String query = request.getRawQuery();

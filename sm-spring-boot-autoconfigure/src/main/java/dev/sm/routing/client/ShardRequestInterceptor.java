@@ -15,11 +15,12 @@ import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.support.HttpRequestWrapper;
 
 /**
- * Sends the requests of a {@code RestClient}, or of an HTTP interface on one, to the
- * owner of the key that {@link ShardRequest} names; scheme, host and port of their URI
- * mean nothing. Other requests pass. What cannot have arrived goes to another instance,
- * which knows a later owner or waits for one; so does what may be repeated, by its method
- * or its {@code Idempotency-Key}, when the connection breaks. Thread-safe.
+ * Interceptor for {@code RestClient} that sends requests to the owner of the key that
+ * {@link ShardRequest} specifies. It also applies to HTTP interfaces. Scheme, host and
+ * port of the request's URI are ignored. Other requests are not changed. A request that
+ * cannot have arrived is sent to another instance, which knows a later owner or waits for
+ * one. So is a request that may be repeated, because of its method or its {@code
+ * Idempotency-Key}, if the connection breaks. Thread-safe.
  */
 public final class ShardRequestInterceptor implements ClientHttpRequestInterceptor {
 
@@ -33,16 +34,16 @@ public final class ShardRequestInterceptor implements ClientHttpRequestIntercept
 
 	/**
 	 * Creates an interceptor.
-	 * @param owners what is known of the owners
+	 * @param owners the known owners
 	 */
 	public ShardRequestInterceptor(Owners owners) {
 		this(owners, ObservationRegistry.NOOP);
 	}
 
 	/**
-	 * Creates an interceptor whose attempts are observed.
-	 * @param owners what is known of the owners
-	 * @param observations observes them
+	 * Creates an interceptor with observations for each attempt.
+	 * @param owners the known owners
+	 * @param observations the observation registry
 	 */
 	public ShardRequestInterceptor(Owners owners, ObservationRegistry observations) {
 		this.owners = owners;
@@ -57,7 +58,7 @@ public final class ShardRequestInterceptor implements ClientHttpRequestIntercept
 		}
 		ClientHttpResponse response = send(request, body, execution);
 		if (response.getStatusCode().value() == MISDIRECTED) {
-			// nothing was done, and the answer may have told who the owner is
+			// nothing was executed, and the response may name the owner
 			response.close();
 			response = send(request, body, execution);
 		}
@@ -88,7 +89,7 @@ public final class ShardRequestInterceptor implements ClientHttpRequestIntercept
 				}
 			}
 		}
-		throw new ConnectException("no instance is known that could answer for shard " + shardId);
+		throw new ConnectException("no known instance can serve shard " + shardId);
 	}
 
 	@SuppressWarnings("NullAway") // what is observed may be null, whatever it declares
@@ -98,7 +99,7 @@ public final class ShardRequestInterceptor implements ClientHttpRequestIntercept
 			.observeChecked(() -> execution.execute(request, body));
 	}
 
-	/** A request at the address of an instance. */
+	/** Request to the address of an instance. */
 	private static final class Directed extends HttpRequestWrapper {
 
 		private final URI uri;

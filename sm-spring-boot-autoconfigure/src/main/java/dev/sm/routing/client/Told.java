@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * What clients and instances tell each other in headers.
+ * Utility for the headers with which instances inform clients about owners.
  */
 final class Told {
 
-	/** A client of sm asks who the owner is. */
+	/** Request header with which a client asks for the owner. */
 	static final String CLIENT = "Sm-Client";
 
-	/** A client says that a standby may answer. */
+	/** Request header with which a client permits a standby to serve the request. */
 	static final String READ = "Sm-Read";
 
-	/** An instance says that it is about to stop. */
+	/** Response header of an instance that is shutting down. */
 	private static final String LEAVING = "Sm-Leaving";
 
 	private static final int MAX_LENGTH = 300;
@@ -35,8 +35,8 @@ final class Told {
 	}
 
 	/**
-	 * Takes what an answer tells. It comes from elsewhere, so that garbage is passed
-	 * over.
+	 * Reads the headers of a response. They may come from any server, so invalid ones are
+	 * ignored.
 	 */
 	static void learn(HttpHeaders headers, URI target, Owners owners) {
 		if (headers.getFirst(LEAVING) != null) {
@@ -56,11 +56,14 @@ final class Told {
 			}
 		}
 		catch (URISyntaxException | NumberFormatException ex) {
-			// the next answer may tell better
+			// the next response may be valid
 		}
 	}
 
-	/** Requests may carry passwords: whoever is asked by TLS sends nobody elsewhere. */
+	/**
+	 * Requests may contain passwords: a TLS server never redirects to an address without
+	 * TLS.
+	 */
 	private static boolean isAsSafe(URI asked, URI told) {
 		return "https".equals(told.getScheme())
 				|| ("http".equals(told.getScheme()) && !"https".equals(asked.getScheme()));

@@ -1,5 +1,5 @@
 /**
- * Clients that go to the owners of keys directly.
+ * HTTP clients that send requests directly to the owners of keys.
  */
 @NullMarked
 package dev.sm.routing.client;

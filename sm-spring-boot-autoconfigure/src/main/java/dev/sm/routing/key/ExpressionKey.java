@@ -11,10 +11,10 @@ import org.springframework.expression.spel.support.SimpleEvaluationContext;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 
 /**
- * The value of an expression whose root is the request.
+ * Key that a SpEL expression returns for the request.
  *
  * @param expression the expression
- * @param context what it may reach
+ * @param context the evaluation context, which limits what the expression can access
  */
 record ExpressionKey(Expression expression, EvaluationContext context) implements RequestKey {
 
@@ -26,9 +26,11 @@ record ExpressionKey(Expression expression, EvaluationContext context) implement
 			throw new IllegalArgumentException("'#{" + text + "}' must be an expression: " + ex.getSimpleMessage(), ex);
 		}
 		catch (IndexOutOfBoundsException | StackOverflowError ex) {
-			// of Spring's parser, for a number without its exponent, and for what is deep
+			// thrown by Spring's parser for incomplete numbers, and for deeply nested
+			// expressions
 			throw new IllegalArgumentException(
-					"'#{" + text + "}' must be an expression, without numbers that are cut off, and not deep", ex);
+					"'#{" + text + "}' must be an expression; it has an incomplete number, or is nested too deeply",
+					ex);
 		}
 	}
 

@@ -1,21 +1,22 @@
 package dev.sm.routing.key;
 
 /**
- * Makes keys alike that mean the same, so that they are placed together. A bean of this
- * type is what {@code sm.routing.services.NAME.canonical} can name. Thread-safe.
+ * Normalizer of keys, which gives equivalent keys the same form, so that they are placed
+ * together. Define a bean of this type, and set {@code
+ * sm.routing.services.NAME.canonical} to its name. Thread-safe.
  */
 public interface KeyCanonicalizer {
 
 	/**
-	 * What the configuration calls it.
+	 * Returns the name for the configuration.
 	 * @return the name
 	 */
 	String name();
 
 	/**
-	 * The one form of a key.
-	 * @param key the key as a request has it
-	 * @return the form that all equal keys share
+	 * Normalizes a key.
+	 * @param key the key of a request
+	 * @return the form that all equivalent keys share
 	 */
 	String canonical(String key);
 

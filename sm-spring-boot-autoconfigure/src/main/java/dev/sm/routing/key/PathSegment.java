@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One segment of the path, decoded.
+ * Key in one segment of the path, decoded.
  *
- * @param number which one, from 1
+ * @param number the position of the segment, from 1
  */
 record PathSegment(int number) implements RequestKey {
 
@@ -19,12 +19,16 @@ record PathSegment(int number) implements RequestKey {
 				: null;
 	}
 
-	private static String decode(String segment) {
+	/**
+	 * Escape sequences are not part of a key: a controller method receives the same value
+	 * with and without them.
+	 */
+	static String decode(String segment) {
 		try {
 			return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
 		}
 		catch (IllegalArgumentException ex) {
-			// no escape, so it stands for itself
+			// not an escape sequence, so it is used as it is
 			return segment;
 		}
 	}

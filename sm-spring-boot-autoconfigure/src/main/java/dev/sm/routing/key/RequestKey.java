@@ -7,37 +7,38 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.expression.BeanResolver;
 
 /**
- * Finds the key of a request. Its forms, as configuration and annotations spell them:
- * {@code path} (all of it), {@code path:2} (its second segment), {@code path:NAME} (a
- * variable of its pattern), {@code header:NAME}, {@code param:NAME}, and
- * <code>#{...}</code>, a SpEL expression over a {@link RequestView}. Thread-safe.
+ * Function that extracts the key from a request. Configuration and annotations accept
+ * these forms: {@code path} (the whole path, decoded), {@code path:2} (its second
+ * segment), {@code path:NAME} (a variable of its pattern), {@code header:NAME}, {@code
+ * param:NAME}, {@code cookie:NAME}, and <code>#{...}</code>, a SpEL expression over a
+ * {@link RequestView}. Thread-safe.
  */
 @FunctionalInterface
 public interface RequestKey {
 
 	/**
-	 * The key of a request.
+	 * Extracts the key from a request.
 	 * @param request the request
 	 * @return its key, or {@code null} if it has none
 	 */
 	@Nullable String of(RequestView request);
 
 	/**
-	 * Reads one of the forms.
+	 * Parses one of the forms.
 	 * @param text the text
-	 * @return what finds the key
-	 * @throws IllegalArgumentException if it is none of the forms
+	 * @return the function
+	 * @throws IllegalArgumentException if the form is invalid
 	 */
 	static RequestKey parse(String text) {
 		return parse(text, null);
 	}
 
 	/**
-	 * Reads one of the forms, whose expressions may name beans.
+	 * Parses one of the forms, whose expressions may refer to beans.
 	 * @param text the text
-	 * @param beans finds the beans, or {@code null} if there are none
-	 * @return what finds the key
-	 * @throws IllegalArgumentException if it is none of the forms
+	 * @param beans resolves the beans, or {@code null} if there are none
+	 * @return the function
+	 * @throws IllegalArgumentException if the form is invalid
 	 */
 	static RequestKey parse(String text, @Nullable BeanResolver beans) {
 		if (text.startsWith("#{") && text.endsWith("}")) {
@@ -47,7 +48,7 @@ public interface RequestKey {
 		String kind = ((colon < 0) ? text : text.substring(0, colon)).toLowerCase(Locale.ROOT);
 		String name = (colon < 0) ? "" : text.substring(colon + 1).strip();
 		if (kind.equals("path") && colon < 0) {
-			return RequestView::path;
+			return (request) -> PathSegment.decode(request.path());
 		}
 		if (!name.isEmpty()) {
 			switch (kind) {
@@ -56,13 +57,15 @@ public interface RequestKey {
 							: (request) -> request.variable(name);
 				case "header":
 					return (request) -> request.header(name);
+				case "cookie":
+					return new Cookie(name);
 				case "param":
 					return (request) -> request.param(name);
 				default:
 			}
 		}
 		throw new IllegalArgumentException("'" + text + "' must be 'path', 'path:NUMBER', 'path:NAME', 'header:NAME', "
-				+ "'param:NAME' or an expression in '#{...}'");
+				+ "'param:NAME', 'cookie:NAME' or an expression in '#{...}'");
 	}
 
 }

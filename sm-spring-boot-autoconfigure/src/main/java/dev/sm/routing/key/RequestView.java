@@ -3,42 +3,59 @@ package dev.sm.routing.key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key can be found in: a request, on either side of the connection. Expressions
- * call these methods by name. Implementations need not be thread-safe.
+ * View of a request from which a key can be extracted, on the client or on the server.
+ * Expressions call these methods by name. Implementations need not be thread-safe.
  */
 public interface RequestView {
 
 	/**
-	 * The method of the request.
+	 * Returns the HTTP method.
 	 * @return the method, such as {@code GET}
 	 */
 	String method();
 
 	/**
-	 * The path of the request as it was sent: escaped, without the query.
+	 * Returns the path as it was sent: escaped, and without the query.
 	 * @return the path, with a leading slash
 	 */
 	String path();
 
 	/**
-	 * The first value of a header.
-	 * @param name the name of the header, in any case
+	 * Returns the value of a header: on the client the first one, on the server all of
+	 * them, separated by commas.
+	 * @param name the name of the header, case-insensitive
 	 * @return the value, or {@code null} if there is none
 	 */
 	@Nullable String header(String name);
 
 	/**
-	 * The first value of a parameter of the query or, on the side of the server, of a
-	 * form.
+	 * Returns the value of a query parameter: on the client the first one, on the server
+	 * all of them, separated by commas, including those of a form.
 	 * @param name the name of the parameter
-	 * @return the value, decoded, or {@code null} if there is none
+	 * @return the decoded value, or {@code null} if there is none
 	 */
 	@Nullable String param(String name);
 
 	/**
-	 * A variable of the pattern that the path was matched with.
+	 * Returns the value of the first cookie with a name.
+	 * @param name the name of the cookie
+	 * @return its value as it was sent, or {@code null} if there is none
+	 */
+	default @Nullable String cookie(String name) {
+		String cookies = header("Cookie");
+		for (String cookie : (cookies != null) ? cookies.split("[;,]") : new String[0]) {
+			String[] pair = cookie.strip().split("=", 2);
+			if (pair.length == 2 && pair[0].equals(name)) {
+				return pair[1];
+			}
+		}
+		return null;
+	}
+
+	/**
+	 * Returns a variable of the pattern that matches the path.
 	 * @param name the name of the variable
-	 * @return the value, decoded, or {@code null} if there is none
+	 * @return the decoded value, or {@code null} if there is none
 	 */
 	default @Nullable String variable(String name) {
 		return null;

@@ -1,5 +1,5 @@
 /**
- * What of a request is its key.
+ * Extraction of keys from requests.
  */
 @NullMarked
 package dev.sm.routing.key;

@@ -5,18 +5,18 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Which of the instances that a key prefers, in this order, takes its request.
+ * Utility that selects one of the instances that a key prefers.
  */
-final class Candidates {
+final class CandidateInstances {
 
-	private Candidates() {
+	private CandidateInstances() {
 	}
 
 	/**
-	 * The next one for a request that failed.
+	 * Returns the next instance for a failed request.
 	 * @param candidates the instances in order of preference, at least one
-	 * @param failed where it failed
-	 * @return the first later one of another zone, else the next one, else the first
+	 * @param failed the instance that has failed
+	 * @return the next one in another zone, otherwise the next one, otherwise the first
 	 */
 	static ServiceInstance after(List<ServiceInstance> candidates, ServiceInstance failed) {
 		List<String> nodes = candidates.stream().map(Instances::node).toList();
@@ -34,10 +34,10 @@ final class Candidates {
 	}
 
 	/**
-	 * The next one.
+	 * Returns the next instance.
 	 * @param candidates the instances in order of preference, at least one
-	 * @param before the one before
-	 * @return the next one, else the first
+	 * @param before the previous instance
+	 * @return the next one, otherwise the first
 	 */
 	static ServiceInstance next(List<ServiceInstance> candidates, ServiceInstance before) {
 		int next = candidates.stream().map(Instances::node).toList().indexOf(Instances.node(before)) + 1;
@@ -45,15 +45,15 @@ final class Candidates {
 	}
 
 	/**
-	 * The first one whose requests in flight stay below a bound, as in "Consistent
-	 * Hashing with Bounded Loads" (Mirrokni, Thorup, Zadimoghaddam, 2017).
+	 * Returns the first instance whose requests in flight are below a bound, as in
+	 * "Consistent Hashing with Bounded Loads" (Mirrokni, Thorup, Zadimoghaddam, 2017).
 	 * @param instances the instances
 	 * @param key the key
-	 * @param maxLoad how many times the mean an instance may have, more than 1
-	 * @param inFlight counts the requests under way
+	 * @param maxLoad the maximum load of an instance relative to the average, more than 1
+	 * @param inFlight counts the requests in flight
 	 * @return the instance
 	 */
-	static ServiceInstance below(Instances instances, String key, double maxLoad, InFlight inFlight) {
+	static ServiceInstance below(Instances instances, String key, double maxLoad, InFlightRequests inFlight) {
 		List<ServiceInstance> candidates = instances.candidates(key, instances.size());
 		int total = inFlight.total() + 1;
 		for (ServiceInstance candidate : candidates) {

@@ -3,6 +3,7 @@ package dev.sm.routing.loadbalancer;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
+
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;
@@ -12,9 +13,9 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
 
 /**
- * Counts the requests of one service that are under way to each instance. Thread-safe.
+ * Counter of the requests in flight to each instance of a service. Thread-safe.
  */
-public final class InFlight implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
+public final class InFlightRequests implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
 
 	private final ConcurrentMap<String, AtomicInteger> counts = new ConcurrentHashMap<>();
 

@@ -3,16 +3,16 @@ package dev.sm.routing.loadbalancer;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Tells what discovery knows of an instance's health, where its answers hold instances
- * that are not well. Thread-safe.
+ * Health check of an instance by its metadata, for discovery clients that also return
+ * unhealthy instances. Thread-safe.
  */
 @FunctionalInterface
 public interface InstanceHealth {
 
 	/**
-	 * Whether requests may go to an instance.
-	 * @param instance an instance out of an answer of discovery
-	 * @return {@code false} if the answer says that it is not well
+	 * Returns whether an instance can receive requests.
+	 * @param instance an instance that discovery has returned
+	 * @return {@code false} if discovery reports it as unhealthy
 	 */
 	boolean isWell(ServiceInstance instance);
 

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * The instances of a service on a continuum. An instance's name there is its metadata
- * {@code node}, else its host and port, so that all clients agree and an instance may
- * keep its keys at another address. Immutable.
+ * Instances of a service on a continuum. The name of an instance is its metadata {@code
+ * node}, otherwise its host and port. So all clients agree, and an instance can keep its
+ * keys when its address changes. Immutable.
  */
 final class Instances {
 
@@ -82,7 +82,8 @@ final class Instances {
 	}
 
 	/**
-	 * Metadata is written by others: what is no weight counts as the default one.
+	 * Metadata comes from other instances, so an invalid weight counts as the default
+	 * one.
 	 */
 	private static int weight(ServiceInstance instance) {
 		try {
@@ -99,9 +100,9 @@ final class Instances {
 	}
 
 	/**
-	 * Where a key may go.
+	 * Returns the instances for a key.
 	 * @param key the key
-	 * @param count how many instances are wanted
+	 * @param count the number of instances
 	 * @return the instances, in order of preference
 	 */
 	List<ServiceInstance> candidates(String key, int count) {
@@ -127,9 +128,9 @@ final class Instances {
 	}
 
 	/**
-	 * The part of all keys that an instance is to have.
-	 * @param node the instance's name
-	 * @return its share of the weight, from 0 to 1
+	 * Returns the share of all keys that an instance should have.
+	 * @param node the name of the instance
+	 * @return its share of the total weight, from 0 to 1
 	 */
 	double share(String node) {
 		long total = this.weights.values().stream().mapToLong(Integer::longValue).sum();

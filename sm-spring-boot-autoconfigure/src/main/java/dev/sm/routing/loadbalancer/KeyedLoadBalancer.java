@@ -21,22 +21,22 @@ import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBal
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 
 /**
- * Sends the requests of one service where the continuum over its instances places their
- * keys; one without a key goes to the instances in turn. A retry goes to the next
- * instance for the key, of another zone if there is one. Thread-safe.
+ * Load balancer that places the keys of requests on a continuum over a service's
+ * instances. Requests without a key are distributed round-robin. A retry goes to the next
+ * instance for the key, in another zone if possible. Thread-safe.
  */
 public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalancer {
 
 	private static final Logger logger = LoggerFactory.getLogger(KeyedLoadBalancer.class);
 
-	/** Hint of a request that goes to several instances: zones do not count. */
+	/** Hint of a request that goes to several instances, for which zones are ignored. */
 	static final String REPLICA = "sm-replica";
 
 	private final KeyedService service;
 
 	private final ObjectProvider<ServiceInstanceListSupplier> suppliers;
 
-	private final InFlight inFlight;
+	private final InFlightRequests inFlight;
 
 	private final LongSupplier clock;
 
@@ -46,14 +46,14 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	/**
 	 * Creates a load balancer.
-	 * @param service how requests find their instance
-	 * @param suppliers gives the instances
-	 * @param health which of them are well
-	 * @param inFlight counts the requests under way, for a bound on the load
+	 * @param service the settings of the service
+	 * @param suppliers supplies the instances
+	 * @param health decides which of them are healthy
+	 * @param inFlight counts the requests in flight, to limit the load
 	 * @param clock the monotonic time in nanoseconds
 	 */
 	public KeyedLoadBalancer(KeyedService service, ObjectProvider<ServiceInstanceListSupplier> suppliers,
-			InstanceHealth health, InFlight inFlight, LongSupplier clock) {
+			InstanceHealth health, InFlightRequests inFlight, LongSupplier clock) {
 		this.service = service;
 		this.suppliers = suppliers;
 		this.inFlight = inFlight;
@@ -77,13 +77,13 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 	}
 
 	private Mono<List<ServiceInstance>> unanswered(Throwable ex) {
-		logger.debug("Discovery does not answer for service '{}'", this.service.name(), ex);
+		logger.debug("Discovery does not respond for service '{}'", this.service.name(), ex);
 		return Mono.empty();
 	}
 
 	private Response<ServiceInstance> response(Instances instances, Request<?> request) {
 		if (instances.isEmpty()) {
-			logger.warn("Service '{}' has no instances, and none that it had within {} s", this.service.name(),
+			logger.warn("Service '{}' has had no instances for {} s", this.service.name(),
 					this.service.keepInstances().toSeconds());
 			return new EmptyResponse();
 		}
@@ -97,30 +97,20 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 		ServiceInstance previous = (context instanceof RetryableRequestContext retry)
 				? retry.getPreviousServiceInstance() : null;
 		boolean replica = context instanceof RetryableRequestContext retry && REPLICA.equals(retry.getHint());
-		return new DefaultResponse(
-				(replica && previous != null) ? Candidates.next(instances.candidates(key, instances.size()), previous)
-						: choose(instances, key, previous));
+		return new DefaultResponse((replica && previous != null)
+				? CandidateInstances.next(instances.candidates(key, instances.size()), previous)
+				: choose(instances, key, previous));
 	}
 
 	private ServiceInstance choose(Instances instances, String key, @Nullable ServiceInstance previous) {
 		if (previous != null) {
-			return Candidates.after(instances.candidates(key, instances.size()), previous);
+			return CandidateInstances.after(instances.candidates(key, instances.size()), previous);
 		}
 		Double maxLoad = this.service.maxLoad();
 		if (maxLoad == null) {
 			return instances.candidates(key, 1).get(0);
 		}
-		return Candidates.below(instances, key, maxLoad, this.inFlight);
-	}
-
-	/**
-	 * The instances that a key may go to at present.
-	 * @param key the key
-	 * @param request what discovery is asked with
-	 * @return the instances, in order of preference
-	 */
-	Mono<List<ServiceInstance>> candidates(String key, Request<?> request) {
-		return instances(request).map((instances) -> instances.candidates(key, instances.size()));
+		return CandidateInstances.below(instances, key, maxLoad, this.inFlight);
 	}
 
 }

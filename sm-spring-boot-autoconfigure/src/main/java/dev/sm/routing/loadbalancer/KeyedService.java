@@ -8,30 +8,31 @@ import dev.sm.routing.key.RequestKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the requests of a discovered service find their instance. Immutable.
+ * Settings of a discovered service whose requests are routed by key. Immutable.
  *
  * @param name the name of the service
- * @param key what of a request is its key, in the form that is placed
- * @param algorithm the algorithm of the continuum
- * @param continuum makes a continuum of a spec
- * @param keepInstances how long the last instances are kept when discovery knows none: 0
+ * @param key extracts the normalized key of a request
+ * @param algorithm the name of the continuum algorithm
+ * @param continuum creates a continuum
+ * @param keepInstances how long the last instances are used if discovery returns none: 0
  * or more
- * @param maxLoad how many times the mean of the requests in flight an instance may have,
- * more than 1, or {@code null} for no bound
- * @param retries how many further instances an idempotent request is sent to: 0 or more
- * @param zone the zone whose instances go first, or {@code ""} for all alike
- * @param replication how many instances an idempotent request is sent to
+ * @param maxLoad the maximum number of requests in flight of an instance relative to the
+ * average, more than 1, or {@code null} for no limit
+ * @param retries the maximum number of further instances that an idempotent request is
+ * sent to: 0 or more
+ * @param zone the preferred zone, or {@code ""} for none
+ * @param replication the number of instances that an idempotent request is sent to
  */
 public record KeyedService(String name, RequestKey key, String algorithm, ContinuumFactory continuum,
 		Duration keepInstances, @Nullable Double maxLoad, int retries, String zone, Replication replication) {
 
-	/** Makes a continuum. */
+	/** Factory of continua. */
 	@FunctionalInterface
 	public interface ContinuumFactory {
 
 		/**
-		 * Makes a continuum.
-		 * @param spec algorithm, nodes and weights
+		 * Creates a continuum.
+		 * @param spec the algorithm, nodes and weights
 		 * @return the continuum
 		 */
 		Continuum create(ContinuumSpec spec);

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * The instances that a service is known to have and that are well. When there are none,
- * the last ones are kept for a time. Thread-safe.
+ * Cache of a service's healthy instances. If discovery returns none, the last ones are
+ * used for some time. Thread-safe.
  */
 final class LastInstances {
 
@@ -24,10 +24,10 @@ final class LastInstances {
 	}
 
 	/**
-	 * Takes an answer of discovery.
-	 * @param list what it knows, empty if that is nothing
+	 * Updates the cache with a result of discovery.
+	 * @param list the instances; empty if discovery returned none
 	 * @param now the monotonic time in nanoseconds
-	 * @return what to use
+	 * @return the instances to use
 	 */
 	Instances take(List<ServiceInstance> list, long now) {
 		Known before = this.known;
@@ -50,6 +50,7 @@ final class LastInstances {
 		return instances;
 	}
 
+	/** Last result of discovery, with the instances in use. */
 	private record Known(List<ServiceInstance> answer, List<ServiceInstance> list, Instances instances, long at) {
 
 	}

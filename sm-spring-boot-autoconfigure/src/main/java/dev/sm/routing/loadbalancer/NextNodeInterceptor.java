@@ -26,9 +26,10 @@ import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Sends requests of {@link KeyedService}s that fail to the next instance for their key:
- * an idempotent one whatever the failure, another one if nothing of it can have arrived.
- * Leaves all other services to another interceptor. Thread-safe.
+ * Interceptor that retries failed requests of a {@link KeyedService} on the next instance
+ * for their key. Idempotent requests are retried after any failure, all others only if
+ * they cannot have arrived. Requests to all other services go to another interceptor.
+ * Thread-safe.
  */
 public final class NextNodeInterceptor implements BlockingLoadBalancerInterceptor {
 
@@ -37,7 +38,10 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 	private static final Set<HttpMethod> IDEMPOTENT = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.PUT,
 			HttpMethod.DELETE, HttpMethod.OPTIONS, HttpMethod.TRACE);
 
-	/** The instance, or what is behind it, did not do its work. */
+	/**
+	 * The status codes of an instance, or of a server behind it, that did not process the
+	 * request.
+	 */
 	private static final Set<Integer> FAILED = Set.of(502, 503, 504);
 
 	private final Map<String, KeyedService> services;
@@ -55,10 +59,10 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 	/**
 	 * Creates an interceptor.
 	 * @param services the services by name
-	 * @param loadBalancer chooses instances
-	 * @param requests makes requests to instances
-	 * @param others takes what is not retried
-	 * @param executor sends what goes to several instances at once
+	 * @param loadBalancer selects instances
+	 * @param requests creates requests to instances
+	 * @param others the interceptor for other services
+	 * @param executor sends requests to several instances in parallel
 	 */
 	public NextNodeInterceptor(Map<String, KeyedService> services, LoadBalancerClient loadBalancer,
 			LoadBalancerRequestFactory requests, BlockingLoadBalancerInterceptor others, Executor executor) {
@@ -93,7 +97,7 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 					this.requests.createRequest(request, body, execution)));
 	}
 
-	/** The key's instances, in its order of preference. */
+	/** Returns the instances for the key, in order of preference. */
 	private List<ServiceInstance> instances(KeyedService service, HttpRequest request) throws IOException {
 		List<ServiceInstance> instances = new ArrayList<>();
 		ServiceInstance instance = choose(service, request, null, "");
@@ -132,7 +136,7 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 				if (next == null) {
 					throw ex;
 				}
-				logger.debug("Instance {} of service '{}' failed, asking {}", Instances.node(instance), service.name(),
+				logger.debug("Instance {} of service '{}' failed. Trying {}", Instances.node(instance), service.name(),
 						Instances.node(next), ex);
 			}
 			instance = next;

@@ -6,21 +6,22 @@ import java.util.List;
 import dev.sm.hedging.HedgeBudget;
 
 /**
- * One request to several instances. Passive: it is told what happens together with the
- * monotonic time, and says which instances to ask next. Not thread-safe.
+ * State machine of one request that is sent to several instances. Passive: it receives
+ * events with the monotonic time, and returns the instances to send the request to next.
+ * Not thread-safe.
  */
 final class ReplicatedCall {
 
-	/** How it ended, if it has. */
+	/** State of the request. */
 	enum State {
 
-		/** It has not. */
+		/** The request is in progress. */
 		OPEN,
 
-		/** Enough instances have answered. */
+		/** Enough instances have responded. */
 		DONE,
 
-		/** Too many have failed, or time is over. */
+		/** Too many instances have failed, or the request has timed out. */
 		FAILED
 
 	}
@@ -48,12 +49,12 @@ final class ReplicatedCall {
 	private State state = State.OPEN;
 
 	/**
-	 * Creates a call.
-	 * @param replication how many have to answer
-	 * @param instances how many can be asked, 1 or more
-	 * @param hedgeDelay how long the others may take before one more is asked
-	 * @param budget what may be asked for speed alone
-	 * @param now the time
+	 * Creates the state machine of a request.
+	 * @param replication the number of responses that are needed
+	 * @param instances the number of available instances, 1 or more
+	 * @param hedgeDelay the time without a response after which another instance is tried
+	 * @param budget the budget for hedged requests
+	 * @param now the current time
 	 */
 	ReplicatedCall(Replication replication, int instances, long hedgeDelay, HedgeBudget budget, long now) {
 		this.instances = instances;
@@ -80,7 +81,7 @@ final class ReplicatedCall {
 		return this.asked++;
 	}
 
-	/** An instance has done what was asked. */
+	/** Called when an instance has processed the request. */
 	void answered() {
 		this.answered++;
 		if (this.state == State.OPEN && this.answered >= this.needed) {
@@ -89,8 +90,8 @@ final class ReplicatedCall {
 	}
 
 	/**
-	 * An instance has failed in a way that another one may not.
-	 * @return whom to ask instead
+	 * Called when an instance has failed in a way that another one may not.
+	 * @return the instances to try instead
 	 */
 	List<Integer> failed(long now) {
 		this.failed++;
@@ -107,8 +108,8 @@ final class ReplicatedCall {
 	}
 
 	/**
-	 * Time has passed.
-	 * @return whom to ask as well
+	 * Called when time has passed.
+	 * @return the instances to try as well
 	 */
 	List<Integer> tick(long now) {
 		if (this.state == State.OPEN && now - this.deadline >= 0) {
@@ -124,7 +125,7 @@ final class ReplicatedCall {
 		return List.of();
 	}
 
-	/** When to be told that time has passed. */
+	/** Returns when to call {@link #tick(long)} next. */
 	long wakeUpAt() {
 		return (this.asked < this.instances && this.hedgeAt - this.deadline < 0) ? this.hedgeAt : this.deadline;
 	}

@@ -10,16 +10,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.hedging.HedgeBudget;
 import dev.sm.hedging.RecentLatencies;
-
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Sends requests of one service to several instances each. The calling thread decides and
- * waits; others send. An answer below 500 counts; an error of the server or of the
- * connection is one that another instance may not have. Thread-safe.
+ * Sender of requests that go to several instances of a service. The calling thread
+ * decides and waits; other threads send. A response with a status below 500 counts. After
+ * a server or connection error, another instance may succeed. Thread-safe.
  */
 final class ReplicatedRequests {
 
@@ -42,10 +41,10 @@ final class ReplicatedRequests {
 
 	/**
 	 * Sends a request.
-	 * @param instances whom to ask, best first, at least one
-	 * @param exchange asks one
-	 * @return the answer of the one that made it enough
-	 * @throws IOException if there were not enough answers, or not in time
+	 * @param instances the instances, best first, at least one
+	 * @param exchange sends the request to one instance
+	 * @return the response that completed the required number
+	 * @throws IOException if there were not enough responses in time
 	 */
 	ClientHttpResponse send(List<ServiceInstance> instances, Exchange exchange) throws IOException {
 		ReplicatedCall call = new ReplicatedCall(this.service.replication(), instances.size(), this.latencies.p95(),
@@ -63,7 +62,7 @@ final class ReplicatedRequests {
 		}
 	}
 
-	/** Asks one instance. */
+	/** Function that sends the request to one instance. */
 	@FunctionalInterface
 	interface Exchange {
 
@@ -71,6 +70,7 @@ final class ReplicatedRequests {
 
 	}
 
+	/** Response of an instance, or the reason for its failure. */
 	private record Result(@Nullable ClientHttpResponse response, @Nullable IOException failure) {
 
 		boolean answered() throws IOException {
@@ -85,7 +85,7 @@ final class ReplicatedRequests {
 
 	}
 
-	/** A request on its way. */
+	/** Request in progress. */
 	private final class Running {
 
 		private final List<ServiceInstance> instances;
@@ -141,7 +141,7 @@ final class ReplicatedRequests {
 			ReplicatedRequests.this.executor.execute(() -> {
 				long start = System.nanoTime();
 				Result result = exchange(this.instances.get(index));
-				ReplicatedRequests.this.latencies.took(System.nanoTime() - start);
+				ReplicatedRequests.this.latencies.record(System.nanoTime() - start);
 				this.results.add(result);
 				if (this.over.get()) {
 					discard();
@@ -161,7 +161,7 @@ final class ReplicatedRequests {
 			}
 		}
 
-		/** What comes too late is closed by whoever brings it. */
+		/** Late responses are closed by the thread that receives them. */
 		private void close() {
 			this.over.set(true);
 			discard();

@@ -3,35 +3,35 @@ package dev.sm.routing.loadbalancer;
 import java.time.Duration;
 
 /**
- * How many instances of a service an idempotent request is sent to, and how many have to
- * answer. Immutable.
+ * Settings for idempotent requests that are sent to several instances of a service.
+ * Immutable.
  *
- * @param mode how many have to answer
- * @param replicas how many instances a key has: 1 or more
- * @param hedgeBudget the most further requests for speed, as a part of all: 0 to 1
- * @param timeout how long all of it may take, more than 0
+ * @param mode the number of instances that must respond
+ * @param replicas the number of instances for a key: 1 or more
+ * @param hedgeBudget the maximum share of additional requests that reduce latency: 0 to 1
+ * @param timeout the timeout for all attempts together, more than 0
  */
 public record Replication(Mode mode, int replicas, double hedgeBudget, Duration timeout) {
 
-	/** A service whose keys have one instance each. */
+	/** Settings of a service that uses one instance per key. */
 	public static final Replication NONE = new Replication(Mode.OWNER, 1, 0, Duration.ofSeconds(1));
 
-	/** How many instances have to answer. */
+	/** Number of instances that must respond. */
 	public enum Mode {
 
-		/** The key's one instance, or the next if that fails. */
+		/** The key's own instance, or the next one if it fails. */
 		OWNER,
 
 		/**
-		 * One of several, asked one after the other: the next when one fails, or takes
-		 * longer than most requests to the service.
+		 * One of several, tried one after the other: the next one if an instance fails or
+		 * takes longer than most requests to the service.
 		 */
 		FIRST,
 
-		/** More than half of several, asked at once. */
+		/** More than half of several, in parallel. */
 		MAJORITY,
 
-		/** All of several, asked at once. */
+		/** All of several, in parallel. */
 		ALL
 
 	}

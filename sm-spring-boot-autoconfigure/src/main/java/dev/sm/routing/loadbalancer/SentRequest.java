@@ -14,9 +14,9 @@ import org.springframework.web.util.UriUtils;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * A request that is about to be sent.
+ * View of a request that a client is about to send.
  *
- * @param data what Spring Cloud LoadBalancer knows of it
+ * @param data the request data of Spring Cloud LoadBalancer
  */
 record SentRequest(RequestData data) implements RequestView {
 

@@ -1,5 +1,6 @@
 /**
- * Discovered services whose requests go by key, for Spring Cloud LoadBalancer.
+ * Integration with Spring Cloud LoadBalancer, which routes requests to discovered
+ * services by key.
  */
 @NullMarked
 package dev.sm.routing.loadbalancer;

@@ -1,51 +1,75 @@
 package dev.sm.routing.web;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
 import dev.sm.routing.ShardOwner;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What instances and clients tell each other in headers.
+ * Utility for what an instance tells clients: reasons of rejections, and headers about
+ * owners.
  */
 public final class Answers {
 
-	/** A client asks who the owner is. */
-	static final String CLIENT = "Sm-Client";
+	/** Request header with which a client asks for the owner. */
+	public static final String CLIENT = "Sm-Client";
 
-	/** A client says that a standby may answer. */
-	static final String READ = "Sm-Read";
+	/** The HTTP status for requests that another instance must serve. */
+	public static final int MISDIRECTED = 421;
+
+	/** Request header with which a client permits a standby to serve the request. */
+	public static final String READ = "Sm-Read";
 
 	static final String READ_STANDBY = "standby";
 
-	/** An instance says that it is about to stop. */
+	/** Response header of an instance that is shutting down. */
 	static final String LEAVING = "Sm-Leaving";
 
 	private Answers() {
 	}
 
 	/**
-	 * Tells a client of sm that this instance is about to stop, so that it goes elsewhere
-	 * with what anybody could answer.
-	 * @param request what it has sent
-	 * @param response the answer, of which nothing is sent yet
+	 * Returns the headers of an instance that is shutting down. Clients of sm send other
+	 * requests elsewhere.
+	 * @param client the value of {@link #CLIENT}, or {@code null}
+	 * @return the headers
 	 */
-	public static void tellLeaving(HttpServletRequest request, HttpServletResponse response) {
-		if (request.getHeader(CLIENT) != null) {
-			response.setHeader(LEAVING, "true");
-		}
+	public static Map<String, String> leaving(@Nullable String client) {
+		return (client != null) ? Map.of("Connection", "close", LEAVING, "true") : Map.of("Connection", "close");
 	}
 
 	/**
-	 * Tells a client that asks who owns the shard of its request.
+	 * Returns the headers that inform a client about the owner of its request's shard.
 	 */
-	static void tell(ForwardSettings settings, int count, HttpServletRequest request, HttpServletResponse response,
-			ShardOwner owner) {
-		if (settings.tellOwner() && request.getHeader(CLIENT) != null && owner.address() != null) {
-			response.setHeader("Sm-Owner", owner.address().toString());
-			response.setHeader("Sm-Shard", owner.shardId());
-			response.setHeader("Sm-Epoch", Long.toString(owner.epoch()));
-			response.setHeader("Sm-Shards", Integer.toString(count));
+	static Map<String, String> owner(ShardOwner owner, int count) {
+		return Map.of("Sm-Owner", String.valueOf(owner.address()), "Sm-Shard", owner.shardId(), "Sm-Epoch",
+				Long.toString(owner.epoch()), "Sm-Shards", Integer.toString(count));
+	}
+
+	/**
+	 * Returns the body of a rejection.
+	 * @param reason the reason
+	 * @return {@code {"error": ...}} in UTF-8
+	 */
+	public static byte[] error(String reason) {
+		return ("{\"error\":\"" + escaped(reason) + "\"}").getBytes(StandardCharsets.UTF_8);
+	}
+
+	private static String escaped(String text) {
+		StringBuilder escaped = new StringBuilder(text.length());
+		for (char ch : text.toCharArray()) {
+			if (ch == '"' || ch == '\\') {
+				escaped.append('\\').append(ch);
+			}
+			else if (ch < 0x20) {
+				escaped.append(String.format("\\u%04x", (int) ch));
+			}
+			else {
+				escaped.append(ch);
+			}
 		}
+		return escaped.toString();
 	}
 
 }

@@ -1,22 +1,27 @@
 package dev.sm.routing.web;
 
-import java.net.URI;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.SenderContext;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Observes one request that is sent on, and has what a tracer wants the target to know.
+ * Observation of a forwarded request, with the tracing headers for the owner.
  */
-final class ForwardObservation implements AutoCloseable {
+final class ForwardObservation {
 
 	static final String NAME = "sm.forward";
+
+	/**
+	 * The methods that are observed by name. Clients may send any others, and each would
+	 * create a time series.
+	 */
+	private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS",
+			"TRACE");
 
 	private static final ForwardObservation NONE = new ForwardObservation(Observation.NOOP, Map.of());
 
@@ -24,14 +29,12 @@ final class ForwardObservation implements AutoCloseable {
 
 	private final Map<String, String> headers;
 
-	private Forwarder.@Nullable Outcome outcome;
-
 	private ForwardObservation(Observation observation, Map<String, String> headers) {
 		this.observation = observation;
 		this.headers = headers;
 	}
 
-	static ForwardObservation start(ObservationRegistry registry, String method, URI target) {
+	static ForwardObservation start(ObservationRegistry registry, String method, String target) {
 		if (registry.isNoop()) {
 			return NONE;
 		}
@@ -39,31 +42,25 @@ final class ForwardObservation implements AutoCloseable {
 		SenderContext<Map<String, String>> context = new SenderContext<>(
 				(carrier, name, value) -> (carrier != null ? carrier : headers).put(name, value), Kind.CLIENT);
 		context.setCarrier(headers);
-		context.setRemoteServiceAddress(target.toString());
+		context.setRemoteServiceAddress(target);
+		String known = METHODS.contains(method) ? method : "UNKNOWN";
 		Observation observation = Observation.createNotStarted(NAME, () -> context, registry)
-			.contextualName("forward " + method)
-			.lowCardinalityKeyValue("method", method)
+			.contextualName("forward " + known)
+			.lowCardinalityKeyValue("method", known)
 			.lowCardinalityKeyValue("outcome", "running")
-			.highCardinalityKeyValue("target", target.toString())
+			.highCardinalityKeyValue("target", target)
 			.start();
 		return new ForwardObservation(observation, headers);
 	}
 
-	/** The headers with which the target goes on with the trace. */
+	/** Returns the headers with which the owner continues the trace. */
 	Map<String, String> headers() {
 		return this.headers;
 	}
 
-	Forwarder.Outcome ended(Forwarder.Outcome ended) {
-		this.outcome = ended;
-		return ended;
-	}
-
-	@Override
-	public void close() {
+	void ended(String outcome) {
 		if (this.observation != Observation.NOOP) {
-			String text = (this.outcome != null) ? this.outcome.name().toLowerCase(Locale.ROOT) : "broken";
-			this.observation.lowCardinalityKeyValue("outcome", text).stop();
+			this.observation.lowCardinalityKeyValue("outcome", outcome).stop();
 		}
 	}
 

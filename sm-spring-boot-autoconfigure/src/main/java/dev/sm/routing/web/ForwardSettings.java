@@ -3,14 +3,18 @@ package dev.sm.routing.web;
 import java.time.Duration;
 
 /**
- * How requests are forwarded. Immutable.
+ * Settings for forwarding requests to the owner. Immutable.
  *
- * @param enabled whether they are; otherwise those for others are answered with 421
- * @param ownerWait how long a request waits for a shard that has no owner at present
- * @param timeout how long the owner may take until its answer begins
- * @param maxHops how often a request is forwarded at most, 1 or more
- * @param tellOwner whether answers tell clients that ask who the owner is
+ * @param enabled whether to forward; otherwise, requests for other owners are rejected
+ * with status 421
+ * @param ownerWait how long a request waits for a shard that currently has no owner
+ * @param timeout the maximum time without any data before the owner's response starts
+ * @param connectTimeout the timeout for connecting to the owner
+ * @param maxHops the maximum number of times that a request is forwarded, 1 or more
+ * @param handshakes the maximum number of threads that wait for the owners of WebSockets
+ * @param tellOwner whether responses name the owner for clients that ask for it
  */
-public record ForwardSettings(boolean enabled, Duration ownerWait, Duration timeout, int maxHops, boolean tellOwner) {
+public record ForwardSettings(boolean enabled, Duration ownerWait, Duration timeout, Duration connectTimeout,
+		int maxHops, int handshakes, boolean tellOwner) {
 
 }

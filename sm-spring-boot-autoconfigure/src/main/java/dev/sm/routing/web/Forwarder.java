@@ -1,181 +1,427 @@
 package dev.sm.routing.web;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLContext;
 
+import dev.sm.routing.RoutingChanges;
+import dev.sm.routing.ServedShards;
+import dev.sm.routing.ShardOwner;
 import io.micrometer.observation.ObservationRegistry;
-import jakarta.servlet.http.HttpServletResponse;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.hc.core5.http.EntityDetails;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.config.CharCodingConfig;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.BasicEntityDetails;
+import org.apache.hc.core5.http.impl.bootstrap.AsyncRequesterBootstrap;
+import org.apache.hc.core5.reactor.EndpointParameters;
+import org.apache.hc.core5.http.impl.bootstrap.HttpAsyncRequester;
+import org.apache.hc.core5.http.nio.ssl.BasicClientTlsStrategy;
+import org.apache.hc.core5.http.protocol.HttpProcessorBuilder;
+import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.pool.PoolConcurrencyPolicy;
+import org.apache.hc.core5.util.TimeValue;
+import org.apache.hc.core5.util.Timeout;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request on to another instance and its answer back, both as streams. The
- * calling thread waits. Thread-safe.
+ * HTTP client that forwards requests to their owners. Thread-safe.
  */
-public final class Forwarder {
+public final class Forwarder implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(Forwarder.class);
+	private static final Duration LOOK = Duration.ofMillis(250);
 
-	private static final int BUFFER = 8192;
+	/** How long an owner is gone before its requests are aborted. */
+	private static final Duration GONE = Duration.ofSeconds(1);
 
-	/** What JDKs say when they are answered in plain text. */
-	private static final String NO_TLS = "recognized SSL message";
+	/** The idle timeout of connections, shorter than that of Tomcat. */
+	private static final TimeValue IDLE = TimeValue.ofSeconds(10);
 
-	private final HttpClient client;
+	private static final int MAX_CONNECTIONS = 65536;
 
-	private final Duration timeout;
+	private static final int BUFFER = 16384;
+
+	/** Many clients may reconnect at once, and each handshake takes some time. */
+	private static final long HANDSHAKE_TURN = 200;
+
+	private final Services services;
+
+	private final ServedShards served;
+
+	private final RoutingChanges changes;
+
+	private final HopMarks marks;
+
+	private final ForwardSettings settings;
 
 	private final ObservationRegistry observations;
 
+	private final @Nullable SSLContext tls;
+
+	private @Nullable HttpAsyncRequester http;
+
+	private final Semaphore handshakes;
+
+	private final Map<Exchange, Flight> flights = new ConcurrentHashMap<>();
+
+	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Forwarder::thread);
+
+	private final AtomicBoolean looking = new AtomicBoolean();
+
+	private final Set<SocketRelay> relays = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean leaving;
+
 	/**
 	 * Creates a forwarder.
-	 * @param client sends the requests; it must follow no redirects
-	 * @param timeout how long an answer may take until it begins
-	 * @param observations observes what is sent on
+	 * @param services provides the owners
+	 * @param served the shards that this instance serves
+	 * @param changes notifies about changes of either
+	 * @param marks signs forwarded requests
+	 * @param settings the settings for forwarding
+	 * @param tls the TLS context for owners with an https address, or {@code null} for
+	 * the JVM's default
+	 * @param observations the observation registry
 	 */
-	public Forwarder(HttpClient client, Duration timeout, ObservationRegistry observations) {
-		this.client = client;
-		this.timeout = timeout;
+	public Forwarder(Services services, ServedShards served, RoutingChanges changes, HopMarks marks,
+			ForwardSettings settings, @Nullable SSLContext tls, ObservationRegistry observations) {
+		this.services = services;
+		this.served = served;
+		this.changes = changes;
+		this.marks = marks;
+		this.settings = settings;
+		this.handshakes = new Semaphore(settings.handshakes(), true);
 		this.observations = observations;
+		this.tls = tls;
+		this.timer.setRemoveOnCancelPolicy(true);
 	}
 
-	/** What became of a request. */
-	enum Outcome {
-
-		/** It was answered, by the target or with the reason why there is no answer. */
-		ANSWERED,
-
-		/** Nothing of it has arrived. */
-		NOT_SENT,
-
-		/** The connection broke before the answer; it may be sent again without harm. */
-		LOST
-
+	/** The client's threads start with the first forwarded request. */
+	private synchronized HttpAsyncRequester http() {
+		HttpAsyncRequester client = this.http;
+		if (client == null) {
+			Thread current = Thread.currentThread();
+			ClassLoader loader = current.getContextClassLoader();
+			// the client's threads must not keep the class loader of the first request
+			current.setContextClassLoader(Forwarder.class.getClassLoader());
+			try {
+				client = client(this.tls);
+				client.start();
+				this.http = client;
+			}
+			finally {
+				current.setContextClassLoader(loader);
+			}
+		}
+		return client;
 	}
 
-	Outcome forward(ForwardedRequest request, HttpServletResponse response, URI target, String mark)
-			throws IOException {
-		try (ForwardObservation observation = ForwardObservation.start(this.observations, request.method(), target)) {
-			return observation.ended(forward(request, response, target, mark, observation.headers()));
-		}
-		finally {
-			request.end(response);
-		}
-	}
-
-	private Outcome forward(ForwardedRequest request, HttpServletResponse response, URI target, String mark,
-			Map<String, String> headers) throws IOException {
-		HttpResponse<InputStream> answer;
-		try {
-			answer = this.client.send(request.to(target, mark, this.timeout, headers),
-					HttpResponse.BodyHandlers.ofInputStream());
-		}
-		catch (IllegalArgumentException ex) {
-			Refusal.send(response, HttpServletResponse.SC_BAD_REQUEST,
-					"the request cannot be forwarded: " + ex.getMessage());
-			return Outcome.ANSWERED;
-		}
-		catch (ConnectException | HttpConnectTimeoutException ex) {
-			logger.debug("{} cannot be reached", target, ex);
-			return Outcome.NOT_SENT;
-		}
-		catch (SSLHandshakeException ex) {
-			logger.warn("{} is not trusted: {}; see 'sm.routing.forward.ssl.bundle'", target, ex.getMessage());
-			return Outcome.NOT_SENT;
-		}
-		catch (HttpTimeoutException ex) {
-			Refusal.send(response, HttpServletResponse.SC_GATEWAY_TIMEOUT,
-					"the owner did not answer within " + this.timeout.toMillis() + " ms");
-			return Outcome.ANSWERED;
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "this instance stops");
-			return Outcome.ANSWERED;
-		}
-		catch (IOException ex) {
-			return failed(request, response, target, ex);
-		}
-		if (PlainAnswer.expectsTls(answer, target)) {
-			answer.body().close();
-			logger.warn("{} speaks TLS; its 'sm.participant.address' must begin with https: there", target);
-			Refusal.send(response, HttpServletResponse.SC_BAD_GATEWAY,
-					"the owner speaks TLS, and its address does not say so");
-			return Outcome.ANSWERED;
-		}
-		answer(answer, request, response);
-		return Outcome.ANSWERED;
-	}
-
-	private static Outcome failed(ForwardedRequest request, HttpServletResponse response, URI target, IOException ex)
-			throws IOException {
-		if (ex.getCause() instanceof UnresolvedAddressException) {
-			return Outcome.NOT_SENT;
-		}
-		if (ex instanceof SSLException && String.valueOf(ex.getMessage()).contains(NO_TLS)) {
-			logger.warn("{} does not speak TLS; its 'sm.participant.address' must begin with http: there", target);
-			return Outcome.NOT_SENT;
-		}
-		if (request.isBroken()) {
-			logger.debug("The body of a request to {} broke", target, ex);
-			Refusal.send(response, HttpServletResponse.SC_BAD_REQUEST, "the body of the request broke");
-			return Outcome.ANSWERED;
-		}
-		if (request.isRepeatable()) {
-			logger.debug("{} did not answer", target, ex);
-			return Outcome.LOST;
-		}
-		logger.warn("A request to {} got no answer and may have been executed", target, ex);
-		Refusal.send(response, HttpServletResponse.SC_BAD_GATEWAY,
-				"the connection to the owner broke; the request may have been executed");
-		return Outcome.ANSWERED;
+	private static HttpAsyncRequester client(@Nullable SSLContext tls) {
+		return AsyncRequesterBootstrap.bootstrap()
+			// all headers come from the original request
+			.setHttpProcessor(HttpProcessorBuilder.create().build())
+			.setHttp1Config(
+					Http1Config.custom().setBufferSize(BUFFER).setWaitForContinueTimeout(Timeout.DISABLED).build())
+			.setCharCodingConfig(CharCodingConfig.custom().setCharset(StandardCharsets.ISO_8859_1).build())
+			.setPoolConcurrencyPolicy(PoolConcurrencyPolicy.LAX)
+			.setDefaultMaxPerRoute(MAX_CONNECTIONS)
+			.setTlsStrategy((tls != null) ? new BasicClientTlsStrategy(tls) : null)
+			.create();
 	}
 
 	/**
-	 * A client that has gone shows when its answer is written; closing the target's
-	 * answer tells the target. If the target's answer breaks after its begin was sent on,
-	 * this throws, so that the client sees that it is incomplete.
+	 * Returns the services that requests can belong to.
+	 * @return the services
 	 */
-	private static void answer(HttpResponse<InputStream> answer, ForwardedRequest request, HttpServletResponse response)
-			throws IOException {
-		response.setStatus(answer.statusCode());
-		boolean streams = !Headers.answer(answer.headers(), response) && !request.isHead();
-		try (InputStream body = answer.body()) {
-			byte[] buffer = new byte[BUFFER];
-			for (int read = read(body, buffer, response); read >= 0; read = read(body, buffer, response)) {
-				response.getOutputStream().write(buffer, 0, read);
-				if (streams && body.available() == 0) {
-					response.flushBuffer();
-				}
-			}
+	public Services services() {
+		return this.services;
+	}
+
+	private static Thread thread(Runnable task) {
+		Thread thread = new Thread(task, "sm-forward");
+		thread.setDaemon(true);
+		thread.setContextClassLoader(Forwarder.class.getClassLoader());
+		return thread;
+	}
+
+	/**
+	 * Runs an action after the next change, or after a timeout.
+	 * @param version the last version that the caller has seen
+	 * @param nanos the timeout in nanoseconds
+	 * @param action receives whether there was a change
+	 */
+	void afterChange(long version, long nanos, Consumer<Boolean> action) {
+		CompletableFuture<Boolean> changed = this.changes.after(version);
+		Future<?> end = this.timer.schedule(() -> changed.complete(false), nanos, TimeUnit.NANOSECONDS);
+		changed.thenAcceptAsync((change) -> {
+			end.cancel(false);
+			action.accept(change);
+		}, this.timer);
+	}
+
+	RoutingChanges changes() {
+		return this.changes;
+	}
+
+	/**
+	 * Returns the settings.
+	 * @return the settings
+	 */
+	public ForwardSettings settings() {
+		return this.settings;
+	}
+
+	/**
+	 * Whether this instance serves a shard now.
+	 * @param target the shard
+	 * @return whether it does
+	 */
+	public boolean isServedHere(Services.Target target) {
+		ServedShards.Visit visit = this.served.enter(target.service(), target.shardId());
+		if (visit != null) {
+			visit.close();
+		}
+		return visit != null;
+	}
+
+	/** Decides what to do next with a request that this instance could not serve. */
+	Step step(Inbound request, Services.Target target, @Nullable ShardOwner failed) {
+		Arrival arrival = request.arrival();
+		int count = (arrival != null) ? arrival.hop().count() : 0;
+		long epoch = (arrival != null) ? arrival.hop().epoch() : 0;
+		return Step.of(target.shardId(), target.owner(), isServedHere(target), this.services.participantId(), count,
+				epoch, this.settings.maxHops(), failed);
+	}
+
+	/**
+	 * Signs a request for its owner. Returns {@code null} while no secret is available.
+	 */
+	private @Nullable String mark(Inbound request, ShardOwner owner) {
+		Arrival arrival = request.arrival();
+		int count = (arrival != null) ? arrival.hop().count() : 0;
+		Hop hop = new Hop(count + 1, owner.epoch(), request.client());
+		return this.marks.write(hop, new HopMarks.Bound(owner.participantId(), request.method(), request.uri()));
+	}
+
+	/**
+	 * Returns the headers that inform a client about the owner of a shard.
+	 * @param target the shard
+	 * @param client the value of {@link Answers#CLIENT}, or {@code null}
+	 * @return the headers, empty unless the client asks for them and may know
+	 */
+	public Map<String, String> ownerHeaders(Services.Target target, @Nullable String client) {
+		return (client == null || !this.settings.tellOwner()) ? Map.of()
+				: target.owner()
+					.filter((owner) -> owner.address() != null)
+					.map((owner) -> Answers.owner(owner, this.services.count(target)))
+					.orElse(Map.of());
+	}
+
+	/**
+	 * Forwards a request, as soon as its shard has an owner. Returns at once.
+	 * @param inbound the request, with the response for the client
+	 * @param target the shard of the request
+	 * @param body the body if it was read before or is empty, otherwise {@code null}
+	 */
+	public void forward(Inbound inbound, Services.Target target, byte @Nullable [] body) {
+		new ForwardedRequest(this, inbound, target, body).next();
+	}
+
+	/**
+	 * Sends a request to an owner.
+	 * @return whether that is currently possible
+	 */
+	boolean send(ForwardedRequest forwarded, ShardOwner owner) {
+		String mark = mark(forwarded.inbound(), owner);
+		if (mark == null) {
+			return false;
+		}
+		HttpHost host = ForwardedHeaders.host(owner);
+		ForwardObservation observation = ForwardObservation.start(this.observations, forwarded.inbound().method(),
+				String.valueOf(owner.address()));
+		Map<String, String> added = new HashMap<>(observation.headers());
+		added.putAll(forwarded.added());
+		HttpRequest request = ForwardedHeaders.request(forwarded.inbound(), owner, mark, added);
+		Exchange exchange = new Exchange(forwarded, request, entity(forwarded, request));
+		this.flights.put(exchange, new Flight(forwarded.target(), owner, observation));
+		exchange.connecting(http().connect(host, Timeout.DISABLED, null, exchange));
+		look();
+		return true;
+	}
+
+	/**
+	 * Sends a WebSocket handshake to an owner. Returns {@code null} if that is currently
+	 * not possible.
+	 */
+	@Nullable SocketHandshake shake(Inbound request, ShardOwner owner) {
+		String mark = mark(request, owner);
+		if (mark == null) {
+			return null;
+		}
+		HttpHost host = ForwardedHeaders.host(owner);
+		HttpRequest sent = ForwardedHeaders.request(request, owner, mark, Map.of());
+		sent.addHeader("Connection", "Upgrade");
+		sent.addHeader("Upgrade", "websocket");
+		SocketHandshake handshake = new SocketHandshake(sent, this.relays);
+		http().requestSession(host, Timeout.of(this.settings.connectTimeout()), new EndpointParameters(host, null),
+				handshake);
+		return handshake;
+	}
+
+	/** Whether another thread may wait for a handshake. */
+	boolean mayWait() throws InterruptedException {
+		return this.handshakes.tryAcquire(HANDSHAKE_TURN, TimeUnit.MILLISECONDS);
+	}
+
+	void waited() {
+		this.handshakes.release();
+	}
+
+	/**
+	 * The body is only sent once the owner accepts the request, as is a request that must
+	 * not be repeated.
+	 */
+	private static @Nullable EntityDetails entity(ForwardedRequest forwarded, HttpRequest request) {
+		byte[] body = forwarded.body();
+		if (body != null && body.length == 0 && forwarded.isIdempotent()) {
+			return null;
+		}
+		long length = (body != null) ? body.length : forwarded.inbound().length();
+		request.addHeader("Expect", "100-continue");
+		if (length >= 0) {
+			request.addHeader("Content-Length", Long.toString(length));
+		}
+		else {
+			request.addHeader("Transfer-Encoding", "chunked");
+		}
+		return new BasicEntityDetails(length, null);
+	}
+
+	/**
+	 * Records the end of an exchange.
+	 * @return the owner of the exchange, or {@code null} if its end was already recorded
+	 */
+	@Nullable ShardOwner ended(Exchange exchange, String outcome) {
+		Flight flight = this.flights.remove(exchange);
+		if (flight == null) {
+			return null;
+		}
+		flight.observation.ended(outcome);
+		return flight.owner;
+	}
+
+	/** Checks the exchanges in progress at intervals, as long as there are any. */
+	private void look() {
+		if (!this.flights.isEmpty() && this.looking.compareAndSet(false, true)) {
+			this.timer.schedule(() -> {
+				this.looking.set(false);
+				long now = System.nanoTime();
+				this.flights.forEach((exchange, flight) -> flight.check(exchange, now));
+				http().closeIdle(IDLE);
+				look();
+			}, LOOK.toNanos(), TimeUnit.NANOSECONDS);
 		}
 	}
 
-	private static int read(InputStream body, byte[] buffer, HttpServletResponse response) throws IOException {
-		try {
-			return body.read(buffer);
+	/**
+	 * Ends the event streams and WebSockets of other instances' shards, because this
+	 * instance stops. Their clients reconnect.
+	 */
+	public void leave() {
+		this.leaving = true;
+		this.relays.forEach(SocketRelay::leave);
+	}
+
+	@Override
+	public synchronized void close() {
+		this.timer.shutdownNow();
+		if (this.http != null) {
+			this.http.close(CloseMode.IMMEDIATE);
 		}
-		catch (IOException ex) {
-			logger.debug("The answer of the owner broke", ex);
-			if (response.isCommitted()) {
-				throw new BrokenAnswerException("the answer of the owner broke: " + ex.getMessage());
+	}
+
+	/**
+	 * Exchange in progress, with the time of its last activity before the response
+	 * started.
+	 */
+	private final class Flight {
+
+		private final Services.Target target;
+
+		private final ShardOwner owner;
+
+		private final ForwardObservation observation;
+
+		private final long start = System.nanoTime();
+
+		private long progress = this.start;
+
+		private long sent;
+
+		private long seen = this.start;
+
+		private boolean stops;
+
+		private Flight(Services.Target target, ShardOwner owner, ForwardObservation observation) {
+			this.target = target;
+			this.owner = owner;
+			this.observation = observation;
+		}
+
+		private void check(Exchange exchange, long now) {
+			if (exchange.sent() != this.sent) {
+				this.sent = exchange.sent();
+				this.progress = now;
 			}
-			response.reset();
-			Refusal.send(response, HttpServletResponse.SC_BAD_GATEWAY, "the answer of the owner broke");
-			return -1;
+			ForwardSettings settings = Forwarder.this.settings;
+			if (isLost(exchange, now)) {
+				exchange.abort(new IOException("the owner is gone"));
+			}
+			else if (!exchange.isConnected() && now - this.start > settings.connectTimeout().toNanos()) {
+				exchange.abort(new IOException("could not connect to the owner in time"));
+			}
+			else if (exchange.isEventStream()
+					&& (Forwarder.this.leaving || this.target.owner().filter(this::isLater).isPresent())) {
+				exchange.abort(new IOException("the shard has moved, or this instance stops"));
+			}
+			else if (!exchange.isAnswered() && now - this.progress > settings.timeout().toNanos()) {
+				exchange.abort(new TimeoutException());
+			}
 		}
+
+		/**
+		 * Whether the owner has lost its session. An owner that stops in order completes
+		 * its requests after it has closed its session.
+		 */
+		private boolean isLost(Exchange exchange, long now) {
+			Services.Presence presence = Forwarder.this.services.presence()
+				.apply(this.target.service(), this.owner.participantId());
+			this.stops |= presence == Services.Presence.LEAVING;
+			if (presence != Services.Presence.GONE) {
+				this.seen = now;
+			}
+			return !this.stops && now - this.seen > (exchange.isBegun() ? GONE.toNanos() : 0);
+		}
+
+		private boolean isLater(ShardOwner known) {
+			return known.epoch() > this.owner.epoch();
+		}
+
 	}
 
 }

@@ -1,21 +1,21 @@
 package dev.sm.routing.web;
 
 /**
- * What an instance tells the next one when it forwards a request.
+ * Content of the signed header with which an instance forwards a request.
  *
- * @param count how often the request was forwarded, this time included
- * @param epoch the epoch of the ownership that it was forwarded by
+ * @param count how often the request was forwarded, including this time
+ * @param epoch the epoch of the ownership that the sender knows
+ * @param client the client as the first instance saw it
  */
-record Hop(int count, long epoch) {
+public record Hop(int count, long epoch, ClientView client) {
 
-	/** The header that carries it. */
-	static final String HEADER = "Sm-Hop";
+	/** The name of the header. */
+	public static final String HEADER = "Sm-Hop";
 
-	/** The request as a client sent it. */
-	static final Hop NONE = new Hop(0, 0);
-
-	Hop next(long epoch) {
-		return new Hop(this.count + 1, epoch);
-	}
+	/**
+	 * The number of bytes by which the headers of an instance may exceed those of a
+	 * client.
+	 */
+	public static final int MARGIN = 8192;
 
 }

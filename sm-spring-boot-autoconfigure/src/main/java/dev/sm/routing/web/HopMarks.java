@@ -5,6 +5,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import javax.crypto.Mac;
@@ -13,66 +14,83 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks forwarded requests so that the receiver knows that a participant did it: with a
- * code that only those can make who read the coordination store. A mark is bound to its
- * receiver, the shard, and the request; one that is not proven counts as none.
- * Thread-safe.
+ * Signer and verifier of the forwarding header. Only instances can sign one, because the
+ * secret is in the coordination store. A signature is valid for one receiver, one method
+ * and URI, and for one minute. Thread-safe.
  */
 public final class HopMarks {
 
 	private static final String ALGORITHM = "HmacSHA256";
 
+	private static final long MINUTE = 60_000;
+
 	private final Supplier<List<String>> secrets;
 
+	private final LongSupplier clock;
+
 	/**
-	 * Creates it.
-	 * @param secrets the secrets that participants share: the one to mark with first, and
-	 * others that are still taken; none while they are not known
+	 * Creates a signer.
+	 * @param secrets supplies the shared secrets: the one to sign with first, then others
+	 * that are still accepted; empty while they are unknown
+	 * @param clock the time of day in milliseconds
 	 */
-	public HopMarks(Supplier<List<String>> secrets) {
+	public HopMarks(Supplier<List<String>> secrets, LongSupplier clock) {
 		this.secrets = secrets;
+		this.clock = clock;
 	}
 
-	@Nullable String mark(Hop hop, Bound bound) {
+	/** Signs a header. Returns {@code null} while no secret is available. */
+	@Nullable String write(Hop hop, Bound bound) {
 		List<String> secrets = this.secrets.get();
-		return secrets.isEmpty() ? null : text(hop) + "." + code(secrets.get(0), hop, bound);
+		if (secrets.isEmpty()) {
+			return null;
+		}
+		String fields = this.clock.getAsLong() + "\n" + hop.count() + "\n" + hop.epoch() + "\n" + hop.client().text();
+		String said = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(fields));
+		return said + "." + code(secrets.get(0), said, bound);
 	}
 
-	Hop read(@Nullable String mark, Bound bound) {
-		String[] parts = (mark != null && mark.length() <= 200) ? mark.split("\\.", -1) : new String[0];
-		if (parts.length != 3) {
-			return Hop.NONE;
+	/**
+	 * Verifies a header.
+	 * @param mark the header
+	 * @param bound the request that it must be valid for
+	 * @return its content, or {@code null} if no instance has signed it for this request
+	 * @throws StaleMarkException if an instance has signed it, but not within the last
+	 * minute
+	 */
+	@Nullable Hop read(String mark, Bound bound) {
+		int dot = mark.lastIndexOf('.');
+		String said = mark.substring(0, Math.max(dot, 0));
+		byte[] code = bytes(mark.substring(dot + 1));
+		if (this.secrets.get()
+			.stream()
+			.noneMatch((secret) -> MessageDigest.isEqual(code, bytes(code(secret, said, bound))))) {
+			return null;
 		}
-		try {
-			Hop hop = new Hop(Integer.parseInt(parts[0]), Long.parseLong(parts[1]));
-			if (!text(hop).equals(parts[0] + "." + parts[1])) {
-				// one number has many spellings, and one was marked
-				return Hop.NONE;
-			}
-			boolean proven = this.secrets.get()
-				.stream()
-				.anyMatch((secret) -> MessageDigest.isEqual(bytes(parts[2]), bytes(code(secret, hop, bound))));
-			return proven ? hop : Hop.NONE;
+		String[] fields = new String(Base64.getUrlDecoder().decode(said), StandardCharsets.UTF_8).split("\n", 4);
+		if (Math.abs(this.clock.getAsLong() - Long.parseLong(fields[0])) > MINUTE) {
+			throw new StaleMarkException();
 		}
-		catch (NumberFormatException ex) {
-			return Hop.NONE;
-		}
+		return new Hop(Integer.parseInt(fields[1]), Long.parseLong(fields[2]), ClientView.parse(fields[3]));
 	}
 
-	private static String text(Hop hop) {
-		return hop.count() + "." + hop.epoch();
+	/**
+	 * Whether a header may be valid although it cannot be verified, because no secret is
+	 * available.
+	 */
+	boolean isUnsure() {
+		return this.secrets.get().isEmpty();
 	}
 
-	private static String code(String secret, Hop hop, Bound bound) {
-		String signed = String.join("\n", text(hop), bound.participantId(), bound.service(), bound.shardId(),
-				bound.method(), bound.uri());
+	private static String code(String secret, String said, Bound bound) {
 		try {
 			Mac mac = Mac.getInstance(ALGORITHM);
 			mac.init(new SecretKeySpec(bytes(secret), ALGORITHM));
+			String signed = String.join("\n", said, bound.participantId(), bound.method(), bound.uri());
 			return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(bytes(signed)));
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException(ALGORITHM + " must be there on every JVM", ex);
+			throw new IllegalStateException(ALGORITHM + " must be available on every JVM", ex);
 		}
 	}
 
@@ -81,15 +99,19 @@ public final class HopMarks {
 	}
 
 	/**
-	 * What a mark is good for.
+	 * Request that a signature is valid for.
 	 *
-	 * @param participantId who is to receive it
-	 * @param service the service
-	 * @param shardId the shard
+	 * @param participantId the id of the receiver
 	 * @param method the method of the request
 	 * @param uri the path and query of the request
 	 */
-	record Bound(String participantId, String service, String shardId, String method, String uri) {
+	record Bound(String participantId, String method, String uri) {
+
+	}
+
+	/** Thrown when a signature is older than a minute, or from the future. */
+	@SuppressWarnings("serial")
+	static final class StaleMarkException extends RuntimeException {
 
 	}
 

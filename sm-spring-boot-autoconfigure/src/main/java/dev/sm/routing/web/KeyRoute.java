@@ -1,17 +1,40 @@
 package dev.sm.routing.web;
 
 import dev.sm.routing.key.RequestKey;
+import dev.sm.routing.key.RequestView;
+import org.jspecify.annotations.Nullable;
 
 /**
- * How the requests of one controller method find their owner. Immutable.
+ * Route from the requests of a controller method to their owner. Immutable.
  *
- * @param service the service whose shards these are, or {@code ""} for the application's
- * own
- * @param key what of a request is the key
+ * @param service the service that the shards belong to, or {@code ""} for the
+ * application's own
+ * @param key extracts the key from a request
  * @param shardId whether the key is the id of a shard
- * @param standbys whether standbys may serve requests that say so
- * @param idempotencyKey the header that makes repeating a request harmless, or {@code ""}
+ * @param standbys whether standbys may serve requests that permit it
+ * @param idempotencyKey the name of the header with the idempotency key, or {@code ""}
  */
 public record KeyRoute(String service, RequestKey key, boolean shardId, boolean standbys, String idempotencyKey) {
+
+	/**
+	 * Extracts the key of a request.
+	 * @param request the request
+	 * @return the key, or {@code null} if it has none; the method then decides how to
+	 * respond
+	 */
+	public @Nullable Found find(RequestView request) {
+		String key = this.key.of(request);
+		return (key != null) ? new Found(this, key) : null;
+	}
+
+	/**
+	 * Key of a request, with its route.
+	 *
+	 * @param route the route
+	 * @param key the key
+	 */
+	public record Found(KeyRoute route, String key) {
+
+	}
 
 }

@@ -1,118 +1,93 @@
 package dev.sm.routing.web;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.function.Supplier;
 
-import dev.sm.routing.key.RequestView;
+import dev.sm.routing.ServedShards;
 import dev.sm.shard.ShardNotHeldException;
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.expression.BeanResolver;
-import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.ModelAndView;
 
 /**
- * Lets the owner serve the requests of controller methods with {@link ShardKey} and of
- * configured paths. A method that finds its shard lost before it did anything may throw a
- * {@link ShardNotHeldException}: the request then goes to the next owner if it has no
- * body, and is answered with 503 otherwise. Thread-safe.
+ * Interceptor that checks, just before a controller method runs, whether this instance
+ * serves the shard of its key. A method that notices the loss of its shard before it does
+ * anything may throw a {@link ShardNotHeldException}. The request is then forwarded to
+ * the next owner if it has no body, and otherwise gets status 503. Thread-safe.
  */
 public final class OwnerInterceptor implements HandlerInterceptor, HandlerExceptionResolver {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnerInterceptor.class);
 
-	private static final String LOCAL = OwnerInterceptor.class.getName() + ".LOCAL";
+	private static final String VISIT = OwnerInterceptor.class.getName() + ".VISIT";
 
-	private static final String ROUTE = OwnerInterceptor.class.getName() + ".ROUTE";
+	private final Supplier<KeyFinder> keys;
 
-	private final OwnerRouting routing;
+	private final Services services;
 
-	private final KeyRoutes annotated;
-
-	private final List<PathRoute> configured;
+	private final ServedShards served;
 
 	/**
-	 * Creates it.
-	 * @param routing finds the owners
-	 * @param beans what expressions in annotations may name
-	 * @param configured paths whose keys are configured
+	 * Creates the interceptor.
+	 * @param keys supplies the finder of keys
+	 * @param services provides the owners
+	 * @param served the shards that this instance serves
 	 */
-	public OwnerInterceptor(OwnerRouting routing, BeanResolver beans, List<PathRoute> configured) {
-		this.routing = routing;
-		this.annotated = new KeyRoutes(beans);
-		this.configured = List.copyOf(configured);
+	public OwnerInterceptor(Supplier<KeyFinder> keys, Services services, ServedShards served) {
+		this.keys = keys;
+		this.services = services;
+		this.served = served;
 	}
 
 	@Override
 	public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
 			throws IOException {
-		if (request.getAttribute(LOCAL) != null) {
-			// the second part of an asynchronous request
+		KeyRoute.Found found = (request.getDispatcherType() != DispatcherType.ASYNC)
+				? this.keys.get().find(request, handler) : null;
+		if (found == null) {
 			return true;
 		}
-		Routed routed = routed(request, handler);
-		if (routed == null) {
+		Services.Target target = this.services.target(found);
+		if (request.getAttribute(ForwardingFilter.TARGET) instanceof Services.Target known && known.isSame(target)) {
 			return true;
 		}
-		request.setAttribute(ROUTE, routed);
-		OwnerRouting.Local local = this.routing.route(request, routed.view(), response, routed.route());
-		if (local != null) {
-			request.setAttribute(LOCAL, local);
+		ServedShards.Visit visit = this.served.enter(target.service(), target.shardId());
+		if (visit == null) {
+			Refusal.send(response, Answers.MISDIRECTED, "shard " + target.shardId() + " is owned by another instance; "
+					+ "to be forwarded, a request must have its key when it arrives: in its path, query, headers or form");
+			return false;
 		}
-		return local != null;
-	}
-
-	private @Nullable Routed routed(HttpServletRequest request, Object handler) {
-		KeyRoute route = (handler instanceof HandlerMethod method) ? this.annotated.of(method) : null;
-		if (route != null) {
-			return new Routed(route, ServletView.of(request));
-		}
-		for (PathRoute path : this.configured) {
-			RequestView view = path.match(request);
-			if (view != null) {
-				return new Routed(path.route(), view);
-			}
-		}
-		return null;
+		request.setAttribute(VISIT, visit);
+		return true;
 	}
 
 	@Override
 	public void afterCompletion(HttpServletRequest request, HttpServletResponse response, Object handler,
 			@Nullable Exception ex) {
-		leave(request);
-	}
-
-	private static void leave(HttpServletRequest request) {
-		if (request.getAttribute(LOCAL) instanceof OwnerRouting.Local local) {
-			request.removeAttribute(LOCAL);
-			local.close();
+		if (request.getAttribute(VISIT) instanceof ServedShards.Visit visit) {
+			visit.close();
 		}
 	}
 
 	@Override
 	public @Nullable ModelAndView resolveException(HttpServletRequest request, HttpServletResponse response,
 			@Nullable Object handler, Exception ex) {
-		if (ex instanceof BrokenAnswerException broken) {
-			// past all other resolvers, to the container
-			throw broken;
-		}
 		if (!(ex instanceof ShardNotHeldException) || response.isCommitted()
-				|| !(request.getAttribute(ROUTE) instanceof Routed routed)) {
+				|| request.getAttribute(ForwardingFilter.TARGET) == null) {
 			return null;
 		}
-		leave(request);
 		try {
-			response.resetBuffer();
-			OwnerRouting.Local local = ForwardedRequest.hasBody(request) ? OwnerRouting.Local.ANYBODY
-					: this.routing.route(request, routed.view(), response, routed.route());
-			if (local != null) {
-				local.close();
+			if (request.getDispatcherType() == DispatcherType.REQUEST) {
+				request.setAttribute(ForwardingFilter.LOST, true);
+			}
+			else {
 				Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, String.valueOf(ex.getMessage()));
 			}
 			return new ModelAndView();
@@ -121,11 +96,6 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 			logger.debug("A request could not be answered", failure);
 			return null;
 		}
-	}
-
-	/** How a request finds its owner. */
-	private record Routed(KeyRoute route, RequestView view) {
-
 	}
 
 }

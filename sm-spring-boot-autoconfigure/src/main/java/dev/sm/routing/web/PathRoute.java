@@ -1,39 +1,41 @@
 package dev.sm.routing.web;
 
-import dev.sm.routing.key.RequestView;
-import jakarta.servlet.http.HttpServletRequest;
+import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.web.util.ServletRequestPathUtils;
+import org.springframework.http.server.PathContainer;
 import org.springframework.web.util.pattern.PathPattern;
 import org.springframework.web.util.pattern.PathPatternParser;
 
 /**
- * A path whose requests have a key, whatever serves them. Immutable.
+ * Route for a path pattern whose key is configured, whatever handler serves it.
+ * Immutable.
  *
  * @param pattern the pattern of the path
- * @param route how its requests find their owner
+ * @param route the route from its requests to their owner
  */
 public record PathRoute(PathPattern pattern, KeyRoute route) {
 
 	/**
-	 * Makes a route of a pattern.
-	 * @param pattern the pattern, as Spring MVC reads it
-	 * @param route how its requests find their owner
+	 * Creates a route for a pattern.
+	 * @param pattern the pattern, in the syntax of Spring MVC
+	 * @param route the route from its requests to their owner
 	 * @return the route
-	 * @throws IllegalArgumentException if it is no pattern
+	 * @throws IllegalArgumentException if the pattern is invalid
 	 */
 	public static PathRoute of(String pattern, KeyRoute route) {
 		return new PathRoute(PathPatternParser.defaultInstance.parse(pattern), route);
 	}
 
-	@Nullable RequestView match(HttpServletRequest request) {
-		if (!ServletRequestPathUtils.hasParsedRequestPath(request)) {
-			return null;
-		}
-		PathPattern.PathMatchInfo match = this.pattern
-			.matchAndExtract(ServletRequestPathUtils.getParsedRequestPath(request).pathWithinApplication());
-		return (match != null) ? new ServletView(request, match.getUriVariables()) : null;
+	/**
+	 * Matches a path.
+	 * @param path the path of a request within the application
+	 * @return the variables of the pattern, or {@code null} if it does not match
+	 */
+	public @Nullable Map<String, String> match(PathContainer path) {
+		PathPattern.PathMatchInfo match = this.pattern.matchAndExtract(path);
+		return (match != null) ? match.getUriVariables() : null;
 	}
 
 }

@@ -1,23 +1,21 @@
 package dev.sm.routing.web;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 
 import jakarta.servlet.http.HttpServletResponse;
 
 /**
- * Answers that a request was not served, with the reason as {@code {"error": ...}}.
+ * Utility that rejects a request with a status, and the reason as {@code {"error": ...}}.
  */
 final class Refusal {
-
-	static final int MISDIRECTED = 421;
 
 	private Refusal() {
 	}
 
 	static void send(HttpServletResponse response, int status, String reason) throws IOException {
 		if (response.isCommitted()) {
-			// by the container, which refuses bodies that are malformed or do not come
+			// the container has already rejected the body, which is malformed or has
+			// timed out
 			return;
 		}
 		response.resetBuffer();
@@ -26,23 +24,7 @@ final class Refusal {
 			response.setHeader("Retry-After", "1");
 		}
 		response.setContentType("application/json");
-		response.getOutputStream().write(("{\"error\":\"" + escaped(reason) + "\"}").getBytes(StandardCharsets.UTF_8));
-	}
-
-	private static String escaped(String text) {
-		StringBuilder escaped = new StringBuilder(text.length());
-		for (char ch : text.toCharArray()) {
-			if (ch == '"' || ch == '\\') {
-				escaped.append('\\').append(ch);
-			}
-			else if (ch < 0x20) {
-				escaped.append(String.format("\\u%04x", (int) ch));
-			}
-			else {
-				escaped.append(ch);
-			}
-		}
-		return escaped.toString();
+		response.getOutputStream().write(Answers.error(reason));
 	}
 
 }

@@ -1,78 +1,127 @@
 package dev.sm.routing.web;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.concurrent.locks.ReentrantLock;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+import org.apache.hc.core5.http.nio.DataStreamChannel;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a request while it is sent on, which the client does on a thread of its
- * own. Once the request has ended nothing of it is read any more: the container gives
- * what it reads from to other requests. Thread-safe.
+ * Body of a request that is streamed to the owner with backpressure. No thread waits.
+ * Thread-safe.
  */
-final class RequestBody extends InputStream {
+final class RequestBody {
 
-	private final InputStream body;
+	private static final int BUFFER = 16384;
 
-	private final ReentrantLock turn = new ReentrantLock();
+	private final Inbound.@Nullable Source in;
 
-	private boolean ended;
+	private final DataStreamChannel out;
 
-	private volatile boolean broken;
+	private final Consumer<Throwable> failed;
 
-	RequestBody(InputStream body) {
-		this.body = body;
+	private final AtomicInteger turns = new AtomicInteger();
+
+	private ByteBuffer buffer;
+
+	private volatile long sent;
+
+	private boolean complete;
+
+	private volatile boolean over;
+
+	/** Creates a body that the client is still sending. */
+	RequestBody(Inbound.Source in, DataStreamChannel out, Consumer<Throwable> failed) {
+		this.in = in;
+		this.out = out;
+		this.failed = failed;
+		this.buffer = ByteBuffer.allocate(BUFFER).limit(0);
 	}
 
-	@Override
-	public int read() throws IOException {
-		byte[] one = new byte[1];
-		return (read(one, 0, 1) < 0) ? -1 : one[0] & 0xff;
+	/** Creates a body that was read before. */
+	RequestBody(byte[] body, DataStreamChannel out, Consumer<Throwable> failed) {
+		this.in = null;
+		this.out = out;
+		this.failed = failed;
+		this.buffer = ByteBuffer.wrap(body);
+		this.complete = true;
 	}
 
-	@Override
-	public int read(byte[] bytes, int offset, int length) throws IOException {
-		this.turn.lock();
-		try {
-			if (this.ended) {
-				throw new IOException("the request has ended");
+	void start() {
+		if (this.in != null) {
+			this.in.start(this::send, this::fail);
+		}
+		else {
+			send();
+		}
+	}
+
+	/** Returns the number of bytes that were sent. */
+	long sent() {
+		return this.sent;
+	}
+
+	/** Whether the whole body was sent. */
+	boolean isOver() {
+		return this.over;
+	}
+
+	/** Stops reading; a thread that is just reading may finish. */
+	void stop() {
+		this.over = true;
+		if (this.in != null) {
+			this.in.stop();
+		}
+	}
+
+	private void fail(Throwable failure) {
+		if (!this.over) {
+			this.over = true;
+			this.failed.accept(failure);
+		}
+	}
+
+	/** Only one thread sends at a time; others leave their data to it. */
+	void send() {
+		if (this.turns.getAndIncrement() != 0) {
+			return;
+		}
+		int turns = 1;
+		while (turns != 0) {
+			try {
+				sendAll();
 			}
-			return this.body.read(bytes, offset, length);
-		}
-		catch (IOException ex) {
-			this.broken = true;
-			throw ex;
-		}
-		finally {
-			this.turn.unlock();
+			catch (IOException | RuntimeException ex) {
+				fail(ex);
+			}
+			turns = this.turns.addAndGet(-turns);
 		}
 	}
 
-	/** Whether it did not come as it should. */
-	boolean broken() {
-		return this.broken;
-	}
-
-	/**
-	 * Ends it, if nobody waits for more of it.
-	 * @return whether it has ended
-	 */
-	boolean tryEnd() {
-		if (!this.turn.tryLock()) {
-			return false;
+	private void sendAll() throws IOException {
+		while (!this.over) {
+			if (this.buffer.hasRemaining()) {
+				this.sent += this.out.write(this.buffer);
+				if (this.buffer.hasRemaining()) {
+					this.out.requestOutput();
+					return;
+				}
+			}
+			else if (this.complete) {
+				this.over = true;
+				this.out.endStream();
+			}
+			else {
+				int read = (this.in != null) ? this.in.read(this.buffer.array()) : -1;
+				if (read == 0) {
+					return;
+				}
+				this.buffer.position(0).limit(Math.max(read, 0));
+				this.complete = read < 0;
+			}
 		}
-		this.ended = true;
-		this.turn.unlock();
-		return true;
-	}
-
-	/**
-	 * Ends it. Whoever waits for more of it gets what comes next, or what the container
-	 * says when nothing has come for its time.
-	 */
-	void end() {
-		this.turn.lock();
-		this.ended = true;
-		this.turn.unlock();
 	}
 
 }

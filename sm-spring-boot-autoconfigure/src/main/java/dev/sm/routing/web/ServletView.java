@@ -1,28 +1,32 @@
 package dev.sm.routing.web;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
 import dev.sm.routing.key.RequestView;
+import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.util.MultiValueMap;
 import org.springframework.web.servlet.HandlerMapping;
-import org.springframework.web.util.UriComponentsBuilder;
-import org.springframework.web.util.UriUtils;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.springframework.web.util.UrlPathHelper;
+import org.springframework.web.util.WebUtils;
 
 /**
- * A request that has arrived. Its body is not touched: parameters are those of the query.
+ * View of a received request, as Spring MVC presents it to a controller method. Repeated
+ * values are joined with commas, and path segments do not include parameters after {@code
+ * ;}.
  *
  * @param request the request
- * @param variables the variables of the pattern that it was matched with
+ * @param variables the variables of the matching pattern
  */
 record ServletView(HttpServletRequest request, Map<String, ?> variables) implements RequestView {
 
-	/** With the variables of the pattern of its controller method. */
+	/** Attribute with the original path, before a filter has changed it. */
+	static final String SENT = ServletView.class.getName() + ".SENT";
+
+	/** Returns a view with the variables of the controller method's pattern. */
 	@SuppressWarnings("unchecked")
 	static ServletView of(HttpServletRequest request) {
 		Object variables = request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE);
@@ -36,32 +40,31 @@ record ServletView(HttpServletRequest request, Map<String, ?> variables) impleme
 
 	@Override
 	public String path() {
-		return this.request.getRequestURI();
+		Object sent = this.request.getAttribute(SENT);
+		String path = (sent != null) ? sent.toString() : this.request.getRequestURI();
+		return UrlPathHelper.defaultInstance.removeSemicolonContent(path);
 	}
 
 	@Override
 	public @Nullable String header(String name) {
-		return this.request.getHeader(name);
+		return joined(Collections.list(this.request.getHeaders(name)));
 	}
 
 	@Override
 	public @Nullable String param(String name) {
-		String query = this.request.getQueryString();
-		if (query == null) {
-			return null;
-		}
-		MultiValueMap<String, String> params = UriComponentsBuilder.newInstance().query(query).build().getQueryParams();
-		for (Map.Entry<String, List<String>> param : params.entrySet()) {
-			String value = param.getValue().isEmpty() ? null : param.getValue().get(0);
-			if (decode(param.getKey()).equals(name) && value != null) {
-				return decode(value);
-			}
-		}
-		return null;
+		String[] values = this.request.getParameterValues(name);
+		return (values != null) ? joined(List.of(values)) : null;
 	}
 
-	private static String decode(String text) {
-		return UriUtils.decode(text.replace('+', ' '), UTF_8);
+	/** Returns the value as the container parses it, for example with quotes. */
+	@Override
+	public @Nullable String cookie(String name) {
+		Cookie cookie = WebUtils.getCookie(this.request, name);
+		return (cookie != null) ? cookie.getValue() : null;
+	}
+
+	private static @Nullable String joined(List<String> values) {
+		return values.isEmpty() ? null : String.join(",", values);
 	}
 
 	@Override

@@ -7,13 +7,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Says what of a request is the key whose owner serves it. A request that reaches another
- * instance is forwarded to the owner; while its shard is on its way from one owner to the
- * next, it waits.
+ * Annotation for the routing key of a request, whose owner serves the request. A request
+ * that reaches another instance is forwarded to the owner; while its shard moves from one
+ * owner to the next, it waits.
  * <p>
- * On a parameter of a controller method that is a path variable, a request parameter or a
- * header, the value of the parameter is the key. On a method, {@link #value()} says where
- * the key is. Without effect on a method whose class is no controller.
+ * On a parameter of a controller method that is a path variable, a request parameter, a
+ * header or a cookie, the value of the parameter is the key. On a method,
+ * {@link #value()} specifies where the key is. The annotation has no effect on methods of
+ * classes that are not controllers.
  */
 @Target({ ElementType.METHOD, ElementType.PARAMETER })
 @Retention(RetentionPolicy.RUNTIME)
@@ -21,38 +22,40 @@ import java.lang.annotation.Target;
 public @interface ShardKey {
 
 	/**
-	 * Where the key is: {@code path:NAME}, {@code header:NAME}, {@code param:NAME},
-	 * {@code path}, {@code path:NUMBER}, or <code>#{...}</code>, a SpEL expression over a
-	 * {@link dev.sm.routing.key.RequestView} which may name beans. To be left out on a
+	 * The location of the key: {@code path:NAME}, {@code header:NAME}, {@code
+	 * param:NAME}, {@code cookie:NAME}, {@code path}, {@code path:NUMBER}, or
+	 * <code>#{...}</code>, a SpEL expression over a
+	 * {@link dev.sm.routing.key.RequestView} which may refer to beans. Omit it on a
 	 * parameter.
-	 * @return the key's place
+	 * @return the location of the key
 	 */
 	String value() default "";
 
 	/**
-	 * The service whose shards these are; {@code sm.service} by default.
+	 * The service that the shards belong to; {@code sm.service} by default.
 	 * @return the name of the service
 	 */
 	String service() default "";
 
 	/**
-	 * Whether the value is the id of the shard itself, not a key that a fixed shard is
-	 * found by.
+	 * Whether the value is the id of a shard, instead of a key that is mapped to a fixed
+	 * shard.
 	 * @return whether it is an id
 	 */
 	boolean shardId() default false;
 
 	/**
-	 * Whether standbys may serve requests that say so.
+	 * Whether standbys may serve requests that permit it.
 	 * @return whether they may
 	 */
 	boolean standbys() default false;
 
 	/**
-	 * The header by which the method knows a request that it has served before. If it is
-	 * named, a request whose answer was lost is sent again, with a value of its own if it
-	 * had none; otherwise only requests that are idempotent by their HTTP method are.
-	 * @return the name of the header, or nothing
+	 * The header that contains the idempotency key, by which the method recognizes a
+	 * request that it has already served. If it is set, a request whose response was lost
+	 * is sent again, with a generated key if it had none. Otherwise, this only happens
+	 * for requests with an idempotent HTTP method.
+	 * @return the name of the header, or an empty string
 	 */
 	String idempotencyKey() default "";
 

@@ -6,56 +6,61 @@ import dev.sm.routing.ShardOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an instance does next with a request for a shard that it does not serve: forward
- * it, wait for a change, or refuse it.
+ * Decision about a request for a shard that this instance did not serve when the request
+ * arrived: forward it, wait, or reject it.
  *
- * @param target where to forward it, or {@code null}
- * @param refusal the HTTP status to refuse it with, or 0
- * @param reason why it cannot be forwarded, for people
+ * @param target the owner to forward it to, or {@code null}
+ * @param refusal the HTTP status of the rejection after the waiting time
+ * @param reason the reason why it cannot be forwarded, for operators
  */
 record Step(@Nullable ShardOwner target, int refusal, String reason) {
+
+	private static final int UNAVAILABLE = 503;
 
 	private static final int LOOP_DETECTED = 508;
 
 	/**
-	 * Decides. Each hop needs a later ownership than the one before, so that no request
-	 * goes round, whatever the instances believe: who knows less than the sender waits.
+	 * Decides what to do with a request. Each hop needs a later epoch than the one
+	 * before, so that requests cannot loop, whatever the instances know. An instance that
+	 * knows less than the sender waits.
 	 * @param shardId the shard
-	 * @param owner the owner as known here
-	 * @param self this participant
-	 * @param hop how the request came here
-	 * @param maxHops how often a request is forwarded at most
-	 * @param failed the owner that could not be reached, or {@code null}
-	 * @return what to do
+	 * @param owner the owner that this instance knows
+	 * @param here whether this instance now serves the shard
+	 * @param self the id of this participant
+	 * @param count how often the request was forwarded before it arrived here
+	 * @param epoch the epoch of the ownership that the sender knew, or 0
+	 * @param maxHops the maximum number of times that a request is forwarded
+	 * @param failed the owner that is unreachable, or {@code null}
+	 * @return the decision
 	 */
-	static Step of(String shardId, Optional<ShardOwner> owner, String self, Hop hop, int maxHops,
-			@Nullable ShardOwner failed) {
+	static Step of(String shardId, Optional<ShardOwner> owner, boolean here, String self, int count, long epoch,
+			int maxHops, @Nullable ShardOwner failed) {
 		if (owner.isEmpty()) {
-			return waiting("shard " + shardId + " has no owner at present");
+			return waiting("shard " + shardId + " currently has no owner");
 		}
 		ShardOwner known = owner.get();
-		String participant = "participant " + known.participantId();
-		if (known.participantId().equals(self)) {
-			return waiting("shard " + shardId + " is on its way to or from this instance");
+		boolean own = known.participantId().equals(self);
+		if (own && !here) {
+			return waiting("shard " + shardId + " is moving to or from this instance");
 		}
-		if (known.epoch() <= hop.epoch()) {
+		if (!own && known.epoch() <= epoch) {
 			return waiting("this instance does not know yet that it owns shard " + shardId);
 		}
 		if (failed != null && failed.epoch() == known.epoch() && failed.participantId().equals(known.participantId())) {
-			return waiting(participant + ", which owns shard " + shardId + ", did not answer");
+			return waiting("the owner of shard " + shardId + " did not respond");
 		}
 		if (known.address() == null) {
-			return waiting(participant + ", which owns shard " + shardId + ", has no address");
+			return waiting("the owner of shard " + shardId + " has no address");
 		}
-		if (hop.count() >= maxHops) {
+		if (!own && count >= maxHops) {
 			return new Step(null, LOOP_DETECTED,
-					"the request for shard " + shardId + " was forwarded " + hop.count() + " times");
+					"the request for shard " + shardId + " was forwarded " + count + " times");
 		}
-		return new Step(known, 0, "");
+		return new Step(known, UNAVAILABLE, "");
 	}
 
 	private static Step waiting(String reason) {
-		return new Step(null, 0, reason);
+		return new Step(null, UNAVAILABLE, reason);
 	}
 
 }

@@ -1,5 +1,5 @@
 /**
- * Requests that reached another instance than the owner of their shard.
+ * Forwarding of HTTP requests and WebSockets to the owner of their shard.
  */
 @NullMarked
 package dev.sm.routing.web;

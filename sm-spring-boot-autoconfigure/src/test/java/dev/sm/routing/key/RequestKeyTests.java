@@ -13,24 +13,24 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 class RequestKeyTests {
 
-	private final RequestView request = new Known("/users/a%2Fb/carts", Map.of("X-Tenant", "acme"),
-			Map.of("user", "42"), Map.of("id", "7"));
+	private final RequestView request = new Known("/users/a%2Fb/carts",
+			Map.of("X-Tenant", "acme", "Cookie", "a=1; cart=c7"), Map.of("user", "42"), Map.of("id", "7"));
 
 	@ParameterizedTest
-	@CsvSource({ "path, /users/a%2Fb/carts", "path:1, users", "path:2, a/b", "path:id, 7", "header:X-Tenant, acme",
-			"param:user, 42", "'#{header(''X-Tenant'') + ''/'' + param(''user'')}', acme/42" })
+	@CsvSource({ "path, /users/a/b/carts", "path:1, users", "path:2, a/b", "path:id, 7", "header:X-Tenant, acme",
+			"param:user, 42", "cookie:cart, c7", "'#{header(''X-Tenant'') + ''/'' + param(''user'')}', acme/42" })
 	void findsTheKey(String text, String key) {
 		assertThat(RequestKey.parse(text).of(this.request)).isEqualTo(key);
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "path:9", "path:none", "header:None", "param:none", "#{header('None')}" })
+	@ValueSource(strings = { "path:9", "path:none", "header:None", "param:none", "cookie:none", "#{header('None')}" })
 	void findsNone(String text) {
 		assertThat(RequestKey.parse(text).of(this.request)).isNull();
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "", "user", "header", "header:", "cookie:id", "#{", "#{1 +}", "#{1e}" })
+	@ValueSource(strings = { "", "user", "header", "header:", "session:id", "#{", "#{1 +}", "#{1e}" })
 	void refusesWhatIsNoKey(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> RequestKey.parse(text)).withMessageContaining(text);
 	}

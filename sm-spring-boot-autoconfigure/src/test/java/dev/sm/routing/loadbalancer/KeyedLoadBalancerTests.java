@@ -37,7 +37,7 @@ class KeyedLoadBalancerTests {
 
 	private final Discovery discovery = new Discovery();
 
-	private final InFlight inFlight = new InFlight();
+	private final InFlightRequests inFlight = new InFlightRequests();
 
 	private final AtomicLong now = new AtomicLong();
 

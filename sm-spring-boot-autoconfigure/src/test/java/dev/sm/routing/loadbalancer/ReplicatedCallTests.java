@@ -5,8 +5,8 @@ import java.util.stream.IntStream;
 
 import dev.sm.hedging.HedgeBudget;
 import dev.sm.hedging.RecentLatencies;
-import dev.sm.routing.loadbalancer.Replication.Mode;
 import dev.sm.routing.loadbalancer.ReplicatedCall.State;
+import dev.sm.routing.loadbalancer.Replication.Mode;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,7 +106,7 @@ class ReplicatedCallTests {
 	void theDelayIsWhatMostRequestsTake() {
 		RecentLatencies latencies = new RecentLatencies(7);
 		assertThat(latencies.p95()).isEqualTo(7);
-		IntStream.rangeClosed(1, 320).forEach((request) -> latencies.took(request % 100));
+		IntStream.rangeClosed(1, 320).forEach((request) -> latencies.record(request % 100));
 		assertThat(latencies.p95()).isBetween(90L, 99L);
 	}
 

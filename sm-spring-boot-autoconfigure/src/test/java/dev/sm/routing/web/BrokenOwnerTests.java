@@ -20,10 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.handler.HandlerExecutors;
-import dev.sm.manager.OwnershipDriver;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.ShardCallback;
+import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +50,11 @@ class BrokenOwnerTests {
 
 	private OwnershipDriver owner;
 
+	/** Overridden by other kinds of web server. */
+	RoutedApplication start(String prefix, String id, String... properties) {
+		return RoutedApplication.start(prefix, id, properties);
+	}
+
 	@BeforeEach
 	void start() throws IOException {
 		this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -72,7 +77,7 @@ class BrokenOwnerTests {
 		this.server.close();
 		HttpResponse<String> answer = send("GET", "/shard/" + shard);
 		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(answer.body()).contains("participant broken").contains("did not answer");
+		assertThat(answer.body()).contains("the owner of shard " + shard + " did not respond");
 	}
 
 	@Test
@@ -85,47 +90,61 @@ class BrokenOwnerTests {
 	}
 
 	@Test
-	void aBrokenConnectionIsTriedAgainOnlyIfThatDoesNoHarm() throws Exception {
+	void aRequestThatWasNotAcceptedIsTriedAgain() throws Exception {
 		String shard = shardOfABrokenOwner();
 		serve(Socket::close);
-		assertThat(send("POST", "/body/" + shard).statusCode()).isEqualTo(502);
+		for (String path : List.of("/body/", "/once/")) {
+			int before = this.connections.get();
+			HttpResponse<String> answer = send("POST", path + shard);
+			assertThat(answer.statusCode()).isEqualTo(503);
+			assertThat(answer.body()).doesNotContain("executed");
+			assertThat(this.connections.get() - before).isGreaterThan(1);
+		}
+	}
+
+	@Test
+	void aRequestThatMayHaveBeenExecutedIsRepeatedOnceAndOnlyIfThatDoesNoHarm() throws Exception {
+		String shard = shardOfABrokenOwner();
+		serve((socket) -> answer(socket, "HTTP/1.1 100 Continue\r\n\r\n"));
+		HttpResponse<String> post = send("POST", "/body/" + shard);
+		assertThat(post.statusCode()).isEqualTo(502);
+		assertThat(post.body()).contains("may have been executed");
 		assertThat(this.connections).hasValue(1);
-		assertThat(send("GET", "/shard/" + shard).statusCode()).isEqualTo(503);
-		int gets = this.connections.get() - 1;
-		assertThat(gets).isGreaterThan(1);
-		assertThat(send("POST", "/once/" + shard).statusCode()).isEqualTo(503);
-		assertThat(this.connections.get()).isGreaterThan(gets + 2);
+		assertThat(send("GET", "/shard/" + shard).statusCode()).isEqualTo(502);
+		assertThat(this.connections).hasValue(3);
+		assertThat(send("POST", "/once/" + shard).statusCode()).isEqualTo(502);
+		assertThat(this.connections).hasValue(5);
 	}
 
 	@Test
 	void anOwnerThatSaysNothingIsNotWaitedForForEver() throws Exception {
 		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=500ms");
+		serve((socket) -> socket.getInputStream().transferTo(OutputStream.nullOutputStream()));
 		HttpResponse<String> answer = send("GET", "/shard/" + shard);
 		assertThat(answer.statusCode()).isEqualTo(504);
 		assertThat(answer.body()).contains("500 ms");
 	}
 
 	@Test
-	void aBodyThatComesSlowlyIsNotReadAfterItsRequestHasEnded() throws Exception {
-		this.server.setReceiveBufferSize(8192);
-		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=3s");
-		BodyWatch bodies = this.instance.bean(BodyWatch.class);
-		serve((socket) -> socket.getInputStream().transferTo(OutputStream.nullOutputStream()));
+	void anUploadMayLastLongerThanTheTimeoutWhileItMoves() throws Exception {
+		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=1s");
+		serve((socket) -> {
+			answer(socket, "HTTP/1.1 100 Continue\r\n\r\n", false);
+			assertThat(socket.getInputStream().readNBytes(7)).hasSize(7);
+			answer(socket, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok", true);
+		});
 		URI url = URI.create(this.instance.url());
 		try (Socket slow = new Socket(url.getHost(), url.getPort())) {
-			String begin = "POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nContent-Length: 100000000\r\n\r\n";
+			String begin = "POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nContent-Length: 8\r\n\r\n";
 			slow.getOutputStream().write(begin.getBytes(StandardCharsets.US_ASCII));
-			// more than fits into what lies between, so that others than the caller read
-			// on
-			slow.getOutputStream().write(new byte[10_000_000]);
+			for (int sent = 0; sent < 8; sent++) {
+				slow.getOutputStream().write('x');
+				assertThat(new CountDownLatch(1).await(400, TimeUnit.MILLISECONDS)).isFalse();
+			}
 			byte[] answer = new byte[4096];
 			int length = slow.getInputStream().read(answer);
-			assertThat(new String(answer, 0, length, StandardCharsets.US_ASCII)).startsWith("HTTP/1.1 504");
-			slow.getOutputStream().write('d');
-			assertThat(bodies.ended.await(20, TimeUnit.SECONDS)).isTrue();
-			slow.getOutputStream().write('e');
+			assertThat(new String(answer, 0, length, StandardCharsets.US_ASCII)).startsWith("HTTP/1.1 200");
 		}
-		assertThat(bodies.late).isEmpty();
 	}
 
 	@Test
@@ -157,7 +176,7 @@ class BrokenOwnerTests {
 		String shard = shardOfABrokenOwner("sm.routing.forward.enabled=false");
 		HttpResponse<String> answer = send("GET", "/shard/" + shard);
 		assertThat(answer.statusCode()).isEqualTo(421);
-		assertThat(answer.body()).contains("participant broken");
+		assertThat(answer.body()).contains("owned by another instance");
 	}
 
 	private String shardOfABrokenOwner(String... properties) {
@@ -165,11 +184,11 @@ class BrokenOwnerTests {
 		String[] all = java.util.Arrays.copyOf(properties, properties.length + 1);
 		all[properties.length] = List.of(properties).toString().contains("owner-wait") ? "sm.test=1"
 				: "sm.routing.forward.owner-wait=1s";
-		this.instance = RoutedApplication.start(prefix, "p1", all);
+		this.instance = start(prefix, "p1", all);
 		OwnershipSettings settings = OwnershipSettings.of(prefix, "broken")
 			.withAddress(URI.create("http://127.0.0.1:" + this.server.getLocalPort()));
 		this.owner = new OwnershipDriver(this.instance.bean(CoordinationStore.class), settings,
-				List.of(ServiceSettings.of("routed", 8)), HandlerExecutors.create("broken-"));
+				List.of(ServiceSettings.of("routed", 8)), HandlerExecutors.create("broken-", false));
 		this.owner.register("routed", new Idle());
 		this.owner.start();
 		Awaitility.await()
@@ -180,9 +199,15 @@ class BrokenOwnerTests {
 	}
 
 	private static void answer(Socket socket, String text) throws IOException {
+		answer(socket, text, true);
+	}
+
+	private static void answer(Socket socket, String text, boolean close) throws IOException {
 		assertThat(socket.getInputStream().read(new byte[4096])).isPositive();
 		socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
-		socket.close();
+		if (close) {
+			socket.close();
+		}
 	}
 
 	private void serve(Behaviour behaviour) {

@@ -24,6 +24,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 import org.springframework.boot.availability.ReadinessState;
@@ -34,29 +35,35 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Two real instances; every request goes to the wrong one.
  */
 @Timeout(60)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ForwardingTests {
 
 	private static final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-	private static RoutedApplication first;
+	private RoutedApplication first;
 
-	private static RoutedApplication second;
+	private RoutedApplication second;
+
+	/** Overridden by other kinds of web server. */
+	RoutedApplication start(String prefix, String id, String... properties) {
+		return RoutedApplication.start(prefix, id, properties);
+	}
 
 	@BeforeAll
-	static void start() {
-		String[] properties = { "sm.routing.forward.owner-wait=5s", "sm.routing.forward.tell-owner=true",
+	void start() {
+		String[] properties = { "sm.routing.forward.owner-wait=5s", "sm.routing.forward.expose-owner=true",
 				"sm.routing.forward.routes.configured.path=/configured/{shard}",
 				"sm.routing.forward.routes.configured.key=path:shard",
 				"sm.routing.forward.routes.configured.shard-id=true" };
-		first = RoutedApplication.start("/forwarding", "p1", properties);
-		second = RoutedApplication.start("/forwarding", "p2", properties);
+		this.first = start("/forwarding", "p1", properties);
+		this.second = start("/forwarding", "p2", properties);
 		awaitSpread();
 	}
 
 	@AfterAll
-	static void stop() {
-		second.close();
-		first.close();
+	void stop() {
+		this.second.close();
+		this.first.close();
 	}
 
 	@Test
@@ -64,7 +71,7 @@ class ForwardingTests {
 		for (int number = 0; number < 20; number++) {
 			String key = "key-" + number;
 			String owner = ownerFor(key);
-			for (RoutedApplication instance : List.of(first, second)) {
+			for (RoutedApplication instance : List.of(this.first, this.second)) {
 				assertThat(get(instance, "/path/" + key).body()).contains("\"at\":\"" + owner + "\"")
 					.contains("\"key\":\"" + key + "\"");
 				assertThat(get(instance, "/param?other=1&key=" + key).body()).isEqualTo(owner);
@@ -121,15 +128,16 @@ class ForwardingTests {
 	}
 
 	@Test
-	void whatProvesWhoTheClientIsIsPassedOnAndWhatBelongsToTheConnectionIsNot() throws Exception {
+	void theOwnerSeesWhatTheFirstInstanceSaw() throws Exception {
 		String key = keyNotOf("p1");
-		String body = raw(first, "GET /path/" + key + " HTTP/1.1\r\nHost: shop.example\r\nAuthorization: Bearer t\r\n"
-				+ "X-Gone: yes\r\nConnection: close, X-Gone\r\nSm-Hop: 9.9.x\r\n\r\n");
+		String body = raw(this.first,
+				"GET /path/" + key + " HTTP/1.1\r\nHost: shop.example\r\nAuthorization: Bearer t\r\n"
+						+ "X-Gone: yes\r\nConnection: close, X-Gone\r\nSm-Hop: 9.9.x\r\n\r\n");
 		assertThat(body).contains("\"at\":\"p2\"")
 			.contains("\"authorization\":\"Bearer t\"")
-			.contains("\"gone\":\"null\"")
+			.contains("\"gone\":\"yes\"")
 			.contains("\"host\":\"shop.example\"")
-			.doesNotContain("\"hop\":\"9.9.x\"");
+			.contains("\"hop\":\"yes\"");
 	}
 
 	@Test
@@ -149,15 +157,15 @@ class ForwardingTests {
 
 	@Test
 	void aRequestWithoutItsKeyIsAnsweredByTheMethod() throws Exception {
-		assertThat(get(first, "/header").statusCode()).isEqualTo(400);
+		assertThat(get(this.first, "/header").statusCode()).isEqualTo(400);
 	}
 
 	@Test
 	void aShardThatNobodyOwnsIsWaitedForAndRefusedWithTheReason() throws Exception {
 		long start = System.nanoTime();
-		HttpResponse<String> answer = get(first, "/shard/none");
+		HttpResponse<String> answer = get(this.first, "/shard/none");
 		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(answer.body()).contains("\"error\"").contains("shard none has no owner");
+		assertThat(answer.body()).contains("\"error\"").contains("shard none currently has no owner");
 		assertThat(answer.headers().firstValue("Retry-After")).isPresent();
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(4));
 	}
@@ -242,17 +250,17 @@ class ForwardingTests {
 		assertThat(keys.get(1)).hasSizeGreaterThan(20);
 	}
 
-	private static void move(String shard, RoutedApplication to) {
-		first.manager().move(shard, id(to));
+	private void move(String shard, RoutedApplication to) {
+		this.first.manager().move(shard, id(to));
 	}
 
 	/** Every shard is served where all believe it is. */
-	private static void awaitSettled() {
+	private void awaitSettled() {
 		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
 			for (int shard = 0; shard < 8; shard++) {
 				String id = Integer.toString(shard);
-				String known = first.manager().assignment().owners().get(id).participantId();
-				String other = second.manager().assignment().owners().get(id).participantId();
+				String known = this.first.manager().assignment().owners().get(id).participantId();
+				String other = this.second.manager().assignment().owners().get(id).participantId();
 				if (!known.equals(other) || !instance(known).handler().added.contains(id)) {
 					return false;
 				}
@@ -261,18 +269,18 @@ class ForwardingTests {
 		});
 	}
 
-	private static void awaitSpread() {
+	private void awaitSpread() {
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(20))
-			.until(() -> first.handler().added.size() == 4 && second.handler().added.size() == 4);
+			.until(() -> this.first.handler().added.size() == 4 && this.second.handler().added.size() == 4);
 		awaitSettled();
 	}
 
-	private static String ownerFor(String key) {
-		return first.bean(ShardRouter.class).ownerFor(key).orElseThrow().participantId();
+	private String ownerFor(String key) {
+		return this.first.bean(ShardRouter.class).ownerFor(key).orElseThrow().participantId();
 	}
 
-	private static String keyNotOf(String participant) {
+	private String keyNotOf(String participant) {
 		return java.util.stream.IntStream.range(0, 100)
 			.mapToObj((number) -> "key-" + number)
 			.filter((key) -> !ownerFor(key).equals(participant))
@@ -280,40 +288,40 @@ class ForwardingTests {
 			.orElseThrow();
 	}
 
-	private static String owner(String shard) {
-		ShardManager manager = first.manager();
+	private String owner(String shard) {
+		ShardManager manager = this.first.manager();
 		return manager.assignment().owners().get(shard).participantId();
 	}
 
-	private static RoutedApplication instance(String id) {
-		return id.equals("p1") ? first : second;
+	private RoutedApplication instance(String id) {
+		return id.equals("p1") ? this.first : this.second;
 	}
 
-	private static String id(RoutedApplication instance) {
-		return (instance == first) ? "p1" : "p2";
+	private String id(RoutedApplication instance) {
+		return (instance == this.first) ? "p1" : "p2";
 	}
 
-	private static RoutedApplication wrong(String shard) {
-		return owner(shard).equals("p1") ? second : first;
+	private RoutedApplication wrong(String shard) {
+		return owner(shard).equals("p1") ? this.second : this.first;
 	}
 
-	private static HttpRequest.Builder request(RoutedApplication instance, String path) {
+	private HttpRequest.Builder request(RoutedApplication instance, String path) {
 		return HttpRequest.newBuilder(URI.create(instance.url() + path)).timeout(Duration.ofSeconds(20));
 	}
 
-	private static HttpResponse<String> get(RoutedApplication instance, String path) throws Exception {
+	private HttpResponse<String> get(RoutedApplication instance, String path) throws Exception {
 		return send(request(instance, path));
 	}
 
-	private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+	private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
 		return client.send(request.build(), BodyHandlers.ofString());
 	}
 
-	private static CompletableFuture<HttpResponse<String>> sendAsync(RoutedApplication instance, String path) {
+	private CompletableFuture<HttpResponse<String>> sendAsync(RoutedApplication instance, String path) {
 		return client.sendAsync(request(instance, path).build(), BodyHandlers.ofString());
 	}
 
-	private static String raw(RoutedApplication instance, String request) throws IOException {
+	private String raw(RoutedApplication instance, String request) throws IOException {
 		URI url = URI.create(instance.url());
 		try (java.net.Socket socket = new java.net.Socket(url.getHost(), url.getPort())) {
 			socket.getOutputStream().write(request.getBytes(java.nio.charset.StandardCharsets.US_ASCII));

@@ -18,7 +18,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 public class HopFuzzTests {
 
-	private static final Bound BOUND = new Bound("p2", "orders", "7", "GET", "/carts/1?a=b");
+	private static final Bound BOUND = new Bound("p2", "GET", "/carts/1?a=b");
+
+	private static final ClientView CLIENT = new ClientView("http", "localhost", 80, "127.0.0.1", "localhost", 4711,
+			List.of(), "", "");
 
 	@TestFactory
 	Stream<DynamicTest> marks() {
@@ -30,11 +33,11 @@ public class HopFuzzTests {
 	 * @return the targets
 	 */
 	public static List<FuzzTarget> targets() {
-		HopMarks marks = new HopMarks(() -> List.of("a secret of participants"));
-		String mark = String.valueOf(marks.mark(new Hop(2, 41), BOUND));
+		HopMarks marks = new HopMarks(() -> List.of("a secret of participants"), () -> 0);
+		String mark = String.valueOf(marks.write(new Hop(2, 41, CLIENT), BOUND));
 		return List.of(FuzzTarget.text("hop", Set.of(), (text) -> {
 			if (!text.equals(mark)) {
-				assertThat(marks.read(text, BOUND)).isEqualTo(Hop.NONE);
+				assertThat(marks.read(text, BOUND)).isNull();
 			}
 		}, mark, "1.1.x", "..", "-1.-1."),
 				FuzzTarget.text("where a key is", Set.of(IllegalArgumentException.class), RequestKey::parse, "path",

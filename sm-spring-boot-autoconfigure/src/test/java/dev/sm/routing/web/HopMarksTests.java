@@ -1,70 +1,80 @@
 package dev.sm.routing.web;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 import dev.sm.routing.web.HopMarks.Bound;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class HopMarksTests {
 
-	private static final Bound BOUND = new Bound("p2", "orders", "7", "GET", "/carts/1?a=b");
+	private static final Bound BOUND = new Bound("p2", "GET", "/carts/1?a=b");
 
-	private static final Hop HOP = new Hop(2, 41);
+	private static final Hop HOP = new Hop(2, 41, new ClientView("https", "shop.example", 443, "10.1.2.3", "client",
+			4711, List.of(), "Expect,Content-Length", "close"));
 
-	private final HopMarks marks = new HopMarks(() -> List.of("a secret of participants"));
+	private final AtomicLong now = new AtomicLong(1_700_000_000_000L);
+
+	private final HopMarks marks = new HopMarks(() -> List.of("a secret of participants"), this.now::get);
 
 	@Test
 	void aMarkIsReadWhereItWasMeantFor() {
-		assertThat(this.marks.read(this.marks.mark(HOP, BOUND), BOUND)).isEqualTo(HOP);
+		assertThat(this.marks.read(this.marks.write(HOP, BOUND), BOUND)).isEqualTo(HOP);
 	}
 
 	@Test
 	void aMarkIsNothingAnywhereElse() {
-		String mark = this.marks.mark(HOP, BOUND);
-		for (Bound other : List.of(new Bound("p3", "orders", "7", "GET", "/carts/1?a=b"),
-				new Bound("p2", "bills", "7", "GET", "/carts/1?a=b"),
-				new Bound("p2", "orders", "8", "GET", "/carts/1?a=b"),
-				new Bound("p2", "orders", "7", "POST", "/carts/1?a=b"),
-				new Bound("p2", "orders", "7", "GET", "/carts/2?a=b"))) {
-			assertThat(this.marks.read(mark, other)).isEqualTo(Hop.NONE);
+		String mark = this.marks.write(HOP, BOUND);
+		for (Bound other : List.of(new Bound("p3", "GET", "/carts/1?a=b"), new Bound("p2", "POST", "/carts/1?a=b"),
+				new Bound("p2", "GET", "/carts/2?a=b"))) {
+			assertThat(this.marks.read(mark, other)).isNull();
 		}
+	}
+
+	/** The client chooses the host, and may have no certificate. */
+	@Test
+	void aLineBreakInWhatAClientSaysAddsNoField() {
+		ClientView client = new ClientView("http", "a\n443\n::1\nx\n1\n\n\nforged", 80, "10.0.0.9", "10.0.0.9", 1,
+				List.of(), "", "");
+		Hop read = this.marks.read(this.marks.write(new Hop(1, 7, client), BOUND), BOUND);
+		assertThat(read.client().certificates()).isEmpty();
+		assertThat(read.client().address()).isEqualTo("10.0.0.9");
 	}
 
 	@Test
 	void aChangedMarkIsNothing() {
-		String mark = this.marks.mark(HOP, BOUND);
-		assertThat(this.marks.read(mark.replaceFirst("2", "1"), BOUND)).isEqualTo(Hop.NONE);
-		assertThat(this.marks.read(mark + "x", BOUND)).isEqualTo(Hop.NONE);
+		String mark = this.marks.write(HOP, BOUND);
+		for (String other : List.of(mark + "x", "+" + mark, "0" + mark, mark.substring(1), ".", "",
+				".".repeat(10_000))) {
+			assertThat(this.marks.read(other, BOUND)).isNull();
+		}
 	}
 
 	@Test
-	void aMarkInAnotherSpellingIsNothing() {
-		String mark = this.marks.mark(HOP, BOUND);
-		assertThat(this.marks.read("+" + mark, BOUND)).isEqualTo(Hop.NONE);
-		assertThat(this.marks.read("0" + mark, BOUND)).isEqualTo(Hop.NONE);
-	}
-
-	@Test
-	void aLongMarkIsNothing() {
-		assertThat(this.marks.mark(HOP, BOUND)).hasSizeLessThan(200);
-		assertThat(this.marks.read(".".repeat(201), BOUND)).isEqualTo(Hop.NONE);
-		assertThat(this.marks.read("1".repeat(10_000_000), BOUND)).isEqualTo(Hop.NONE);
+	void aMarkIsGoodForAMinute() {
+		String mark = this.marks.write(HOP, BOUND);
+		this.now.addAndGet(59_000);
+		assertThat(this.marks.read(mark, BOUND)).isEqualTo(HOP);
+		this.now.addAndGet(2_000);
+		assertThatExceptionOfType(HopMarks.StaleMarkException.class).isThrownBy(() -> this.marks.read(mark, BOUND));
 	}
 
 	@Test
 	void theSecretBeforeIsTakenStill() {
-		HopMarks renewed = new HopMarks(() -> List.of("another secret", "a secret of participants"));
-		assertThat(renewed.read(this.marks.mark(HOP, BOUND), BOUND)).isEqualTo(HOP);
-		assertThat(this.marks.read(renewed.mark(HOP, BOUND), BOUND)).isEqualTo(Hop.NONE);
+		HopMarks renewed = new HopMarks(() -> List.of("another secret", "a secret of participants"), this.now::get);
+		assertThat(renewed.read(this.marks.write(HOP, BOUND), BOUND)).isEqualTo(HOP);
+		assertThat(this.marks.read(renewed.write(HOP, BOUND), BOUND)).isNull();
 	}
 
 	@Test
 	void withoutASecretThereIsNoMark() {
-		HopMarks none = new HopMarks(List::of);
-		assertThat(none.mark(HOP, BOUND)).isNull();
-		assertThat(none.read(this.marks.mark(HOP, BOUND), BOUND)).isEqualTo(Hop.NONE);
+		HopMarks none = new HopMarks(List::of, this.now::get);
+		assertThat(none.write(HOP, BOUND)).isNull();
+		assertThat(none.isUnsure()).isTrue();
+		assertThat(none.read(this.marks.write(HOP, BOUND), BOUND)).isNull();
 	}
 
 }

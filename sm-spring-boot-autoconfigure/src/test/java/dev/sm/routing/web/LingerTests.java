@@ -19,6 +19,7 @@ import dev.sm.routing.client.ShardRequestInterceptor;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,12 +31,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * An instance that has handed off its shards answers until its clients have gone.
  */
+@Tag("full")
 @Timeout(60)
 class LingerTests {
 
-	private static final String LINGER = "sm.routing.forward.linger=20s";
+	private static final String LINGER = "sm.routing.forward.shutdown-grace-period=20s";
 
-	private static final String TELL = "sm.routing.forward.tell-owner=true";
+	private static final String TELL = "sm.routing.forward.expose-owner=true";
 
 	private final ExecutorService executor = Executors.newCachedThreadPool();
 
@@ -43,11 +45,16 @@ class LingerTests {
 
 	private RoutedApplication second;
 
+	/** Overridden by other kinds of web server. */
+	RoutedApplication start(String prefix, String id, String... properties) {
+		return RoutedApplication.start(prefix, id, properties);
+	}
+
 	@BeforeEach
 	void start() {
 		String prefix = "/linger-" + System.nanoTime();
-		this.first = RoutedApplication.start(prefix, "p1", LINGER, TELL);
-		this.second = RoutedApplication.start(prefix, "p2", LINGER, TELL);
+		this.first = start(prefix, "p1", LINGER, TELL);
+		this.second = start(prefix, "p2", LINGER, TELL);
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(20))
 			.until(() -> this.first.handler().added.size() == 4 && this.second.handler().added.size() == 4
@@ -82,8 +89,9 @@ class LingerTests {
 	@Test
 	void forwardsAndSaysThatItLeavesUntilNobodyAsks() throws Exception {
 		HttpClient client = HttpClient.newHttpClient();
-		CompletableFuture<Void> stopped = CompletableFuture.runAsync(this.first::close, this.executor);
+		// loads the client, which must ask again within a second from here on
 		HttpResponse<String> answer = get(client);
+		CompletableFuture<Void> stopped = CompletableFuture.runAsync(this.first::close, this.executor);
 		while (this.second.manager().held().size() < 8 || answer.headers().firstValue("Sm-Leaving").isEmpty()) {
 			answer = get(client);
 		}

@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ import io.micrometer.observation.ObservationRegistry;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
+import org.apache.catalina.Context;
+import org.apache.catalina.Pipeline;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -38,6 +43,8 @@ import org.springframework.boot.http.converter.autoconfigure.HttpMessageConverte
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.servlet.autoconfigure.HttpEncodingAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
@@ -46,6 +53,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.CookieValue;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -65,11 +73,15 @@ final class RoutedApplication implements AutoCloseable {
 	}
 
 	static RoutedApplication start(String prefix, String id, String... properties) {
+		return start(Application.class, prefix, id, properties);
+	}
+
+	static RoutedApplication start(Class<?> application, String prefix, String id, String... properties) {
 		return new RoutedApplication(
-				new SpringApplicationBuilder(Application.class).bannerMode(org.springframework.boot.Banner.Mode.OFF)
+				new SpringApplicationBuilder(application).bannerMode(org.springframework.boot.Banner.Mode.OFF)
 					.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=routed",
 							"sm.shards.count=8", "sm.coordination.prefix=" + prefix, "sm.participant.id=" + id,
-							"sm.routing.forward.linger=0s")
+							"sm.routing.forward.shutdown-grace-period=0s")
 					.run(Stream.of(properties).map("--"::concat).toArray(String[]::new)));
 	}
 
@@ -85,8 +97,8 @@ final class RoutedApplication implements AutoCloseable {
 		return this.context.getBean(Handler.class);
 	}
 
-	Controller controller() {
-		return this.context.getBean(Controller.class);
+	Common controller() {
+		return this.context.getBean(Common.class);
 	}
 
 	void say(ReadinessState state) {
@@ -127,6 +139,18 @@ final class RoutedApplication implements AutoCloseable {
 			return new BodyWatch();
 		}
 
+		/** As in containers that have no valves. */
+		@Bean
+		@ConditionalOnProperty("test.without-valve")
+		WebServerFactoryCustomizer<TomcatServletWebServerFactory> withoutValve() {
+			return (factory) -> factory.addContextLifecycleListeners((event) -> {
+				if (event.getLifecycle() instanceof Context context && event.getType().equals("configure_start")) {
+					Pipeline engine = context.getParent().getParent().getPipeline();
+					Stream.of(engine.getValves()).filter(HopValve.class::isInstance).forEach(engine::removeValve);
+				}
+			});
+		}
+
 	}
 
 	/** Adds and drops when a test lets it. */
@@ -154,8 +178,7 @@ final class RoutedApplication implements AutoCloseable {
 	}
 
 	/** Answers with the participant that it runs on. */
-	@RestController
-	static class Controller {
+	abstract static class Common {
 
 		volatile CountDownLatch entered = new CountDownLatch(1);
 
@@ -167,19 +190,10 @@ final class RoutedApplication implements AutoCloseable {
 
 		final List<String> idempotencyKeys = new CopyOnWriteArrayList<>();
 
-		private final String self;
+		final String self;
 
-		Controller(OwnershipSettings settings) {
+		Common(OwnershipSettings settings) {
 			this.self = settings.participantId();
-		}
-
-		@GetMapping("/path/{key}")
-		Map<String, String> path(@ShardKey @PathVariable("key") String anyName, HttpServletRequest request) {
-			return Map.of("at", this.self, "key", anyName, "host",
-					String.valueOf(request.getHeader("X-Forwarded-Host")), "hop",
-					String.valueOf(request.getHeader("Sm-Hop")), "authorization",
-					String.valueOf(request.getHeader("Authorization")), "gone",
-					String.valueOf(request.getHeader("X-Gone")));
 		}
 
 		@GetMapping("/header")
@@ -192,47 +206,26 @@ final class RoutedApplication implements AutoCloseable {
 			return this.self;
 		}
 
+		@GetMapping("/cookie")
+		String cookie(@ShardKey @CookieValue String key) {
+			return this.self;
+		}
+
+		@GetMapping("/constant")
+		String constant(@ShardKey @RequestParam ChronoUnit key) {
+			return this.self;
+		}
+
+		@GetMapping("/whole/{key}")
+		@ShardKey("path")
+		String whole(@PathVariable String key) {
+			return this.self;
+		}
+
 		@GetMapping("/expression/{a}/{b}")
 		@ShardKey("#{variable('a') + '-' + variable('b')}")
 		String expression() {
 			return this.self;
-		}
-
-		@GetMapping("/shard/{id}")
-		String shard(@ShardKey(shardId = true) @PathVariable String id) throws InterruptedException {
-			this.entered.countDown();
-			this.mayLeave.await(20, TimeUnit.SECONDS);
-			return this.self;
-		}
-
-		@PostMapping("/body/{id}")
-		ResponseEntity<String> body(@ShardKey(shardId = true) @PathVariable String id, InputStream body)
-				throws Exception {
-			DigestInputStream digest = new DigestInputStream(body, MessageDigest.getInstance("SHA-256"));
-			long length = digest.transferTo(java.io.OutputStream.nullOutputStream());
-			return ResponseEntity.status(201)
-				.header("X-At", this.self)
-				.header("X-Many", "one", "two")
-				.header("Location", "/body/" + id + "?done")
-				.body(length + " " + HexFormat.of().formatHex(digest.getMessageDigest().digest()));
-		}
-
-		@GetMapping("/stream/{id}")
-		void stream(@ShardKey(shardId = true) @PathVariable String id, HttpServletResponse response) {
-			response.setContentType("text/event-stream");
-			try {
-				for (int event = 0; event < 2000; event++) {
-					response.getOutputStream().write(("data: " + event + "\n\n").getBytes(StandardCharsets.UTF_8));
-					response.flushBuffer();
-					new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS);
-				}
-			}
-			catch (IOException ex) {
-				this.clientGone.countDown();
-			}
-			catch (InterruptedException ex) {
-				Thread.currentThread().interrupt();
-			}
 		}
 
 		@GetMapping("/lost/{id}")
@@ -259,6 +252,74 @@ final class RoutedApplication implements AutoCloseable {
 		@GetMapping("/configured/{id}")
 		String configured(@PathVariable String id) {
 			return this.self;
+		}
+
+	}
+
+	/** The parts that need the Servlet API, or whose thread may wait. */
+	@RestController
+	static class Controller extends Common {
+
+		Controller(OwnershipSettings settings) {
+			super(settings);
+		}
+
+		@GetMapping("/path/{key}")
+		Map<String, String> path(@ShardKey @PathVariable("key") String anyName, HttpServletRequest request) {
+			return Map.of("at", this.self, "key", anyName, "host", request.getServerName(), "hop",
+					(ServletInbound.arrival(request) != null) ? "yes" : "null", "authorization",
+					String.valueOf(request.getHeader("Authorization")), "gone",
+					String.valueOf(request.getHeader("X-Gone")));
+		}
+
+		@GetMapping("/certificate/{id}")
+		String certificate(@ShardKey(shardId = true) @PathVariable String id, HttpServletRequest request) {
+			Object chain = request.getAttribute("jakarta.servlet.request.X509Certificate");
+			return this.self + " "
+					+ ((chain != null) ? ((X509Certificate[]) chain)[0].getSubjectX500Principal() : "none");
+		}
+
+		@GetMapping("/session/{id}")
+		String session(@ShardKey(shardId = true) @PathVariable String id, HttpServletRequest request) {
+			return this.self + " " + request.getSession().getId();
+		}
+
+		@GetMapping("/shard/{id}")
+		String shard(@ShardKey(shardId = true) @PathVariable String id) throws InterruptedException {
+			this.entered.countDown();
+			this.mayLeave.await(20, TimeUnit.SECONDS);
+			return this.self;
+		}
+
+		@PostMapping("/body/{id}")
+		ResponseEntity<String> body(@ShardKey(shardId = true) @PathVariable String id, InputStream body)
+				throws Exception {
+			this.mayLeave.await(20, TimeUnit.SECONDS);
+			DigestInputStream digest = new DigestInputStream(body, MessageDigest.getInstance("SHA-256"));
+			long length = digest.transferTo(java.io.OutputStream.nullOutputStream());
+			return ResponseEntity.status(201)
+				.header("X-At", this.self)
+				.header("X-Many", "one", "two")
+				.header("Location", "/body/" + id + "?done")
+				.body(length + " " + HexFormat.of().formatHex(digest.getMessageDigest().digest()));
+		}
+
+		@GetMapping("/stream/{id}")
+		void stream(@ShardKey(shardId = true) @PathVariable String id, HttpServletResponse response) {
+			response.setContentType("text/event-stream");
+			try {
+				for (int event = 0; event < 2000; event++) {
+					response.getOutputStream().write(("data: " + event + "\n\n").getBytes(StandardCharsets.UTF_8));
+					response.flushBuffer();
+					new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS);
+				}
+			}
+			catch (IOException ex) {
+				this.clientGone.countDown();
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+			}
 		}
 
 	}

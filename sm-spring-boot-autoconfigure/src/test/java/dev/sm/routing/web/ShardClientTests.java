@@ -41,8 +41,8 @@ class ShardClientTests {
 	@BeforeEach
 	void start() {
 		String prefix = "/clients-" + System.nanoTime();
-		this.first = RoutedApplication.start(prefix, "p1", "sm.routing.forward.tell-owner=true");
-		this.second = RoutedApplication.start(prefix, "p2", "sm.routing.forward.tell-owner=true");
+		this.first = RoutedApplication.start(prefix, "p1", "sm.routing.forward.expose-owner=true");
+		this.second = RoutedApplication.start(prefix, "p2", "sm.routing.forward.expose-owner=true");
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(20))
 			.until(() -> this.first.handler().added.size() == 4 && this.second.handler().added.size() == 4

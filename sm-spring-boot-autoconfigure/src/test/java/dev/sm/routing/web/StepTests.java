@@ -15,32 +15,42 @@ class StepTests {
 
 	@Test
 	void anotherOwnerIsATarget() {
-		assertThat(step(owner("p2", 5), Hop.NONE).target()).isEqualTo(owner("p2", 5));
+		assertThat(step(owner("p2", 5), 0, 0).target()).isEqualTo(owner("p2", 5));
 	}
 
 	@Test
 	void nobodyAndOneselfAreWaitedFor() {
-		assertThat(Step.of("7", Optional.empty(), "p1", Hop.NONE, 3, null))
-			.isEqualTo(new Step(null, 0, "shard 7 has no owner at present"));
-		assertThat(step(owner("p1", 5), Hop.NONE).target()).isNull();
+		assertThat(Step.of("7", Optional.empty(), false, "p1", 0, 0, 3, null))
+			.isEqualTo(new Step(null, 503, "shard 7 currently has no owner"));
+		assertThat(step(owner("p1", 5), 0, 0).target()).isNull();
+	}
+
+	@Test
+	void aShardThatHasComeHereWhileARequestWaitedIsServedHere() {
+		assertThat(Step.of("7", Optional.of(owner("p1", 5)), true, "p1", 0, 0, 3, null).target())
+			.isEqualTo(owner("p1", 5));
 	}
 
 	@Test
 	void whoKnowsLessThanTheSenderWaits() {
-		assertThat(step(owner("p2", 5), new Hop(1, 6)).target()).isNull();
-		assertThat(step(owner("p2", 5), new Hop(1, 5)).target()).isNull();
-		assertThat(step(owner("p2", 7), new Hop(1, 6)).target()).isNotNull();
+		assertThat(step(owner("p2", 5), 1, 6).target()).isNull();
+		assertThat(step(owner("p2", 5), 1, 5).target()).isNull();
+		assertThat(step(owner("p2", 7), 1, 6).target()).isNotNull();
 	}
 
 	@Test
 	void hopsAreBounded() {
-		assertThat(step(owner("p2", 5), new Hop(3, 1)).refusal()).isEqualTo(508);
+		assertThat(step(owner("p2", 5), 3, 1)).satisfies((step) -> {
+			assertThat(step.target()).isNull();
+			assertThat(step.refusal()).isEqualTo(508);
+		});
 	}
 
 	@Test
 	void anOwnerThatFailedIsNotAskedAgain() {
-		assertThat(Step.of("7", Optional.of(owner("p2", 5)), "p1", Hop.NONE, 3, owner("p2", 5)).target()).isNull();
-		assertThat(Step.of("7", Optional.of(owner("p2", 6)), "p1", Hop.NONE, 3, owner("p2", 5)).target()).isNotNull();
+		assertThat(Step.of("7", Optional.of(owner("p2", 5)), false, "p1", 0, 0, 3, owner("p2", 5)).target()).isNull();
+		assertThat(Step.of("7", Optional.of(owner("p2", 6)), false, "p1", 0, 0, 3, owner("p2", 5)).target())
+			.isNotNull();
 	}
 
 	/** Whatever each instance believes, no request is forwarded for ever. */
@@ -52,24 +62,23 @@ class StepTests {
 			for (int instance = 0; instance < 4; instance++) {
 				beliefs.add(owner("p" + random.nextInt(4), 1 + random.nextInt(6)));
 			}
-			Hop hop = Hop.NONE;
 			int at = random.nextInt(4);
 			int hops = 0;
 			long epoch = 0;
-			Step step = Step.of("7", Optional.of(beliefs.get(at)), "p" + at, hop, Integer.MAX_VALUE, null);
+			Step step = Step.of("7", Optional.of(beliefs.get(at)), false, "p" + at, 0, 0, Integer.MAX_VALUE, null);
 			while (step.target() != null) {
 				assertThat(step.target().epoch()).isGreaterThan(epoch);
 				epoch = step.target().epoch();
-				hop = hop.next(epoch);
 				at = Integer.parseInt(step.target().participantId().substring(1));
 				assertThat(++hops).isLessThanOrEqualTo(6);
-				step = Step.of("7", Optional.of(beliefs.get(at)), "p" + at, hop, Integer.MAX_VALUE, null);
+				step = Step.of("7", Optional.of(beliefs.get(at)), false, "p" + at, hops, epoch, Integer.MAX_VALUE,
+						null);
 			}
 		}
 	}
 
-	private static Step step(ShardOwner owner, Hop hop) {
-		return Step.of("7", Optional.of(owner), "p1", hop, 3, null);
+	private static Step step(ShardOwner owner, int count, long epoch) {
+		return Step.of("7", Optional.of(owner), false, "p1", count, epoch, 3, null);
 	}
 
 	private static ShardOwner owner(String participant, long epoch) {

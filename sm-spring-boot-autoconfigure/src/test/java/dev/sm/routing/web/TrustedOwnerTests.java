@@ -14,6 +14,7 @@ import java.util.List;
 import dev.sm.testkit.SelfSignedCertificate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Two real instances that serve https with a certificate that no JVM trusts by itself.
  */
+@Tag("full")
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
 class TrustedOwnerTests {
@@ -61,22 +63,22 @@ class TrustedOwnerTests {
 		RoutedApplication wrong = this.instances.get(this.instances.get(0).handler().added.contains("0") ? 1 : 0);
 		HttpResponse<String> answer = post(wrong);
 		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(answer.body()).contains("did not answer");
+		assertThat(answer.body()).contains("did not respond");
 	}
 
 	@Test
 	void anOwnerWhoseAddressSaysTlsAndThatHasNoneIsNamed(CapturedOutput output) throws Exception {
 		HttpResponse<String> answer = misnamed("https:", "http:");
 		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(output).contains("does not speak TLS; its 'sm.participant.address' must begin with http: there");
+		assertThat(output).contains("does not use TLS. Its 'sm.participant.address' must begin with 'http:'");
 	}
 
 	@Test
 	void anOwnerThatHasTlsAndWhoseAddressSaysNoneIsNamed(CapturedOutput output) throws Exception {
 		HttpResponse<String> answer = misnamed("http:", "https:");
 		assertThat(answer.statusCode()).isEqualTo(502);
-		assertThat(answer.body()).contains("speaks TLS, and its address does not say so");
-		assertThat(output).contains("speaks TLS; its 'sm.participant.address' must begin with https: there");
+		assertThat(answer.body()).contains("uses TLS, but its address begins with 'http:'");
+		assertThat(output).contains("uses TLS. Its 'sm.participant.address' must begin with 'https:'");
 	}
 
 	/** Sends a request for a shard of an instance with an address that is wrong. */
