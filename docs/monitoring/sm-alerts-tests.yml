@@ -6,33 +6,50 @@ tests:
     input_series:
       - { series: 'sm_session_valid{instance="a"}', values: '1x3 0x10' }
       - { series: 'sm_session_valid{instance="b"}', values: '1x13' }
-      - { series: 'sm_controller{service="orders", instance="a"}', values: '1x3 0x10' }
-      - { series: 'sm_controller{service="orders", instance="b"}', values: '0x3 1x10' }
-      - { series: 'sm_shards_unplaced{service="orders", instance="a"}', values: '_x13' }
-      - { series: 'sm_shards_unplaced{service="orders", instance="b"}', values: '0x3 7x10' }
+      - { series: 'sm_controller{sm_service="orders", instance="a"}', values: '1x3 0x10' }
+      - { series: 'sm_controller{sm_service="orders", instance="b"}', values: '0x3 1x10' }
+      - { series: 'sm_shards_unplaced{sm_service="orders", instance="a"}', values: '_x13' }
+      - { series: 'sm_shards_unplaced{sm_service="orders", instance="b"}', values: '0x3 7x10' }
       - { series: 'sm_cache_node_up{pool="default", node="n1", instance="a"}', values: '1x13' }
       - { series: 'sm_cache_node_up{pool="default", node="n2", instance="a"}', values: '1x3 0x10' }
+      - { series: 'sm_participants_lost_total{sm_service="orders", instance="a"}', values: '0x3 1x10' }
+      - { series: 'sm_store_requests_seconds_count{operation="renew", outcome="success", instance="a"}', values: '0+10x13' }
+      - { series: 'sm_store_requests_seconds_count{operation="renew", outcome="error", instance="a"}', values: '0+10x13' }
     alert_rule_test:
+      - eval_time: 3m
+        alertname: SmInstanceLost
+        exp_alerts:
+          - exp_labels: { severity: warning, sm_service: orders }
+            exp_annotations:
+              summary: "An instance of orders was lost"
+              description: "Its session ended while it owned shards, and other instances took them over. Check why it ended: the controller's log names the instance."
+      - eval_time: 6m30s
+        alertname: SmStoreErrors
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: "50% of the requests of a to the coordination store fail"
+              description: "If the store does not respond for sm.coordination.session-ttl, the instance releases its shards."
       - { eval_time: 1m, alertname: SmSessionLost, exp_alerts: [] }
       - eval_time: 4m
         alertname: SmSessionLost
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: "a has no session and holds no shards"
-              description: "It has not reached the coordination store for a minute. Look at the health 'sm' of the instance for the reason, then at the store."
+              summary: "a has no session and owns no shards"
+              description: "It could not reach the coordination store for a minute. The health indicator 'sm' of the instance shows the reason. Then check the store."
       - { eval_time: 6m, alertname: SmNoController, exp_alerts: [] }
       - eval_time: 6m
         alertname: SmShardsUnplaced
         exp_alerts:
-          - exp_labels: { severity: critical, service: orders }
+          - exp_labels: { severity: critical, sm_service: orders }
             exp_annotations:
               summary: "7 shards of orders have no owner"
-              description: "GET /actuator/shards names them and why: a tag that nobody has, a pin to who is not there, everybody full."
+              description: "GET /actuator/shards shows the reason: no participant has the tags, the pinned participant is not running, or all are full."
       - eval_time: 4m
         alertname: SmNodeDown
         exp_alerts:
           - exp_labels: { severity: critical, pool: default, node: n2 }
             exp_annotations:
-              summary: "Node n2 of pool default does not answer"
-              description: "Its keys fail, all others are served. They come back with the node."
+              summary: "Node n2 of pool default does not respond"
+              description: "Operations on its keys fail. All other keys work. Restart or repair the node."

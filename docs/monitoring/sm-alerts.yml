@@ -1,4 +1,4 @@
-# Prometheus alerts for applications with sm. The label "service" is the service whose shards are meant.
+# Prometheus alerts for applications with sm. The label "sm_service" is the service that the shards belong to.
 groups:
   - name: sm
     rules:
@@ -7,54 +7,67 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has no session and holds no shards"
-          description: "It has not reached the coordination store for a minute. Look at the health 'sm' of the instance for the reason, then at the store."
+          summary: "{{ $labels.instance }} has no session and owns no shards"
+          description: "It could not reach the coordination store for a minute. The health indicator 'sm' of the instance shows the reason. Then check the store."
       - alert: SmNoController
-        expr: max by (service) (sm_controller) == 0
+        expr: max by (sm_service) (sm_controller) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Service {{ $labels.service }} has no controller"
-          description: "Nothing is given to anybody. All instances have lost the store, or none can be the controller."
+          summary: "Service {{ $labels.sm_service }} has no controller"
+          description: "No shards are assigned. No instance can reach the coordination store, or none can own shards."
+      - alert: SmInstanceLost
+        expr: sum by (sm_service) (increase(sm_participants_lost_total[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "An instance of {{ $labels.sm_service }} was lost"
+          description: "Its session ended while it owned shards, and other instances took them over. Check why it ended: the controller's log names the instance."
+      - alert: SmStoreErrors
+        expr: sum by (instance) (rate(sm_store_requests_seconds_count{outcome="error"}[5m])) / sum by (instance) (rate(sm_store_requests_seconds_count[5m])) > 0.1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests of {{ $labels.instance }} to the coordination store fail"
+          description: "If the store does not respond for sm.coordination.session-ttl, the instance releases its shards."
       - alert: SmShardsUnplaced
-        expr: max by (service) (sm_shards_unplaced) > 0
+        expr: max by (sm_service) (sm_shards_unplaced) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} shards of {{ $labels.service }} have no owner"
-          description: "GET /actuator/shards names them and why: a tag that nobody has, a pin to who is not there, everybody full."
+          summary: "{{ $value }} shards of {{ $labels.sm_service }} have no owner"
+          description: "GET /actuator/shards shows the reason: no participant has the tags, the pinned participant is not running, or all are full."
       - alert: SmShardsQuarantined
-        expr: max by (service) (sm_shards_quarantined) > 0
+        expr: max by (sm_service) (sm_shards_quarantined) > 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} shards of {{ $labels.service }} are quarantined"
-          description: "Their handler failed. GET /actuator/shards has the reason; resume them when it is repaired."
+          summary: "{{ $value }} shards of {{ $labels.sm_service }} are quarantined"
+          description: "Their handler failed repeatedly. GET /actuator/shards shows the reason. Resume the shards after you have fixed it."
       - alert: SmNodeDown
         expr: min by (pool, node) (sm_cache_node_up) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Node {{ $labels.node }} of pool {{ $labels.pool }} does not answer"
-          description: "Its keys fail, all others are served. They come back with the node."
+          summary: "Node {{ $labels.node }} of pool {{ $labels.pool }} does not respond"
+          description: "Operations on its keys fail. All other keys work. Restart or repair the node."
       - alert: SmHandlerFailures
-        expr: sum by (service, event) (rate(sm_handler_seconds_count{outcome!="success"}[5m])) > 0
+        expr: sum by (sm_service, event) (rate(sm_handler_seconds_count{outcome!="success"}[5m])) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Handler calls '{{ $labels.event }}' of {{ $labels.service }} fail"
-          description: "A shard whose handler goes on failing is quarantined and tried elsewhere."
+          summary: "Handler calls '{{ $labels.event }}' of {{ $labels.sm_service }} fail"
+          description: "If the handler fails repeatedly, sm quarantines the shard and tries another instance."
       - alert: SmCacheFailures
         expr: sum by (pool, node) (rate(sm_cache_operations_seconds_count{outcome!="success"}[5m])) / sum by (pool, node) (rate(sm_cache_operations_seconds_count[5m])) > 0.01
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the operations on node {{ $labels.node }} of pool {{ $labels.pool }} fail"
-          description: "Timeouts and refusals among them; the tag outcome tells them apart."
+          description: "This includes timeouts and rejected operations. The tag 'outcome' shows which."
       - alert: SmUneven
-        expr: max by (service) (sm_shards_held) > 2 * (avg by (service) (sm_shards_held) + 1)
+        expr: max by (sm_service) (sm_shards_held) > 2 * (avg by (sm_service) (sm_shards_held) + 1)
         for: 15m
         labels: { severity: info }
         annotations:
-          summary: "Shards of {{ $labels.service }} are not spread evenly"
-          description: "Weights, tags, pins or moves that were asked for can be the reason."
+          summary: "Shards of {{ $labels.sm_service }} are not evenly distributed"
+          description: "Possible reasons are weights, tags, pins, and shards that an operator has moved."

@@ -15,11 +15,15 @@ import dev.sm.manager.ServiceDescription.ShardInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a browser that has seen one view must be told to see another. Pure.
+ * Difference between two views of the console, for browsers that have received the first
+ * one.
  */
 final class Changes {
 
-	/** If more than this part of the shards has changed, all are told. */
+	/**
+	 * The part of the shards above which all shards are sent: more than a quarter have
+	 * changed.
+	 */
 	private static final int PART = 4;
 
 	private Changes() {
@@ -76,11 +80,11 @@ final class Changes {
 	}
 
 	/**
-	 * A service without its shards.
+	 * State of a service without its shards.
 	 *
 	 * @param service its name
 	 * @param generation the generation of its assignment
-	 * @param controller who computes the assignment
+	 * @param controller the participant that computes the assignment
 	 * @param participants its participants
 	 */
 	record ServiceState(String service, long generation, @Nullable String controller,
@@ -89,7 +93,7 @@ final class Changes {
 	}
 
 	/**
-	 * All shards of a service.
+	 * Message with all shards of a service.
 	 *
 	 * @param service its name
 	 * @param shards its shards
@@ -99,20 +103,20 @@ final class Changes {
 	}
 
 	/**
-	 * Shards of a service that have changed.
+	 * Message with the changed shards of a service.
 	 *
 	 * @param service its name
-	 * @param rows those that are new or different
-	 * @param gone the ids of those that are no more
+	 * @param rows the new or changed shards
+	 * @param gone the ids of the removed shards
 	 */
 	record ShardChanges(String service, List<ShardRow> rows, List<String> gone) {
 
 	}
 
 	/**
-	 * The rules that say which pool a key belongs to.
+	 * Message with the rules that route keys to pools.
 	 *
-	 * @param defaultPool the pool of keys that no rule is for
+	 * @param defaultPool the pool for keys that match no rule
 	 * @param rules the rules in the order of their prefixes
 	 */
 	record PrefixState(String defaultPool, List<PrefixRule> rules) {
@@ -120,7 +124,7 @@ final class Changes {
 	}
 
 	/**
-	 * The pools.
+	 * Message with all pools.
 	 *
 	 * @param pools the pools in the order of their names
 	 */

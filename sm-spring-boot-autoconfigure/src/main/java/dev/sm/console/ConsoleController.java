@@ -6,10 +6,11 @@ import java.util.Map;
 
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.console.Operations.Order;
+import dev.sm.event.Timeline;
+import dev.sm.event.TimelineEntry;
 import dev.sm.manager.ShardManagerException;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.http.CacheControl;
 import org.springframework.http.HttpStatus;
@@ -27,7 +28,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * Serves the page and what it asks for.
+ * Controller for the console's page and its requests.
  */
 @RestController
 @RequestMapping("${sm.console.path:/sm/console}")
@@ -39,26 +40,32 @@ public final class ConsoleController {
 
 	private final KeyLookup lookup;
 
+	private final Timeline timeline;
+
 	private final @Nullable Operations operations;
 
 	private final @Nullable String role;
 
 	/**
 	 * Creates the controller.
-	 * @param driver tells browsers what there is to see
-	 * @param lookup finds keys
-	 * @param operations what may be done from the page, or {@code null} for nothing
-	 * @param role the role that somebody needs for that, or {@code null} for none
+	 * @param driver sends the current state to browsers
+	 * @param lookup finds the places of keys
+	 * @param timeline has the latest changes
+	 * @param operations the allowed operations, or {@code null} for none
+	 * @param role the required role, or {@code null} for none
 	 */
-	public ConsoleController(ConsoleDriver driver, KeyLookup lookup, @Nullable Operations operations,
+	public ConsoleController(ConsoleDriver driver, KeyLookup lookup, Timeline timeline, @Nullable Operations operations,
 			@Nullable String role) {
 		this.driver = driver;
 		this.lookup = lookup;
+		this.timeline = timeline;
 		this.operations = operations;
 		this.role = role;
 	}
 
-	/** Relative, so that it is right behind any prefix. */
+	/**
+	 * Redirects to the page with a relative URL, which is correct behind any path prefix.
+	 */
 	@GetMapping
 	ResponseEntity<Void> base(HttpServletRequest request) {
 		String path = request.getRequestURI();
@@ -82,7 +89,7 @@ public final class ConsoleController {
 	ResponseEntity<SseEmitter> events() {
 		return ResponseEntity.ok()
 			.cacheControl(CacheControl.noStore())
-			// some proxies keep what is sent until they have a lot
+			// some proxies buffer responses otherwise
 			.header("X-Accel-Buffering", "no")
 			.contentType(MediaType.TEXT_EVENT_STREAM)
 			.body(this.driver.open());
@@ -93,7 +100,21 @@ public final class ConsoleController {
 		return ResponseEntity.ok().cacheControl(CacheControl.noStore()).body(this.lookup.find(key));
 	}
 
-	/** What whoever looks may do, and what has to come with that. */
+	@GetMapping("/api/shard")
+	ResponseEntity<ShardAnswer> shard(@RequestParam String service, @RequestParam String shard) {
+		return ResponseEntity.ok()
+			.cacheControl(CacheControl.noStore())
+			.body(new ShardAnswer(service, shard, this.timeline.since(service, shard)));
+	}
+
+	@GetMapping("/api/timeline")
+	ResponseEntity<TimelineEntry.Details> moves(@RequestParam long entry) {
+		TimelineEntry.Details details = this.timeline.details(entry);
+		return (details != null) ? ResponseEntity.ok().cacheControl(CacheControl.noStore()).body(details)
+				: ResponseEntity.notFound().build();
+	}
+
+	/** The permissions of the current user, and the required request headers. */
 	@GetMapping("/api/rights")
 	ResponseEntity<Map<String, Object>> rights(HttpServletRequest request) {
 		Map<String, Object> rights = new LinkedHashMap<>();
@@ -110,15 +131,15 @@ public final class ConsoleController {
 	@PostMapping(path = "/api/operations", consumes = MediaType.APPLICATION_JSON_VALUE)
 	ResponseEntity<Map<String, Object>> operate(@RequestBody Order order,
 			@RequestHeader(name = "X-Sm-Console", required = false) @Nullable String mark, HttpServletRequest request) {
-		// no other site's page can send that header
+		// pages of other sites cannot send that header
 		if (this.operations == null || mark == null || !mayOperate(request)) {
 			if (this.operations != null) {
 				this.operations.refused(order, who(request));
 			}
 			return error(HttpStatus.FORBIDDEN,
 					(this.operations == null)
-							? "the console only shows; set 'sm.console.read-only' to false to operate from it"
-							: "you may not operate from the console; it takes the role '" + this.role + "'");
+							? "the console is read-only; set 'sm.console.read-only' to false to change this"
+							: "you may not operate the console; this requires the role '" + this.role + "'");
 		}
 		this.operations.run(order, who(request));
 		return ResponseEntity.ok(Map.of("done", order.toString()));

@@ -7,23 +7,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.concurrent.DaemonThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
 import org.springframework.http.MediaType;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * Looks once a second, keeps the history of moves, and tells browsers what has changed.
- * Each browser has a thread that compares what it was last told with what there is, so a
- * slow one is told less often and holds up nobody. Thread-safe.
+ * Driver of the console: it reads the state once a second, and sends the changes to
+ * browsers. Each browser has a thread that compares the last sent state with the current
+ * one. So a slow browser gets fewer updates and does not delay others. Thread-safe.
  */
 public final class ConsoleDriver implements AutoCloseable {
 
-	/** The most browsers at once. */
+	/** The maximum number of connected browsers. */
 	static final int MAX_VIEWERS = 20;
 
 	private static final Logger logger = LoggerFactory.getLogger(ConsoleDriver.class);
@@ -36,13 +35,14 @@ public final class ConsoleDriver implements AutoCloseable {
 
 	private final Clock clock;
 
-	private final Moves moves = new Moves();
+	private final Samples samples = new Samples();
 
 	private final MigrationFlows flows = new MigrationFlows();
 
-	private final ScheduledExecutorService looker = Executors.newSingleThreadScheduledExecutor(daemon("sm-console"));
+	private final ScheduledExecutorService looker = Executors
+		.newSingleThreadScheduledExecutor(DaemonThreads.named("sm-console"));
 
-	private final ExecutorService writers = Executors.newCachedThreadPool(daemon("sm-console-viewer"));
+	private final ExecutorService writers = Executors.newCachedThreadPool(DaemonThreads.named("sm-console-viewer"));
 
 	private final Set<SseEmitter> viewers = ConcurrentHashMap.newKeySet();
 
@@ -53,10 +53,10 @@ public final class ConsoleDriver implements AutoCloseable {
 	private volatile boolean closed;
 
 	/**
-	 * Creates a driver that looks from now on.
-	 * @param source gives what there is to see
-	 * @param hello what a browser is told first, for JSON
-	 * @param clock dates the moves
+	 * Creates a driver, which starts to read the state at once.
+	 * @param source supplies the state
+	 * @param hello the first message to a browser, for JSON
+	 * @param clock supplies the time of the samples
 	 */
 	public ConsoleDriver(ConsoleSource source, Object hello, Clock clock) {
 		this.source = source;
@@ -65,23 +65,14 @@ public final class ConsoleDriver implements AutoCloseable {
 		this.looker.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
 	}
 
-	private static ThreadFactory daemon(String name) {
-		return (task) -> {
-			Thread thread = new Thread(task, name);
-			thread.setDaemon(true);
-			return thread;
-		};
-	}
-
 	private void look() {
 		try {
 			ConsoleView view = this.source.view();
-			ConsoleView before = frame().view();
-			this.moves.observe(before, view, this.clock.millis());
-			show(new Frame(view, this.flows.of(view), this.moves.latest()));
+			this.samples.add(view, this.clock.millis());
+			show(new Frame(view, this.flows.of(view), this.samples.latest()));
 		}
 		catch (RuntimeException ex) {
-			logger.warn("The console could not look at what there is to show", ex);
+			logger.warn("The console could not read the current state", ex);
 		}
 	}
 
@@ -92,25 +83,19 @@ public final class ConsoleDriver implements AutoCloseable {
 		}
 	}
 
-	private Frame frame() {
-		synchronized (this.turn) {
-			return this.frame;
-		}
-	}
-
 	/**
-	 * Begins to tell a browser: first all there is, then what changes.
-	 * @return what is told
-	 * @throws TooManyViewersException if too many browsers are told already, or the
-	 * application stops
+	 * Starts to send updates to a browser: first the whole state, then changes.
+	 * @return the stream of updates
+	 * @throws TooManyViewersException if there are too many browsers, or the application
+	 * is stopping
 	 */
 	SseEmitter open() {
 		SseEmitter viewer = new SseEmitter(0L);
 		this.viewers.add(viewer);
 		if (this.viewers.size() > MAX_VIEWERS || this.closed) {
 			this.viewers.remove(viewer);
-			throw new TooManyViewersException(
-					this.closed ? "the application stops" : "there are " + MAX_VIEWERS + " viewers already");
+			throw new TooManyViewersException(this.closed ? "the application is stopping"
+					: "at most " + MAX_VIEWERS + " browsers can use the console at the same time");
 		}
 		viewer.onCompletion(() -> this.viewers.remove(viewer));
 		viewer.onError((failure) -> this.viewers.remove(viewer));
@@ -127,7 +112,8 @@ public final class ConsoleDriver implements AutoCloseable {
 				for (Message message : now.after(seen)) {
 					send(viewer, message);
 				}
-				// tells the browser that this is all, and us that it is there
+				// signals the end to the browser, and checks whether it is still
+				// connected
 				send(viewer, new Message("time", this.clock.millis()));
 				seen = now;
 			}
@@ -147,7 +133,7 @@ public final class ConsoleDriver implements AutoCloseable {
 		viewer.send(SseEmitter.event().name(message.name()).data(message.data(), MediaType.APPLICATION_JSON));
 	}
 
-	/** Waits for something else to show, not for ever. */
+	/** Waits until there is another frame to show, or some time has passed. */
 	private Frame next(Frame seen) throws InterruptedException {
 		synchronized (this.turn) {
 			if (this.frame == seen && !this.closed) {
@@ -158,7 +144,8 @@ public final class ConsoleDriver implements AutoCloseable {
 	}
 
 	/**
-	 * Ends all browsers' streams, so that a web server that stops need not wait for them.
+	 * Ends the streams of all browsers, so that the web server can stop without waiting
+	 * for them.
 	 */
 	@Override
 	public void close() {

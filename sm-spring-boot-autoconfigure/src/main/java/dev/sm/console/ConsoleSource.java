@@ -1,14 +1,14 @@
 package dev.sm.console;
 
 /**
- * Gives what there is to see.
+ * Source of the console's data.
  */
 @FunctionalInterface
 public interface ConsoleSource {
 
 	/**
-	 * What there is to see now. Asked about once a second, by one thread; must not wait
-	 * for others.
+	 * Returns the current state. One thread calls this about once a second; it must not
+	 * block.
 	 * @return the view
 	 */
 	ConsoleView view();

@@ -18,8 +18,8 @@ import dev.sm.routing.ShardRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds where a key belongs: the node in each pool, and the shard and its owner in each
- * service. Thread-safe.
+ * Lookup of the place of a key: the node in each pool, and the shard and its owner in
+ * each service. Thread-safe.
  */
 public final class KeyLookup {
 
@@ -35,11 +35,10 @@ public final class KeyLookup {
 
 	/**
 	 * Creates a lookup.
-	 * @param services gives the managers of the services by name
+	 * @param services supplies the managers of the services by name
 	 * @param templates the pools
 	 * @param router finds owners
-	 * @param byPrefix knows which pool a key belongs to, or {@code null} if there are no
-	 * rules for that
+	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
 	 */
 	public KeyLookup(Supplier<Map<String, ShardManager>> services, ShardedTemplates templates, ShardRouter router,
 			@Nullable PrefixTemplate byPrefix) {
@@ -87,40 +86,40 @@ public final class KeyLookup {
 	}
 
 	/**
-	 * Where a key belongs.
+	 * Result of a lookup.
 	 *
 	 * @param key the key
-	 * @param pool the pool that the rules send it to, or {@code null} without rules
+	 * @param pool the pool that the rules select, or {@code null} without rules
 	 * @param pools its place in each pool
-	 * @param services its place in each service that finds shards by key
+	 * @param services its place in each service that maps keys to shards
 	 */
 	record Found(String key, @Nullable String pool, List<InPool> pools, List<InService> services) {
 
 	}
 
 	/**
-	 * A key's place in a pool.
+	 * Place of a key in a pool.
 	 *
 	 * @param pool the pool
 	 * @param node its node
 	 * @param nodes the nodes in the order of preference
-	 * @param why what decided it
+	 * @param why the details of the decision
 	 */
 	record InPool(String pool, String node, List<String> nodes, Map<String, Object> why) {
 
 	}
 
 	/**
-	 * A key's place in a service.
+	 * Place of a key in a service.
 	 *
 	 * @param service the service
 	 * @param shard its shard
-	 * @param owner who owns the shard, or {@code null}
-	 * @param address where requests for it go
+	 * @param owner the owner of the shard, or {@code null}
+	 * @param address the address for requests to the shard
 	 * @param epoch the epoch of its ownership
 	 * @param state its state
-	 * @param standbys who keeps copies
-	 * @param reason why it is where it is
+	 * @param standbys the participants that keep copies
+	 * @param reason why it has this owner, or none
 	 */
 	record InService(String service, String shard, @Nullable String owner, @Nullable String address, long epoch,
 			String state, List<String> standbys, String reason) {

@@ -1,10 +1,10 @@
 package dev.sm.console;
 
 /**
- * Something to tell a browser.
+ * Message to a browser.
  *
- * @param name what kind of event it is
- * @param data the rest, for JSON
+ * @param name the type of the event
+ * @param data the content, for JSON
  */
 record Message(String name, Object data) {
 

@@ -8,22 +8,22 @@ import java.util.Map;
 
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolDescription;
-import dev.sm.console.MigrationFlow.Flow;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumDiff;
+import dev.sm.continuum.ContinuumDiff.Move;
 import dev.sm.continuum.ContinuumSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes flows of migrations. What moves between nodes is computed once for each pair of
- * weights, and kept for as long as it is asked for. Not thread-safe.
+ * Factory for the flows of migrations. It computes the flows between nodes once for each
+ * pair of weights, and caches them while they are in use. Not thread-safe.
  */
 final class MigrationFlows {
 
-	private Map<Change, List<Flow>> known = new HashMap<>();
+	private Map<Change, List<Move>> known = new HashMap<>();
 
 	List<MigrationFlow> of(ConsoleView view) {
-		Map<Change, List<Flow>> kept = new HashMap<>();
+		Map<Change, List<Move>> kept = new HashMap<>();
 		List<MigrationFlow> flows = new ArrayList<>();
 		view.migrations().forEach((pool, status) -> flows.add(of(pool, status, view.pools().get(pool), kept)));
 		this.known = kept;
@@ -31,12 +31,12 @@ final class MigrationFlows {
 	}
 
 	private MigrationFlow of(String pool, MigrationStatus status, @Nullable PoolDescription description,
-			Map<Change, List<Flow>> kept) {
+			Map<Change, List<Move>> kept) {
 		String mode = (status.mode() != null) ? status.mode().name().toLowerCase(Locale.ROOT) : null;
 		Long startedAt = (status.startedAt() != null) ? status.startedAt().toEpochMilli() : null;
 		Change change = new Change(status.from(), status.to());
-		// the pairs follow from the weights alone for the default algorithm; of others
-		// the page shows what each node gives and gets
+		// only for the default algorithm do the weights determine the pairs; for others,
+		// the page shows the total flow of each node
 		boolean told = mode != null && !status.from().equals(status.to()) && description != null
 				&& description.algorithm().equals("weighted");
 		return new MigrationFlow(pool, status.phase(), mode, status.from(), status.to(), status.moved(),
@@ -44,14 +44,10 @@ final class MigrationFlows {
 				told ? kept.computeIfAbsent(change, this::flows) : List.of());
 	}
 
-	private List<Flow> flows(Change change) {
-		List<Flow> known = this.known.get(change);
+	private List<Move> flows(Change change) {
+		List<Move> known = this.known.get(change);
 		return (known != null) ? known
-				: ContinuumDiff.between(continuum(change.from()), continuum(change.to()))
-					.moves()
-					.stream()
-					.map((move) -> new Flow(move.from(), move.to(), move.share()))
-					.toList();
+				: ContinuumDiff.between(continuum(change.from()), continuum(change.to())).moves();
 	}
 
 	private static Continuum continuum(Map<String, Integer> weights) {
@@ -63,7 +59,7 @@ final class MigrationFlows {
 	}
 
 	/**
-	 * What a migration changes.
+	 * Change of weights by a migration.
 	 *
 	 * @param from the weights before
 	 * @param to the weights afterwards

@@ -13,8 +13,8 @@ import dev.sm.manager.ShardManagerException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator may do from the page, where that is allowed. Each is kept with who
- * asked for it. Thread-safe.
+ * Operations that an operator can run from the console, if they are allowed. Each is
+ * logged with the user. Thread-safe.
  */
 public final class Operations {
 
@@ -28,9 +28,9 @@ public final class Operations {
 
 	/**
 	 * Creates the operations.
-	 * @param services gives the managers of the services by name
+	 * @param services supplies the managers of the services by name
 	 * @param migrations the migrations of the pools, or {@code null} if there are none
-	 * @param log keeps what was asked for
+	 * @param log records the requests
 	 */
 	public Operations(Supplier<Map<String, ShardManager>> services, @Nullable PoolMigrations migrations,
 			OperatorLog log) {
@@ -55,7 +55,7 @@ public final class Operations {
 		}
 	}
 
-	/** Keeps that somebody was refused who may not ask. */
+	/** Logs the rejected request of a user without permission. */
 	void refused(Order order, String who) {
 		keep(order, who, OperatorAction.Outcome.REFUSED, "not allowed");
 	}
@@ -99,7 +99,7 @@ public final class Operations {
 
 	private PoolMigrations migrations() {
 		if (this.migrations == null) {
-			throw new IllegalArgumentException("there are no migrations here");
+			throw new IllegalArgumentException("this application has no pools that can migrate");
 		}
 		return this.migrations;
 	}
@@ -112,13 +112,13 @@ public final class Operations {
 	}
 
 	/**
-	 * What is asked for.
+	 * Request of an operator.
 	 *
-	 * @param action what to do
-	 * @param service in which service
-	 * @param shard with which shard
-	 * @param participant with which participant
-	 * @param pool with which pool
+	 * @param action the operation
+	 * @param service the service, if the operation has one
+	 * @param shard the shard, if the operation has one
+	 * @param participant the participant, if the operation has one
+	 * @param pool the pool, if the operation has one
 	 */
 	record Order(@Nullable String action, @Nullable String service, @Nullable String shard,
 			@Nullable String participant, @Nullable String pool) {
@@ -144,7 +144,7 @@ public final class Operations {
 					+ ((this.shard != null) ? " shard '" + this.shard + "'" : "")
 					+ ((this.participant != null) ? " participant '" + this.participant + "'" : "")
 					+ ((this.pool != null) ? " pool '" + this.pool + "'" : "");
-			// it is logged, where a line break would begin what looks like another entry
+			// it is logged, and a line break would look like the start of another entry
 			return text.replaceAll("\\p{Cntrl}", "?");
 		}
 

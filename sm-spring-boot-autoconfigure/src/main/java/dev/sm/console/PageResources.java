@@ -12,7 +12,8 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.util.DigestUtils;
 
 /**
- * The files of the page, each with headers that let a browser load from here alone.
+ * Static files of the console's page, with headers that restrict the browser to this
+ * origin.
  */
 final class PageResources {
 
@@ -28,7 +29,7 @@ final class PageResources {
 	private PageResources() {
 	}
 
-	/** A file, or {@code null} if there is none of that name. */
+	/** Returns a file, or {@code null} if there is none with that name. */
 	static @Nullable ResponseEntity<byte[]> find(String name) {
 		MediaType type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
 		ClassPathResource resource = new ClassPathResource(LOCATION + name);

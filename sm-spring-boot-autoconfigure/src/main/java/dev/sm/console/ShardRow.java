@@ -6,15 +6,15 @@ import dev.sm.manager.ServiceDescription.ShardInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard that has changed.
+ * Changed shard, as one row for the page.
  *
  * @param id its id
- * @param owner who owns it, or {@code null}
+ * @param owner its owner, or {@code null}
  * @param epoch its epoch
- * @param state its state by the first letter
+ * @param state the first letter of its state
  * @param load its load
- * @param reason why it is where it is
- * @param standbys who keeps copies
+ * @param reason why it has this owner, or none
+ * @param standbys the participants that keep copies
  */
 record ShardRow(String id, @Nullable String owner, long epoch, String state, double load, String reason,
 		List<String> standbys) {

@@ -9,17 +9,18 @@ import java.util.TreeMap;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 
 /**
- * Shards column by column, so that a hundred thousand of them are few megabytes of JSON.
+ * Table of shards by column, so that a hundred thousand of them take only a few megabytes
+ * of JSON.
  *
- * @param names the participants that {@code owners} means
+ * @param names the participants to which {@code owners} refers
  * @param ids the ids of the shards
- * @param owners who owns each: a number of {@code names}, or -1
- * @param epochs the epoch of each
- * @param states the state of each by its first letter
- * @param loads the load of each
- * @param reasons why a shard is where it is, or nowhere, by its place; those that have
- * one
- * @param standbys who keeps copies, by place; those that have any
+ * @param owners the owner of each shard: an index into {@code names}, or -1
+ * @param epochs the epoch of each shard
+ * @param states the first letter of each shard's state
+ * @param loads the load of each shard
+ * @param reasons why a shard has its owner, or none, by position; only shards with a
+ * reason
+ * @param standbys the participants that keep copies, by position; only shards with copies
  */
 record ShardRows(List<String> names, List<String> ids, int[] owners, long[] epochs, String states, double[] loads,
 		Map<Integer, String> reasons, Map<Integer, List<String>> standbys) {
@@ -54,7 +55,10 @@ record ShardRows(List<String> names, List<String> ids, int[] owners, long[] epoc
 		return new ShardRows(names, ids, owners, epochs, states.toString(), loads, reasons, standbys);
 	}
 
-	/** Three digits: more cannot be seen, and would be told again each time. */
+	/**
+	 * Rounds to three digits. The page shows no more, so smaller changes need not be
+	 * sent.
+	 */
 	static double rounded(double load) {
 		if (!Double.isFinite(load) || load <= 0) {
 			return 0;

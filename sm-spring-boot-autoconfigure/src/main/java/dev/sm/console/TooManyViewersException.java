@@ -1,7 +1,7 @@
 package dev.sm.console;
 
 /**
- * Thrown when a browser is not told what there is to see.
+ * Thrown when too many browsers are connected to the console.
  */
 @SuppressWarnings("serial")
 final class TooManyViewersException extends RuntimeException {

@@ -1,5 +1,5 @@
 /**
- * The page for operators: what there is to see, told live to browsers.
+ * The web console, which sends the current state to browsers.
  */
 @NullMarked
 package dev.sm.console;

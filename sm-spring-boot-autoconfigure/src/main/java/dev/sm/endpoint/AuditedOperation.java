@@ -13,10 +13,10 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Answers what operators ask for, and keeps what became of it. */
-final class Kept {
+/** Helper that runs an operator's request, logs its outcome, and creates the response. */
+final class AuditedOperation {
 
-	private Kept() {
+	private AuditedOperation() {
 	}
 
 	static WebEndpointResponse<OperationResponseBody> answer(OperatorLog log, SecurityContext security, String endpoint,
@@ -30,9 +30,9 @@ final class Kept {
 		Outcome outcome = Outcome.FAILED;
 		String reason = "";
 		try {
-			WebEndpointResponse<OperationResponseBody> answered = Answers.of(answer);
+			WebEndpointResponse<OperationResponseBody> answered = EndpointResponses.of(answer);
 			outcome = outcome(answered.getStatus());
-			if (answered.getBody() instanceof Answers.ErrorBody error) {
+			if (answered.getBody() instanceof EndpointResponses.ErrorBody error) {
 				reason = error.error();
 			}
 			return answered;

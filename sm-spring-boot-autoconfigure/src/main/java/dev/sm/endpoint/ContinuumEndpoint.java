@@ -22,7 +22,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Shows the pools with their nodes, and where a key is placed. Thread-safe.
+ * Actuator endpoint that shows the pools with their nodes, and the placement of a key.
+ * Thread-safe.
  */
 @Endpoint(id = "continuum", defaultAccess = Access.READ_ONLY)
 public class ContinuumEndpoint {
@@ -36,8 +37,7 @@ public class ContinuumEndpoint {
 	/**
 	 * Creates the endpoint.
 	 * @param templates the pools
-	 * @param byPrefix knows which pool a key belongs to, or {@code null} if there are no
-	 * rules for that
+	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
 	 */
 	public ContinuumEndpoint(ShardedTemplates templates, @Nullable PrefixTemplate byPrefix) {
 		this.templates = templates;
@@ -45,20 +45,20 @@ public class ContinuumEndpoint {
 	}
 
 	/**
-	 * All pools, or where the rules send a key. Asks the nodes of pools whether they
-	 * answer.
+	 * Returns all pools, or the placement of a key by the prefix rules. Sends a probe to
+	 * the nodes.
 	 * @param key the key, or {@code null} for the pools
 	 * @return the placement of the key; without a key, the pools
 	 */
 	@ReadOperation
 	public WebEndpointResponse<OperationResponseBody> continua(@Nullable String key) {
-		return Answers.of(() -> {
+		return EndpointResponses.of(() -> {
 			if (key == null) {
 				return pools();
 			}
 			if (this.byPrefix == null) {
-				throw new IllegalArgumentException("a key needs its pool, as in continuum/POOL?key=KEY: no rules below"
-						+ " 'sm.cache.prefixes' say which pool it belongs to");
+				throw new IllegalArgumentException("'key' requires a pool, as in continuum/POOL?key=KEY,"
+						+ " because there are no rules below 'sm.cache.prefixes'");
 			}
 			return KeyPlacement.of(this.byPrefix.explain(key));
 		});
@@ -75,23 +75,23 @@ public class ContinuumEndpoint {
 	}
 
 	/**
-	 * One pool, or where it places a key.
+	 * Returns one pool, or its placement of a key.
 	 * @param pool the name of the pool
 	 * @param key the key, or {@code null} for the pool
 	 * @return the placement of the key; without a key, the pool
 	 */
 	@ReadOperation
 	public WebEndpointResponse<OperationResponseBody> placement(@Selector String pool, @Nullable String key) {
-		return Answers.of(() -> {
+		return EndpointResponses.of(() -> {
 			if (!this.templates.names().contains(pool)) {
-				throw Answers.unknown("pool", pool, this.templates.names());
+				throw EndpointResponses.unknown("pool", pool, this.templates.names());
 			}
 			ShardedTemplate template = this.templates.get(pool);
 			return (key != null) ? placed(template, key) : Pool.of(probe(template).join());
 		});
 	}
 
-	/** Says so if the rules send the key elsewhere. */
+	/** Places the key, and adds a note if the rules route it to another pool. */
 	private KeyPlacement placed(ShardedTemplate template, String key) {
 		Placement placement = template.explain(key);
 		if (this.byPrefix != null) {
@@ -110,7 +110,7 @@ public class ContinuumEndpoint {
 	}
 
 	/**
-	 * All pools.
+	 * Response with all pools.
 	 *
 	 * @param continua the pools by name
 	 */
@@ -119,9 +119,9 @@ public class ContinuumEndpoint {
 	}
 
 	/**
-	 * A pool.
+	 * Response for a pool.
 	 *
-	 * @param algorithm how keys are placed
+	 * @param algorithm the algorithm that places keys
 	 * @param nodes its nodes
 	 */
 	public record Pool(String algorithm, List<Node> nodes) implements OperationResponseBody {
@@ -137,24 +137,24 @@ public class ContinuumEndpoint {
 	}
 
 	/**
-	 * A node.
+	 * Node of a pool.
 	 *
 	 * @param name its id
 	 * @param weight its weight
 	 * @param share its share of the key space: 0 to 1
-	 * @param up whether it answered
+	 * @param up whether it responded
 	 */
 	public record Node(String name, int weight, double share, boolean up) {
 
 	}
 
 	/**
-	 * Where a key is placed.
+	 * Placement of a key.
 	 *
 	 * @param key the key
 	 * @param node its node
 	 * @param nodes the nodes in the order of preference
-	 * @param why what decided it
+	 * @param why the details of the decision
 	 */
 	public record KeyPlacement(String key, String node, List<String> nodes,
 			Map<String, Object> why) implements OperationResponseBody {

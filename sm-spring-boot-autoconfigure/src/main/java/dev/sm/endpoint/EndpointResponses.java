@@ -11,21 +11,21 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * What the endpoints answer: what was asked for, or a status with an error.
+ * Factory for the endpoints' responses: the requested data, or a status with an error.
  */
-final class Answers {
+final class EndpointResponses {
 
 	private static final int STATUS_FORBIDDEN = 403;
 
 	private static final int STATUS_CONFLICT = 409;
 
-	private Answers() {
+	private EndpointResponses() {
 	}
 
 	/**
-	 * Answers with what a supplier gives, or with what kept it from doing so.
-	 * @param answer gives the answer
-	 * @return the answer
+	 * Returns the data of a supplier, or the error for its exception.
+	 * @param answer supplies the data
+	 * @return the response
 	 */
 	static WebEndpointResponse<OperationResponseBody> of(Supplier<OperationResponseBody> answer) {
 		try {
@@ -53,10 +53,10 @@ final class Answers {
 	}
 
 	/**
-	 * Says that there is nothing of a name.
-	 * @param what what was asked for, such as {@code pool}
-	 * @param name its name
-	 * @param known the names that there are
+	 * Creates the exception for an unknown name.
+	 * @param what the type of the name, such as {@code pool}
+	 * @param name the name
+	 * @param known the existing names
 	 * @return the exception to throw
 	 */
 	static IllegalArgumentException unknown(String what, String name, Collection<String> known) {
@@ -71,7 +71,7 @@ final class Answers {
 	}
 
 	/**
-	 * Why something was not done.
+	 * Response for a failed request.
 	 *
 	 * @param error the reason
 	 */
@@ -79,6 +79,7 @@ final class Answers {
 
 	}
 
+	/** Thrown when a request names something that does not exist. */
 	@SuppressWarnings("serial")
 	private static final class UnknownNameException extends IllegalArgumentException {
 

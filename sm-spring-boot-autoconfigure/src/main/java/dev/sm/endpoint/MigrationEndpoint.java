@@ -13,6 +13,7 @@ import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
+import dev.sm.continuum.ContinuumSpec;
 import dev.sm.event.OperatorLog;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Shows and steers the migrations of the pools. Thread-safe.
+ * Actuator endpoint that shows and controls the migrations of the pools. Thread-safe.
  */
 @Endpoint(id = "migration", defaultAccess = Access.READ_ONLY)
 public class MigrationEndpoint {
@@ -43,7 +44,7 @@ public class MigrationEndpoint {
 
 	/**
 	 * Creates the endpoint.
-	 * @param pools gives the names of the pools
+	 * @param pools supplies the names of the pools
 	 * @param migrations their migrations
 	 */
 	public MigrationEndpoint(Supplier<Set<String>> pools, PoolMigrations migrations) {
@@ -51,11 +52,11 @@ public class MigrationEndpoint {
 	}
 
 	/**
-	 * Creates an endpoint that keeps what operators do.
-	 * @param pools gives the names of the pools
+	 * Creates an endpoint that logs the requests of operators.
+	 * @param pools supplies the names of the pools
 	 * @param migrations their migrations
-	 * @param log keeps it
-	 * @param operators who may write to it
+	 * @param log records the requests
+	 * @param operators the users who may write
 	 */
 	public MigrationEndpoint(Supplier<Set<String>> pools, PoolMigrations migrations, OperatorLog log,
 			Operators operators) {
@@ -66,8 +67,8 @@ public class MigrationEndpoint {
 	}
 
 	/**
-	 * Where the migrations of all pools stand.
-	 * @return the state of each pool
+	 * Returns the status of all pools' migrations.
+	 * @return the status of each pool
 	 */
 	@ReadOperation
 	public Migrations migrations() {
@@ -80,42 +81,61 @@ public class MigrationEndpoint {
 
 	/**
 	 * Plans, begins, ends or aborts a migration.
-	 * @param security who asks
+	 * @param security the user
 	 * @param pool the name of the pool
-	 * @param action what to do
-	 * @param nodes the weights afterwards, such as {@code n1=100,n2=150}
-	 * @param mode how keys move: {@code active} or {@code passive}
-	 * @return the plan, or where the migration stands
+	 * @param action the operation
+	 * @param nodes the new weights, such as {@code n1=100,n2=150}
+	 * @param mode how keys are moved: {@code active} or {@code passive}
+	 * @param continuum the new algorithm, or {@code null} for the current one
+	 * @param hash its hash function, or {@code null} for its default
+	 * @return the plan, or the status of the migration
 	 */
 	@WriteOperation
 	public WebEndpointResponse<OperationResponseBody> steer(SecurityContext security, @Selector String pool,
-			@Nullable String action, @Nullable String nodes, @Nullable String mode) {
+			@Nullable String action, @Nullable String nodes, @Nullable String mode, @Nullable String continuum,
+			@Nullable String hash) {
 		Map<String, @Nullable String> details = new LinkedHashMap<>();
 		details.put("pool", pool);
 		details.put("nodes", nodes);
 		details.put("mode", mode);
-		return Kept.answer(this.log, security, "migration", action, details, () -> {
+		details.put("continuum", continuum);
+		details.put("hash", hash);
+		return AuditedOperation.answer(this.log, security, "migration", action, details, () -> {
 			this.operators.check(security);
 			if (!this.pools.get().contains(pool)) {
-				throw Answers.unknown("pool", pool, this.pools.get());
+				throw EndpointResponses.unknown("pool", pool, this.pools.get());
 			}
-			String asked = Fields.action(action, ACTIONS);
+			String asked = RequestValidator.action(action, ACTIONS);
+			ContinuumSpec other = continuum(continuum, hash);
 			return switch (asked) {
-				case "plan" -> Plan.of(this.migrations.plan(pool, weights(nodes, asked)));
-				case "begin" -> Status.of(this.migrations.begin(pool, weights(nodes, asked), mode(mode, asked)));
+				case "plan" -> Plan.of(this.migrations.plan(pool, weights(nodes, other, asked), other));
+				case "begin" ->
+					Status.of(this.migrations.begin(pool, weights(nodes, other, asked), other, mode(mode, asked)));
 				case "end" -> Status.of(this.migrations.end(pool));
 				case "abort" -> Status.of(this.migrations.abort(pool));
-				default -> throw Fields.unknownAction(asked, ACTIONS);
+				default -> throw RequestValidator.unknownAction(asked, ACTIONS);
 			};
 		});
 	}
 
-	private static Map<String, Integer> weights(@Nullable String nodes, String action) {
-		return Fields.weights(Fields.required("nodes", nodes, action));
+	private static @Nullable ContinuumSpec continuum(@Nullable String algorithm, @Nullable String hash) {
+		if (algorithm == null && hash != null) {
+			throw new IllegalArgumentException("'hash' needs 'continuum', the algorithm that it is for");
+		}
+		return (algorithm != null) ? new ContinuumSpec(algorithm, Map.of(), hash, null) : null;
+	}
+
+	/**
+	 * Returns the new weights. With another continuum, the default is the current
+	 * weights.
+	 */
+	private static Map<String, Integer> weights(@Nullable String nodes, @Nullable ContinuumSpec other, String action) {
+		return (nodes == null && other != null) ? Map.of()
+				: RequestValidator.weights(RequestValidator.required("nodes", nodes, action));
 	}
 
 	private static MigrationMode mode(@Nullable String mode, String action) {
-		String asked = Fields.required("mode", mode, action);
+		String asked = RequestValidator.required("mode", mode, action);
 		return switch (asked.toLowerCase(Locale.ROOT)) {
 			case "active" -> MigrationMode.ACTIVE;
 			case "passive" -> MigrationMode.PASSIVE;
@@ -124,25 +144,26 @@ public class MigrationEndpoint {
 	}
 
 	/**
-	 * The migrations of all pools.
+	 * Response with the migrations of all pools.
 	 *
-	 * @param pools where each stands, by the name of the pool
+	 * @param pools the status of each, by the name of the pool
 	 */
 	public record Migrations(Map<String, Status> pools) implements OperationResponseBody {
 
 	}
 
 	/**
-	 * Where a pool's migration stands.
+	 * Status of a pool's migration.
 	 *
-	 * @param phase {@code STABLE} if none runs
-	 * @param mode {@code active}, {@code passive}, or {@code null} if none runs
+	 * @param phase the phase; {@code STABLE} if none is running
+	 * @param mode {@code active}, {@code passive}, or {@code null} if none is running
 	 * @param from the weights before
 	 * @param to the weights afterwards
-	 * @param moved how many keys have moved
-	 * @param remaining how many are yet to move, or {@code null} while that is unknown
+	 * @param moved the number of moved keys
+	 * @param remaining the number of remaining keys, or {@code null} while that is
+	 * unknown
 	 * @param share the share of the key space that moves: 0 to 1
-	 * @param startedAt when it began, or {@code null} if none runs
+	 * @param startedAt when it started, or {@code null} if none is running
 	 */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	public record Status(String phase, @Nullable String mode, Map<String, Integer> from, Map<String, Integer> to,
@@ -159,13 +180,13 @@ public class MigrationEndpoint {
 	}
 
 	/**
-	 * What a migration would move.
+	 * Estimated extent of a migration.
 	 *
 	 * @param share the share of the key space that moves: 0 to 1
-	 * @param keys how many keys that is, estimated, or {@code null} if a node did not
-	 * tell
-	 * @param bytes how many bytes these take, estimated, or {@code null} likewise
-	 * @param moves the same per pair of nodes
+	 * @param keys the estimated number of these keys, or {@code null} if a node did not
+	 * return it
+	 * @param bytes their estimated size in bytes, or {@code null} likewise
+	 * @param moves the same for each pair of nodes
 	 */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	public record Plan(double share, @Nullable Long keys, @Nullable Long bytes,

@@ -5,28 +5,27 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 
 /**
- * Who may write to endpoints that can be written to.
+ * Access rule for write operations of endpoints.
  *
- * @param role the role that it takes, or {@code null} for none
+ * @param role the required role, or {@code null} for none
  */
 public record Operators(@Nullable String role) {
 
-	/** Whoever reaches the endpoint. */
+	/** Access for all users who can reach the endpoint. */
 	public static final Operators ANYBODY = new Operators(null);
 
 	/**
-	 * Refuses whoever has not the role. JMX, which knows no roles, has access rules of
-	 * its own.
-	 * @param user who asks
-	 * @throws NotAllowedException if it may not
+	 * Rejects users without the role. JMX has no roles, but its own access rules.
+	 * @param user the user
+	 * @throws NotAllowedException if the user lacks the role
 	 */
 	void check(SecurityContext user) {
 		if (this.role != null && user != SecurityContext.NONE && !user.isUserInRole(this.role)) {
-			throw new NotAllowedException("writing takes the role '" + this.role + "'");
+			throw new NotAllowedException("this requires the role '" + this.role + "'");
 		}
 	}
 
-	/** Somebody may not do what he asks for. */
+	/** Thrown when a user lacks the permission for a request. */
 	@SuppressWarnings("serial")
 	static final class NotAllowedException extends RuntimeException {
 

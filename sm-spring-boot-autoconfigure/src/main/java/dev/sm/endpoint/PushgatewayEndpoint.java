@@ -9,13 +9,15 @@ import dev.sm.pushgateway.GroupKey;
 import dev.sm.pushgateway.PushgatewayRouter;
 import dev.sm.pushgateway.PushgatewayStatus;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Which Pushgateways take groups of metrics, and where a group goes.
+ * Actuator endpoint that shows the active Pushgateways, and the one for a group of
+ * metrics.
  */
 @Endpoint(id = "pushgateway", defaultAccess = Access.READ_ONLY)
 public class PushgatewayEndpoint {
@@ -26,8 +28,8 @@ public class PushgatewayEndpoint {
 
 	/**
 	 * Creates the endpoint.
-	 * @param router knows where groups go
-	 * @param status how the gateways stand
+	 * @param router selects the gateways of groups
+	 * @param status supplies the status of the gateways
 	 */
 	public PushgatewayEndpoint(PushgatewayRouter router, Supplier<PushgatewayStatus> status) {
 		this.router = router;
@@ -35,7 +37,7 @@ public class PushgatewayEndpoint {
 	}
 
 	/**
-	 * All gateways, or where one group goes.
+	 * Returns all gateways, or the one for a group.
 	 * @param path a path such as {@code /metrics/job/backup}, or {@code null} for the
 	 * gateways
 	 * @return the gateways, or the group and its gateway

@@ -9,17 +9,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what comes in the bodies and parameters of requests.
+ * Validator for the fields in the bodies and parameters of requests.
  */
-final class Fields {
+final class RequestValidator {
 
 	private static final int MAX_NODE_WEIGHT = 1_000_000;
 
-	private Fields() {
+	private RequestValidator() {
 	}
 
 	/**
-	 * A field that has to be there.
+	 * Checks a required field.
 	 * @param name the name of the field
 	 * @param value its value
 	 * @param action the action that needs it
@@ -33,10 +33,10 @@ final class Fields {
 	}
 
 	/**
-	 * A number.
+	 * Parses a number.
 	 * @param name the name of the field
 	 * @param value its value, or {@code null}
-	 * @param otherwise what it is if it is left out
+	 * @param otherwise the default
 	 * @return the number
 	 */
 	static double number(String name, @Nullable String value, double otherwise) {
@@ -49,10 +49,10 @@ final class Fields {
 	}
 
 	/**
-	 * A whole number in a range.
+	 * Parses a whole number in a range.
 	 * @param name the name of the field
 	 * @param value its value, or {@code null}
-	 * @param otherwise what it is if it is left out
+	 * @param otherwise the default
 	 * @param min the smallest value
 	 * @param max the largest value
 	 * @return the number
@@ -76,7 +76,7 @@ final class Fields {
 	}
 
 	/**
-	 * Names with commas between them.
+	 * Parses comma-separated names.
 	 * @param value the names, or {@code null} for none
 	 * @return the names
 	 */
@@ -91,9 +91,9 @@ final class Fields {
 	}
 
 	/**
-	 * Weights of nodes.
+	 * Parses weights of nodes.
 	 * @param value the weights, such as {@code n1=100,n2=150}
-	 * @return the weight of each node, in the order given
+	 * @return the weight of each node, in the given order
 	 */
 	static Map<String, Integer> weights(String value) {
 		Map<String, Integer> weights = new LinkedHashMap<>();
@@ -113,9 +113,9 @@ final class Fields {
 	}
 
 	/**
-	 * What to do.
-	 * @param value the action asked for
-	 * @param known the actions that there are, as one text
+	 * Checks that there is an action.
+	 * @param value the requested action
+	 * @param known all actions, as one text
 	 * @return the action
 	 */
 	static String action(@Nullable String value, String known) {
@@ -126,9 +126,9 @@ final class Fields {
 	}
 
 	/**
-	 * Refuses an action that is not known.
-	 * @param value the action asked for
-	 * @param known the actions that there are, as one text
+	 * Creates the exception for an unknown action.
+	 * @param value the requested action
+	 * @param known all actions, as one text
 	 * @return the exception to throw
 	 */
 	static IllegalArgumentException unknownAction(String value, String known) {

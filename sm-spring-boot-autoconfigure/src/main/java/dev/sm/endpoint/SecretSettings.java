@@ -8,8 +8,8 @@ import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 
 /**
- * Keeps passwords and tokens of sm's properties, and URLs that may carry some, from
- * endpoints that were told to show values of properties.
+ * Sanitizing function that masks passwords and tokens in sm's properties, and URLs that
+ * may contain them. It applies even if the endpoints show values.
  */
 public final class SecretSettings implements SanitizingFunction {
 
@@ -17,7 +17,7 @@ public final class SecretSettings implements SanitizingFunction {
 
 	private static final Pattern OWN = Pattern.compile("sm[._].+");
 
-	/** With a user, or with settings, of which drivers take passwords. */
+	/** URLs with a user or with parameters, in which some drivers accept passwords. */
 	private static final Pattern TELLING = Pattern.compile("(?s).*(?:@|[?;]).*");
 
 	@Override

@@ -1,7 +1,9 @@
 package dev.sm.event;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -9,15 +11,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
+import dev.sm.concurrent.DaemonThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells of events on a thread that is there only while there are some. Thread-safe.
+ * Driver that publishes events on a thread, which exists only while there are events.
+ * Thread-safe.
  */
 public final class EventsDriver implements AutoCloseable {
 
-	/** How many events may wait; further ones are lost. */
+	/** The maximum number of queued events; further ones are dropped. */
 	static final int MAX_WAITING = 10_000;
 
 	private static final Logger logger = LoggerFactory.getLogger(EventsDriver.class);
@@ -28,24 +32,51 @@ public final class EventsDriver implements AutoCloseable {
 
 	private final AtomicLong lost = new AtomicLong();
 
-	private final ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, KEEP_SECONDS, TimeUnit.SECONDS,
-			new LinkedBlockingQueue<>(MAX_WAITING), (task) -> {
-				Thread made = new Thread(task, "sm-events");
-				made.setDaemon(true);
-				return made;
-			});
+	private final ThreadPoolExecutor thread = thread("sm-events");
+
+	/** The thread that finds out what has changed; listeners cannot delay it. */
+	private final ThreadPoolExecutor work = thread("sm-timeline");
 
 	/**
 	 * Creates a driver.
-	 * @param listeners are told of each event
+	 * @param listeners receive each event
 	 */
 	public EventsDriver(List<Consumer<? super SmEvent>> listeners) {
 		this.listeners.addAll(listeners);
-		this.thread.allowCoreThreadTimeOut(true);
+	}
+
+	private static ThreadPoolExecutor thread(String name) {
+		ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, KEEP_SECONDS, TimeUnit.SECONDS,
+				new LinkedBlockingQueue<>(MAX_WAITING), DaemonThreads.named(name));
+		thread.allowCoreThreadTimeOut(true);
+		return thread;
 	}
 
 	/**
-	 * Tells of an event, and does not wait for it.
+	 * Runs a task that finds out what has changed: one task after the other, never on the
+	 * caller's thread. After the driver was closed, no task runs.
+	 * @param task the task
+	 * @param delay the delay in milliseconds
+	 */
+	void execute(Runnable task, long delay) {
+		Executor executor = (later) -> {
+			if (!this.work.isShutdown()) {
+				this.work.execute(later);
+			}
+		};
+		((delay > 0) ? CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, executor) : executor)
+			.execute(() -> {
+				try {
+					task.run();
+				}
+				catch (RuntimeException ex) {
+					logger.warn("Could not publish events of shards", ex);
+				}
+			});
+	}
+
+	/**
+	 * Publishes an event without waiting for its listeners.
 	 * @param event the event
 	 */
 	public void publish(SmEvent event) {
@@ -54,8 +85,7 @@ public final class EventsDriver implements AutoCloseable {
 		}
 		catch (RejectedExecutionException ex) {
 			if (!this.thread.isShutdown() && this.lost.getAndIncrement() == 0) {
-				logger.warn("Listeners of events are too slow: {} wait, and further ones are lost (told once)",
-						MAX_WAITING);
+				logger.warn("The event queue is full ({} events). Dropping further events (logged once)", MAX_WAITING);
 			}
 		}
 	}
@@ -66,14 +96,15 @@ public final class EventsDriver implements AutoCloseable {
 				listener.accept(event);
 			}
 			catch (RuntimeException ex) {
-				logger.warn("A listener failed on {}", event, ex);
+				logger.warn("An event listener failed for {}", event, ex);
 			}
 		}
 	}
 
-	/** Tells of what waits, for a moment, and of nothing afterwards. */
+	/** Publishes the queued events for a short time, and none afterwards. */
 	@Override
 	public void close() {
+		this.work.shutdown();
 		this.thread.shutdown();
 		try {
 			this.thread.awaitTermination(1, TimeUnit.SECONDS);

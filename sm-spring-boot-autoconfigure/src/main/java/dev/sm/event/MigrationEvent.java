@@ -1,8 +1,8 @@
 package dev.sm.event;
 
 /**
- * A pool's migration has come to another step, as every instance sees it for itself.
- * Immutable.
+ * Event published when a pool's migration enters its next phase. Each instance publishes
+ * it. Immutable.
  *
  * @param pool the name of the pool
  * @param migration the number of the migration; grows with every migration and abort

@@ -1,21 +1,21 @@
 package dev.sm.event;
 
 /**
- * This instance begins to leave a node alone, or ends it. Immutable.
+ * Event published when the circuit breaker of a node opens or closes. Immutable.
  *
  * @param pool the name of the pool
  * @param node the id of the node
- * @param kind what happened
+ * @param kind the kind of the change
  */
 public record NodeEvent(String pool, String node, Kind kind) implements SmEvent {
 
-	/** What happens to nodes. */
+	/** Kind of a change. */
 	public enum Kind {
 
-		/** So much went unanswered that the node is left alone: its circuit is open. */
+		/** The node's circuit breaker has opened after too many failures. */
 		OPENED,
 
-		/** It answers again. */
+		/** The node's circuit breaker has closed, because the node responds again. */
 		CLOSED
 
 	}

@@ -5,16 +5,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Something that somebody asked for by an endpoint, the console or over HTTP, done or
- * not. An application event too, published on the thread of whoever asked. Immutable.
+ * Request of an operator through an endpoint, the console or HTTP, executed or not. It is
+ * also an application event, published on the thread of the request. Immutable.
  *
  * @param who the name of the user, an address, or {@code anonymous}
- * @param where by what: {@code shards}, {@code migration}, {@code console} or
+ * @param where the interface: {@code shards}, {@code migration}, {@code console} or
  * {@code raft}
- * @param action what to do, such as {@code drain}
- * @param details with what: service, shard, participant, pool and the like
- * @param outcome what became of it
- * @param reason why it was not done, or {@code ""}
+ * @param action the operation, such as {@code drain}
+ * @param details its parameters: service, shard, participant, pool and others
+ * @param outcome the outcome
+ * @param reason why it was not executed, or {@code ""}
  */
 public record OperatorAction(String who, String where, String action, Map<String, String> details, Outcome outcome,
 		String reason) {
@@ -30,22 +30,24 @@ public record OperatorAction(String who, String where, String action, Map<String
 		details = Collections.unmodifiableMap(cleaned);
 	}
 
-	/** What a stranger sends must not look like lines of a log. */
+	/**
+	 * Removes line breaks from a client's text, so that it cannot imitate log entries.
+	 */
 	private static String clean(String text) {
 		String printable = text.replaceAll("\\p{Cntrl}", "?");
 		return (printable.length() > MAX_LENGTH) ? printable.substring(0, MAX_LENGTH) + "..." : printable;
 	}
 
-	/** What becomes of what is asked for. */
+	/** Outcome of a request. */
 	public enum Outcome {
 
-		/** The store has taken it. */
+		/** The request was executed. */
 		DONE,
 
-		/** It cannot be done, or may not be; nothing has changed. */
+		/** The request was rejected; nothing has changed. */
 		REFUSED,
 
-		/** It failed, and nobody knows whether it was done. */
+		/** The request failed, and it is unknown whether it was executed. */
 		FAILED
 
 	}

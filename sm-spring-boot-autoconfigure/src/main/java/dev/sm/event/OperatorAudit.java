@@ -9,7 +9,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 
 /**
- * Makes audit events of type {@value #TYPE} of what operators do. Thread-safe.
+ * Converter from operators' actions to audit events of type {@value #TYPE}. Thread-safe.
  */
 public final class OperatorAudit {
 
@@ -19,7 +19,7 @@ public final class OperatorAudit {
 	private final ApplicationEventPublisher publisher;
 
 	/**
-	 * Creates it.
+	 * Creates a converter.
 	 * @param publisher publishes the audit events
 	 */
 	public OperatorAudit(ApplicationEventPublisher publisher) {

@@ -5,23 +5,23 @@ import java.security.Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what operators do. Thread-safe.
+ * Log of operators' actions. Thread-safe.
  */
 @FunctionalInterface
 public interface OperatorLog {
 
-	/** Keeps nothing. */
+	/** A log that records nothing. */
 	OperatorLog NONE = (action) -> {
 	};
 
 	/**
-	 * Keeps something that was asked for.
-	 * @param action what it was and what became of it
+	 * Records a request.
+	 * @param action the request with its outcome
 	 */
 	void record(OperatorAction action);
 
 	/**
-	 * Names somebody.
+	 * Returns the name of the current user.
 	 * @param principal the user, or {@code null}
 	 * @return the name, or {@code anonymous}
 	 */

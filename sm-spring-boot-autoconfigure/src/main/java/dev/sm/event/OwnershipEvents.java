@@ -1,99 +1,165 @@
 package dev.sm.event;
 
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import dev.sm.manager.ShardCallback;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardCallInterceptor;
 import dev.sm.manager.ShardManager;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Tells of what happens to services, as this instance sees them. {@link #changed()} is to
- * be called by one thread.
+ * Observer of all services, which publishes their events as this instance sees them. It
+ * also keeps the {@link Timeline}, and logs one line for each cause. Thread-safe.
  */
-public final class OwnershipEvents {
+public final class OwnershipEvents implements ShardCallInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipEvents.class);
+
+	/** The interval at which entries are checked that end after some time: 500 ms. */
+	private static final long PAUSE = 500;
 
 	private final String participantId;
 
 	private final Supplier<Map<String, ShardManager>> services;
 
-	private final Consumer<SmEvent> events;
+	private final EventsDriver events;
+
+	private final Timeline timeline;
+
+	private final LongSupplier clock;
+
+	private final HeldCounts held = new HeldCounts();
 
 	private final Map<String, ServiceChanges> changes = new TreeMap<>();
 
+	private final List<HandoffListener> listeners;
+
+	private final AtomicBoolean waiting = new AtomicBoolean();
+
 	/**
-	 * Creates it.
+	 * Creates an observer.
 	 * @param participantId identifies this instance
-	 * @param services gives the managers of the services by name
-	 * @param events is told; must not block
+	 * @param services supplies the managers of the services by name
+	 * @param events publishes the events, and runs slow tasks
+	 * @param timeline stores the causes
+	 * @param clock supplies the time in milliseconds since 1970
+	 * @param listeners receive the observations of this instance while it is the
+	 * controller
 	 */
-	public OwnershipEvents(String participantId, Supplier<Map<String, ShardManager>> services,
-			Consumer<SmEvent> events) {
+	public OwnershipEvents(String participantId, Supplier<Map<String, ShardManager>> services, EventsDriver events,
+			Timeline timeline, LongSupplier clock, List<HandoffListener> listeners) {
 		this.participantId = participantId;
 		this.services = services;
 		this.events = events;
-	}
-
-	/** Looks for what has happened. */
-	public void changed() {
-		this.services.get()
-			.forEach((name, manager) -> manager.known()
-				.ifPresent((known) -> this.changes
-					.computeIfAbsent(name, (service) -> new ServiceChanges(this.participantId))
-					.next(known)
-					.forEach(this::tell)));
-	}
-
-	private void tell(SmEvent event) {
-		log(event);
-		this.events.accept(event);
-	}
-
-	/** What nothing else logs, once for each service: by the controller. */
-	private void log(SmEvent event) {
-		if (event instanceof ElectionEvent election && election.here()) {
-			logger.info("Service '{}', participant '{}': is the controller", election.service(), this.participantId);
-		}
-		else if (event instanceof ParticipantEvent participant && isController(participant.service())) {
-			logger.info("Service '{}': participant '{}' {}", participant.service(), participant.participant(),
-					switch (participant.kind()) {
-						case JOINED -> "has joined";
-						case LEFT -> "has left";
-						case DRAINING -> "is drained";
-						case RESUMED -> "takes shards again";
-					});
-		}
-		else if (event instanceof ShardEvent shard && isController(shard.service())) {
-			logger
-				.atLevel((shard.kind() == ShardEvent.Kind.PLACED) ? org.slf4j.event.Level.INFO
-						: org.slf4j.event.Level.WARN)
-				.log("Service '{}': shard '{}' is {}: {}", shard.service(), shard.shard(), switch (shard.kind()) {
-					case QUARANTINED -> "quarantined";
-					case UNPLACED -> "not placed";
-					default -> "placed again";
-				}, shard.reason());
-		}
-	}
-
-	private boolean isController(String service) {
-		ShardManager manager = this.services.get().get(service);
-		return manager != null
-				&& manager.known().filter((known) -> this.participantId.equals(known.controller())).isPresent();
+		this.timeline = timeline;
+		this.clock = clock;
+		this.listeners = List.copyOf(listeners);
 	}
 
 	/**
-	 * Tells of the shards that a callback has added and dropped.
-	 * @param service the service that the callback is for
-	 * @param callback the callback
-	 * @return a callback that does the same, and is told of
+	 * Notes that the managers may have new data. Returns at once; another thread finds
+	 * out what has changed.
 	 */
-	public ShardCallback told(String service, ShardCallback callback) {
-		return new ToldShardCallback(callback, this.events);
+	public void changed() {
+		Map<String, ServiceDescription> known = new LinkedHashMap<>();
+		this.services.get().forEach((name, manager) -> manager.known().ifPresent((one) -> known.put(name, one)));
+		if (!known.isEmpty()) {
+			this.events.execute(() -> known.values().forEach(this::compare), 0);
+		}
+	}
+
+	private void compare(ServiceDescription known) {
+		ServiceChanges changes = this.changes.computeIfAbsent(known.service(),
+				(service) -> new ServiceChanges(this.participantId));
+		List<SmEvent> events = changes.next(known);
+		List<Long> gaps = this.timeline.observe(events, changes, known);
+		if (this.participantId.equals(known.controller())) {
+			this.listeners.forEach((listener) -> gaps.forEach((gap) -> listener.handedOver(known.service(), gap)));
+		}
+		events.forEach(this.events::publish);
+		settle();
+	}
+
+	private void settle() {
+		this.timeline.settle().stream().filter((entry) -> isToldHere(entry.service())).forEach((entry) -> {
+			log(entry);
+			if (entry.isLoss()) {
+				this.listeners.forEach((listener) -> listener.lost(entry.service()));
+			}
+		});
+		this.held.news(this.clock.getAsLong(), this::held).forEach(logger::info);
+		if (this.timeline.isBusy() || this.held.isBusy()) {
+			settleLater();
+		}
+	}
+
+	private void settleLater() {
+		if (this.waiting.compareAndSet(false, true)) {
+			this.events.execute(() -> {
+				this.waiting.set(false);
+				settle();
+			}, PAUSE);
+		}
+	}
+
+	private int held(String service) {
+		ShardManager manager = this.services.get().get(service);
+		return (manager != null) ? manager.held().size() : 0;
+	}
+
+	/**
+	 * Whether this instance logs the events of a whole service, which only its controller
+	 * does.
+	 */
+	private boolean isToldHere(String service) {
+		ShardManager manager = this.services.get().get(service);
+		return manager != null && manager.controller().filter(this.participantId::equals).isPresent();
+	}
+
+	private static void log(TimelineEntry entry) {
+		boolean warn = entry.level() != TimelineEntry.Level.INFO && entry.until() == 0;
+		logger.atLevel(warn ? Level.WARN : Level.INFO)
+			.log("Service '{}': {}{}{}", entry.service(), entry.title(), entry.text().isEmpty() ? "" : ". ",
+					entry.text());
+	}
+
+	/** Publishes an event after a shard was added or dropped. */
+	@Override
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		try {
+			byte[] state = call.proceed();
+			if (event == Event.ADD) {
+				publish(shard, ShardEvent.Kind.ACQUIRED, "");
+			}
+			else if (event == Event.DROP) {
+				publish(shard, ShardEvent.Kind.RELEASED, "");
+			}
+			return state;
+		}
+		catch (Exception ex) {
+			if (event == Event.DROP) {
+				// it counts as dropped all the same
+				publish(shard, ShardEvent.Kind.RELEASED, String.valueOf(ex));
+			}
+			throw ex;
+		}
+	}
+
+	private void publish(Shard shard, ShardEvent.Kind kind, String reason) {
+		ShardEvent event = new ShardEvent(shard.service(), shard.id(), shard.epoch(), kind, reason);
+		this.held.count(event, this.clock.getAsLong());
+		this.events.publish(event);
+		settleLater();
 	}
 
 }

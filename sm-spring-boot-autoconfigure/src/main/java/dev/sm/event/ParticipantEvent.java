@@ -1,28 +1,28 @@
 package dev.sm.event;
 
 /**
- * Something happened to a participant. Told by instances that know the whole service:
- * always the controller. Immutable.
+ * Event published when a participant joins, leaves, drains or resumes. Instances that
+ * follow the whole service publish it, including the controller. Immutable.
  *
  * @param service the service
  * @param participant its id
- * @param kind what happened
+ * @param kind the kind of the change
  */
 public record ParticipantEvent(String service, String participant, Kind kind) implements SmEvent {
 
-	/** What happens to participants. */
+	/** Kind of a change. */
 	public enum Kind {
 
-		/** It has registered. */
+		/** The participant has registered. */
 		JOINED,
 
-		/** It has left, or its session has ended. */
+		/** The participant has deregistered, or its session has expired. */
 		LEFT,
 
-		/** It hands off all it has. */
+		/** The participant hands off all its shards. */
 		DRAINING,
 
-		/** It was drained and takes shards again. */
+		/** The participant takes shards again after a drain. */
 		RESUMED
 
 	}

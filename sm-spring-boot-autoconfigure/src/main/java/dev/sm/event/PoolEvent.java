@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A pool has other weights. Immutable.
+ * Event published when the weights of a pool have changed. Immutable.
  *
  * @param pool the name of the pool
  * @param weights the weight of each node by its id

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import dev.sm.cache.CacheListener;
 
 /**
- * Tells of what happens to pools and their nodes. Thread-safe.
+ * Listener that publishes the events of pools and their nodes. Thread-safe.
  */
 public final class PoolEvents implements CacheListener {
 
@@ -16,8 +16,8 @@ public final class PoolEvents implements CacheListener {
 	private final Map<String, Map<String, Integer>> weights = new ConcurrentHashMap<>();
 
 	/**
-	 * Creates it.
-	 * @param events is told; must not block
+	 * Creates a listener.
+	 * @param events receives the events; must not block
 	 */
 	public PoolEvents(Consumer<SmEvent> events) {
 		this.events = events;

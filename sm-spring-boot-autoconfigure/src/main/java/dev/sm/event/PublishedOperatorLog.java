@@ -7,7 +7,7 @@ import org.slf4j.event.Level;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Logs what operators do and publishes it as an application event. Thread-safe.
+ * Log of operators' actions that also publishes them as application events. Thread-safe.
  */
 public final class PublishedOperatorLog implements OperatorLog {
 
@@ -16,7 +16,7 @@ public final class PublishedOperatorLog implements OperatorLog {
 	private final ApplicationEventPublisher publisher;
 
 	/**
-	 * Creates it.
+	 * Creates a log.
 	 * @param publisher publishes the events
 	 */
 	public PublishedOperatorLog(ApplicationEventPublisher publisher) {

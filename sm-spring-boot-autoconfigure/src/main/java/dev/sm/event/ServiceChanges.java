@@ -14,8 +14,8 @@ import dev.sm.manager.ServiceDescription.ShardInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells what has happened to a service from how it looks. What was there at first is no
- * news, but for the controller. Not thread-safe.
+ * Derivation of a service's events from its current state. The first state causes no
+ * events except that of the controller. Not thread-safe.
  */
 final class ServiceChanges {
 
@@ -25,19 +25,37 @@ final class ServiceChanges {
 
 	private final Map<String, String> handoffs = new TreeMap<>();
 
+	/**
+	 * The shards that the last events reported as unplaced or quarantined, with that
+	 * state.
+	 */
+	private final Map<String, String> nowhere = new HashMap<>();
+
 	private @Nullable ServiceDescription seen;
+
+	private final List<ShardChange> changes = new ArrayList<>();
 
 	private Map<String, ShardInfo> shards = Map.of();
 
 	/**
-	 * Creates it.
+	 * Creates an instance without a state.
 	 * @param participantId identifies this instance
 	 */
 	ServiceChanges(String participantId) {
 		this.participantId = participantId;
 	}
 
+	/** The shards that have changed since the previous description. */
+	List<ShardChange> changes() {
+		return this.changes;
+	}
+
+	boolean knows(String shard) {
+		return this.shards.containsKey(shard);
+	}
+
 	List<SmEvent> next(ServiceDescription now) {
+		this.changes.clear();
 		ServiceDescription before = this.seen;
 		if (before == now) {
 			return List.of();
@@ -84,9 +102,8 @@ final class ServiceChanges {
 			if (before == shard || (before != null && before.equals(shard))) {
 				continue;
 			}
-			if (known) {
-				place(now.service(), (before != null) ? before.state() : "", shard, events);
-			}
+			this.changes.add(new ShardChange(before, shard));
+			place(now.service(), shard, known ? events : new ArrayList<>());
 			handoff(now.service(), isHere(now), shard, events);
 		}
 		this.handoffs.entrySet().removeIf((handoff) -> {
@@ -97,19 +114,23 @@ final class ServiceChanges {
 			}
 			return over;
 		});
+		this.nowhere.keySet().retainAll(next.keySet());
 		this.shards = next;
 	}
 
-	private static void place(String service, String before, ShardInfo shard, List<SmEvent> events) {
-		if (shard.state().equals(before)) {
-			return;
+	/**
+	 * Adds the events for a shard's placement. A shard without an owner and without a
+	 * reason is about to be assigned.
+	 */
+	private void place(String service, ShardInfo shard, List<SmEvent> events) {
+		if (!NOWHERE.contains(shard.state())) {
+			if (shard.owner() != null && this.nowhere.remove(shard.id()) != null) {
+				events.add(new ShardEvent(service, shard.id(), shard.epoch(), ShardEvent.Kind.PLACED, shard.reason()));
+			}
 		}
-		if (NOWHERE.contains(shard.state())) {
+		else if (!shard.reason().isEmpty() && !shard.state().equals(this.nowhere.put(shard.id(), shard.state()))) {
 			events.add(new ShardEvent(service, shard.id(), shard.epoch(), ShardEvent.Kind.valueOf(shard.state()),
 					shard.reason()));
-		}
-		else if (NOWHERE.contains(before) && shard.owner() != null) {
-			events.add(new ShardEvent(service, shard.id(), shard.epoch(), ShardEvent.Kind.PLACED, shard.reason()));
 		}
 	}
 

@@ -1,32 +1,44 @@
 package dev.sm.event;
 
 /**
- * Something happened to a shard. Immutable.
+ * Event published when the state of a shard has changed. Immutable.
  *
  * @param service its service
  * @param shard its id
  * @param epoch the fencing token of its ownership, or 0 if it has no owner
- * @param kind what happened
- * @param reason why, for people; {@code ""} if there is nothing to say
+ * @param kind the kind of the change
+ * @param reason the reason, for messages; {@code ""} if there is none
  */
 public record ShardEvent(String service, String shard, long epoch, Kind kind, String reason) implements SmEvent {
 
-	/** What happens to shards. */
+	/** Kind of a change. */
 	public enum Kind {
 
-		/** Its handler has added it: this instance owns it. Told by that instance. */
+		/**
+		 * The handler has added the shard: this instance owns it. The new owner publishes
+		 * this.
+		 */
 		ACQUIRED,
 
-		/** Its handler has dropped it. Told by the instance that owned it. */
+		/** The handler has dropped the shard. The former owner publishes this. */
 		RELEASED,
 
-		/** Its handler has failed too often. Told by instances that know all shards. */
+		/**
+		 * The handler has failed too often. Instances that follow the whole service
+		 * publish this.
+		 */
 		QUARANTINED,
 
-		/** Nobody can own it. Told by instances that know all shards. */
+		/**
+		 * No participant can own the shard. Instances that follow the whole service
+		 * publish this.
+		 */
 		UNPLACED,
 
-		/** It was one of the two and has an owner. Told by those same instances. */
+		/**
+		 * The shard has an owner again after it was quarantined or unplaced. Instances
+		 * that follow the whole service publish this.
+		 */
 		PLACED
 
 	}

@@ -1,10 +1,10 @@
 package dev.sm.event;
 
 /**
- * A transition, published as an application event: a listener is a method with
- * {@code @EventListener} that takes this type, or one of those below it. Listeners run
- * one after the other, in the order in which things were seen, on a thread that is there
- * for them: they hold up nothing but each other.
+ * Application event about a change in sm. A listener is a method with
+ * {@code @EventListener} and a parameter of this type, or of one of its subtypes.
+ * Listeners run one after the other on a thread of their own, in the order of the events,
+ * so a slow listener delays only other listeners.
  */
 public sealed interface SmEvent
 		permits ShardEvent, HandoffEvent, ParticipantEvent, ElectionEvent, MigrationEvent, PoolEvent, NodeEvent {

@@ -1,6 +1,5 @@
 /**
- * What happens, as application events: transitions of ownership and of pools, and what
- * operators do. Views, without conditions.
+ * Application events about ownership, pools and requests of operators, and the timeline.
  */
 @NullMarked
 package dev.sm.event;

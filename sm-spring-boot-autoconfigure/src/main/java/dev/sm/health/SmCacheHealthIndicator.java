@@ -9,17 +9,17 @@ import java.util.concurrent.TimeUnit;
 
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeInfo;
-import dev.sm.cache.Pools;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.cache.bootstrap.Pools;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
 /**
- * Health of the pools: asks every node, shows those that do not answer, and is
- * {@code DOWN} only if one of them has a share of the keys, so that these cannot be
- * served. Thread-safe.
+ * Health indicator for the pools. It sends a probe to every node and shows those that do
+ * not respond. It is {@code DOWN} only if one of them has a share of the keys, because
+ * these cannot be served. Thread-safe.
  */
 public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 
@@ -32,12 +32,16 @@ public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 	 * @param templates the pools
 	 */
 	public SmCacheHealthIndicator(ShardedTemplates templates) {
-		super("Pools could not be looked at");
+		super("Could not read the state of the pools");
 		this.templates = templates;
 	}
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
+		if (this.templates instanceof Pools pools && !pools.inUse()) {
+			builder.up();
+			return;
+		}
 		Map<String, CompletableFuture<PoolDescription>> probes = new LinkedHashMap<>();
 		for (String name : new TreeSet<>(this.templates.names())) {
 			probes.put(name, probe(this.templates.get(name)));

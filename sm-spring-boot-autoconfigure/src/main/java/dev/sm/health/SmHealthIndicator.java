@@ -7,21 +7,23 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.membership.MembershipStatus;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
 /**
- * Health of coordination and ownership: {@code DOWN} while this instance has no session,
- * since it cannot hold shards then. A shard in quarantine is shown, but does not make the
- * instance unhealthy: it harms itself only. Thread-safe.
+ * Health indicator for coordination and ownership. It is {@code DOWN} while this instance
+ * has no session, because it cannot hold shards then. A shard in quarantine is shown, but
+ * does not make the instance unhealthy, because it affects only itself. Thread-safe.
  */
 public class SmHealthIndicator extends AbstractHealthIndicator {
 
-	/** So many ids tell enough. */
+	/** The maximum number of ids in the details. */
 	private static final int MAX_LISTED = 20;
 
 	private final String coordination;
@@ -32,20 +34,25 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 
 	private final Supplier<Map<String, ShardManager>> services;
 
+	private final Supplier<@Nullable String> states;
+
 	/**
 	 * Creates the indicator.
 	 * @param coordination the type of the coordination store, such as {@code local}
 	 * @param participantId identifies this instance
-	 * @param membership gives the state of its session
-	 * @param services gives the managers of its services by name
+	 * @param membership supplies the status of its session
+	 * @param services supplies the managers of its services by name
+	 * @param states describes what happens to the states of shards when all instances
+	 * stop, or returns {@code null}
 	 */
 	public SmHealthIndicator(String coordination, String participantId, Supplier<MembershipStatus> membership,
-			Supplier<Map<String, ShardManager>> services) {
-		super("Ownership could not be looked at");
+			Supplier<Map<String, ShardManager>> services, Supplier<@Nullable String> states) {
+		super("Could not read the state of ownership");
 		this.coordination = coordination;
 		this.participantId = participantId;
 		this.membership = membership;
 		this.services = services;
+		this.states = states;
 	}
 
 	@Override
@@ -54,28 +61,46 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 		builder.status(status.valid() ? "UP" : "DOWN");
 		builder.withDetail("coordination", this.coordination);
 		if (this.coordination.equals("local")) {
-			builder.withDetail("warning", "local coordination is shared inside this JVM only: "
-					+ "every other process of this application would own the same shards");
+			builder.withDetail("warning",
+					"coordination is local to this JVM: " + "other instances would own the same shards");
 		}
 		builder.withDetail("participant", this.participantId);
 		builder.withDetail("session", status.valid() ? "valid" : "not valid");
 		if (status.lastError() != null) {
 			builder.withDetail("lastError", status.lastError());
 		}
+		if (!status.valid() && status.silence() != null) {
+			builder.withDetail("storeAnswered", status.silence().toSeconds() + " s ago");
+		}
+		String states = this.states.get();
+		if (states != null) {
+			builder.withDetail("states", states);
+		}
 		Map<String, Object> details = new LinkedHashMap<>();
-		new TreeMap<>(this.services.get()).forEach((name, manager) -> details.put(name, details(manager)));
+		new TreeMap<>(this.services.get())
+			.forEach((name, manager) -> details.put(name, details(manager, status.valid())));
 		builder.withDetail("services", details);
 	}
 
-	private static Map<String, Object> details(ShardManager manager) {
+	/**
+	 * The details of a service. Data about other participants is included only while it
+	 * is current.
+	 */
+	private static Map<String, Object> details(ShardManager manager, boolean current) {
 		Map<String, Object> details = new LinkedHashMap<>();
 		details.put("held", manager.held().size());
-		manager.known().ifPresent((service) -> add(details, service));
+		if (current) {
+			manager.known().ifPresent((service) -> add(details, service));
+		}
 		return details;
 	}
 
 	private static void add(Map<String, Object> details, ServiceDescription service) {
 		details.put("shards", service.shards().size());
+		FixedShards fixed = service.fixedShards();
+		if (fixed != null && !fixed.waitsFor().isEmpty()) {
+			details.put("fixedShards", fixed.count() + ": " + fixed.waitsFor());
+		}
 		details.put("participants", service.participants().size());
 		details.put("controller", (service.controller() != null) ? service.controller() : "none");
 		details.put("quarantined", ids(service, "QUARANTINED"));

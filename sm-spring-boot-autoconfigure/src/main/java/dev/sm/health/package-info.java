@@ -1,5 +1,5 @@
 /**
- * Health of ownership and of pools.
+ * Health indicators for ownership and pools.
  */
 @NullMarked
 package dev.sm.health;

@@ -9,15 +9,14 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * Times the commands that pools send to their nodes, and counts what happens to nodes.
- * Records nothing before it is bound, so that pools can be made before there are
- * registries. Thread-safe.
+ * Metrics of commands and events of the pools' nodes. It records nothing before it is
+ * bound, so pools can be created before there are registries. Thread-safe.
  */
 public class CacheMetrics implements CacheListener, MeterBinder {
 
 	private final Registries<Command> timers = new Registries<>(CacheMetrics::timer);
 
-	private final Counters<NodeEvent> events = new Counters<>(CacheMetrics::counter);
+	private final EventCounters<NodeEvent> events = new EventCounters<>(CacheMetrics::counter);
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
@@ -37,7 +36,7 @@ public class CacheMetrics implements CacheListener, MeterBinder {
 
 	private static Counter counter(NodeEvent event, MeterRegistry registry) {
 		return Counter.builder("sm.cache.node.events")
-			.description("What happened to nodes, or was done because of it")
+			.description("Events of cache nodes, such as opened circuit breakers")
 			.tag("pool", event.pool)
 			.tag("node", event.node)
 			.tag("event", event.event.name().toLowerCase(Locale.ROOT))
@@ -46,7 +45,7 @@ public class CacheMetrics implements CacheListener, MeterBinder {
 
 	private static Timer timer(Command command, MeterRegistry registry) {
 		return Timer.builder("sm.cache.operations")
-			.description("Commands of pools to their nodes")
+			.description("Commands to cache nodes")
 			.tag("pool", command.pool)
 			.tag("node", command.node)
 			.tag("operation", command.operation)
@@ -54,10 +53,12 @@ public class CacheMetrics implements CacheListener, MeterBinder {
 			.register(registry);
 	}
 
+	/** Key of the counter for an event of a node. */
 	private record NodeEvent(String pool, String node, Event event) {
 
 	}
 
+	/** Key of the timer for a command. */
 	private record Command(String pool, String node, String operation, Outcome outcome) {
 
 	}

@@ -8,18 +8,17 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /**
- * The counters of one kind in all registries that were bound, for what is rare.
- * Thread-safe.
+ * Set of counters for rare events, in all bound registries. Thread-safe.
  *
- * @param <K> what tells the counters apart
+ * @param <K> identifies the counters
  */
-final class Counters<K> {
+final class EventCounters<K> {
 
 	private final BiFunction<K, MeterRegistry, Counter> factory;
 
 	private final List<MeterRegistry> registries = new CopyOnWriteArrayList<>();
 
-	Counters(BiFunction<K, MeterRegistry, Counter> factory) {
+	EventCounters(BiFunction<K, MeterRegistry, Counter> factory) {
 		this.factory = factory;
 	}
 

@@ -2,45 +2,51 @@ package dev.sm.metrics;
 
 import java.util.Locale;
 
-import dev.sm.manager.ShardCallback;
+import dev.sm.manager.ShardCallInterceptor;
+import dev.sm.shard.Shard;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Times the calls of shard handlers, and tells those that failed. Records nothing before
- * it is bound, so that handlers can run before there are registries. Thread-safe.
+ * Metrics of the duration and failures of shard handlers' calls. It records nothing
+ * before it is bound, so handlers can run before there are registries. Thread-safe.
  */
-public class HandlerMetrics implements MeterBinder {
+public class HandlerMetrics implements MeterBinder, ShardCallInterceptor {
 
-	private final Registries<Call> timers = new Registries<>(HandlerMetrics::timer);
+	private final Registries<TimedCall> timers = new Registries<>(HandlerMetrics::timer);
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		this.timers.add(registry);
 	}
 
-	/**
-	 * Times what a callback does.
-	 * @param service the service that the callback is for
-	 * @param callback the callback
-	 * @return a callback that does the same, and is timed
-	 */
-	public ShardCallback timed(String service, ShardCallback callback) {
-		return new TimedShardCallback(callback,
-				(event, outcome, nanos) -> this.timers.record(new Call(service, event, outcome), nanos));
+	@Override
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		long start = System.nanoTime();
+		String outcome = "failure";
+		try {
+			byte[] state = call.proceed();
+			outcome = "success";
+			return state;
+		}
+		finally {
+			this.timers.record(new TimedCall(shard.service(), event, outcome), System.nanoTime() - start);
+		}
 	}
 
-	private static Timer timer(Call call, MeterRegistry registry) {
+	private static Timer timer(TimedCall call, MeterRegistry registry) {
 		return Timer.builder("sm.handler")
 			.description("Calls of shard handlers")
-			.tag("service", call.service)
-			.tag("event", call.event)
-			.tag("outcome", call.outcome.name().toLowerCase(Locale.ROOT))
+			.tag(OwnershipMetrics.SERVICE, call.service)
+			.tag("event", call.event.name().toLowerCase(Locale.ROOT))
+			.tag("outcome", call.outcome)
 			.register(registry);
 	}
 
-	private record Call(String service, String event, TimedShardCallback.Outcome outcome) {
+	/** Key of the timer for a call. */
+	private record TimedCall(String service, Event event, String outcome) {
 
 	}
 

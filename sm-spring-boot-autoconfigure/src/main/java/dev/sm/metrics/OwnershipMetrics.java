@@ -8,18 +8,24 @@ import java.util.function.ToDoubleFunction;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.membership.MembershipStatus;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Meters of ownership, tagged by service: how many shards there are, and how many of them
- * are in which state, where the whole service is known. There are none by shard or
- * participant, so that their number stays small. Thread-safe.
+ * Metrics of ownership, tagged by service. If the whole service is known, they include
+ * its number of shards, in total and by state. None is tagged by shard or participant, so
+ * their number stays small. Thread-safe.
  */
 public class OwnershipMetrics implements MeterBinder {
+
+	/**
+	 * The tag for the service. It is not {@code service}, because monitoring systems set
+	 * that themselves.
+	 */
+	static final String SERVICE = "sm.service";
 
 	private final String participantId;
 
@@ -27,28 +33,33 @@ public class OwnershipMetrics implements MeterBinder {
 
 	private final Supplier<Map<String, ShardManager>> services;
 
+	private final ToDoubleFunction<String> lateDrops;
+
 	/**
-	 * Creates the meters; nothing is measured before they are bound.
+	 * Creates the metrics; nothing is measured before they are bound.
 	 * @param participantId identifies this instance
-	 * @param membership gives the state of its session
-	 * @param services gives the managers of its services by name
+	 * @param membership supplies the status of its session
+	 * @param services supplies the managers of its services by name
+	 * @param lateDrops returns how many shards of a service were dropped too late
 	 */
 	public OwnershipMetrics(String participantId, Supplier<MembershipStatus> membership,
-			Supplier<Map<String, ShardManager>> services) {
+			Supplier<Map<String, ShardManager>> services, ToDoubleFunction<String> lateDrops) {
 		this.participantId = participantId;
 		this.membership = membership;
 		this.services = services;
+		this.lateDrops = lateDrops;
 	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		Gauge.builder("sm.session.valid", this.membership, (membership) -> membership.get().valid() ? 1 : 0)
-			.description("Whether the session of this instance counts as alive: 1 or 0")
+			.description("Whether the session of this instance is valid: 1 or 0")
 			.strongReference(true)
 			.register(registry);
 		this.services.get().forEach((name, manager) -> new Service(registry, name, manager).bind());
 	}
 
+	/** Metrics of one service. */
 	private final class Service {
 
 		private final MeterRegistry registry;
@@ -59,45 +70,55 @@ public class OwnershipMetrics implements MeterBinder {
 
 		private Service(MeterRegistry registry, String name, ShardManager manager) {
 			this.registry = registry;
-			this.tags = Tags.of("service", name);
+			this.tags = Tags.of(SERVICE, name);
 			this.manager = manager;
 		}
 
 		private void bind() {
-			gauge("sm.shards.held", "shards", "Shards that this instance holds", (manager) -> manager.held().size());
-			gauge("sm.shards", "shards", "Shards of the service",
+			gauge("sm.shards.held", "Shards that this instance owns", (manager) -> manager.held().size());
+			FunctionCounter.builder("sm.shards.dropped.late", this.manager.service(), OwnershipMetrics.this.lateDrops)
+				.description("Shards that this instance dropped so late that another instance may have owned them")
+				.tags(this.tags)
+				.register(this.registry);
+			gauge("sm.shards", "Shards of the service",
 					(manager) -> known(manager, (service) -> service.shards().size()));
-			gauge("sm.shards.assigned", "shards", "Shards that have an owner",
+			gauge("sm.shards.assigned", "Shards that have an owner",
 					(manager) -> count(manager, (shard) -> shard.owner() != null));
-			gauge("sm.shards.unplaced", "shards", "Shards that no participant can own",
+			gauge("sm.shards.unplaced", "Shards that no participant can own",
 					(manager) -> count(manager, (shard) -> shard.state().equals("UNPLACED")));
-			gauge("sm.shards.quarantined", "shards", "Shards whose handler failed too often",
+			gauge("sm.shards.quarantined", "Shards whose handler failed too often",
 					(manager) -> count(manager, (shard) -> shard.state().equals("QUARANTINED")));
-			gauge("sm.participants", "participants", "Participants of the service",
+			gauge("sm.participants", "Participants of the service",
 					(manager) -> known(manager, (service) -> service.participants().size()));
-			gauge("sm.generation", null, "Generation of the assignment",
+			gauge("sm.generation", "Generation of the assignment",
 					(manager) -> known(manager, ServiceDescription::generation));
-			gauge("sm.controller", null, "Whether this instance computes the assignment: 1 or 0",
-					(manager) -> manager.known().filter(this::isController).isPresent() ? 1 : 0);
+			gauge("sm.controller", "Whether this instance is the controller: 1 or 0",
+					(manager) -> (isCurrent() && manager.known().filter(this::isController).isPresent()) ? 1 : 0);
 		}
 
 		private double count(ShardManager manager, Predicate<ServiceDescription.ShardInfo> counted) {
 			return known(manager, (service) -> service.shards().stream().filter(counted).count());
 		}
 
-		/** Not a number where only a part of the service is known. */
+		/**
+		 * Returns a value of the service, or NaN if the service is known in part only, or
+		 * the data is outdated.
+		 */
 		private double known(ShardManager manager, ToDoubleFunction<ServiceDescription> value) {
-			return manager.known().map((service) -> value.applyAsDouble(service)).orElse(Double.NaN);
+			return isCurrent() ? manager.known().map((service) -> value.applyAsDouble(service)).orElse(Double.NaN)
+					: Double.NaN;
+		}
+
+		private boolean isCurrent() {
+			return OwnershipMetrics.this.membership.get().valid();
 		}
 
 		private boolean isController(ServiceDescription service) {
 			return OwnershipMetrics.this.participantId.equals(service.controller());
 		}
 
-		private void gauge(String name, @Nullable String unit, String description,
-				ToDoubleFunction<ShardManager> value) {
+		private void gauge(String name, String description, ToDoubleFunction<ShardManager> value) {
 			Gauge.builder(name, this.manager, value)
-				.baseUnit(unit)
 				.description(description)
 				.tags(this.tags)
 				.strongReference(true)

@@ -10,10 +10,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * Meters of the access layer in front of Pushgateways: {@code sm.pushgateway.members}
- * (gateways that take groups), {@code sm.pushgateway.duplicates} and
- * {@code sm.pushgateway.misplaced} (groups, as the instance that cleans up saw them last)
- * and {@code sm.pushgateway.removed} (copies that this instance has removed).
+ * Metrics of the proxy for Pushgateways. {@code sm.pushgateway.members} counts active
+ * gateways, and {@code sm.pushgateway.removed} the copies that this instance has removed.
+ * {@code sm.pushgateway.duplicates} and {@code sm.pushgateway.misplaced} count groups in
+ * the last cleanup, on the instance that runs it.
  */
 public final class PushgatewayMetrics implements MeterBinder {
 
@@ -22,8 +22,8 @@ public final class PushgatewayMetrics implements MeterBinder {
 	private final Supplier<PushgatewayStatus> status;
 
 	/**
-	 * Creates the meters.
-	 * @param status how the gateways stand
+	 * Creates the metrics.
+	 * @param status supplies the status of the gateways
 	 */
 	public PushgatewayMetrics(Supplier<PushgatewayStatus> status) {
 		this.status = status;
@@ -31,12 +31,12 @@ public final class PushgatewayMetrics implements MeterBinder {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		gauge(registry, "members", "Gateways that take groups",
+		gauge(registry, "members", "Active Pushgateways",
 				(now) -> now.gateways().stream().filter((gateway) -> gateway.state().equals("member")).count());
-		gauge(registry, "duplicates", "Groups that are at several gateways", PushgatewayStatus::duplicates);
-		gauge(registry, "misplaced", "Groups that are not where they are pushed now", PushgatewayStatus::misplaced);
+		gauge(registry, "duplicates", "Groups on several Pushgateways", PushgatewayStatus::duplicates);
+		gauge(registry, "misplaced", "Groups that are not on their current Pushgateway", PushgatewayStatus::misplaced);
 		FunctionCounter.builder(PREFIX + "removed", this.status, (supplier) -> supplier.get().removed())
-			.description("Copies of groups that were removed")
+			.description("Removed copies of groups")
 			.register(registry);
 	}
 

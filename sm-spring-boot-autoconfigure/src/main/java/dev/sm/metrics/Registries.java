@@ -11,10 +11,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 
 /**
- * The timers of one kind in all registries that were bound. A timer is looked up once per
- * key and registry. Thread-safe.
+ * Set of timers in all bound registries, which looks up each timer only once per
+ * registry. Thread-safe.
  *
- * @param <K> what tells the timers apart
+ * @param <K> identifies the timers
  */
 final class Registries<K> {
 
@@ -40,6 +40,7 @@ final class Registries<K> {
 		}
 	}
 
+	/** Registry with its timers. */
 	private record Bound<K>(MeterRegistry registry, ConcurrentMap<K, Timer> timers) {
 
 	}

@@ -1,5 +1,5 @@
 /**
- * The {@code sm.*} meters.
+ * The {@code sm.*} metrics.
  */
 @NullMarked
 package dev.sm.metrics;

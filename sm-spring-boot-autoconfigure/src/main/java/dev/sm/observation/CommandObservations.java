@@ -2,10 +2,10 @@ package dev.sm.observation;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.concurrent.Futures;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
@@ -15,8 +15,7 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes commands from when they are sent until they are answered, or nobody waits for
- * the answer any longer.
+ * Observations of commands, from sending a command until its response or timeout.
  */
 final class CommandObservations {
 
@@ -56,7 +55,7 @@ final class CommandObservations {
 	private <R> CompletionStage<R> execute(NodeCommand<R> command, NodeStorage storage, Observation observation) {
 		CompletionStage<R> answer;
 		try {
-			// so that what the node's client observes is a part of it
+			// so that observations of the node's client become its children
 			answer = observation.scoped(() -> storage.execute(command));
 		}
 		catch (RuntimeException | Error ex) {
@@ -73,10 +72,7 @@ final class CommandObservations {
 
 	private static void end(Observation observation, @Nullable Throwable failure) {
 		if (failure != null) {
-			Throwable cause = failure;
-			while (cause instanceof CompletionException && cause.getCause() != null) {
-				cause = cause.getCause();
-			}
+			Throwable cause = Futures.unwrap(failure);
 			observation.lowCardinalityKeyValue("outcome", outcome(cause)).error(cause);
 		}
 		observation.stop();

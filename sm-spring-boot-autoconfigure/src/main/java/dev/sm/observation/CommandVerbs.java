@@ -7,8 +7,8 @@ import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What commands are called. Those that sm sends for its own sake, such as probes and
- * movers' batches, have no name, so that they do not drown the others.
+ * Names of the observed commands. Internal commands, such as probes and batches of
+ * migrations, have no name, so that they do not hide the others.
  */
 final class CommandVerbs {
 

@@ -1,33 +1,41 @@
 package dev.sm.observation;
 
-import dev.sm.manager.ShardCallback;
+import java.util.Locale;
+
+import dev.sm.manager.ShardCallInterceptor;
+import dev.sm.shard.Shard;
+import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Observes the calls of shard handlers, as {@code sm.handler.call}. Costs nothing while
- * the registry observes nothing. Thread-safe.
+ * Interceptor that creates an observation {@code sm.handler.call} for each call of a
+ * shard handler. Thread-safe.
  */
-public final class ObservedHandlers {
+public final class ObservedHandlers implements ShardCallInterceptor {
 
 	private final ObservationRegistry registry;
 
 	/**
-	 * Creates it.
-	 * @param registry where observations are made
+	 * Creates an interceptor.
+	 * @param registry the registry of the observations
 	 */
 	public ObservedHandlers(ObservationRegistry registry) {
 		this.registry = registry;
 	}
 
-	/**
-	 * Observes what a callback does.
-	 * @param service the service that the callback is for
-	 * @param callback the callback
-	 * @return a callback that does the same, and is observed
-	 */
-	public ShardCallback observed(String service, ShardCallback callback) {
-		return ObservationRegistry.NOOP.equals(this.registry) ? callback
-				: new ObservedShardCallback(callback, this.registry);
+	@Override
+	@SuppressWarnings("NullAway") // the observed call may return null, although its type
+									// excludes that
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		String name = event.name().toLowerCase(Locale.ROOT);
+		return Observation.createNotStarted("sm.handler.call", this.registry)
+			.contextualName(name + " shard of " + shard.service())
+			.lowCardinalityKeyValue("sm.service", shard.service())
+			.lowCardinalityKeyValue("event", name)
+			.highCardinalityKeyValue("shard", shard.id())
+			.highCardinalityKeyValue("epoch", Long.toString(shard.epoch()))
+			.observeChecked(call::proceed);
 	}
 
 }

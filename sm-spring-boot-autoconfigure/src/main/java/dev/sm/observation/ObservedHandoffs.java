@@ -10,8 +10,9 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 
 /**
- * Observes handoffs of shards, as {@code sm.handoff}, at the controller: from when the
- * owner is to drop a shard until another participant has added it. Thread-safe.
+ * Listener that creates an observation {@code sm.handoff} for each handoff, on the
+ * controller. It starts with the order to drop the shard, and ends when another
+ * participant has added it. Thread-safe.
  */
 public final class ObservedHandoffs implements Consumer<SmEvent> {
 
@@ -22,8 +23,8 @@ public final class ObservedHandoffs implements Consumer<SmEvent> {
 	private final Map<String, Observation> running = new ConcurrentHashMap<>();
 
 	/**
-	 * Creates it.
-	 * @param registry where observations are made
+	 * Creates a listener.
+	 * @param registry the registry of the observations
 	 */
 	public ObservedHandoffs(ObservationRegistry registry) {
 		this.registry = registry;
@@ -51,7 +52,7 @@ public final class ObservedHandoffs implements Consumer<SmEvent> {
 	private Observation start(HandoffEvent handoff) {
 		return Observation.createNotStarted(NAME, this.registry)
 			.contextualName("handoff of shard of " + handoff.service())
-			.lowCardinalityKeyValue("service", handoff.service())
+			.lowCardinalityKeyValue("sm.service", handoff.service())
 			.lowCardinalityKeyValue("outcome", "running")
 			.highCardinalityKeyValue("shard", handoff.shard())
 			.highCardinalityKeyValue("from", handoff.from())

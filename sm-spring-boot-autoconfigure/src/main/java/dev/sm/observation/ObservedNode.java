@@ -3,12 +3,13 @@ package dev.sm.observation;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 
 /**
- * A node whose commands are observed.
+ * Node storage whose commands are observed.
  *
- * @param <S> the kind of node
+ * @param <S> the type of the node
  */
 class ObservedNode<S extends NodeStorage> implements NodeStorage {
 
@@ -29,6 +30,11 @@ class ObservedNode<S extends NodeStorage> implements NodeStorage {
 	@Override
 	public Object nativeOperations() {
 		return this.delegate.nativeOperations();
+	}
+
+	@Override
+	public boolean changeCredentials(NodeConfig config) {
+		return this.delegate.changeCredentials(config);
 	}
 
 	@Override

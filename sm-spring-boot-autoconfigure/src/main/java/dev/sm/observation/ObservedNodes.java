@@ -8,16 +8,16 @@ import dev.sm.storage.TrackingStorage;
 import io.micrometer.observation.ObservationRegistry;
 
 /**
- * Observes the commands that pools send to their nodes, as {@code sm.cache.command}.
- * Costs nothing while the registry observes nothing. Thread-safe.
+ * Decorator that creates an observation {@code sm.cache.command} for each command from a
+ * pool to a node. It costs nothing while the registry is inactive. Thread-safe.
  */
 public final class ObservedNodes implements NodeDecorator {
 
 	private final ObservationRegistry registry;
 
 	/**
-	 * Creates it.
-	 * @param registry where observations are made
+	 * Creates a decorator.
+	 * @param registry the registry of the observations
 	 */
 	public ObservedNodes(ObservationRegistry registry) {
 		this.registry = registry;

@@ -1,6 +1,6 @@
 /**
- * Observations, and so traces, of what takes time: commands to nodes, calls of shard
- * handlers, handoffs. Views, without conditions.
+ * Observations of commands to nodes, calls of shard handlers, and handoffs, which also
+ * create traces.
  */
 @NullMarked
 package dev.sm.observation;

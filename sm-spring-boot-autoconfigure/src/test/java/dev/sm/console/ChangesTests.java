@@ -9,7 +9,7 @@ import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolDescription;
 import dev.sm.console.Changes.AllShards;
 import dev.sm.console.Changes.ShardChanges;
-import dev.sm.manager.ServiceDescription;
+import dev.sm.continuum.ContinuumDiff;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import org.junit.jupiter.api.Test;
 
@@ -79,41 +79,14 @@ class ChangesTests {
 	void migrationFlowsBetweenPairsOfNodes() {
 		MigrationStatus status = new MigrationStatus("RUN", MigrationMode.ACTIVE, Map.of("n1", 100, "n2", 100),
 				Map.of("n1", 100, "n2", 100, "n3", 100), 5, 10L, 0.33, null);
-		ConsoleView view = new ConsoleView(Map.of(), Map.of("p", new PoolDescription("p", "weighted", List.of(), 0)),
-				Map.of("p", status), null);
+		ConsoleView view = Views.view(Map.of(), Map.of("p", new PoolDescription("p", "weighted", List.of(), 0)),
+				Map.of("p", status), List.of());
 		MigrationFlows flows = new MigrationFlows();
 		MigrationFlow flow = flows.of(view).get(0);
-		assertThat(flow.flows()).extracting(MigrationFlow.Flow::to).containsOnly("n3");
-		assertThat(flow.flows()).extracting(MigrationFlow.Flow::from).containsExactlyInAnyOrder("n1", "n2");
-		assertThat(flow.flows().stream().mapToDouble(MigrationFlow.Flow::share).sum()).isBetween(0.32, 0.35);
+		assertThat(flow.flows()).extracting(ContinuumDiff.Move::to).containsOnly("n3");
+		assertThat(flow.flows()).extracting(ContinuumDiff.Move::from).containsExactlyInAnyOrder("n1", "n2");
+		assertThat(flow.flows().stream().mapToDouble(ContinuumDiff.Move::share).sum()).isBetween(0.32, 0.35);
 		assertThat(flows.of(view).get(0).flows()).as("computed once").isSameAs(flow.flows());
-	}
-
-	@Test
-	void keepsMovesButNotWhatWasThereBefore() {
-		Moves moves = new Moves();
-		ServiceDescription first = service(1, held("0", "p1", 1), held("1", "p1", 1));
-		moves.observe(ConsoleView.NOTHING, Views.of(first), 1);
-		assertThat(moves.latest()).isEmpty();
-		ServiceDescription second = service(2, held("0", "p2", 2),
-				new ShardInfo("1", null, 0, "UNPLACED", 0, List.of(), "why"));
-		moves.observe(Views.of(first), Views.of(second), 2);
-		moves.observe(Views.of(second), Views.of(service(3, held("0", "p2", 2))), 3);
-		assertThat(moves.latest()).containsExactly(new Move(1, 2, "orders", "0", "p1", "p2", 2, ""),
-				new Move(2, 2, "orders", "1", "p1", null, 0, "why"));
-	}
-
-	@Test
-	void keepsTheLatestMovesOnly() {
-		Moves moves = new Moves();
-		ConsoleView before = Views.of(service(0, held("0", "p1", 0)));
-		for (int turn = 1; turn <= Moves.MAX + 5; turn++) {
-			ConsoleView after = Views.of(service(turn, held("0", "p" + turn % 2, turn)));
-			moves.observe(before, after, turn);
-			before = after;
-		}
-		assertThat(moves.latest()).hasSize(Moves.MAX);
-		assertThat(moves.latest().get(Moves.MAX - 1).epoch()).isEqualTo(Moves.MAX + 5);
 	}
 
 }

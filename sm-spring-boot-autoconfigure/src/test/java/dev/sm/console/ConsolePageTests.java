@@ -11,10 +11,11 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
-
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * The page in a real browser.
  */
+@Tag("full")
 @Timeout(300)
 class ConsolePageTests {
 
@@ -50,59 +52,95 @@ class ConsolePageTests {
 							Arrays.stream(ConsoleApplication.prefixes()))
 					.toArray(String[]::new))) {
 			browser.open(application.url() + "/app/sm/console");
-			patiently().until(() -> browser.text("#connection").equals("live"));
+			patiently().until(() -> browser.text("#connection").equals("Live, seen from me"));
 			assertThat(browser.text("#application")).isEqualTo("orders");
-			patiently().until(() -> browser.text("article.service").contains("quarantined 1"));
-			assertThat(browser.text("#attention")).contains("no space left on device");
-			patiently().until(() -> browser.text("[data-pool=default]").contains("\u2713 up"));
-			assertThat(browser.text(".prefixes")).contains("session: other sessions", "anything else default");
-			browser.find("#key").sendKeys("session:17", Keys.ENTER);
-			patiently().until(() -> browser.text("#found").contains("Pool other \u2713 where its prefix sends it"));
-			browser.find("#key").clear();
-			browser.find("#key").sendKeys("customer-17", Keys.ENTER);
-			patiently().until(() -> browser.text("#found").contains("customer-17"));
-			assertThat(browser.text("#found")).contains("Service orders", "owner me", "Pool default", "hash");
+			patiently().until(() -> browser.text(".says").equals("7 of 8 shards are served. 1 is not."));
+			assertThat(browser.text(".issue")).contains("orders 5 cannot be opened", "IllegalStateException",
+					"Try now");
+			patiently().until(() -> browser.text("#timeline").contains("orders 5 not served"));
+			patiently().until(() -> browser.text("[data-pool=default]").contains("every key can be read"));
+			assertThat(browser.text(".prefixes")).contains("session: other", "anything else default");
 			browser.picture("application");
-			// by keyboard alone: to the grid, to a participant, into it, and back
-			browser.find(".grid").sendKeys(Keys.ARROW_RIGHT, Keys.ENTER);
-			patiently().until(() -> browser.text("#detail-title").equals("Participant me"));
-			assertThat(browser.text("#detail-body")).contains("Drain", "held");
+			browser.find("body").sendKeys("/");
+			browser.driver().switchTo().activeElement().sendKeys("session:17");
+			patiently().until(() -> browser.text("#answer").contains("Its cached value is on pool other"));
+			assertThat(browser.text("#answer")).contains("session:17 \u2192 shard", "me");
+			assertThat(browser.run("return document.querySelectorAll('.tile.found').length")).isEqualTo(1L);
+			browser.find("#find").sendKeys(Keys.ESCAPE);
+			// by keyboard alone: to a participant, to what would happen, and back
+			browser.find("[data-participant=me]").sendKeys(Keys.ENTER);
+			patiently().until(() -> browser.text("#dialog-title").equals("me"));
+			browser.find("#dialog button.main").sendKeys(Keys.ENTER);
+			patiently()
+				.until(() -> browser.text("#dialog").contains("Drain me? No other participant can take its shards"));
 			browser.driver().switchTo().activeElement().sendKeys(Keys.ESCAPE);
-			patiently().until(() -> !browser.find("#detail").isDisplayed());
+			patiently().until(() -> !browser.find("#dialog").isDisplayed());
 			assertThat(loadedFromElsewhere(application.url())).isEmpty();
 		}
-		patiently().until(() -> browser.text("#connection").startsWith("connection lost"));
-		browser.picture("lost");
+		patiently().until(() -> browser.text(".says").startsWith("Cut off from me. This is how it was at"));
+		browser.picture("cut-off");
 		// only that the application is gone
 		assertThat(browser.errors()).allMatch((error) -> error.contains("ERR_") && error.contains("api/events"));
+	}
+
+	@Test
+	void saysThatNothingIsServedWithoutASession() {
+		try (ConsoleApplication application = ConsoleApplication.start(Away.class)) {
+			browser.open(application.url() + "/sm/console/");
+			patiently().until(() -> browser.text(".says")
+				.equals("No shard is served here. The coordination store does not respond."));
+			assertThat(browser.text(".issue")).contains("The coordination store (etcd) last answered",
+					"no route to host");
+			assertThat(browser.text("#connection")).startsWith("Old since");
+			assertThat(browser.text("#lanes")).contains("holds none").doesNotContain("2 shards");
+			assertThat(browser.run("return document.querySelectorAll('.tile:not(.unserved)').length")).isEqualTo(0L);
+			browser.picture("away");
+			assertThat(browser.errors()).isEmpty();
+		}
+	}
+
+	@Test
+	void fitsAPhone() {
+		browser.driver().manage().window().setSize(new Dimension(500, 900));
+		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class)) {
+			browser.open(application.url() + "/sm/console/");
+			patiently().until(() -> browser.text(".issue").contains("IllegalStateException"));
+			assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth")).isEqualTo(true);
+			assertThat(browser.run(
+					"return [...document.querySelectorAll('.issue, .issue *')].every((one) => one.scrollWidth <= Math.max(one.clientWidth, innerWidth))"))
+				.isEqualTo(true);
+			browser.picture("phone");
+		}
+		finally {
+			browser.driver().manage().window().setSize(new Dimension(1400, 1100));
+		}
 	}
 
 	@Test
 	void staysUsableWithAThousandParticipantsAndAHundredThousandShards() {
 		try (ConsoleApplication application = ConsoleApplication.start(Large.class)) {
 			browser.open(application.url() + "/sm/console/");
-			patiently().until(() -> browser.text("#connection").equals("live"));
-			patiently().until(() -> browser.text("article[data-service=devices]").contains("100,000"));
-			assertThat(browser.text("article[data-service=devices]")).contains("participants 1,000", "quarantined 100");
-			patiently().until(() -> browser.text(".migration").contains("keys moved"));
-			patiently().until(() -> browser.text("#history-table").contains("worker-"));
-			assertThat(browser.text("[data-pool=default]")).contains("\u2717 down");
+			patiently().until(() -> browser.text(".says").contains("100,000 shards"));
+			assertThat(browser.text(".says")).isEqualTo("99,900 of 100,000 shards are served. 100 are not.");
+			assertThat(browser.text(".issue")).contains("devices 7, 1007, 2007 and 97 more", "no space left on device");
+			patiently().until(() -> browser.text(".migration").contains("Moving a quarter of the keys to n4"));
+			assertThat(browser.text("[data-pool=default]")).contains("does not respond");
 			Object longest = browser.driver()
 				.executeAsyncScript("const done = arguments[0]; let longest = 0; let last = performance.now();"
 						+ "const end = last + 5000; const tick = () => { const now = performance.now();"
-						+ "longest = Math.max(longest, now - last); last = now; document.querySelector('.grid').scrollTop += 40;"
+						+ "longest = Math.max(longest, now - last); last = now; document.querySelector('.crowd').scrollTop += 40;"
 						+ "if (now < end) { requestAnimationFrame(tick); } else { done(longest); } };"
 						+ "requestAnimationFrame(tick);");
 			System.getLogger(getClass().getName())
 				.log(System.Logger.Level.INFO, "longest frame while scrolling: " + longest + " ms");
-			browser.run("document.querySelector('.grid').scrollTop = 0");
+			browser.run("document.querySelector('.crowd').scrollTop = 0");
 			browser.picture("large");
-			browser
-				.run("document.documentElement.dataset.theme = 'dark'; document.querySelector('#theme').value = 'dark';"
-						+ "document.querySelector('#theme').dispatchEvent(new Event('change'))");
+			browser.find("#theme").click();
 			browser.picture("large-dark");
-			browser.run("document.querySelector('#pools').scrollIntoView()");
-			browser.picture("migration-dark");
+			browser.find("#theme").click();
+			browser.find(".filter").sendKeys("worker-77");
+			browser.find(".crowd").sendKeys(Keys.ARROW_DOWN, Keys.ENTER);
+			patiently().until(() -> browser.text("#dialog-title").startsWith("worker-77"));
 			assertThat(browser.errors()).isEmpty();
 		}
 	}
@@ -111,14 +149,15 @@ class ConsolePageTests {
 	void whateverNamesSayTheyAreText() {
 		try (ConsoleApplication application = ConsoleApplication.start(Hostile.class, "sm.console.read-only=false")) {
 			browser.open(application.url() + "/sm/console/");
-			patiently().until(() -> browser.text("#history-table").contains("<img"));
-			assertThat(browser.text("article.service")).contains(MARKUP);
-			assertThat(browser.text("#attention")).contains(MARKUP);
-			assertThat(browser.text(".migration")).contains(MARKUP);
-			browser.find("#key").sendKeys(MARKUP, Keys.ENTER);
-			patiently().until(() -> browser.text("#found").contains("<img"));
-			browser.find(".grid").sendKeys(Keys.ARROW_RIGHT, Keys.ENTER);
-			patiently().until(() -> browser.text("#detail-title").contains("<img"));
+			patiently().until(() -> browser.text("#timeline").contains("<img"));
+			assertThat(browser.text(".issue")).contains(MARKUP);
+			assertThat(browser.text("#lanes")).contains(MARKUP);
+			assertThat(browser.text(".migration")).contains("<img");
+			browser.find("#find").sendKeys(MARKUP);
+			patiently().until(() -> browser.text("#answer").contains("<img"));
+			browser.find("#find").sendKeys(Keys.ESCAPE);
+			browser.find("[data-participant]").sendKeys(Keys.ENTER);
+			patiently().until(() -> browser.text("#dialog-title").contains("<img"));
 			assertThat(browser.run("return String(window.owned)")).isEqualTo("undefined");
 			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
 			assertThat(browser.errors()).isEmpty();
@@ -132,6 +171,21 @@ class ConsolePageTests {
 
 	private static ConditionFactory patiently() {
 		return Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions();
+	}
+
+	/** An instance without a session; it knows how things were. */
+	@Configuration(proxyBeanMethods = false)
+	static class Away {
+
+		@Bean
+		ConsoleSource consoleSource() {
+			ConsoleView known = Views.of(Views.service(1, Views.held("0", "p1", 5), Views.held("1", "p1", 6)));
+			SessionState session = new SessionState("p1", "etcd", false, System.currentTimeMillis() - 20_000,
+					"no route to host", false);
+			return () -> new ConsoleView(session, known.services(), known.pools(), known.migrations(), null,
+					known.nodes(), known.timeline(), known.handoffs());
+		}
+
 	}
 
 	/** More than can be run here. */

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.event.OperatorLog;
 import dev.sm.console.ConsoleApplication.Nothing;
+import dev.sm.event.OperatorLog;
 import dev.sm.manager.ShardManager;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -74,7 +73,7 @@ class ConsoleTests {
 			assertThat(stream.headers().firstValue("Content-Type").orElse("")).startsWith("text/event-stream");
 			BufferedReader lines = new BufferedReader(new InputStreamReader(stream.body(), StandardCharsets.UTF_8));
 			List<String> told = new ArrayList<>();
-			while (told.stream().noneMatch((line) -> line.contains("no space left on device"))) {
+			while (told.stream().noneMatch((line) -> line.contains("IllegalStateException"))) {
 				told.add(lines.readLine());
 			}
 			assertThat(told.get(0)).isEqualTo("event:hello");
@@ -97,7 +96,7 @@ class ConsoleTests {
 			assertThat(open).allMatch((answer) -> answer.statusCode() == 200);
 			HttpResponse<String> refused = application.get("/sm/console/api/events");
 			assertThat(refused.statusCode()).isEqualTo(503);
-			assertThat(refused.body()).contains("there are 20 viewers already");
+			assertThat(refused.body()).contains("at most 20 browsers");
 		}
 	}
 
@@ -220,9 +219,10 @@ class ConsoleTests {
 
 		@Bean
 		ConsoleController consoleController(ConsoleDriver driver, ShardManager manager,
-				dev.sm.cache.ShardedTemplates templates, dev.sm.routing.ShardRouter router) {
+				dev.sm.cache.ShardedTemplates templates, dev.sm.routing.ShardRouter router,
+				dev.sm.event.Timeline timeline) {
 			return new ConsoleController(driver,
-					new KeyLookup(() -> Map.of("orders", manager), templates, router, null),
+					new KeyLookup(() -> Map.of("orders", manager), templates, router, null), timeline,
 					new Operations(() -> Map.of("orders", manager), null, OperatorLog.NONE), "SM_OPERATOR");
 		}
 

@@ -6,9 +6,11 @@ import java.util.Map;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationStatus;
-import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeInfo;
+import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.event.Timeline.Handoffs;
+import dev.sm.event.TimelineEntry;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -24,7 +26,13 @@ final class Views {
 		for (ServiceDescription service : services) {
 			all.put(service.service(), service);
 		}
-		return new ConsoleView(all, Map.of(), Map.of(), null);
+		return view(all, Map.of(), Map.of(), List.of());
+	}
+
+	static ConsoleView view(Map<String, ServiceDescription> services, Map<String, PoolDescription> pools,
+			Map<String, MigrationStatus> migrations, List<TimelineEntry> timeline) {
+		return new ConsoleView(new SessionState("me", "etcd", true, 0, null, false), services, pools, migrations, null,
+				List.of(), timeline, new Handoffs(0, 0));
 	}
 
 	static ServiceDescription service(long generation, ShardInfo... shards) {
@@ -50,12 +58,13 @@ final class Views {
 				new ShardInfo(text + "3", null, 1, "UNPLACED", 0, List.of(), text));
 		PoolDescription pool = new PoolDescription(text, text,
 				List.of(new NodeInfo(text, 100, 0.5, true, NodeState.SERVING),
-						new NodeInfo(text + "2", 100, 0.5, false, NodeState.LEFT_ALONE)),
+						new NodeInfo(text + "2", 100, 0.5, false, NodeState.CIRCUIT_OPEN)),
 				0.5);
 		MigrationStatus migration = new MigrationStatus("RUN", MigrationMode.ACTIVE, Map.of(text, 100),
 				Map.of(text, 100, text + "2", 100), 1L, 2L, 0.5, java.time.Instant.ofEpochMilli(1_700_000_000_000L));
-		return new ConsoleView(Map.of(text, new ServiceDescription(text, turn, text, participants, shards)),
-				Map.of(text, pool), Map.of(text, migration), null);
+		return view(Map.of(text, new ServiceDescription(text, turn, text, participants, shards)), Map.of(text, pool),
+				Map.of(text, migration),
+				List.of(new TimelineEntry(1, 1, 0, TimelineEntry.Level.WARN, text, text, text, text, text, 1, 2, 0)));
 	}
 
 	/** A large cluster; the turn says who owns the first shards. */
@@ -76,15 +85,15 @@ final class Views {
 		PoolDescription pool = new PoolDescription("default", "weighted",
 				List.of(new NodeInfo("n1", 100, 0.3, true, NodeState.SERVING),
 						new NodeInfo("n2", 100, 0.3, true, NodeState.SERVING),
-						new NodeInfo("n3", 100, 0.4, false, NodeState.LEFT_ALONE),
+						new NodeInfo("n3", 100, 0.4, false, NodeState.CIRCUIT_OPEN),
 						new NodeInfo("n4", 0, 0, true, NodeState.SERVING)),
 				0.4);
 		MigrationStatus migration = new MigrationStatus("RUN", MigrationMode.ACTIVE,
 				Map.of("n1", 100, "n2", 100, "n3", 100), Map.of("n1", 100, "n2", 100, "n3", 100, "n4", 100),
 				1000L * (turn + 1), 100_000L - 1000L * (turn + 1), 0.25,
 				java.time.Instant.ofEpochMilli(1_700_000_000_000L));
-		return new ConsoleView(Map.of("devices", new ServiceDescription("devices", turn, "worker-0", infos, all)),
-				Map.of("default", pool), Map.of("default", migration), null);
+		return view(Map.of("devices", new ServiceDescription("devices", turn, "worker-0", infos, all)),
+				Map.of("default", pool), Map.of("default", migration), List.of());
 	}
 
 }

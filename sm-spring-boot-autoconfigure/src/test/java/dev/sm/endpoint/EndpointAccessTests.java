@@ -6,8 +6,8 @@ import java.util.Map;
 import dev.sm.cache.CacheListener;
 import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolSettings;
-import dev.sm.cache.Pools;
-import dev.sm.cache.SwitchedNodes;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.SwitchedNodes;
 import dev.sm.manager.RecordingShardManager;
 import org.junit.jupiter.api.Test;
 

@@ -10,6 +10,7 @@ import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
+import dev.sm.continuum.ContinuumSpec;
 import dev.sm.fuzz.FuzzTarget;
 import dev.sm.fuzz.Fuzzing;
 import dev.sm.manager.RecordingShardManager;
@@ -49,14 +50,14 @@ public class EndpointFuzzTests {
 				ShardSpec spec = (ShardSpec) wish;
 				assertThat(spec.toBuilder().build()).isEqualTo(spec);
 			});
-			answered(shards.service("orders", fields[1], fields[2]));
+			answered(shards.service("orders", fields[1], fields[2], null));
 		}, "orders|add|s9||task|2|a,b|p1|g", "orders|move|s9|p2|||||", "orders|drain||p1|||||",
 				"orders|resume|s9||||||", "orders|update|s9|||-1|||"),
 				FuzzTarget.text("migration", Set.of(), (text) -> {
-					String[] fields = fields(text, 4);
+					String[] fields = fields(text, 6);
 					answered(migration.steer(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1],
-							fields[2], fields[3]));
-				}, "p|plan|n1=100,n2=150|", "p|begin|n1=1|passive", "p|end||", "x|abort||"));
+							fields[2], fields[3], fields[4], fields[5]));
+				}, "p|plan|n1=100,n2=150|||", "p|begin|n1=1|passive|jump|fnv1a_64", "p|end||||", "x|abort||||"));
 	}
 
 	private static String[] fields(String text, int count) {
@@ -77,13 +78,14 @@ public class EndpointFuzzTests {
 	private static final class Refusing implements PoolMigrations {
 
 		@Override
-		public MigrationPlan plan(String pool, Map<String, Integer> weights) {
+		public MigrationPlan plan(String pool, Map<String, Integer> weights, ContinuumSpec continuum) {
 			weights.values().forEach((weight) -> assertThat(weight).isBetween(0, 1_000_000));
 			throw new MigrationRefusedException("refused", false);
 		}
 
 		@Override
-		public MigrationStatus begin(String pool, Map<String, Integer> weights, MigrationMode mode) {
+		public MigrationStatus begin(String pool, Map<String, Integer> weights, ContinuumSpec continuum,
+				MigrationMode mode) {
 			throw new MigrationRefusedException("refused", false);
 		}
 

@@ -2,12 +2,12 @@ package dev.sm.endpoint;
 
 import java.util.List;
 
-import dev.sm.cache.PoolSettings;
 import dev.sm.cache.NodeSettings;
-import dev.sm.cache.Pools;
+import dev.sm.cache.PoolSettings;
 import dev.sm.cache.PrefixRule;
 import dev.sm.cache.PrefixRules;
-import dev.sm.cache.SwitchedNodes;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.SwitchedNodes;
 import dev.sm.endpoint.EndpointServer.Answer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -28,10 +28,10 @@ class ShardsEndpointTests {
 			+ "{\"id\":\"p2\",\"address\":null,\"zone\":\"\",\"weight\":1.0,"
 			+ "\"state\":\"DRAINING\",\"load\":0.0,\"shards\":0}]";
 
-	private static final String HELD = "{\"id\":\"0\",\"owner\":\"p1\",\"epoch\":7,\"state\":\"HELD\",\"load\":0.5,"
+	private static final String HELD = "{\"id\":\"0\",\"owner\":\"p1\",\"since\":null,\"epoch\":7,\"state\":\"HELD\",\"load\":0.5,"
 			+ "\"standbys\":[],\"reason\":\"\"}";
 
-	private static final String UNPLACED = "{\"id\":\"1\",\"owner\":null,\"epoch\":0,\"state\":\"UNPLACED\","
+	private static final String UNPLACED = "{\"id\":\"1\",\"owner\":null,\"since\":null,\"epoch\":0,\"state\":\"UNPLACED\","
 			+ "\"load\":0.0,\"standbys\":[],\"reason\":\"no participant has the tags [gpu]\"}";
 
 	private static RecordingShardManager orders;
@@ -62,15 +62,16 @@ class ShardsEndpointTests {
 
 	@Test
 	void serviceIsShownExactly() {
-		assertThat(server.get("shards/orders").body()).isEqualTo("{\"generation\":3,\"controller\":\"p1\","
-				+ PARTICIPANTS + ",\"shards\":[" + HELD + "," + UNPLACED + "],\"total\":2}");
+		assertThat(server.get("shards/orders").body())
+			.isEqualTo("{\"generation\":3,\"controller\":\"p1\",\"outdated\":null," + PARTICIPANTS + ",\"shards\":["
+					+ HELD + "," + UNPLACED + "],\"total\":2}");
 	}
 
 	@Test
 	void allServicesAreShown() {
 		assertThat(server.get("shards").body())
-			.startsWith("{\"services\":{\"large\":{\"generation\":3,\"controller\":\"p1\",")
-			.contains("\"orders\":{\"generation\":3,\"controller\":\"p1\"," + PARTICIPANTS);
+			.startsWith("{\"services\":{\"large\":{\"generation\":3,\"controller\":\"p1\",\"outdated\":null,")
+			.contains("\"orders\":{\"generation\":3,\"controller\":\"p1\",\"outdated\":null," + PARTICIPANTS);
 	}
 
 	@Test

@@ -69,6 +69,18 @@ class ServiceChangesTests {
 			.containsExactly(new ShardEvent("s", "a", 4, ShardEvent.Kind.PLACED, "because"));
 	}
 
+	@Test
+	void shardThatIsAboutToBeGivenIsNoNews() {
+		next("p1");
+		ShardInfo waiting = new ShardInfo("a", null, 0, "UNPLACED", 0, List.of(), "");
+		assertThat(next("p1", waiting)).isEmpty();
+		assertThat(next("p1", shard("a", null, 0, "UNPLACED")))
+			.containsExactly(new ShardEvent("s", "a", 0, ShardEvent.Kind.UNPLACED, "because"));
+		assertThat(next("p1", waiting)).isEmpty();
+		assertThat(next("p1", shard("a", "p2", 4, "HELD")))
+			.containsExactly(new ShardEvent("s", "a", 4, ShardEvent.Kind.PLACED, "because"));
+	}
+
 	private List<SmEvent> next(String controller, ShardInfo... shards) {
 		return new ArrayList<>(
 				this.changes.next(new ServiceDescription("s", 1, controller, this.participants, List.of(shards))));

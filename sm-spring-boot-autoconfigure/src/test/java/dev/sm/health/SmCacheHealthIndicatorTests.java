@@ -5,8 +5,8 @@ import java.util.Map;
 import dev.sm.cache.CacheListener;
 import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolSettings;
-import dev.sm.cache.Pools;
-import dev.sm.cache.SwitchedNodes;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.SwitchedNodes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -61,12 +61,13 @@ class SmHealthIndicatorTests {
 	void neverThrows() {
 		Health health = new SmHealthIndicator("etcd", "p1", () -> {
 			throw new IllegalStateException("broken");
-		}, Map::of).health();
+		}, Map::of, () -> null).health();
 		assertThat(health.getStatus()).isEqualTo(Status.DOWN);
 	}
 
 	private Health health() {
-		return new SmHealthIndicator(this.coordination, "p1", () -> this.status, () -> Map.of("orders", this.orders))
+		return new SmHealthIndicator(this.coordination, "p1", () -> this.status, () -> Map.of("orders", this.orders),
+				() -> "kept")
 			.health();
 	}
 

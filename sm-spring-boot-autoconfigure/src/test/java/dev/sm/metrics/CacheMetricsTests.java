@@ -2,12 +2,11 @@ package dev.sm.metrics;
 
 import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolSettings;
-import dev.sm.cache.Pools;
-import dev.sm.cache.SwitchedNodes;
+import dev.sm.cache.bootstrap.Pools;
+import dev.sm.cache.node.SwitchedNodes;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.dao.DataAccessException;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,7 +68,7 @@ class CacheMetricsTests {
 
 	@Test
 	void nodesAreMeasured() {
-		new PoolMetrics(this.pools).bindTo(this.registry);
+		new PoolMetrics(this.pools, null).bindTo(this.registry);
 		assertThat(this.registry.get("sm.cache.node.up").tags("pool", "default", "node", "n1").gauge().value()).isOne();
 		assertThat(this.registry.get("sm.cache.node.share").gauge().value()).isOne();
 		assertThat(this.registry.get("sm.cache.node.weight").gauge().value()).isEqualTo(5);
@@ -77,7 +76,7 @@ class CacheMetricsTests {
 
 	@Test
 	void nodeThatIsDownIsMeasured() {
-		new PoolMetrics(this.pools).bindTo(this.registry);
+		new PoolMetrics(this.pools, null).bindTo(this.registry);
 		this.nodes.down.add("n1");
 		this.pools.get("default").probe().join();
 		assertThat(this.registry.get("sm.cache.node.up").gauge().value()).isZero();

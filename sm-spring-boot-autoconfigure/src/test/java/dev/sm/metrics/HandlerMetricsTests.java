@@ -24,7 +24,7 @@ class HandlerMetricsTests {
 
 	private final List<String> calls = new ArrayList<>();
 
-	private final ShardCallback timed = this.metrics.timed("orders", new Handler());
+	private final ShardCallback timed = this.metrics.around(new Handler());
 
 	@Test
 	void callsGoThroughAndAreTimed() throws Exception {
@@ -34,7 +34,7 @@ class HandlerMetricsTests {
 		assertThat(this.timed.load(new OneShard())).isEqualTo(ShardLoad.of(4));
 		assertThat(this.calls).containsExactly("prepare", "add");
 		assertThat(this.registry.get("sm.handler")
-			.tags("service", "orders", "event", "add", "outcome", "success")
+			.tags("sm.service", "orders", "event", "add", "outcome", "success")
 			.timer()
 			.count()).isOne();
 	}

@@ -30,7 +30,14 @@ class OwnershipMetricsTests {
 			"sm.shards.quarantined,1", "sm.participants,2", "sm.generation,3", "sm.controller,1" })
 	void serviceIsMeasured(String meter, double value) {
 		bind("p1");
-		assertThat(this.registry.get(meter).tag("service", "orders").gauge().value()).isEqualTo(value);
+		assertThat(this.registry.get(meter).tag("sm.service", "orders").gauge().value()).isEqualTo(value);
+	}
+
+	@Test
+	void shardsThatWereDroppedTooLateAreCounted() {
+		bind("p1");
+		assertThat(this.registry.get("sm.shards.dropped.late").tag("sm.service", "orders").functionCounter().count())
+			.isEqualTo(3);
 	}
 
 	@Test
@@ -45,16 +52,18 @@ class OwnershipMetricsTests {
 		assertThat(this.registry.get("sm.session.valid").gauge().value()).isOne();
 		this.status = new MembershipStatus(false, null, null);
 		assertThat(this.registry.get("sm.session.valid").gauge().value()).isZero();
+		assertThat(this.registry.get("sm.controller").gauge().value()).isZero();
+		assertThat(this.registry.get("sm.shards.assigned").gauge().value()).as("not known any longer").isNaN();
 	}
 
 	@Test
 	void metersAreDescribed() {
 		bind("p1");
-		assertThat(this.registry.getMeters()).hasSize(9).allMatch((meter) -> meter.getId().getDescription() != null);
+		assertThat(this.registry.getMeters()).hasSize(10).allMatch((meter) -> meter.getId().getDescription() != null);
 	}
 
 	private void bind(String participantId) {
-		new OwnershipMetrics(participantId, () -> this.status, () -> Map.of("orders", this.orders))
+		new OwnershipMetrics(participantId, () -> this.status, () -> Map.of("orders", this.orders), (service) -> 3)
 			.bindTo(this.registry);
 	}
 
