@@ -3,7 +3,7 @@ sm:
     pools:
       default:
         gutter: spare
-        gutter-ttl: 10s       # how long it keeps anything at most
+        gutter-ttl: 10s       # maximum TTL there
         repair:
           directory: target/missed
         nodes:

@@ -1,13 +1,13 @@
 import http.server, json, sys
 
-held = {}  # shard -> epoch, which every write should carry
+held = {}  # shard -> epoch, send the epoch with every write
 
 class Holder(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         shard = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        if shard["epoch"] >= held.get(shard["id"], 0):  # else said by a participant that is no more
+        if shard["epoch"] >= held.get(shard["id"], 0):  # ignore requests of former participants
             if self.path == "/sm/admin/add-shard":
-                held[shard["id"]] = shard["epoch"]  # shard["spec"]["task"] says what to do
+                held[shard["id"]] = shard["epoch"]  # shard["spec"]["task"] is the payload
             elif self.path == "/sm/admin/drop-shard":
                 held.pop(shard["id"], None)
         self.do_GET()

@@ -1,7 +1,7 @@
 sm:
   cache:
     jdbc:
-      initialize-schema: always   # embedded (the default), always, never
+      initialize-schema: always   # or embedded, never
     pools:
       reports:
         timeout: 5s

@@ -15,7 +15,7 @@ kind: PodDisruptionBudget
 metadata:
   name: orders
 spec:
-  # what evicts pods waits until the last one's shards are served again
+  # evict one pod at a time
   maxUnavailable: 1
   selector:
     matchLabels:
@@ -28,9 +28,9 @@ metadata:
 spec:
   serviceName: orders
   replicas: 5
-  # for the first start; updates go one pod after the other all the same
+  # only affects the first start and scaling; updates still replace one pod after the other
   podManagementPolicy: Parallel
-  # a new pod gets its shards before the next one goes
+  # time for a new pod to receive its shards
   minReadySeconds: 10
   selector:
     matchLabels:
@@ -40,7 +40,7 @@ spec:
       labels:
         app: orders
     spec:
-      # more than preStop (10), linger (10), and twice spring.lifecycle.timeout-per-shutdown-phase (60): handoff, requests
+      # more than preStop (10), shutdown-grace-period (10), and twice spring.lifecycle.timeout-per-shutdown-phase (60)
       terminationGracePeriodSeconds: 90
       containers:
         - name: orders
@@ -53,7 +53,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            # the same name after a restart, for recovery-grace
+            # keep the id after a restart, for recovery-grace
             - name: SM_PARTICIPANT_ID
               value: "$(POD_NAME)"
             - name: SM_BALANCE_RECOVERY_GRACE
@@ -62,14 +62,14 @@ spec:
               value: etcd
             - name: SM_COORDINATION_ETCD_ENDPOINTS
               value: "http://etcd-0.etcd:2379,http://etcd-1.etcd:2379,http://etcd-2.etcd:2379"
-          # longer than sm.coordination.start-timeout: a start that waits for the store says so itself
+          # longer than sm.coordination.start-timeout
           startupProbe:
             httpGet:
               path: /actuator/health/liveness
               port: http
             periodSeconds: 5
             failureThreshold: 30
-          # the JVM answers; neither the store nor a drain has a part in it
+          # independent of the coordination store
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness
@@ -84,6 +84,6 @@ spec:
             failureThreshold: 1
           lifecycle:
             preStop:
-              # until every kube-proxy has taken the pod off the Service; SIGTERM comes after it
+              # until no kube-proxy sends requests to this pod; SIGTERM follows
               sleep:
                 seconds: 10

@@ -11,7 +11,7 @@ sm:
           s1: { url: "redis://10.0.1.1:6379" }
           s2: { url: "redis://10.0.1.2:6379" }
     prefixes:
-      default-pool: default   # of keys that no rule is for
+      default-pool: default   # for keys without a rule
       rules:
         sessions: { prefix: "session:", pool: sessions }
         carts: { prefix: "session:cart:", pool: default }

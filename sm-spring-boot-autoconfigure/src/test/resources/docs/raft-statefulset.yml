@@ -4,7 +4,7 @@ metadata:
   name: orders-raft
 spec:
   clusterIP: None
-  # members must find each other before they are ready
+  # pods must find each other before they are ready
   publishNotReadyAddresses: true
   selector:
     app: orders
@@ -29,7 +29,7 @@ metadata:
 spec:
   serviceName: orders-raft
   replicas: 3
-  # the first two can only form the group together
+  # the first start needs at least two pods
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -39,7 +39,8 @@ spec:
       labels:
         app: orders
     spec:
-      terminationGracePeriodSeconds: 60
+      # more than preStop (10), shutdown-grace-period (10), and twice spring.lifecycle.timeout-per-shutdown-phase (60)
+      terminationGracePeriodSeconds: 90
       containers:
         - name: orders
           image: registry.example.com/orders:1.0
@@ -69,15 +70,27 @@ spec:
               value: "file:/tls/tls.key"
             - name: SPRING_SSL_BUNDLE_PEM_RAFT_TRUSTSTORE_CERTIFICATE
               value: "file:/tls/ca.crt"
+          # longer than sm.coordination.start-timeout
+          startupProbe:
+            httpGet:
+              path: /actuator/health/liveness
+              port: http
+            periodSeconds: 5
+            failureThreshold: 30
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness
               port: http
-            initialDelaySeconds: 60
           readinessProbe:
             httpGet:
               path: /actuator/health/readiness
               port: http
+            periodSeconds: 2
+            failureThreshold: 1
+          lifecycle:
+            preStop:
+              sleep:
+                seconds: 10
           volumeMounts:
             - name: data
               mountPath: /data

@@ -2,8 +2,8 @@ sm:
   coordination:
     type: raft
     raft:
-      address: "10.0.0.1:7400"                                   # this instance's own
-      peers: ["10.0.0.1:7400", "10.0.0.2:7400", "10.0.0.3:7400"] # the same on each
+      address: "10.0.0.1:7400"                                   # of this instance
+      peers: ["10.0.0.1:7400", "10.0.0.2:7400", "10.0.0.3:7400"] # the same on each instance
       data-dir: /var/lib/orders/raft
       ssl:
         bundle: raft

@@ -8,8 +8,8 @@ sm:
         nodes:
           s1: { url: "memory:" }
     spring:
-      ttl: 1h                   # of entries in caches that say nothing else
-      null-values: true         # remember that there is nothing
+      ttl: 1h                   # default TTL
+      null-values: true         # cache null too
       transaction-aware: false  # true: writes wait for the commit
     caches:
       books: { ttl: 10m }

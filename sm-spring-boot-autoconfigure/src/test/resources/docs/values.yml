@@ -3,7 +3,7 @@ sm:
     pools:
       default:
         values:
-          max-size: 1MB         # larger ones are refused
-          compress-above: 4KB   # what is larger is compressed
+          max-size: 1MB         # larger values are rejected
+          compress-above: 4KB   # larger values are compressed
         nodes:
           n1: { url: "memory:" }

@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Matches if {@link SmAutoConfiguration} took effect: it neither is excluded nor was sm
- * switched off.
+ * Conditional annotation that matches if {@link SmAutoConfiguration} took effect: it is
+ * not excluded, and sm is enabled.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,7 +7,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Whether sm is wanted. A value that is no boolean fails the start, not sm alone. */
+/**
+ * Condition that sm is enabled. A value that is not a boolean fails the start, and does
+ * not just disable sm.
+ */
 final class OnEnabledCondition extends SpringBootCondition {
 
 	static final String KEY = "sm.enabled";

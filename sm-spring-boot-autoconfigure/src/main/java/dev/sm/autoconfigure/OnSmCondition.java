@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure;
 
+import dev.sm.autoconfigure.properties.SmProperties;
+
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
@@ -8,12 +10,12 @@ import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Matches if {@link SmAutoConfiguration} took effect. Asks for the one definition that it
- * registers by name, since a question for a type looks at all beans, each time.
+ * Condition that {@link SmAutoConfiguration} took effect. It looks up one bean definition
+ * by name, because a search by type checks all beans each time.
  */
 final class OnSmCondition extends SpringBootCondition implements ConfigurationCondition {
 
-	/** The name that Boot gives to the bean of {@link SmProperties}. */
+	/** Boot's name for the bean of {@link SmProperties}. */
 	static final String PROPERTIES = "sm-" + SmProperties.class.getName();
 
 	@Override

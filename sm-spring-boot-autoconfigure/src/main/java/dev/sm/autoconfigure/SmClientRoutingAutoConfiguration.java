@@ -12,20 +12,24 @@ import dev.sm.routing.client.ShardExchangeFilter;
 import dev.sm.routing.client.ShardRequestInterceptor;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.util.UriComponentsBuilder;
 
 /**
- * Auto-configuration of clients that go to the owners of keys directly.
+ * Auto-configuration of HTTP clients that send requests directly to the owners of keys.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class)
 @ConditionalOnClass(UriComponentsBuilder.class)
 @ConditionalOnSm
@@ -48,7 +52,7 @@ public final class SmClientRoutingAutoConfiguration {
 			.toList();
 	}
 
-	/** It comes from another instance, so it may be anything. */
+	/** Parses an address that another instance has sent, which may be invalid. */
 	private static @Nullable URI uri(@Nullable String address) {
 		try {
 			return (address != null) ? URI.create(address) : null;
@@ -58,7 +62,7 @@ public final class SmClientRoutingAutoConfiguration {
 		}
 	}
 
-	/** For {@code RestClient}. */
+	/** Configuration for {@code RestClient}. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(RestClient.class)
 	static class RestClientConfiguration {
@@ -73,7 +77,7 @@ public final class SmClientRoutingAutoConfiguration {
 
 	}
 
-	/** For {@code WebClient}. */
+	/** Configuration for {@code WebClient}. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(WebClient.class)
 	static class WebClientConfiguration {

@@ -2,25 +2,39 @@ package dev.sm.autoconfigure;
 
 import java.util.TreeSet;
 
+import dev.sm.autoconfigure.consul.ConsulHealth;
+import dev.sm.autoconfigure.consul.ConsulMetadata;
+import dev.sm.autoconfigure.consul.ConsulServiceWatch;
+import dev.sm.autoconfigure.consul.GatewayRegistration;
+import dev.sm.autoconfigure.coordination.ConditionalOnCoordination;
+import dev.sm.autoconfigure.coordination.ConsulSettings;
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.routing.loadbalancer.InstanceHealth;
+
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
 import org.springframework.cloud.consul.ConsulClient;
 import org.springframework.cloud.consul.serviceregistry.ConsulRegistration;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
 /**
- * Auto-configuration of what sm adds to Consul as discovery: this instance's participant
- * id, zone, weight and address among the metadata of its registration, a watch of the
- * services that are routed to by key, and the registration of Pushgateways.
+ * Auto-configuration of service discovery with Consul. It adds this instance's
+ * participant id, zone, weight and address to its registration, watches the services that
+ * are routed to by key, and registers Pushgateways.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class,
 		afterName = { "org.springframework.cloud.consul.ConsulAutoConfiguration",
 				"org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration" })
@@ -29,6 +43,7 @@ import org.springframework.core.env.Environment;
 public final class SmConsulAutoConfiguration {
 
 	@Bean
+	@Conditional(OnSharedCoordination.class)
 	@ConditionalOnMissingBean
 	ConsulMetadata smConsulMetadata(OwnershipSettings settings, SmProperties properties, Environment environment) {
 		return new ConsulMetadata(settings, properties.participant().address(), environment);
@@ -41,7 +56,8 @@ public final class SmConsulAutoConfiguration {
 	}
 
 	/**
-	 * The cache manager is no candidate for injection, so the context is asked for it.
+	 * The watch looks up the cache manager in the context, because that bean cannot be
+	 * injected.
 	 */
 	@Bean
 	@ConditionalOnBean(ConsulClient.class)
@@ -63,6 +79,24 @@ public final class SmConsulAutoConfiguration {
 	@ConditionalOnMissingBean
 	GatewayRegistration smGatewayRegistration(ConsulClient consul, SmProperties properties, Environment environment) {
 		return new GatewayRegistration(consul, ConsulSettings.token(environment), properties.pushgateway());
+	}
+
+	/**
+	 * Condition that instances share a coordination store. With local coordination, no
+	 * other instance looks for the shards of this one.
+	 */
+	static final class OnSharedCoordination extends NoneNestedConditions {
+
+		OnSharedCoordination() {
+			super(ConfigurationPhase.REGISTER_BEAN);
+		}
+
+		/** Condition that coordination is local. */
+		@ConditionalOnCoordination(CoordinationType.LOCAL)
+		static class Local {
+
+		}
+
 	}
 
 }

@@ -1,33 +1,47 @@
 package dev.sm.autoconfigure;
 
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.autoconfigure.ownership.Managers;
+import dev.sm.autoconfigure.web.BodyLimitConfiguration;
+import java.time.Instant;
+
+import dev.sm.autoconfigure.ownership.Managers;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.autoconfigure.web.BodyLimitConfiguration;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.endpoint.ContinuumEndpoint;
+import dev.sm.endpoint.Knowledge;
 import dev.sm.endpoint.MigrationEndpoint;
 import dev.sm.endpoint.Operators;
 import dev.sm.endpoint.PushgatewayEndpoint;
 import dev.sm.endpoint.SecretSettings;
 import dev.sm.endpoint.ShardsEndpoint;
 import dev.sm.event.OperatorLog;
-import dev.sm.manager.OwnershipDriver;
+import dev.sm.event.Timeline;
+import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.pushgateway.PushgatewayDriver;
 import dev.sm.pushgateway.PushgatewayRouter;
+import dev.sm.routing.ShardRouter;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
 import org.springframework.util.ClassUtils;
 
 /**
- * Auto-configuration of the endpoints that show pools, shards and migrations.
+ * Auto-configuration of the actuator endpoints for pools, shards and migrations.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(
 		after = { SmAutoConfiguration.class, SmEventAutoConfiguration.class, SmPushgatewayAutoConfiguration.class })
 @ConditionalOnClass({ Endpoint.class, ConditionalOnAvailableEndpoint.class })
@@ -45,9 +59,24 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ShardsEndpoint shardsEndpoint(OwnershipDriver driver, ObjectProvider<OperatorLog> log, SmProperties properties) {
+	ShardsEndpoint shardsEndpoint(OwnershipDriver driver, ObjectProvider<OperatorLog> log, SmProperties properties,
+			ObjectProvider<ShardRouter> router, ObjectProvider<Timeline> timeline) {
+		Knowledge knowledge = new Knowledge(driver::status, (service, shard) -> {
+			Timeline seen = timeline.getIfAvailable();
+			Long since = (seen != null) ? seen.since(service, shard) : null;
+			return (since != null) ? Instant.ofEpochMilli(since) : null;
+		}, (service, key) -> shardFor(router.getObject().forService(service), key));
 		return new ShardsEndpoint(() -> Managers.of(driver), log.getIfAvailable(() -> OperatorLog.NONE),
-				operators(properties));
+				operators(properties), knowledge);
+	}
+
+	private static String shardFor(ShardRouter router, String key) {
+		try {
+			return router.shardFor(key);
+		}
+		catch (IllegalStateException ex) {
+			throw new IllegalArgumentException(ex.getMessage(), ex);
+		}
 	}
 
 	@Bean
@@ -60,7 +89,7 @@ public final class SmEndpointAutoConfiguration {
 				operators(properties));
 	}
 
-	/** Of those that show properties. */
+	/** The settings for secrets, as in Boot's endpoints that show properties. */
 	@Bean
 	SecretSettings secretSettings() {
 		return new SecretSettings();

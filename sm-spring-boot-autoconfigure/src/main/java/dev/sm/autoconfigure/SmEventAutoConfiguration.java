@@ -4,30 +4,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
+import dev.sm.autoconfigure.ownership.Managers;
 import dev.sm.event.EventsDriver;
+import dev.sm.event.HandoffListener;
 import dev.sm.event.OperatorAudit;
 import dev.sm.event.OperatorLog;
 import dev.sm.event.OwnershipEvents;
 import dev.sm.event.PoolEvents;
 import dev.sm.event.PublishedOperatorLog;
 import dev.sm.event.SmEvent;
-import dev.sm.manager.OwnershipDriver;
+import dev.sm.event.Timeline;
 import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.observation.ObservedHandoffs;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 
 /**
- * Auto-configuration of application events of what happens to shards, participants, pools
- * and nodes, and of what operators do.
+ * Auto-configuration of application events about shards, participants, pools, nodes, and
+ * actions of operators.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = { SmAutoConfiguration.class, SmObservationAutoConfiguration.class })
 @ConditionalOnSm
 public final class SmEventAutoConfiguration {
@@ -43,9 +49,16 @@ public final class SmEventAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	OwnershipEvents ownershipEvents(OwnershipDriver driver, OwnershipSettings settings, EventsDriver events) {
-		OwnershipEvents ownership = new OwnershipEvents(settings.participantId(), () -> Managers.of(driver),
-				events::publish);
+	Timeline smTimeline() {
+		return new Timeline(System::currentTimeMillis);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	OwnershipEvents ownershipEvents(OwnershipDriver driver, OwnershipSettings settings, EventsDriver events,
+			Timeline timeline, ObjectProvider<HandoffListener> listeners) {
+		OwnershipEvents ownership = new OwnershipEvents(settings.participantId(), () -> Managers.of(driver), events,
+				timeline, System::currentTimeMillis, listeners.orderedStream().toList());
 		driver.addListener(ownership::changed);
 		return ownership;
 	}
@@ -53,11 +66,6 @@ public final class SmEventAutoConfiguration {
 	@Bean
 	static LazyInitializationExcludeFilter eagerOwnershipEvents() {
 		return LazyInitializationExcludeFilter.forBeanTypes(OwnershipEvents.class);
-	}
-
-	@Bean
-	CallbackDecorator toldCallbacks(OwnershipEvents events) {
-		return events::told;
 	}
 
 	@Bean
@@ -72,7 +80,9 @@ public final class SmEventAutoConfiguration {
 		return new PublishedOperatorLog(publisher);
 	}
 
-	/** What operators do, among the audit events of the actuator. */
+	/**
+	 * Configuration that publishes actions of operators as the actuator's audit events.
+	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(AuditApplicationEvent.class)
 	static class AuditConfiguration {

@@ -1,23 +1,39 @@
 package dev.sm.autoconfigure;
 
+import dev.sm.autoconfigure.cache.OnRedisNodesOnlyCondition;
+import dev.sm.autoconfigure.coordination.CoordinationChoice;
+import dev.sm.autoconfigure.ownership.Managers;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.handler.state.ShardStates;
 import dev.sm.health.SmCacheHealthIndicator;
 import dev.sm.health.SmHealthIndicator;
-import dev.sm.manager.OwnershipDriver;
 import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.runtime.OwnershipDriver;
+
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.data.redis.health.DataRedisHealthIndicator;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 
 /**
- * Auto-configuration of the health of coordination, ownership and pools.
+ * Auto-configuration of the health indicators for coordination, ownership and pools.
  */
-@AutoConfiguration(after = SmAutoConfiguration.class)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class,
+		afterName = "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
+		beforeName = {
+				"org.springframework.boot.data.redis.autoconfigure.health.DataRedisHealthContributorAutoConfiguration",
+				"org.springframework.boot.data.redis.autoconfigure.health.DataRedisReactiveHealthContributorAutoConfiguration" })
 @ConditionalOnClass({ HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class })
 @ConditionalOnSm
 public final class SmHealthAutoConfiguration {
@@ -26,9 +42,9 @@ public final class SmHealthAutoConfiguration {
 	@ConditionalOnEnabledHealthIndicator("sm")
 	@ConditionalOnMissingBean(name = "smHealthIndicator")
 	SmHealthIndicator smHealthIndicator(OwnershipDriver driver, OwnershipSettings settings, CoordinationStore store,
-			ApplicationContext context) {
+			ShardStates states, ApplicationContext context) {
 		return new SmHealthIndicator(CoordinationChoice.describe(store, context), settings.participantId(),
-				driver::status, () -> Managers.of(driver));
+				driver::status, () -> Managers.of(driver), states.kept()::describe);
 	}
 
 	@Bean
@@ -36,6 +52,27 @@ public final class SmHealthAutoConfiguration {
 	@ConditionalOnMissingBean(name = "smCacheHealthIndicator")
 	SmCacheHealthIndicator smCacheHealthIndicator(ShardedTemplates templates) {
 		return new SmCacheHealthIndicator(templates);
+	}
+
+	/**
+	 * Configuration that replaces Boot's check of a Redis on localhost if the application
+	 * has only Redis nodes.
+	 */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(DataRedisHealthIndicator.class)
+	@Conditional(OnRedisNodesOnlyCondition.class)
+	static class NoOtherRedis {
+
+		@Bean
+		@ConditionalOnEnabledHealthIndicator("redis")
+		@ConditionalOnMissingBean(name = { "redisHealthIndicator", "redisHealthContributor" })
+		HealthIndicator redisHealthContributor() {
+			return () -> Health.unknown()
+				.withDetail("reason",
+						"nothing below 'spring.data.redis' is configured; for the nodes of pools see smCache")
+				.build();
+		}
+
 	}
 
 }

@@ -1,15 +1,21 @@
 package dev.sm.autoconfigure;
 
+import dev.sm.autoconfigure.loadbalancer.KeyedLoadBalancerConfiguration;
+import dev.sm.autoconfigure.loadbalancer.KeyedServices;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.handler.HandlerExecutors;
 import dev.sm.pushgateway.GroupCanonicalizer;
 import dev.sm.routing.key.KeyCanonicalizer;
 import dev.sm.routing.loadbalancer.NextNodeInterceptor;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.thread.Threading;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerInterceptor;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
@@ -17,11 +23,14 @@ import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpeci
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 
 /**
- * Auto-configuration of discovered services whose requests go by key, for Spring Cloud
- * LoadBalancer.
+ * Auto-configuration of Spring Cloud LoadBalancer for discovered services whose requests
+ * are routed by key.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class,
 		afterName = { "org.springframework.cloud.client.loadbalancer.LoadBalancerAutoConfiguration",
 				"org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration" })
@@ -43,22 +52,28 @@ public final class SmLoadBalancerAutoConfiguration {
 		return new GroupCanonicalizer();
 	}
 
-	/** For the context of every service; those that are not ours change nothing. */
+	/**
+	 * Applies to the context of every service; it changes nothing for services that are
+	 * not configured.
+	 */
 	@Bean
 	LoadBalancerClientSpecification keyedLoadBalancerSpecification() {
 		return new LoadBalancerClientSpecification("default." + KeyedLoadBalancerConfiguration.class.getName(),
 				new Class<?>[] { KeyedLoadBalancerConfiguration.class });
 	}
 
-	/** Not beside Spring Retry, with which Spring Cloud LoadBalancer retries itself. */
+	/**
+	 * Not used together with Spring Retry, with which Spring Cloud LoadBalancer retries
+	 * itself.
+	 */
 	@Bean
 	@Primary
 	@ConditionalOnBean({ LoadBalancerInterceptor.class, LoadBalancerClient.class })
 	@ConditionalOnMissingBean
 	NextNodeInterceptor nextNodeInterceptor(KeyedServices services, LoadBalancerClient loadBalancer,
-			LoadBalancerRequestFactory requests, LoadBalancerInterceptor others) {
+			LoadBalancerRequestFactory requests, LoadBalancerInterceptor others, Environment environment) {
 		return new NextNodeInterceptor(services.byName(), loadBalancer, requests, others,
-				HandlerExecutors.create("sm-replicated-"));
+				HandlerExecutors.create("sm-replicated-", Threading.VIRTUAL.isActive(environment)));
 	}
 
 }

@@ -1,25 +1,35 @@
 package dev.sm.autoconfigure;
 
+import dev.sm.autoconfigure.ownership.Managers;
+import dev.sm.autoconfigure.ownership.StoreDecorator;
+import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.manager.OwnershipDriver;
 import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.metrics.CacheMetrics;
 import dev.sm.metrics.HandlerMetrics;
+import dev.sm.metrics.HandoffMetrics;
 import dev.sm.metrics.OwnershipMetrics;
 import dev.sm.metrics.PoolMetrics;
 import dev.sm.metrics.PushgatewayMetrics;
+import dev.sm.metrics.StoreMetrics;
 import dev.sm.pushgateway.PushgatewayDriver;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.config.MeterFilter;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
 
 /**
- * Auto-configuration of the meters of ownership, handlers and pools.
+ * Auto-configuration of the metrics of ownership, handlers and pools.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = { SmAutoConfiguration.class, SmPushgatewayAutoConfiguration.class },
 		afterName = { "org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration",
 				"org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration" })
@@ -31,18 +41,14 @@ public final class SmMetricsAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	OwnershipMetrics ownershipMetrics(OwnershipDriver driver, OwnershipSettings settings) {
-		return new OwnershipMetrics(settings.participantId(), driver::status, () -> Managers.of(driver));
+		return new OwnershipMetrics(settings.participantId(), driver::status, () -> Managers.of(driver),
+				driver::lateDrops);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
 	HandlerMetrics handlerMetrics() {
 		return new HandlerMetrics();
-	}
-
-	@Bean
-	CallbackDecorator timedCallbacks(HandlerMetrics metrics) {
-		return metrics::timed;
 	}
 
 	@Bean
@@ -53,8 +59,36 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	PoolMetrics poolMetrics(ShardedTemplates templates) {
-		return new PoolMetrics(templates);
+	PoolMetrics poolMetrics(ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations) {
+		return new PoolMetrics(templates, migrations.getIfAvailable());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	HandoffMetrics handoffMetrics(OwnershipDriver driver) {
+		return new HandoffMetrics(driver.services());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	StoreMetrics storeMetrics() {
+		return new StoreMetrics();
+	}
+
+	@Bean
+	StoreDecorator timedStore(StoreMetrics metrics) {
+		return metrics::timed;
+	}
+
+	/**
+	 * Disables the timers of observations, because commands and handlers have their own
+	 * timers.
+	 */
+	@Bean
+	@ConditionalOnMissingBean(name = "smObservationMeterFilter")
+	MeterFilter smObservationMeterFilter() {
+		return MeterFilter
+			.deny((id) -> id.getName().startsWith("sm.cache.command") || id.getName().startsWith("sm.handler.call"));
 	}
 
 	@Bean

@@ -4,16 +4,20 @@ import dev.sm.observation.ObservedHandlers;
 import dev.sm.observation.ObservedHandoffs;
 import dev.sm.observation.ObservedNodes;
 import io.micrometer.observation.ObservationRegistry;
+
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
 
 /**
- * Auto-configuration of observations of nodes, handlers and handoffs, where there is a
- * registry.
+ * Auto-configuration of observations for nodes, handlers and handoffs, if there is an
+ * observation registry.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class,
 		afterName = "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration")
 @ConditionalOnClass(ObservationRegistry.class)
@@ -31,11 +35,6 @@ public final class SmObservationAutoConfiguration {
 	@ConditionalOnMissingBean
 	ObservedHandlers observedHandlers(ObservationRegistry registry) {
 		return new ObservedHandlers(registry);
-	}
-
-	@Bean
-	CallbackDecorator observedCallbacks(ObservedHandlers handlers) {
-		return handlers::observed;
 	}
 
 	@Bean

@@ -6,6 +6,12 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
+import dev.sm.autoconfigure.consul.KnownGateways;
+import dev.sm.autoconfigure.ownership.PushgatewayShard;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
+import dev.sm.autoconfigure.properties.PushgatewayProperties;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.concurrent.DaemonThreads;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.continuum.ContinuumSpec;
@@ -14,8 +20,10 @@ import dev.sm.pushgateway.PushgatewayDriver;
 import dev.sm.pushgateway.PushgatewayHandler;
 import dev.sm.pushgateway.PushgatewayRouter;
 import dev.sm.pushgateway.RawBodyFilter;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -35,9 +43,10 @@ import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /**
- * Auto-configuration of the access layer in front of Prometheus Pushgateways, on Spring
- * Cloud Gateway Server WebMVC.
+ * Auto-configuration of the proxy for Prometheus Pushgateways, based on Spring Cloud
+ * Gateway Server WebMVC.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class,
 		afterName = { "org.springframework.cloud.gateway.server.mvc.GatewayServerMvcAutoConfiguration",
 				"org.springframework.cloud.client.CommonsClientAutoConfiguration",
@@ -51,13 +60,10 @@ public final class SmPushgatewayAutoConfiguration {
 	private static final Duration MAX_PROBE = Duration.ofSeconds(2);
 
 	/**
-	 * What sends bodies on: one thread for each that is under way, which idle ones end.
+	 * The threads that forward bodies: one for each request in progress; idle threads
+	 * end.
 	 */
-	private static final Executor BODIES = Executors.newCachedThreadPool((task) -> {
-		Thread thread = new Thread(task, "sm-pushgateway-body");
-		thread.setDaemon(true);
-		return thread;
-	});
+	private static final Executor BODIES = Executors.newCachedThreadPool(DaemonThreads.named("sm-pushgateway-body"));
 
 	@Bean
 	@ConditionalOnMissingBean
@@ -78,7 +84,7 @@ public final class SmPushgatewayAutoConfiguration {
 		KnownGateways gateways = new KnownGateways(settings, discovery.orderedStream().toList());
 		Duration probe = (settings.timeout().compareTo(MAX_PROBE) < 0) ? settings.timeout() : MAX_PROBE;
 		return new PushgatewayDriver(store, properties.coordination().prefix(), settings.service(), router, gateways,
-				client(probe), settings.settle());
+				client(probe), settings.stabilizationWindow());
 	}
 
 	@Bean
@@ -115,7 +121,7 @@ public final class SmPushgatewayAutoConfiguration {
 			.connectTimeout((timeout.compareTo(MAX_PROBE) < 0) ? timeout : MAX_PROBE)
 			.followRedirects(HttpClient.Redirect.NEVER)
 			.proxy(HttpClient.Builder.NO_PROXY)
-			// what it does itself does not block
+			// its own code does not block
 			.executor(Runnable::run)
 			.build();
 		JdkClientHttpRequestFactory factory = new JdkClientHttpRequestFactory(http, BODIES);

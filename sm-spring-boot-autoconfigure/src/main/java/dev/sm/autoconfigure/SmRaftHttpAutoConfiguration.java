@@ -4,20 +4,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.autoconfigure.web.BodyLimitConfiguration;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.Snapshot;
-import dev.sm.coordination.http.RequestAccess;
-import dev.sm.coordination.http.GroupAccess;
-import dev.sm.coordination.http.GroupController;
-import dev.sm.coordination.http.KeyValueController;
-import dev.sm.coordination.http.LeaseController;
 import dev.sm.coordination.raft.RaftCoordinationStore;
 import dev.sm.event.OperatorLog;
+import dev.sm.keyvalue.GroupAccess;
+import dev.sm.keyvalue.GroupController;
+import dev.sm.keyvalue.KeyValueController;
+import dev.sm.keyvalue.LeaseController;
+import dev.sm.keyvalue.RequestAccess;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -25,13 +29,16 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 import org.springframework.web.servlet.DispatcherServlet;
 
 /**
- * Auto-configuration of keys, values and leases of an embedded Raft group over HTTP.
+ * Auto-configuration of the HTTP API for keys, values and leases of an embedded Raft
+ * group.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(DispatcherServlet.class)
@@ -67,13 +74,16 @@ public final class SmRaftHttpAutoConfiguration {
 		String token = properties.coordination().raft().http().token();
 		boolean loopback = isDirect(environment);
 		if (!StringUtils.hasText(token)) {
-			logger.warn("The Raft group is open by HTTP to {}; 'sm.coordination.raft.http.token' is not set",
-					loopback ? "programs on this host only" : "nobody, because requests may come through a proxy");
+			logger.warn("The HTTP API of the Raft group accepts {}: 'sm.coordination.raft.http.token' is not set",
+					loopback ? "only programs on this host" : "no client, because requests may come through a proxy");
 		}
 		return new RequestAccess(StringUtils.hasText(token) ? token : null, loopback);
 	}
 
-	/** Behind a proxy, the address of who asks is what a header says. */
+	/**
+	 * Whether clients connect directly. Behind a proxy, a header has the address of the
+	 * client.
+	 */
 	private static boolean isDirect(Environment environment) {
 		String strategy = environment.getProperty("server.forward-headers-strategy");
 		CloudPlatform platform = CloudPlatform.getActive(environment);
@@ -82,7 +92,7 @@ public final class SmRaftHttpAutoConfiguration {
 	}
 
 	/**
-	 * The group as HTTP sees it.
+	 * Access of the HTTP API to the group.
 	 *
 	 * @param store this member
 	 */

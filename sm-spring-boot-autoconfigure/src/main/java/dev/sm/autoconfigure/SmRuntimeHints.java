@@ -1,10 +1,12 @@
 package dev.sm.autoconfigure;
 
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
-/** What sm reads from its class path, for native images. */
+/** Runtime hints for the resources and classes that sm loads in native images. */
 final class SmRuntimeHints implements RuntimeHintsRegistrar {
 
 	@Override
@@ -12,7 +14,19 @@ final class SmRuntimeHints implements RuntimeHintsRegistrar {
 		hints.resources()
 			.registerPattern("META-INF/spring-configuration-metadata.json")
 			.registerPattern("dev/sm/storage/jdbc/*.sql")
+			.registerPattern("dev/sm/transaction/*.sql")
+			.registerPattern("dev/sm/coordination/jdbc/*.sql")
+			.registerPattern("dev/sm/coordination/redis/*.lua")
 			.registerPattern("META-INF/sm/console/*");
+		hints.reflection()
+			.registerTypeIfPresent(classLoader, "org.springframework.cache.interceptor.SimpleKey",
+					MemberCategory.ACCESS_DECLARED_FIELDS);
+		// Tomcat creates them
+		for (String socket : new String[] { "ShardSocket", "SocketTunnel" }) {
+			hints.reflection()
+				.registerTypeIfPresent(classLoader, "dev.sm.routing.web." + socket,
+						MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS);
+		}
 	}
 
 }

@@ -1,22 +1,32 @@
 package dev.sm.autoconfigure;
 
 import java.util.List;
+import java.util.stream.Stream;
 
+import dev.sm.autoconfigure.cache.LazyTypedCodec;
+import dev.sm.autoconfigure.cache.ShardedCacheMeters;
+import dev.sm.autoconfigure.cache.SpringCaches;
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.cache.spring.ShardedCacheManager;
 import io.micrometer.core.instrument.MeterRegistry;
+import tools.jackson.databind.json.JsonMapper;
+
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.transaction.AbstractTransactionSupportingCacheManager;
@@ -24,17 +34,18 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
-import tools.jackson.databind.json.JsonMapper;
+import org.springframework.util.StringUtils;
 
 /**
- * Auto-configuration of Spring's cache abstraction on pools. As Boot's own does, it needs
- * {@code @EnableCaching} and leaves an application's cache manager alone; it comes before
- * Boot's own, unless {@code spring.cache.type} names one of those.
+ * Auto-configuration of Spring's cache abstraction on pools, for applications that
+ * configure it. All others keep the caches that Boot provides. Like Boot's own, it needs
+ * {@code @EnableCaching} and backs off from an application's cache manager.
  */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class,
-		afterName = "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration",
 		beforeName = { "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration",
 				"org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration" })
 @ConditionalOnClass({ CacheManager.class, CacheAspectSupport.class, AbstractTransactionSupportingCacheManager.class,
@@ -42,8 +53,7 @@ import tools.jackson.databind.json.JsonMapper;
 @ConditionalOnSm
 @ConditionalOnBean({ ShardedTemplates.class, CacheAspectSupport.class })
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
-@ConditionalOnProperty(name = "sm.cache.spring.enabled", matchIfMissing = true)
-@Conditional(SmSpringCacheAutoConfiguration.OnNoOtherCacheType.class)
+@Conditional(SmSpringCacheAutoConfiguration.OnWantedCondition.class)
 public final class SmSpringCacheAutoConfiguration {
 
 	@Bean
@@ -57,7 +67,7 @@ public final class SmSpringCacheAutoConfiguration {
 		return new SpringCaches(cache, templates, environment).manager(codec);
 	}
 
-	/** Meters of caches, where Boot binds those. */
+	/** Configuration of the caches' metrics, if Boot binds cache metrics. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass({ MeterRegistry.class, CacheMeterBinderProvider.class })
 	static class Meters {
@@ -70,18 +80,26 @@ public final class SmSpringCacheAutoConfiguration {
 
 	}
 
-	/** Boot's property, by which an application asks for another kind of cache. */
-	static final class OnNoOtherCacheType extends SpringBootCondition {
+	/**
+	 * Condition that the application configures caches on pools, and no other kind of
+	 * cache.
+	 */
+	static final class OnWantedCondition extends SpringBootCondition {
 
-		private static final String KEY = "spring.cache.type";
+		private static final String TYPE = "spring.cache.type";
 
 		@Override
 		public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-			String type = context.getEnvironment().getProperty(KEY);
 			ConditionMessage.Builder message = ConditionMessage.forCondition("Caches on pools");
-			return (type == null || type.isBlank())
-					? ConditionOutcome.match(message.because("'" + KEY + "' is not set"))
-					: ConditionOutcome.noMatch(message.because("'" + KEY + "' is set"));
+			if (StringUtils.hasText(context.getEnvironment().getProperty(TYPE))) {
+				return ConditionOutcome.noMatch(message.because("'" + TYPE + "' is set"));
+			}
+			Binder binder = Binder.get(context.getEnvironment());
+			boolean wanted = binder.bind("sm.cache.spring.enabled", Boolean.class)
+				.orElseGet(() -> Stream.of("sm.cache.spring", "sm.cache.caches")
+					.anyMatch((name) -> binder.bind(name, Bindable.mapOf(String.class, Object.class)).isBound()));
+			return new ConditionOutcome(wanted,
+					message.because("they are " + (wanted ? "" : "not ") + "configured below 'sm.cache'"));
 		}
 
 	}

@@ -1,5 +1,5 @@
 /**
- * Conditions, properties and wiring.
+ * Auto-configurations and their conditions.
  */
 @NullMarked
 package dev.sm.autoconfigure;

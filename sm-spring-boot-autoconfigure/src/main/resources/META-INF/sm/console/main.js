@@ -1,12 +1,18 @@
-// Connects, and shows what is told, at most once a frame.
-import { h, byId } from './dom.js';
-import { model, told, forget } from './model.js';
-import { showServices } from './services.js';
-import { showPools } from './pools.js';
-import { prepareLookup } from './lookup.js';
+// Connects, and shows what has changed, at most once a frame.
+import { byId, clock } from './dom.js';
+import { model, told, forget, index } from './model.js';
+import { showVerdict } from './verdict.js';
+import { showOwners, prepareOwners } from './owners.js';
+import { showEvents, prepareEvents } from './events.js';
+import { showCache } from './cache.js';
+import { prepareFind, showFound } from './find.js';
 import { askRights } from './operations.js';
 
-const SILENCE = 15000;
+const SILENCE = 5000;
+
+const OWNERS = new Set(['service', 'shards', 'changes', 'session']);
+
+const CACHE = new Set(['pools', 'prefixes', 'migrations', 'nodes']);
 
 const changed = new Set();
 
@@ -15,37 +21,50 @@ let heard = performance.now();
 let source = null;
 
 function show() {
-  const what = new Set(changed);
+  const what = [...changed];
   changed.clear();
-  if (what.has('hello')) {
+  index();
+  if (what.includes('hello')) {
     byId('application').textContent = model.hello.application;
     document.title = `${model.hello.application} \u2013 sm console`;
   }
-  if (['service', 'shards', 'changes'].some((name) => what.has(name))) {
-    showServices();
+  if (what.some((name) => OWNERS.has(name))) {
+    showOwners();
   }
-  if (['pools', 'prefixes', 'migrations'].some((name) => what.has(name))) {
-    showPools();
+  if (what.some((name) => CACHE.has(name))) {
+    showCache();
   }
-  if (what.has('moves')) {
-    showMoves();
-  }
+  showVerdict();
+  showEvents();
+  showFound();
 }
 
-function showMoves() {
-  const rows = model.moves.slice(-200).reverse().map((move) => h('tr', {}, h('td', {}, new Date(move.at).toLocaleTimeString()),
-    h('td', {}, move.service), h('td', {}, move.shard), h('td', {}, move.from ?? '\u2013'), h('td', {}, move.to ?? '\u2013'),
-    h('td', { class: 'number' }, move.epoch ? String(move.epoch) : ''), h('td', { class: 'reason' }, move.reason)));
-  byId('history-none').hidden = rows.length > 0;
-  byId('history-table').hidden = rows.length === 0;
-  byId('history-table').tBodies[0].replaceChildren(...rows);
+function later(name) {
+  if (changed.size === 0) {
+    requestAnimationFrame(show);
+  }
+  changed.add(name);
 }
 
-function state(name, text) {
+function connection() {
   const place = byId('connection');
-  if (place.dataset.state !== name) {
-    place.dataset.state = name;
-    place.textContent = text;
+  const seen = model.session ? `, seen from ${model.session.participant}` : '';
+  const old = model.cutSince || (model.session && !model.session.valid ? model.session.answeredAt : 0);
+  const state = model.cutSince || (model.session && !model.session.valid) ? 'old' : model.session ? 'live' : 'connecting';
+  place.dataset.state = state;
+  const text = state === 'connecting' ? 'Connecting' : state === 'live' ? `Live${seen}` : `Old${old ? ` since ${clock(old, true)}` : ''}${seen}`;
+  if (place.lastElementChild.textContent !== text) {
+    place.lastElementChild.textContent = text;
+  }
+  document.body.classList.toggle('cut', model.cutSince !== 0);
+}
+
+function cut() {
+  if (!model.cutSince) {
+    model.cutSince = Date.now() + model.skew - (performance.now() - heard);
+    connection();
+    later('session');
+    later('pools');
   }
 }
 
@@ -56,65 +75,85 @@ function connect() {
     source.addEventListener(name, (event) => {
       heard = performance.now();
       if (name === 'hello') {
-        // a new connection tells everything again
+        // a new connection sends everything again
         forget();
       }
       told[name](JSON.parse(event.data));
-      if (changed.size === 0) {
-        requestAnimationFrame(show);
-      }
-      changed.add(name);
+      later(name);
     });
   }
-  source.addEventListener('time', () => {
+  source.addEventListener('time', (event) => {
     heard = performance.now();
-    state('live', 'live');
+    model.skew = Number(event.data) - Date.now();
+    if (model.cutSince) {
+      model.cutSince = 0;
+      later('session');
+      later('pools');
+    }
+    connection();
+    later('time');
   });
   source.onerror = () => {
-    state('lost', 'connection lost; what is shown may be old');
+    cut();
     if (source.readyState === EventSource.CLOSED) {
       setTimeout(connect, 3000);
     }
   };
 }
 
-// A connection can be dead without an error.
+// A connection can be dead without an error; and a handoff becomes a problem by time alone.
 setInterval(() => {
-  if (performance.now() - heard > SILENCE && byId('connection').dataset.state === 'live') {
-    state('lost', 'connection lost; what is shown may be old');
+  if (performance.now() - heard > SILENCE && model.hello) {
+    cut();
     heard = performance.now();
     connect();
   }
-}, 2000);
+  if (model.services.size > 0) {
+    later('time');
+  }
+}, 1000);
 
 function prepareTheme() {
-  const choice = byId('theme');
-  let kept = '';
-  try {
-    kept = localStorage.getItem('sm-theme') ?? '';
-  }
-  catch {
-    // nothing is kept where storage is not allowed
-  }
-  const apply = (theme) => {
-    document.documentElement.dataset.theme = theme;
-    showServices();
-  };
-  choice.value = kept;
-  choice.addEventListener('change', () => {
-    apply(choice.value);
+  const dark = matchMedia('(prefers-color-scheme: dark)');
+  const kept = () => {
     try {
-      localStorage.setItem('sm-theme', choice.value);
+      return localStorage.getItem('sm-theme');
+    }
+    catch {
+      // nothing is kept where storage is not allowed
+      return null;
+    }
+  };
+  const apply = (theme) => {
+    if (theme) {
+      document.documentElement.dataset.theme = theme;
+    }
+    showOwners();
+  };
+  byId('theme').addEventListener('click', () => {
+    const current = document.documentElement.dataset.theme ?? (dark.matches ? 'dark' : 'light');
+    const next = current === 'dark' ? 'light' : 'dark';
+    try {
+      localStorage.setItem('sm-theme', next);
     }
     catch {
       // as above
     }
+    apply(next);
   });
-  apply(kept);
-  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', showServices);
+  apply(kept());
+  dark.addEventListener('change', () => showOwners());
 }
 
+function prepareParts() {
+  const links = [...document.querySelectorAll('nav a')];
+  links.forEach((link) => link.addEventListener('click', () => links.forEach((other) => other.setAttribute('aria-current', other === link))));
+}
+
+prepareOwners();
+prepareEvents();
+prepareFind();
+prepareParts();
 prepareTheme();
-prepareLookup();
 await askRights();
 connect();

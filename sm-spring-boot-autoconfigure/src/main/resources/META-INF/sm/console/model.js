@@ -1,100 +1,155 @@
-// What this page knows, as the server has told it.
-export const STATES = { H: 'held', A: 'being added', D: 'being dropped', U: 'without an owner', Q: 'quarantined' };
+// What this page knows, as the server has sent it.
+export const HANDOFF = 3000;
 
-const MAX_MOVES = 1000;
+const PALETTE = 6;
 
-export const model = { services: new Map(), pools: [], prefixes: null, migrations: [], moves: [], flights: [], hello: null };
+export const model = {
+  hello: null, session: null, services: new Map(), pools: [], prefixes: null, migrations: [], nodes: new Map(), timeline: new Map(), samples: [],
+  skew: 0, cutSince: 0, chosen: null,
+};
+
+export const now = () => Date.now() + model.skew;
 
 export function forget() {
-  model.services.clear();
-  model.moves = [];
-  model.flights = [];
+  model.services.forEach((service) => { service.fresh = true; });
+  model.timeline.clear();
 }
 
 function service(name) {
   if (!model.services.has(name)) {
-    model.services.set(name, { name, generation: 0, controller: null, participants: [], shards: new Map(), held: new Map(), order: 0 });
+    model.services.set(name, {
+      name, controller: null, participants: [], shards: new Map(), held: new Map(), homeless: [], unserved: [], colors: new Map(), load: 0, fresh: true, dirty: true, version: 0,
+    });
   }
   return model.services.get(name);
 }
 
-// Who owns what, in the order of the shards' ids; built anew when something has changed.
-function index(target) {
-  target.held = new Map();
-  target.homeless = [];
-  target.quarantined = 0;
-  target.held_count = 0;
-  for (const shard of target.shards.values()) {
-    if (shard.state === 'Q') {
-      target.quarantined++;
-    }
-    if (shard.state === 'H') {
-      target.held_count++;
-    }
-    if (shard.owner === null) {
-      target.homeless.push(shard);
-      continue;
-    }
-    if (!target.held.has(shard.owner)) {
-      target.held.set(shard.owner, []);
-    }
-    target.held.get(shard.owner).push(shard);
+// The application's own service first.
+export const services = () => [...model.services.values()].sort((one, other) => (other.name === model.hello?.service) - (one.name === model.hello?.service) || one.name.localeCompare(other.name));
+
+export const chosen = () => model.services.get(model.chosen) ?? services()[0];
+
+export const isServed = (shard) => shard.owner !== null && (shard.state === 'H' || shard.state === 'D');
+
+// A shard without an owner is a handoff for a moment, and a problem afterwards.
+export function missing(target) {
+  const at = performance.now();
+  return target.unserved.filter((shard) => at - shard.lostAt >= HANDOFF);
+}
+
+export const color = (target, participant) => `var(--o${target.colors.get(participant) ?? PALETTE - 1})`;
+
+// Everybody keeps the colour that he has; who is new gets one that is rare.
+function paint(target) {
+  const ids = target.participants.map((participant) => participant.id);
+  const used = Array(PALETTE).fill(0);
+  ids.filter((id) => target.colors.has(id)).forEach((id) => used[target.colors.get(id)]++);
+  for (const id of ids.filter((one) => !target.colors.has(one))) {
+    const next = used.indexOf(Math.min(...used));
+    target.colors.set(id, next);
+    used[next]++;
   }
+}
+
+// Who has what, in the order of the shards; built anew once a frame when something has changed.
+export function index() {
+  model.services.forEach((target) => target.dirty && build(target));
+}
+
+function build(target) {
+  target.dirty = false;
+  target.held = new Map(target.participants.map((participant) => [participant.id, []]));
+  target.homeless = [];
+  target.unserved = [];
+  target.load = 0;
+  target.version++;
+  for (const shard of target.shards.values()) {
+    target.load += shard.load;
+    if (!isServed(shard)) {
+      target.unserved.push(shard);
+    }
+    const place = target.held.get(shard.owner);
+    if (place) {
+      place.push(shard);
+    }
+    else {
+      target.homeless.push(shard);
+    }
+  }
+}
+
+function update(target, known, row, at) {
+  const moved = !known || known.owner !== row.owner;
+  const served = isServed(row);
+  // a load goes with its shard; the new owner measures it only later
+  row.load = row.load || (moved ? known?.load ?? 0 : 0);
+  row.from = moved ? known?.owner ?? null : known.from;
+  row.movedAt = moved && known ? at : known?.movedAt ?? -1e9;
+  // what was there before anybody looked has been so for long, unless it is just arriving
+  row.lostAt = served ? 0 : known?.lostAt || (known || row.state === 'A' ? at : -1e9);
+  target.shards.set(row.id, row);
 }
 
 export const told = {
   hello(data) {
     model.hello = data;
   },
+  session(data) {
+    model.session = data;
+  },
   service(data) {
-    Object.assign(service(data.service), { generation: data.generation, controller: data.controller, participants: data.participants });
+    const target = service(data.service);
+    Object.assign(target, { generation: data.generation, controller: data.controller, participants: data.participants });
+    paint(target);
+    target.dirty = true;
   },
   shards(data) {
     const target = service(data.service);
     const { names, ids, owners, epochs, states, loads, reasons, standbys } = data.shards;
     const before = target.shards;
+    const at = performance.now();
     target.shards = new Map();
     for (let row = 0; row < ids.length; row++) {
       const owner = owners[row] < 0 ? null : names[owners[row]];
-      const known = before.get(ids[row]);
-      const changed = known && known.owner !== owner ? performance.now() : known?.changed ?? -1e9;
-      target.shards.set(ids[row], { id: ids[row], owner, epoch: epochs[row], state: states[row], load: loads[row], reason: reasons[row] ?? '', standbys: standbys[row] ?? [], changed });
+      update(target, before.get(ids[row]), { id: ids[row], owner, epoch: epochs[row], state: states[row], load: loads[row], reason: reasons[row] ?? '', standbys: standbys[row] ?? [] }, at);
     }
-    index(target);
+    target.fresh = false;
+    target.dirty = true;
   },
   changes(data) {
     const target = service(data.service);
-    const now = performance.now();
-    for (const row of data.rows) {
-      const known = target.shards.get(row.id);
-      const moved = known && known.owner !== row.owner;
-      if (moved && known.owner !== null && row.owner !== null) {
-        model.flights.push({ service: data.service, from: known.owner, to: row.owner, at: now });
-      }
-      target.shards.set(row.id, { ...row, changed: moved || !known ? now : known.changed });
-    }
+    const at = performance.now();
+    data.rows.forEach((row) => update(target, target.shards.get(row.id), row, at));
     data.gone.forEach((id) => target.shards.delete(id));
-    model.flights = model.flights.slice(-200);
-    index(target);
+    target.dirty = true;
   },
   pools(data) {
-    model.pools = data.pools;
+    model.pools = [...data.pools].sort((one, other) => one.name.localeCompare(other.name));
   },
   prefixes(data) {
     model.prefixes = data;
   },
+  nodes(data) {
+    model.nodes = new Map(data.map((node) => [`${node.pool}/${node.node}`, node]));
+  },
+  samples(data) {
+    model.samples = data;
+  },
+  timeline(data) {
+    data.forEach((entry) => model.timeline.set(entry.number, entry));
+    while (model.timeline.size > 200) {
+      model.timeline.delete(model.timeline.keys().next().value);
+    }
+  },
+  // The rate is that of the last ten seconds.
   migrations(data) {
     const before = new Map(model.migrations.map((migration) => [migration.pool, migration]));
-    const now = performance.now();
+    const at = performance.now();
     model.migrations = data.map((migration) => {
       const known = before.get(migration.pool);
-      const same = known && known.startedAt === migration.startedAt;
-      const since = same ? known.since : { at: now, moved: migration.moved };
-      const seconds = (now - since.at) / 1000;
-      return { ...migration, since, rate: seconds > 1 ? (migration.moved - since.moved) / seconds : null };
+      const seen = [...(known && known.startedAt === migration.startedAt ? known.seen : []), { at, moved: migration.moved }].filter((one, place, all) => at - one.at < 10000 || place === all.length - 2);
+      const seconds = (at - seen[0].at) / 1000;
+      return { ...migration, seen, rate: seconds > 1 ? (migration.moved - seen[0].moved) / seconds : null };
     });
-  },
-  moves(data) {
-    model.moves = model.moves.concat(data).slice(-MAX_MOVES);
   },
 };

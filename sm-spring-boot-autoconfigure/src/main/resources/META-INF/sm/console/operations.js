@@ -1,28 +1,82 @@
-// What whoever looks may do.
-import { byId, say } from './dom.js';
+// What whoever looks may do, and the questions before it is done.
+import { h, say, dialog, closeButton, shards as some, duration, byId } from './dom.js';
+import { model } from './model.js';
 
 export const rights = { operator: false };
 
 export async function askRights() {
-  const answer = await fetch('api/rights');
-  if (answer.ok) {
+  const answer = await fetch('api/rights').catch(() => null);
+  if (answer?.ok) {
     Object.assign(rights, await answer.json());
   }
 }
 
-export async function operate(order) {
-  if (!window.confirm(`Really ${order.action} ${order.participant ?? order.shard ?? order.pool}?`)) {
-    return;
-  }
+async function send(order) {
   const headers = { 'Content-Type': 'application/json', 'X-Sm-Console': '1' };
   if (rights.csrfHeader) {
     headers[rights.csrfHeader] = rights.csrfToken;
   }
-  const answer = await fetch('api/operations', { method: 'POST', headers, body: JSON.stringify(order) });
-  const body = await answer.json().catch(() => ({ error: `status ${answer.status}` }));
-  byId('detail').close();
-  say(answer.ok ? `Done: ${body.done}` : `Not done: ${body.error}`);
-  if (!answer.ok) {
-    window.alert(`Not done: ${body.error}`);
+  const answer = await fetch('api/operations', { method: 'POST', headers, body: JSON.stringify(order) }).catch(() => null);
+  if (!answer?.ok) {
+    const body = await answer?.json().catch(() => null);
+    throw new Error(body?.error ?? (answer ? `status ${answer.status}` : 'no answer'));
   }
+}
+
+async function operate(order, done) {
+  byId('dialog').close();
+  try {
+    await send(order);
+    say(done);
+  }
+  catch (error) {
+    say(`Not done: ${error.message}`, true);
+  }
+}
+
+function ask(title, text, verb, order, done) {
+  dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton('Cancel'), h('button', { class: 'main', onclick: () => operate(order, done) }, verb)));
+}
+
+// How long a shard took in the last drain or join that was seen.
+function guess(number) {
+  const last = [...model.timeline.values()].findLast((entry) => entry.until && entry.done > 3 && entry.total >= 0);
+  return last ? `, about ${duration(Math.max(1000, (last.until - 2000 - last.at) / last.done * number))}` : '';
+}
+
+export function drain(service, participant) {
+  const others = service.participants.filter((one) => one.id !== participant.id && one.state !== 'DRAINING').length;
+  const number = service.held.get(participant.id)?.length ?? 0;
+  const text = others === 0 ? 'No other participant can take its shards. They stay here until one starts.'
+    : `Its ${some(number)} ${number === 1 ? 'goes' : 'go'} to ${others === 1 ? 'the other participant' : `${others} others`}${guess(number)}. It gets none until you resume it.`;
+  ask(`Drain ${participant.id}?`, text, 'Drain', { action: 'drain', service: service.name, participant: participant.id }, `Draining ${participant.id}`);
+}
+
+export function resume(service, participant) {
+  ask(`Resume ${participant.id}?`, 'It gets its share of the shards again.', 'Resume', { action: 'resume', service: service.name, participant: participant.id }, `${participant.id} takes shards again`);
+}
+
+export function move(service, shard, participant) {
+  ask(`Move shard ${shard.id} to ${participant}?`, `${participant} prepares it first. ${shard.owner ? `Then ${shard.owner} drops it and` : 'Then'} ${participant} adds it. It stays there if possible.`, 'Move',
+    { action: 'move', service: service.name, shard: shard.id, participant }, `Shard ${shard.id} moves to ${participant}`);
+}
+
+export async function tryNow(service, ids) {
+  say(`Trying ${some(ids.length)} of ${service} again`);
+  try {
+    for (const shard of ids) {
+      await send({ action: 'resume', service, shard });
+    }
+  }
+  catch (error) {
+    say(`Not done: ${error.message}`, true);
+  }
+}
+
+export function finish(pool) {
+  ask(`Finish moving keys of pool ${pool}?`, 'The new shares become final. Keys are no longer read from their old nodes.', 'Finish', { action: 'end', pool }, `Pool ${pool} has its new shares`);
+}
+
+export function takeBack(pool) {
+  ask(`Take back the move of pool ${pool}?`, 'Keys that have moved go back to where they were. All of them can be read meanwhile.', 'Take back', { action: 'abort', pool }, `Keys of pool ${pool} go back`);
 }

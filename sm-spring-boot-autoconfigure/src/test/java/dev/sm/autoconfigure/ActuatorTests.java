@@ -14,6 +14,9 @@ import org.junit.jupiter.api.Timeout;
 
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.data.redis.autoconfigure.health.DataRedisHealthContributorAutoConfiguration;
+import org.springframework.boot.data.redis.health.DataRedisHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration;
@@ -65,6 +68,20 @@ class ActuatorTests {
 		this.runner
 			.run((context) -> assertThat(String.valueOf(context.getBean(SmHealthIndicator.class).health().getDetails()))
 				.contains("local"));
+	}
+
+	@Test
+	void asksNoRedisThatNobodyConfigured() {
+		ApplicationContextRunner redis = this.runner
+			.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class,
+					DataRedisHealthContributorAutoConfiguration.class))
+			.withPropertyValues("sm.cache.pools.p.nodes.n1.url=redis://127.0.0.1:1");
+		redis.run((context) -> assertThat(
+				context.getBean("redisHealthContributor", HealthIndicator.class).health().getStatus())
+			.isEqualTo(Status.UNKNOWN));
+		redis.withPropertyValues("spring.data.redis.host=127.0.0.1")
+			.run((context) -> assertThat(context.getBean("redisHealthContributor"))
+				.isInstanceOf(DataRedisHealthIndicator.class));
 	}
 
 	@Test

@@ -6,6 +6,9 @@ import java.util.Map;
 import java.util.Set;
 
 import dev.sm.cache.CacheCodec;
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.continuum.Continuum;
@@ -36,6 +39,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
 @Timeout(60)
@@ -162,9 +166,19 @@ class CacheTests {
 	}
 
 	@Test
-	void usesTheRedisThatPropertiesConfigureWithoutBootsModule() {
-		this.runner.withPropertyValues("spring.data.redis.host=127.0.0.1", "spring.data.redis.port=1")
-			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("redis"));
+	void severalConnectionFactoriesDoNotStopTheApplication() {
+		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
+			.withBean("first", RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1))
+			.withBean("second", RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 2))
+			.withBean("third", RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 3))
+			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("memory"));
+	}
+
+	@Test
+	void leavesClientsAloneThatItCannotUse() {
+		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
+			.withPropertyValues("spring.data.redis.masterreplica.nodes=127.0.0.1:1,127.0.0.1:2")
+			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("memory"));
 	}
 
 	@Test
@@ -184,6 +198,18 @@ class CacheTests {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withBean(RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1))
 			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("redis"));
+	}
+
+	@Test
+	void migratesNoSharedServersWithoutASharedStore() {
+		this.runner
+			.withPropertyValues("sm.cache.pools.p.nodes.n1.url=redis://127.0.0.1:1",
+					"sm.cache.pools.p.nodes.n2.url=redis://127.0.0.1:2", "sm.coordination.prefix=/lonely")
+			.run((context) -> assertThatExceptionOfType(MigrationRefusedException.class)
+				.isThrownBy(() -> context.getBean(PoolMigrations.class)
+					.begin("p", Map.of("n1", 100, "n2", 200), MigrationMode.ACTIVE))
+				.withMessageContaining("coordination is 'local'")
+				.withMessageContaining("Set 'sm.coordination.type'"));
 	}
 
 	@Test

@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Starts applications that must not start, and gives what a person would read. */
-final class FailedStart {
+public final class FailedStart {
 
 	private FailedStart() {
 	}
@@ -21,7 +21,7 @@ final class FailedStart {
 	 * @param arguments command line arguments
 	 * @return what the application wrote to explain why it did not start
 	 */
-	static String of(CapturedOutput output, String... arguments) {
+	public static String of(CapturedOutput output, String... arguments) {
 		return of(output, Empty.class, arguments);
 	}
 

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +24,17 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.manager.ShardManager;
 import dev.sm.testkit.RedisServerFixture;
 import dev.sm.testkit.SelfSignedCertificate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.Banner;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -46,6 +48,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
  * Makes the mistakes of {@code docs/troubleshooting.md} and compares what each says with
  * what stands there. With {@code -Ddocs.write=true} it writes what it has seen instead.
  */
+@Tag("full")
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
 class MistakesTests {
@@ -65,14 +68,13 @@ class MistakesTests {
 	@Test
 	void startsThatFailSayWhatIsWrongAndWhatToDo(CapturedOutput output, @TempDir Path directory) throws IOException {
 		List<String> rows = new ArrayList<>();
-		for (String mistake : List.of("sm.coordination.sesion-ttl=5s", "sm.enabled=maybe", "sm.shards.count=-5",
-				"sm.shards.handler-timeout=soon", "sm.shards.ownership=shared", "sm.coordination.type=zookeeper",
-				"sm.coordination.session-ttl=300ms", "sm.coordination.prefix=sm",
-				"sm.coordination.etcd.endpoints=nowhere", "sm.participant.id=a/b", "sm.participant.weight=-1",
-				"sm.participant.address=10.0.0.1:99999", "sm.balance.tolerance=5", "sm.balance.tolerance=a bit",
-				"sm.service=a/b", "spring.main.cloud-platform=kubernetes", POOL + "nodes.n1.url=localhost:6379",
-				POOL + "nodes.n1.url=memcached://localhost", POOL + "nodes.n1.url=redis://localhost:port",
-				POOL + "timeout=0s")) {
+		for (String mistake : List.of("sm.enabled=maybe", "sm.shards.count=-5", "sm.shards.handler-timeout=soon",
+				"sm.shards.ownership=shared", "sm.coordination.type=zookeeper", "sm.coordination.session-ttl=300ms",
+				"sm.coordination.prefix=sm", "sm.coordination.etcd.endpoints=nowhere", "sm.participant.id=a/b",
+				"sm.participant.weight=-1", "sm.participant.address=10.0.0.1:99999", "sm.balance.tolerance=5",
+				"sm.balance.tolerance=a bit", "sm.service=a/b", "spring.main.cloud-platform=kubernetes",
+				POOL + "nodes.n1.url=localhost:6379", POOL + "nodes.n1.url=memcached://localhost",
+				POOL + "nodes.n1.url=redis://localhost:port", POOL + "timeout=0s")) {
 			add(rows, "`" + mistake + "`", () -> FailedStart.of(output, "--" + mistake));
 		}
 		rows.add(row("`" + POOL + "nodes.n1.weight=100`, and no `url`",
@@ -86,16 +88,14 @@ class MistakesTests {
 				"--sm.coordination.etcd.endpoints=http://127.0.0.1:1", "--sm.coordination.start-timeout=300ms")));
 		rows.add(row("`endpoints` of both etcd and raft, and no `type`", FailedStart.of(output,
 				"--sm.coordination.etcd.endpoints=http://127.0.0.1:1", "--sm.coordination.raft.peers=localhost:7400")));
-		rows.add(row("etcd is not there", FailedStart.of(output, Handler.class, "--sm.participant.id=orders-1",
+		rows.add(row("etcd is not running", FailedStart.of(output, Handler.class, "--sm.participant.id=orders-1",
 				"--sm.coordination.etcd.endpoints=http://127.0.0.1:1", "--sm.coordination.start-timeout=5s")));
 		try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
 			String port = Integer.toString(silent.getLocalPort());
-			rows.add(row("etcd accepts connections and never answers",
-					FailedStart.of(output, Handler.class, "--sm.participant.id=orders-1",
-							"--sm.coordination.etcd.endpoints=http://127.0.0.1:" + port,
-							"--sm.coordination.start-timeout=5s"),
+			rows.add(row("etcd does not respond", FailedStart.of(output, Handler.class, "--sm.participant.id=orders-1",
+					"--sm.coordination.etcd.endpoints=http://127.0.0.1:" + port, "--sm.coordination.start-timeout=5s"),
 					port, "2379"));
-			rows.add(row("the port of `sm.coordination.raft.address` is taken",
+			rows.add(row("the port of `sm.coordination.raft.address` is in use",
 					FailedStart.of(output, Handler.class, "--sm.coordination.type=raft",
 							"--sm.coordination.raft.address=127.0.0.1:" + port,
 							"--sm.coordination.raft.peers=127.0.0.1:" + port,
@@ -127,12 +127,15 @@ class MistakesTests {
 			.run("--spring.application.name=orders", "--sm.coordination.prefix=/no-handler")) {
 			assertThat(context.getBean(ShardManager.class).held()).isEmpty();
 		}
-		rows.add("| no handler (not a bean: `@ShardHandler` outside the packages that are scanned) | "
-				+ line(output.getAll().substring(before), "@ShardHandler") + " |");
+		rows.add(section("`@ShardHandler` outside the scanned packages",
+				line(output.getAll().substring(before), "@ShardHandler")));
+		before = output.getAll().length();
+		start("--sm.coordination.prefix=/unknown-key", "--sm.coordination.sesion-ttl=5s").close();
+		rows.add(section("`sm.coordination.sesion-ttl=5s`", line(output.getAll().substring(before), "sesion-ttl")));
 		before = output.getAll().length();
 		start("--sm.coordination.prefix=/no-port", "--sm.participant.address=somewhere").close();
-		rows.add("| `sm.participant.address=somewhere`, and no web server | "
-				+ line(output.getAll().substring(before), "sm.participant.address") + " |");
+		rows.add(section("`sm.participant.address=somewhere` without a web server",
+				line(output.getAll().substring(before), "sm.participant.address")));
 		compare("later", rows);
 	}
 
@@ -154,21 +157,21 @@ class MistakesTests {
 			assertThat(taken.getInputStream().read()).isEqualTo('+');
 			String host = "redis://127.0.0.1:";
 			Map<String, String> mistakes = new LinkedHashMap<>();
-			mistakes.put("Redis is not there", host + 1);
-			mistakes.put("Redis wants a password", redis.url());
-			mistakes.put("Redis wants another password", "redis://:wrong@127.0.0.1:" + redis.port());
-			mistakes.put("Redis has no database 99", "redis://:right@127.0.0.1:" + redis.port() + "/99");
-			mistakes.put("Redis takes no more connections", full.url());
-			mistakes.put("Redis speaks TLS there, the URL does not", host + tls);
-			mistakes.put("the URL speaks TLS, Redis does not there", "rediss://127.0.0.1:" + redis.port());
-			mistakes.put("the certificate of Redis is not trusted", "rediss://127.0.0.1:" + tls);
-			mistakes.put("a web server is there, and no Redis", host + web.getAddress().getPort());
+			mistakes.put("Redis is not running", host + 1);
+			mistakes.put("Redis requires a password", redis.url());
+			mistakes.put("the Redis password is wrong", "redis://:wrong@127.0.0.1:" + redis.port());
+			mistakes.put("the Redis database does not exist", "redis://:right@127.0.0.1:" + redis.port() + "/99");
+			mistakes.put("Redis has reached its connection limit", full.url());
+			mistakes.put("Redis uses TLS, and the URL does not", host + tls);
+			mistakes.put("the URL uses TLS, and Redis does not", "rediss://127.0.0.1:" + redis.port());
+			mistakes.put("Redis' certificate is not trusted", "rediss://127.0.0.1:" + tls);
+			mistakes.put("the URL points to a web server", host + web.getAddress().getPort());
 			List<String> arguments = new ArrayList<>(List.of("--sm.coordination.prefix=/later"));
 			List<String> names = List.copyOf(mistakes.keySet());
 			for (int i = 0; i < names.size(); i++) {
 				String pool = "--sm.cache.pools.orders" + i + ".";
 				arguments.add(pool + "nodes.n1.url=" + mistakes.get(names.get(i)));
-				arguments.add(pool + "timeout=" + (names.get(i).startsWith("the URL speaks") ? "1s" : "60s"));
+				arguments.add(pool + "timeout=" + (names.get(i).startsWith("the URL uses TLS") ? "3s" : "60s"));
 			}
 			try (ConfigurableApplicationContext context = start(arguments.toArray(String[]::new))) {
 				ShardedTemplates templates = context.getBean(ShardedTemplates.class);
@@ -176,9 +179,10 @@ class MistakesTests {
 					rows.add(use(names.get(i), templates.get("orders" + i), "orders" + i, "orders"));
 				}
 			}
-			try (ConfigurableApplicationContext context = start("--spring.data.redis.host=127.0.0.1",
-					"--spring.data.redis.port=" + redis.port(), "--sm.coordination.prefix=/later")) {
-				rows.add(use("the Redis of `spring.data.redis` wants a password",
+			try (ConfigurableApplicationContext context = start(List.of(BootRedis.class),
+					"--spring.data.redis.host=127.0.0.1", "--spring.data.redis.port=" + redis.port(),
+					"--sm.coordination.prefix=/later")) {
+				rows.add(use("the Redis of `spring.data.redis` requires a password",
 						context.getBean(ShardedTemplate.class)));
 			}
 		}
@@ -190,14 +194,17 @@ class MistakesTests {
 	private static String use(String mistake, ShardedTemplate template, String... replaced) {
 		Throwable thrown = catchThrowable(() -> template.get("key", String.class));
 		assertThat(thrown).as(mistake).isNotNull();
-		// which of two limits of the same length is over first depends on the machine
-		String type = thrown.getMessage().contains("in time") ? "QueryTimeoutException"
-				: thrown.getClass().getSimpleName();
-		return "| " + mistake + " | `" + type + "`: " + cell(thrown.getMessage(), replaced) + " |";
+		return section(mistake, "`" + thrown.getClass().getSimpleName() + "`: " + cell(thrown.getMessage(), replaced));
 	}
 
 	private static ConfigurableApplicationContext start(String... arguments) {
-		return new SpringApplicationBuilder(FailedStart.Empty.class, Handler.class).web(WebApplicationType.NONE)
+		return start(List.of(), arguments);
+	}
+
+	private static ConfigurableApplicationContext start(List<Class<?>> more, String... arguments) {
+		return new SpringApplicationBuilder(FailedStart.Empty.class, Handler.class)
+			.sources(more.toArray(Class<?>[]::new))
+			.web(WebApplicationType.NONE)
 			.bannerMode(Banner.Mode.OFF)
 			.registerShutdownHook(false)
 			.run(arguments);
@@ -216,7 +223,11 @@ class MistakesTests {
 	private static String row(String mistake, String output, String... replaced) {
 		Matcher said = SAID.matcher(output);
 		assertThat(said.find()).as("%s: %s", mistake, output).isTrue();
-		return "| " + mistake + " | " + cell(said.group(1), replaced) + " | " + cell(said.group(2), replaced) + " |";
+		return section(mistake, cell(said.group(1), replaced)) + "\n\n" + cell(said.group(2), replaced);
+	}
+
+	private static String section(String mistake, String said) {
+		return "### " + mistake + "\n\n> " + said;
 	}
 
 	private static String cell(String text, String... replaced) {
@@ -226,8 +237,7 @@ class MistakesTests {
 		}
 		// what the client has said by then depends on the machine
 		return cell.replaceAll("DEADLINE_EXCEEDED: .*", "DEADLINE_EXCEEDED ...")
-			.replaceAll("did not say why \\(.*?\\)", "did not say why (Connection reset)")
-			.replace("|", "\\|")
+			.replaceAll("without a reason \\(.*?\\)", "without a reason (Connection reset)")
 			.replace("<", "&lt;")
 			.replaceAll("\\s*\\n\\s*", "<br>");
 	}
@@ -237,21 +247,20 @@ class MistakesTests {
 			.filter((line) -> line.contains(word))
 			.findFirst()
 			.orElseThrow(() -> new AssertionError("nothing is logged with " + word));
-		return "logged: " + cell(found.substring(found.indexOf(" : ") + 3));
+		return "Log: " + cell(found.substring(found.indexOf(" : ") + 3));
 	}
 
 	private static void compare(String table, List<String> rows) throws IOException {
 		String page = Files.readString(PAGE);
-		Pattern block = Pattern
-			.compile("(?s)(<!-- " + table + ":[^\\n]*-->\\n\\n\\|[^\\n]*\\n\\|[^\\n]*\\n)(.*?)\\n\\n");
+		Pattern block = Pattern.compile("(?s)(<!-- " + table + ":[^\\n]*-->\\n\\n)(.*?)\\n\\n<!-- end -->");
 		Matcher found = block.matcher(page);
-		assertThat(found.find()).as("the table of %s", table).isTrue();
+		assertThat(found.find()).as("the sections of %s", table).isTrue();
 		if (Boolean.getBoolean("docs.write")) {
 			Files.writeString(PAGE,
-					page.substring(0, found.start(2)) + String.join("\n", rows) + page.substring(found.end(2)));
+					page.substring(0, found.start(2)) + String.join("\n\n", rows) + page.substring(found.end(2)));
 			return;
 		}
-		assertThat(Arrays.asList(found.group(2).split("\n"))).isEqualTo(rows);
+		assertThat(found.group(2)).isEqualTo(String.join("\n\n", rows));
 	}
 
 	@ShardHandler
@@ -275,6 +284,12 @@ class MistakesTests {
 	@Configuration(proxyBeanMethods = false)
 	@Import({ Handler.class, Another.class })
 	static class TwoHandlers {
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ImportAutoConfiguration(DataRedisAutoConfiguration.class)
+	static class BootRedis {
 
 	}
 

@@ -2,7 +2,7 @@ package dev.sm.autoconfigure;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.sm.cache.InvalidPoolException;
-import dev.sm.cache.NearCaching;
+import dev.sm.cache.NearCache;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.cache.near.CaffeineNearCaching;
 import dev.sm.metrics.PoolMetrics;
@@ -55,8 +55,8 @@ class NearCacheWiringTests {
 	@Test
 	void backsOffFromAnApplicationsOwn() {
 		this.runner
-			.withBean(NearCaching.Factory.class, () -> (settings, clock) -> new CaffeineNearCaching(settings, clock))
-			.run((context) -> assertThat(context).hasSingleBean(NearCaching.Factory.class).hasNotFailed());
+			.withBean(NearCache.Factory.class, () -> (settings, clock) -> new CaffeineNearCaching(settings, clock))
+			.run((context) -> assertThat(context).hasSingleBean(NearCache.Factory.class).hasNotFailed());
 	}
 
 	@Test

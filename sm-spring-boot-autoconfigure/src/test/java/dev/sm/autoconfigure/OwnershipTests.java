@@ -24,7 +24,7 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(60)
-class OwnershipTests {
+public class OwnershipTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
@@ -94,7 +94,7 @@ class OwnershipTests {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class Handlers {
+	public static class Handlers {
 
 		@Bean
 		Handler handler() {

@@ -9,8 +9,8 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,15 +18,16 @@ import java.util.TreeSet;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.proxy.PlantedProxy;
 import dev.sm.pushgateway.GroupKey;
 import dev.sm.pushgateway.PushgatewayDriver;
-import dev.sm.proxy.PlantedProxy;
 import dev.sm.pushgateway.PushgatewayRouter;
 import dev.sm.pushgateway.PushgatewayServer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Two instances of the layer in front of real Pushgateways.
  */
+@Tag("full")
 @Timeout(90)
 class PushgatewayLayerTests {
 
@@ -155,7 +157,7 @@ class PushgatewayLayerTests {
 	@Test
 	void deadGatewayIs503AndNever500UntilItsGroupsGoElsewhere() throws Exception {
 		PushgatewayDriver driver = layer("--sm.pushgateway.probe-interval=1m").getBean(PushgatewayDriver.class);
-		awaitMembers(3);
+		awaitMembers(driver, 3);
 		this.servers.get(0).stop();
 		Map<Integer, Integer> answers = new TreeMap<>();
 		for (int i = 0; i < 40; i++) {
@@ -163,9 +165,7 @@ class PushgatewayLayerTests {
 			answers.merge(answer.statusCode(), 1, Integer::sum);
 		}
 		assertThat(answers.keySet()).isSubsetOf(200, 502, 503).contains(200, 503);
-		driver.wakeUp();
-		driver.wakeUp();
-		awaitMembers(2);
+		awaitMembers(driver, 2);
 		assertThat(push("PUT", "/metrics/job/j", "m 1\n", "text/plain").statusCode()).isEqualTo(200);
 	}
 
@@ -198,10 +198,11 @@ class PushgatewayLayerTests {
 	private ConfigurableApplicationContext layer(String... arguments) {
 		SpringApplication application = new SpringApplication(Everything.class);
 		String gateways = String.join(",", this.servers.stream().map(PushgatewayServer::node).toList());
-		application.setDefaultProperties(Map.of("server.port", 0, "server.address", "127.0.0.1",
-				"spring.main.banner-mode", "off", "spring.application.name", "layer", "sm.shards.count", 0,
-				"sm.pushgateway.enabled", true, "sm.pushgateway.gateways", gateways, "sm.pushgateway.probe-interval",
-				"200ms", "sm.pushgateway.settle", "500ms", "sm.coordination.prefix", "/layer-" + hashCode()));
+		application
+			.setDefaultProperties(Map.of("server.port", 0, "server.address", "127.0.0.1", "spring.cloud.consul.enabled",
+					false, "spring.application.name", "layer", "sm.shards.count", 0, "sm.pushgateway.enabled", true,
+					"sm.pushgateway.gateways", gateways, "sm.pushgateway.probe-interval", "200ms",
+					"sm.pushgateway.stabilization-window", "500ms", "sm.coordination.prefix", "/layer-" + hashCode()));
 		ConfigurableApplicationContext context = application.run(arguments);
 		this.layers.add(context);
 		return context;
@@ -213,6 +214,16 @@ class PushgatewayLayerTests {
 		instance.setHost("127.0.0.1");
 		instance.setPort(URI.create("http://" + node).getPort());
 		layer.getBean(SimpleDiscoveryProperties.class).getInstances().put("pushgateway", List.of(instance));
+	}
+
+	/**
+	 * Checks the gateways until there are so many: the driver alone would wait a minute.
+	 */
+	private void awaitMembers(PushgatewayDriver driver, int count) {
+		eventually().pollInterval(Duration.ofSeconds(1)).until(() -> {
+			driver.wakeUp();
+			return this.layers.get(0).getBean(PushgatewayRouter.class).ring().members().size() == count;
+		});
 	}
 
 	private void awaitMembers(int count) {

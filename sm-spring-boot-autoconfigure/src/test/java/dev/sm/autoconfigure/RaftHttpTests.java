@@ -28,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import static org.assertj.core.api.Assertions.tuple;
 /**
  * Keys and leases of a group of three over HTTP.
  */
+@Tag("full")
 @Timeout(120)
 class RaftHttpTests {
 
@@ -85,7 +87,8 @@ class RaftHttpTests {
 	private static ConfigurableApplicationContext start(CompletableFuture<Void> prepared, String name,
 			String... properties) {
 		List<String> all = new ArrayList<>(List.of("server.port=0", "server.address=127.0.0.1",
-				"spring.main.banner-mode=off", "sm.participant.enabled=false", "sm.coordination.raft.http.enabled=true",
+				"spring.main.banner-mode=off", "spring.cloud.consul.enabled=false", "sm.participant.enabled=false",
+				"sm.coordination.raft.http.enabled=true",
 				"spring.cloud.gateway.server.webmvc.form-filter.enabled=false",
 				"sm.coordination.raft.data-dir=" + folder.resolve(name)));
 		all.addAll(List.of(properties));

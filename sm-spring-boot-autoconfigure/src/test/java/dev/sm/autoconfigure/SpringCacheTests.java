@@ -32,7 +32,8 @@ class SpringCacheTests {
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmSpringCacheAutoConfiguration.class,
 				CacheAutoConfiguration.class, CacheMetricsAutoConfiguration.class));
 
-	private final ApplicationContextRunner caching = this.runner.withUserConfiguration(Books.class);
+	private final ApplicationContextRunner caching = this.runner.withUserConfiguration(Books.class)
+		.withPropertyValues("sm.cache.spring.enabled=true");
 
 	@Test
 	void cachesResultsInThePool() {
@@ -51,6 +52,20 @@ class SpringCacheTests {
 			library.book("1");
 			assertThat(library.calls()).isEqualTo(6);
 		});
+	}
+
+	@Test
+	void leavesExistingCachesAlone() {
+		this.runner.withUserConfiguration(Books.class)
+			.run((context) -> assertThat(context).getBean(CacheManager.class)
+				.isNotInstanceOf(ShardedCacheManager.class));
+	}
+
+	@Test
+	void isThereOnceACacheIsConfigured() {
+		this.runner.withUserConfiguration(Books.class)
+			.withPropertyValues("sm.cache.caches.books.ttl=1h")
+			.run((context) -> assertThat(context).getBean(CacheManager.class).isInstanceOf(ShardedCacheManager.class));
 	}
 
 	@Test

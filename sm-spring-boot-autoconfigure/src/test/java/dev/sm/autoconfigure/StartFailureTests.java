@@ -11,6 +11,7 @@ import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Session;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.local.LocalCoordinationStore;
@@ -44,10 +45,10 @@ class StartFailureTests {
 	private static final String POOL = "--sm.cache.pools.p.";
 
 	@Test
-	void unknownKey(CapturedOutput output) {
-		assertThat(FailedStart.of(output, "--sm.coordination.sesion-ttl=5s")).contains(
-				"'sm.coordination.sesion-ttl' (from", "commandLineArgs",
-				"Did you mean 'sm.coordination.session-ttl' instead of 'sm.coordination.sesion-ttl'?");
+	void unknownKeyIsAWarning(CapturedOutput output) {
+		start("--sm.coordination.sesion-ttl=5s", "--sm.coordination.prefix=/unknown-key").close();
+		assertThat(output).contains("WARN", "'sm.coordination.sesion-ttl' (from", "commandLineArgs",
+				"Did you mean 'sm.coordination.session-ttl'?");
 	}
 
 	@Test
@@ -114,13 +115,13 @@ class StartFailureTests {
 	@Test
 	void unknownNodeScheme(CapturedOutput output) {
 		assertThat(FailedStart.of(output, POOL + "nodes.n1.url=memcached://localhost")).contains("'memcached'",
-				"Set 'sm.cache.pools.p.nodes.n1.url' to a URL that starts with jdbc: or memory: or redis: or rediss:, or");
+				"Set 'sm.cache.pools.p.nodes.n1.url' to a URL that starts with jdbc: or memory: or redis:");
 	}
 
 	@Test
 	void unknownAlgorithm(CapturedOutput output) {
 		assertThat(FailedStart.of(output, POOL + "nodes.n1.url=memory:", POOL + "continuum=wieghted"))
-			.contains("'wieghted'", "Set 'sm.cache.pools.p.continuum' to 'weighted', which is nearest");
+			.contains("'wieghted'", "Set 'sm.cache.pools.p.continuum' to 'weighted', the nearest name");
 	}
 
 	@Test
@@ -132,13 +133,13 @@ class StartFailureTests {
 	@Test
 	void memoryNodeBesideASharedStore(CapturedOutput output) {
 		assertThat(FailedStart.of(output, SharedStore.class, POOL + "nodes.n1.url=memory:x")).contains(
-				"The node 'n1' of the pool 'p' is memory inside each JVM",
+				"The node 'n1' of the pool 'p' is local to each JVM",
 				"set 'sm.cache.pools.p.allow-private-nodes' to true");
 	}
 
 	@Test
 	void unconfiguredPoolInUseBesideASharedStore(CapturedOutput output) {
-		assertThat(FailedStart.of(output, PoolUser.class)).contains("The pool 'default' is used and not configured",
+		assertThat(FailedStart.of(output, PoolUser.class)).contains("The pool 'default' is not configured",
 				"Set 'sm.cache.pools.default.nodes.n1.url'");
 	}
 
@@ -173,18 +174,20 @@ class StartFailureTests {
 
 	@Test
 	void liveDuplicateParticipant(CapturedOutput output) {
-		try (ConfigurableApplicationContext first = start("--sm.participant.id=p1", "--sm.service=duplicate")) {
+		String[] arguments = { "--sm.participant.id=p1", "--sm.service=duplicate", "--sm.coordination.session-ttl=1s" };
+		try (ConfigurableApplicationContext first = start(arguments)) {
 			assertThat(first.isActive()).isTrue();
-			assertThat(FailedStart.of(output, FirstHandler.class, "--sm.participant.id=p1", "--sm.service=duplicate"))
-				.contains("Another live instance takes part in the service 'duplicate' as 'p1'.",
-						"Give every instance its own 'sm.participant.id'");
+			assertThat(FailedStart.of(output, FirstHandler.class, arguments)).contains(
+					"Another running instance of service 'duplicate' already uses the participant id 'p1'.",
+					"Set a different 'sm.participant.id' for each instance");
 		}
 	}
 
 	@Test
 	void cloudPlatformWithoutCoordination(CapturedOutput output) {
-		assertThat(FailedStart.of(output, "--spring.main.cloud-platform=kubernetes"))
-			.contains("The application runs on the cloud platform KUBERNETES", "set 'sm.coordination.type' to it");
+		assertThat(FailedStart.of(output, "--spring.main.cloud-platform=kubernetes")).contains(
+				"The application runs on the cloud platform KUBERNETES",
+				"Set 'sm.coordination.type' to a store that all instances share");
 	}
 
 	@Test
@@ -201,8 +204,8 @@ class StartFailureTests {
 		Thread.currentThread().setContextClassLoader(new FilteredClassLoader("io.etcd"));
 		try {
 			assertThat(FailedStart.of(output, "--sm.coordination.type=etcd")).contains(
-					"'sm.coordination.type' is 'etcd', and the client library that this needs is not on the class path",
-					"Add io.etcd:jetcd-grpc to the dependencies");
+					"'sm.coordination.type' is 'etcd', but the client library for it is not on the class path",
+					"Add io.etcd:jetcd-core:0.8.7 to the dependencies");
 		}
 		finally {
 			Thread.currentThread().setContextClassLoader(before);
@@ -229,8 +232,8 @@ class StartFailureTests {
 		Thread.currentThread().setContextClassLoader(new FilteredClassLoader("io.lettuce"));
 		try {
 			assertThat(FailedStart.of(output, POOL + "nodes.n1.url=redis://localhost")).contains(
-					"the client library that this needs is not on the class path",
-					"Add io.lettuce:lettuce-core and org.springframework.data:spring-data-redis to the dependencies");
+					"the client library for it is not on the class path",
+					"Add org.springframework.boot:spring-boot-starter-data-redis to the dependencies");
 		}
 		finally {
 			Thread.currentThread().setContextClassLoader(before);
@@ -247,7 +250,13 @@ class StartFailureTests {
 	@Test
 	void storeNotReachedByOwnership(CapturedOutput output) {
 		assertThat(FailedStart.of(output, SessionlessStore.class, "--sm.coordination.start-timeout=200ms"))
-			.contains("could not be used within 200ms", "'sm.coordination.start-timeout'");
+			.contains("was not available within 200ms", "'sm.coordination.start-timeout'");
+	}
+
+	@Test
+	void storeThatRejectsTheLogin(CapturedOutput output) {
+		assertThat(FailedStart.of(output, LockedStore.class, "--sm.coordination.start-timeout=1h"))
+			.contains("rejected this application: wrong password", "Check user, password and permissions");
 	}
 
 	private static ConfigurableApplicationContext start(String... arguments) {
@@ -286,6 +295,22 @@ class StartFailureTests {
 				@Override
 				public CompletionStage<Session> openSession(Duration ttl) {
 					return CompletableFuture.failedFuture(new CoordinationException("no answer"));
+				}
+			};
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@Import(FirstHandler.class)
+	static class LockedStore {
+
+		@Bean
+		CoordinationStore store() {
+			return new ForwardingStore(LocalCoordinationStore.shared("start-failures")) {
+				@Override
+				public CompletionStage<Session> openSession(Duration ttl) {
+					return CompletableFuture.failedFuture(new StoreAccessException("wrong password", null));
 				}
 			};
 		}

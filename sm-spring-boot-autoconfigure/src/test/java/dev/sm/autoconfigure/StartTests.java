@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * What a start loads, in a class loader of its own: each class costs time, and a client
  * that nobody uses costs most.
  */
+@Tag("full")
 @Timeout(120)
 class StartTests {
 
@@ -34,13 +36,13 @@ class StartTests {
 	private static final String BOOTS_REDIS = "org.springframework.boot.data.redis.autoconfigure."
 			+ "DataRedisAutoConfiguration";
 
-	private static final List<String> POOLS = List.of("dev.sm.cache.PoolMaker", "dev.sm.continuum.WeightedContinuum",
-			"dev.sm.continuum.KetamaAlgorithm");
+	private static final List<String> POOLS = List.of("dev.sm.cache.bootstrap.PoolAssembler",
+			"dev.sm.continuum.WeightedContinuum", "dev.sm.continuum.KetamaAlgorithm");
 
 	@Test
 	void embeddedDefaultsLoadNoClientAndMakeNoPoolThatNobodyUses() throws Exception {
 		try (Classes classes = Classes.afterAStart()) {
-			assertThat(classes.isLoaded("dev.sm.manager.OwnershipDriver")).isTrue();
+			assertThat(classes.isLoaded("dev.sm.manager.runtime.OwnershipDriver")).isTrue();
 			assertThat(CLIENTS).noneMatch(classes::isLoaded);
 			assertThat(POOLS).noneMatch(classes::isLoaded);
 		}
@@ -59,8 +61,9 @@ class StartTests {
 	void switchedOffNothingOfItIsLoadedButWhatConditionsAskFor() throws Exception {
 		try (Classes classes = Classes.afterAStart("--sm.enabled=false")) {
 			assertThat(classes.isLoaded("dev.sm.autoconfigure.OnEnabledCondition")).isTrue();
-			assertThat(List.of("dev.sm.manager.OwnershipDriver", "dev.sm.cache.Pools",
-					"dev.sm.autoconfigure.OwnershipConfiguration", "dev.sm.autoconfigure.SmEventAutoConfiguration"))
+			assertThat(List.of("dev.sm.manager.runtime.OwnershipDriver", "dev.sm.cache.bootstrap.Pools",
+					"dev.sm.autoconfigure.ownership.OwnershipConfiguration",
+					"dev.sm.autoconfigure.SmEventAutoConfiguration"))
 				.noneMatch(classes::isLoaded);
 		}
 	}

@@ -29,20 +29,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SwitchedOffTests {
 
 	@Test
-	void noAutoConfigurationIsReadAndTheReportSaysWhy() {
+	void noAutoConfigurationTakesEffectAndTheReportSaysWhy() {
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.NONE)
 			.properties("sm.enabled=false", "spring.main.banner-mode=off", "spring.cloud.consul.enabled=false")
 			.run()) {
 			Map<String, ConditionAndOutcomes> report = ConditionEvaluationReport.get(context.getBeanFactory())
 				.getConditionAndOutcomesBySource();
-			assertThat(ours()).hasSizeGreaterThan(10).allSatisfy((name) -> {
-				// a class that was read has been asked for more
-				assertThat(report.get(name)).as(name).singleElement().satisfies((asked) -> {
-					assertThat(asked.getOutcome().isMatch()).isFalse();
-					assertThat(asked.getOutcome().getMessage()).isEqualTo("'sm.enabled' is false");
-				});
-			});
+			assertThat(report.get(SmAutoConfiguration.class.getName()))
+				.anySatisfy((asked) -> assertThat(asked.getOutcome().getMessage()).isEqualTo("'sm.enabled' is false"));
+			assertThat(ours()).hasSizeGreaterThan(10)
+				.allSatisfy((name) -> assertThat(report.get(name).isFullMatch()).as(name).isFalse());
 			assertThat(beans(context)).isEmpty();
 		}
 	}

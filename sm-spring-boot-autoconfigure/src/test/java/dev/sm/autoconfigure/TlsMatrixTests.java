@@ -44,6 +44,7 @@ import io.grpc.stub.StreamObserver;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Every client that speaks TLS, before servers with every kind of certificate: each talks
  * to the right one, and to none of the others, and says why.
  */
+@Tag("full")
 @Timeout(180)
 class TlsMatrixTests {
 

@@ -1,10 +1,11 @@
 package dev.sm.autoconfigure;
 
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.cache.PoolMigrations;
-import dev.sm.cache.Pools;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.metrics.PoolMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -28,11 +29,13 @@ class UnusedPoolTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmMetricsAutoConfiguration.class))
-		.withBean(SimpleMeterRegistry.class);
+		.withBean(SimpleMeterRegistry.class)
+		// the local store outlives a context by the session that it may leave behind
+		.withPropertyValues("sm.coordination.prefix=/" + UUID.randomUUID());
 
 	private static boolean made(Pools pools) {
 		AtomicBoolean made = new AtomicBoolean();
-		pools.onceMade(() -> made.set(true));
+		pools.whenInitialized(() -> made.set(true));
 		return made.get();
 	}
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import dev.sm.cache.AsyncShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.shard.Shard;
@@ -21,6 +22,12 @@ class CacheSnippets {
 		this.cache = cache;
 	}
 
+	// tag::load[]
+	User user(String id) {
+		return this.cache.getOrLoad("user:" + id, User.class, Duration.ofMinutes(10), () -> new User("Grace"));
+	}
+	// end::load[]
+
 	// tag::verbs[]
 	void verbs(Shard shard) {
 		this.cache.set("user:42", new User("Ada"), Duration.ofMinutes(10));
@@ -30,9 +37,11 @@ class CacheSnippets {
 		boolean first = this.cache.setIfAbsent("seen:" + user.name(), "yes", Duration.ofHours(1));
 		long visits = this.cache.increment("visits", found.size());
 		User loaded = this.cache.getOrLoad("user:44", User.class, Duration.ofMinutes(10), () -> new User("Grace"));
-		// a StaleEpochException once the shard is no longer ours
+		// fails with a StaleEpochException if the shard has a new owner
 		this.cache.fencedBy(shard).set("state:" + shard.id(), loaded);
-		this.cache.async().get("user:42", User.class).thenAccept((late) -> this.cache.delete("seen:" + late.name()));
+		// callbacks must not block
+		AsyncShardedOperations async = this.cache.async();
+		async.get("user:42", User.class).thenCompose((late) -> async.delete("seen:" + late.name()));
 		try (Stream<String> keys = this.cache.scan("user:")) {
 			keys.limit(visits).forEach((key) -> this.cache.expire(key, Duration.ofMinutes(first ? 1 : 2)));
 		}

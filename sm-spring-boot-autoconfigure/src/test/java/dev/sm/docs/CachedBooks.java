@@ -20,7 +20,7 @@ class CachedBooks {
 	@Service
 	static class Books {
 
-		@Cacheable(cacheNames = "books", sync = true) // loaded once, whoever asks
+		@Cacheable(cacheNames = "books", sync = true) // loaded once for all instances
 		public Book book(String isbn) {
 			return new Book(isbn, List.of("Ada", "Grace"));
 		}

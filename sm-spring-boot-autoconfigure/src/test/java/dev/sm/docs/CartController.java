@@ -26,8 +26,7 @@ class CartController {
 	}
 
 	@PostMapping("/carts")
-	@ShardKey("#{header('X-Tenant') + '/' + param('user')}")
-	void add(@RequestParam String user, @RequestBody String item) {
+	void add(@ShardKey @RequestParam String user, @RequestBody String item) {
 		this.carts.computeIfAbsent(user, (absent) -> new CopyOnWriteArrayList<>()).add(item);
 	}
 

@@ -1,5 +1,9 @@
 package dev.sm.docs;
 
+import java.util.List;
+
+import javax.sql.DataSource;
+
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmClientRoutingAutoConfiguration;
 import dev.sm.autoconfigure.SmSpringCacheAutoConfiguration;
@@ -7,8 +11,11 @@ import dev.sm.autoconfigure.SmWebRoutingAutoConfiguration;
 import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.handler.state.ShardStates;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -47,6 +54,22 @@ class DocsConfigurationTests {
 			assertThat(context).hasNotFailed();
 			assertThat(context.getBean(ShardedTemplates.class).names()).containsExactlyInAnyOrder("sessions", "pages");
 		});
+	}
+
+	@Test
+	void thePoolOfACacheOnlyStarts() {
+		with("cache-only.yml").run((context) -> {
+			assertThat(context).hasNotFailed();
+			assertThat(context.getBean(ShardedTemplates.class).get("default").describe().nodes()).hasSize(2);
+		});
+	}
+
+	@Test
+	void theStateStoreOfTheStatePageIsTheDatabase() {
+		JdbcDataSource database = new JdbcDataSource();
+		database.setURL("jdbc:h2:mem:states;DB_CLOSE_DELAY=-1");
+		with("state.yml").withBean(DataSource.class, () -> database)
+			.run((context) -> assertThat(context.getBean(ShardStates.class).kept().possible()).isTrue());
 	}
 
 	@Test
@@ -109,6 +132,7 @@ class DocsConfigurationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void theDatabasesOfTheJdbcPageStart() {
 		with("jdbc.yml").run((context) -> {
 			assertThat(context).hasNotFailed();
@@ -133,6 +157,17 @@ class DocsConfigurationTests {
 		with("compatible-pool.yml").run((context) -> {
 			assertThat(context).hasNotFailed();
 			assertThat(context.getBean(ShardedTemplates.class).get("default").nodeFor("key:0")).isEqualTo("c");
+		});
+	}
+
+	@Test
+	void thePoolOfTheCompatibilityPagePlacesAsAnApplicationDoesByHand() {
+		with("hand-sharded-pool.yml").run((context) -> {
+			assertThat(context).hasNotFailed();
+			for (String key : List.of("a", "cart:{eu}:1", "cart:{eu}:2", "cart:{eu}:3")) {
+				assertThat(context.getBean(ShardedTemplates.class).get("default").nodeFor(key))
+					.isEqualTo(List.of("first", "second", "third").get(Math.floorMod(key.hashCode(), 3)));
+			}
 		});
 	}
 

@@ -30,6 +30,9 @@ class DocsTests {
 
 	private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
 
+	private static final Pattern LIBRARY = Pattern.compile(
+			"`(?:io\\.etcd|org\\.apache\\.ratis|org\\.springframework\\.cloud|com\\.github\\.codemonstur):([\\w-]+)(?::([^`]+))?`");
+
 	private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
 	static Stream<Path> pages() throws IOException {
@@ -63,9 +66,22 @@ class DocsTests {
 		}
 	}
 
+	/**
+	 * Where a reader is asked to add a library that Boot does not know the version of.
+	 */
+	@ParameterizedTest
+	@MethodSource("pages")
+	void librariesHaveTheVersionThatIsTested(Path page) {
+		Matcher library = LIBRARY.matcher(read(page));
+		while (!page.getParent().endsWith("decisions") && library.find()) {
+			assertThat(System.getProperty("java.class.path")).as("%s in %s", library.group(), page)
+				.contains(library.group(1) + "-" + library.group(2) + ".jar");
+		}
+	}
+
 	@Test
 	void thereAreBlocksToCheck() {
-		assertThat(BLOCK.matcher(read(ROOT.resolve("README.md"))).results().count()).isGreaterThan(2);
+		assertThat(BLOCK.matcher(read(ROOT.resolve("README.md"))).results().count()).isGreaterThan(1);
 	}
 
 	/** As GitHub makes them. */

@@ -20,7 +20,7 @@ class JobShards {
 
 	@OnShardPrepare
 	void warm(Shard shard) {
-		this.jobs.put(shard.id(), new Job(shard.task())); // may load, may not act
+		this.jobs.put(shard.id(), new Job(shard.task())); // load data, but do not act yet
 	}
 
 	@OnShardAdd

@@ -8,6 +8,8 @@ import java.util.Map;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -18,7 +20,7 @@ import org.springframework.core.io.ClassPathResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The recipe for Kubernetes leaves as much time as the defaults of properties take.
+ * The manifests for Kubernetes leave as much time as the defaults of properties take.
  */
 class KubernetesDocsTests {
 
@@ -37,7 +39,11 @@ class KubernetesDocsTests {
 
 	@BeforeEach
 	void read() throws IOException {
-		try (InputStream in = new ClassPathResource("docs/kubernetes.yml").getInputStream()) {
+		read("docs/kubernetes.yml");
+	}
+
+	private void read(String manifest) throws IOException {
+		try (InputStream in = new ClassPathResource(manifest).getInputStream()) {
 			this.documents = new java.util.ArrayList<>();
 			new Yaml().loadAll(in).forEach((document) -> this.documents.add(map(document)));
 		}
@@ -62,12 +68,14 @@ class KubernetesDocsTests {
 		assertThat((int) this.statefulSet.get("minReadySeconds")).isPositive();
 	}
 
-	@Test
-	void waitsForTheStopToEnd() {
+	@ParameterizedTest
+	@ValueSource(strings = { "docs/kubernetes.yml", "docs/raft-statefulset.yml" })
+	void waitsForTheStopToEnd(String manifest) throws IOException {
+		read(manifest);
 		Duration preStop = seconds(map(map(map(this.container.get("lifecycle")).get("preStop")).get("sleep")),
 				"seconds");
 		Duration stop = preStop.plus(byDefault("sm.participant.stop-delay"))
-			.plus(byDefault("sm.routing.forward.linger"))
+			.plus(byDefault("sm.routing.forward.shutdown-grace-period"))
 			.plus(PHASE.multipliedBy(2));
 		assertThat(seconds(this.pod, "terminationGracePeriodSeconds")).isGreaterThan(stop);
 		assertThat(byDefault("sm.shards.handler-timeout")).isLessThan(PHASE.minusSeconds(1));
@@ -88,8 +96,10 @@ class KubernetesDocsTests {
 		assertThat(path("readinessProbe")).isEqualTo("/actuator/health/readiness");
 	}
 
-	@Test
-	void letsAStartWaitForTheStore() {
+	@ParameterizedTest
+	@ValueSource(strings = { "docs/kubernetes.yml", "docs/raft-statefulset.yml" })
+	void letsAStartWaitForTheStore(String manifest) throws IOException {
+		read(manifest);
 		assertThat(patience(map(this.container.get("startupProbe"))))
 			.isGreaterThan(byDefault("sm.coordination.start-timeout").plusSeconds(30));
 	}

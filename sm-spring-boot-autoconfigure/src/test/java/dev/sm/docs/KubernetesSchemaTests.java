@@ -65,8 +65,8 @@ class KubernetesSchemaTests {
 
 	@ParameterizedTest
 	@CsvSource({ "minReadySeconds, minReadySecond", "preStop:, preStopp:", "replicas: 5, replicas: five",
-			"name: http, nam: http", "apps/v1, apps/v2", "maxUnavailable, maxUnavailble", "period, periode",
-			"serviceName: orders, serviceName: [orders]" })
+			"name: http, nam: http", "apps/v1, apps/v2", "maxUnavailable, maxUnavailble",
+			"periodSeconds, periodeSeconds", "serviceName: orders, serviceName: [orders]" })
 	void mistakesAreFound(String right, String wrong) throws IOException {
 		String manifest = Files.readString(DOCS.resolve("kubernetes.yml"));
 		assertThat(manifest).contains(right);

@@ -13,17 +13,17 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Every row of the table of limits names a test that goes beyond it, which there is.
+ * Every row of the table of limits names an existing test that goes beyond the limit.
  */
 class LimitsDocsTests {
 
-	private static final Path PAGE = Path.of("..", "docs", "security.md");
+	private static final Path PAGE = Path.of("..", "docs", "limits.md");
 
 	private static final Pattern ROW = Pattern.compile("(?m)^\\|.*\\| `(\\w+)\\.(\\w+)` \\|$");
 
 	@Test
 	void everyLimitHasItsTest() throws IOException {
-		String section = Files.readString(PAGE).split("(?m)^## Limits$", -1)[1];
+		String section = Files.readString(PAGE);
 		List<String> rows = section.lines().filter((line) -> line.startsWith("|")).skip(2).toList();
 		assertThat(rows).hasSizeGreaterThan(20).allSatisfy((row) -> assertThat(row).matches(ROW));
 		ROW.matcher(section)

@@ -15,11 +15,11 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.shard.Shard;
-import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,13 +37,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * The alerts and the dashboard: right for Prometheus, and of meters that there are.
  */
+@Tag("full")
 class MonitoringTests {
 
 	private static final Path DIRECTORY = Path.of("..", "docs", "monitoring").toAbsolutePath().normalize();
 
 	private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
 
-	private static final Pattern METER = Pattern.compile("\\bsm_[a-z_]+");
+	/** Names of meters, not the label that names a service. */
+	private static final Pattern METER = Pattern.compile("\\bsm_(?!service\\b)[a-z_]+");
+
+	private static final Pattern SAMPLE = Pattern.compile("(?m)^([a-z_]+)[ {]");
 
 	@ParameterizedTest
 	@ValueSource(strings = { "check rules sm-alerts.yml", "test rules sm-alerts-tests.yml" })
@@ -69,15 +73,9 @@ class MonitoringTests {
 			.run("--spring.application.name=orders", "--spring.cloud.consul.enabled=false", "--sm.shards.count=2",
 					"--sm.cache.pools.default.nodes.n1.url=memory:")) {
 			context.getBean(ShardedTemplate.class).set("a", "b");
-			MeterRegistry registry = context.getBean(MeterRegistry.class);
+			PrometheusMeterRegistry registry = context.getBean(PrometheusMeterRegistry.class);
 			Awaitility.await().until(() -> registry.find("sm.handler").timer() != null);
-			for (Meter meter : registry.getMeters()) {
-				String name = meter.getId().getName().replace('.', '_');
-				known.add(name);
-				if (meter.getId().getType() == Meter.Type.TIMER) {
-					known.addAll(List.of(name + "_seconds_count", name + "_seconds_sum"));
-				}
-			}
+			SAMPLE.matcher(registry.scrape()).results().forEach((sample) -> known.add(sample.group(1)));
 		}
 		for (String file : List.of("sm-alerts.yml", "sm-dashboard.json")) {
 			Matcher meter = METER.matcher(Files.readString(DIRECTORY.resolve(file)));
@@ -95,8 +93,8 @@ class MonitoringTests {
 	static class Application {
 
 		@Bean
-		MeterRegistry registry() {
-			return new SimpleMeterRegistry();
+		PrometheusMeterRegistry registry() {
+			return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 		}
 
 	}

@@ -22,9 +22,9 @@ final class PrefixSnippets {
 		}
 
 		void open(String id) {
-			// in the pool sessions
+			// stored in the pool sessions
 			this.cache.set("session:" + id, "open");
-			// one key in the pool default by its rule, one because it is under none
+			// both keys are in the pool default
 			this.cache.multiDelete(List.of("session:cart:" + id, "page:" + id));
 		}
 

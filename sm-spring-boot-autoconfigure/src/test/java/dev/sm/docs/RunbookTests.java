@@ -19,6 +19,7 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.testkit.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,9 +39,10 @@ import org.springframework.web.client.RestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Does what the runbook of docs/migration.md says, step by step, with the bodies that
- * stand there, and sees what it says that one sees: an application on four real servers.
+ * Does what docs/migration.md says, step by step, with the bodies that stand there, and
+ * sees what it says that one sees: an application on four real servers.
  */
+@Tag("full")
 @Timeout(120)
 class RunbookTests {
 
@@ -87,7 +89,7 @@ class RunbookTests {
 		assertThat(steps.get("Begin")).contains("\"action\":\"begin\"", "\"mode\":\"active\"");
 		String begin = plan.replace("\"plan\"", "\"begin\",\"mode\":\"active\"");
 		this.servers.get(3).pause();
-		assertThat(post(begin, HttpStatus.CONFLICT).toString()).as("a node that does not answer is named")
+		assertThat(post(begin, HttpStatus.CONFLICT).toString()).as("a node that does not respond is named")
 			.contains("n4");
 		this.servers.get(3).resume();
 		assertThat(status()).as("nothing has changed").containsEntry("phase", "STABLE");
@@ -122,7 +124,8 @@ class RunbookTests {
 			SpringApplication.exit(this.application);
 		}
 		List<String> properties = new ArrayList<>(List.of("server.port=0", "server.address=127.0.0.1",
-				"spring.main.banner-mode=off", "spring.cloud.gateway.server.webmvc.form-filter.enabled=false",
+				"spring.main.banner-mode=off", "spring.cloud.consul.enabled=false",
+				"spring.cloud.gateway.server.webmvc.form-filter.enabled=false",
 				"management.endpoints.web.exposure.include=*", "management.endpoint.migration.access=unrestricted",
 				"sm.participant.enabled=false", "sm.coordination.raft.data-dir=" + this.folder));
 		for (int i = 1; i <= 4; i++) {
@@ -143,7 +146,7 @@ class RunbookTests {
 	/** The numbered steps and the abort, by their words in bold. */
 	private static Map<String, String> steps() throws IOException {
 		String page = Files.readString(Path.of("../docs/migration.md"), StandardCharsets.UTF_8);
-		String runbook = page.substring(page.indexOf("## A runbook"), page.indexOf("## What one sees"));
+		String runbook = page.substring(page.indexOf("## Add a node"), page.indexOf("## Modes"));
 		Map<String, String> steps = new LinkedHashMap<>();
 		Matcher step = Pattern.compile("(?m)^(?:\\d\\. )?\\*\\*([^*]+)\\*\\*((?:.|\\n)*?)(?=^\\d\\. |^\\*\\*|^To |\\z)")
 			.matcher(runbook);

@@ -111,12 +111,13 @@ class TelemetryDocsTests {
 	@Test
 	void metersAreAsThePageSays() {
 		MeterRegistry registry = context.getBean(MeterRegistry.class);
+		await(() -> registry.find("sm.handoff.gap").timer() != null);
 		new PushgatewayMetrics(() -> new PushgatewayStatus(false, List.of(), 0, 0, 0)).bindTo(registry);
 		Map<String, String> found = new TreeMap<>();
 		Set<String> observed = TelemetryPage.rows("Observations").keySet();
 		for (Meter meter : registry.getMeters()) {
 			Meter.Id id = meter.getId();
-			if (id.getName().startsWith("sm.") && observed.stream().noneMatch(id.getName()::startsWith)) {
+			if (id.getName().startsWith("sm.") && !observed.contains(id.getName().replace(".active", ""))) {
 				Set<String> tags = new TreeSet<>(id.getTags().stream().map(Tag::getKey).toList());
 				String unit = (id.getType() == Meter.Type.TIMER) ? "seconds"
 						: (id.getBaseUnit() != null) ? id.getBaseUnit() : "";
@@ -126,7 +127,7 @@ class TelemetryDocsTests {
 			}
 		}
 		Map<String, String> told = new TreeMap<>();
-		TelemetryPage.rows("Meters")
+		TelemetryPage.rows("Metrics")
 			.forEach((name, row) -> told.put(name,
 					row.get(1) + " " + row.get(2) + " " + TelemetryPage.names(row.get(3))));
 		assertThat(found).isEqualTo(told);

@@ -27,7 +27,7 @@ class TimerShards {
 
 	@OnShardAdd
 	void add(Shard shard) {
-		this.store.load(shard.id()); // throws while the store is away
+		this.store.load(shard.id()); // throws if the store is unavailable
 		this.runningSince.put(shard.id(), this.clock.instant());
 	}
 

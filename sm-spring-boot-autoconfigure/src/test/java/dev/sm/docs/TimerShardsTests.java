@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 // tag::test[]
 @SmTest(value = TimerShards.class, service = "timers", shards = 12, participants = 3)
-@SpringJUnitConfig(TimerStore.class) // what the participants share, and the test uses
+@SpringJUnitConfig(TimerStore.class) // shared by all participants
 class TimerShardsTests {
 
 	@Autowired
@@ -63,7 +63,7 @@ class TimerShardsTests {
 		cluster.move("7", cluster.holderOf("7").get().id().equals("p1") ? "p2" : "p1");
 		cluster.settle();
 		assertThat(cluster.holderOf("7")).isEmpty();
-		assertThat(cluster.reason("7")).contains("no timers of 7");
+		assertThat(cluster.reason("7")).contains("adding failed 4 times");
 		assertThat(cluster.held().values().stream().mapToInt(Set::size).sum()).isEqualTo(11);
 	}
 

@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * What Jazzer, a fuzzer that follows coverage, calls with each of its inputs. The
- * property {@code sm.test.fuzz.classes} names the test classes whose targets get them all
- * in turn, with commas between them.
+ * property {@code test.fuzz.classes} names the test classes whose targets get them all in
+ * turn, with commas between them.
  */
 public final class CoverageGuided {
 
@@ -18,7 +18,7 @@ public final class CoverageGuided {
 	@SuppressWarnings("unchecked")
 	private static List<FuzzTarget> targets() {
 		List<FuzzTarget> targets = new ArrayList<>();
-		for (String name : System.getProperty("sm.test.fuzz.classes", "").split(",", -1)) {
+		for (String name : System.getProperty("test.fuzz.classes", "").split(",", -1)) {
 			try {
 				targets.addAll((List<FuzzTarget>) Class.forName(name.strip()).getMethod("targets").invoke(null));
 			}

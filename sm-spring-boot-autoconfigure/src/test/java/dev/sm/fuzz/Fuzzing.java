@@ -14,20 +14,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives targets inputs that are mutated from their corpus, the same for the same seed.
- * {@code -Dsm.test.fuzz.runs=N} gives each target N of them, and
- * {@code -Dsm.test.fuzz.seed=S} others; {@code -Dsm.test.fuzz.seconds=S} gives each
- * target as many as it takes in that time instead. A failing input is printed with its
- * seed.
+ * {@code -Dtest.fuzz.runs=N} gives each target N of them, and {@code -Dtest.fuzz.seed=S}
+ * others; {@code -Dtest.fuzz.seconds=S} gives each target as many as it takes in that
+ * time instead. A failing input is printed with its seed.
  */
 public final class Fuzzing {
 
 	private static final Logger logger = LoggerFactory.getLogger(Fuzzing.class);
 
-	private static final long RUNS = Long.getLong("sm.test.fuzz.runs", 2_000);
+	private static final long RUNS = Long.getLong("test.fuzz.runs", 2_000);
 
-	private static final long SEED = Long.getLong("sm.test.fuzz.seed", 1);
+	private static final long SEED = Long.getLong("test.fuzz.seed", 1);
 
-	private static final long SECONDS = Long.getLong("sm.test.fuzz.seconds", 0);
+	private static final long SECONDS = Long.getLong("test.fuzz.seconds", 0);
 
 	private static final int SHOWN = 400;
 

@@ -13,14 +13,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Runs a few threads in schedules that a model checker chooses: it switches between them
  * at accesses to what they share, in every way that it has not tried yet, up to
- * {@code -Dsm.test.race.schedules=N} of them (150). It assumes that memory is
- * sequentially consistent.
+ * {@code -Dtest.race.schedules=N} of them (150). It assumes that memory is sequentially
+ * consistent.
  */
 public final class Races {
 
 	private static final Logger logger = LoggerFactory.getLogger(Races.class);
 
-	private static final int SCHEDULES = Integer.getInteger("sm.test.race.schedules", 150);
+	private static final int SCHEDULES = Integer.getInteger("test.race.schedules", 150);
 
 	/** Enough to find what is planted. */
 	private static final int PLANTED = Math.max(SCHEDULES, 5_000);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
- * What an adapter says about itself, and the few verbs that the contract is told in.
+ * Facts about an adapter, and the few operations that the contract uses.
  */
 abstract class CoordinationStoreFixture {
 
@@ -34,7 +34,7 @@ abstract class CoordinationStoreFixture {
 	CoordinationStore store;
 
 	/**
-	 * Opens the store anew; all that are opened during one test see the same keys.
+	 * Opens the store again; all that are opened during one test see the same keys.
 	 * @return a store, which the test closes
 	 */
 	protected abstract CoordinationStore open();

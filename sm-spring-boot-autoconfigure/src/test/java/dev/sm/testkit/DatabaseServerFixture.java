@@ -20,13 +20,14 @@ import org.opentest4j.TestAbortedException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A real MariaDB or PostgreSQL on a port of its own, on the loopback interface, in a
- * directory of its own. It can be killed, restarted on its port, and paused.
+ * A real MariaDB, MySQL or PostgreSQL on a port of its own, on the loopback interface, in
+ * a directory of its own. It can be killed, restarted on its port, and paused.
  * <p>
  * Making a database takes seconds, so tests that leave nothing behind share one server of
  * each kind, which ends with the JVM. Where no server can be started, tests are skipped,
- * except in a build with {@code CI=true}, where they fail. A MySQL is not started, but
- * used where one runs: see {@link #mySql()}. Not thread-safe.
+ * except in a build with {@code CI=true}, where they fail. Distributions install either
+ * MariaDB or MySQL, so {@link #mySql()} has to be told where its program is. Not
+ * thread-safe.
  */
 public final class DatabaseServerFixture implements AutoCloseable {
 
@@ -77,28 +78,42 @@ public final class DatabaseServerFixture implements AutoCloseable {
 	}
 
 	/**
-	 * A MySQL that runs already, whose database {@code cache} and user {@code sm} are
-	 * made and belong to the tests. It can neither be killed nor paused. Tests are
-	 * skipped where the environment names none.
-	 * @return the server of {@code SM_TEST_MYSQL_URL}, such as
-	 * {@code jdbc:mysql://127.0.0.1:3306/}, used as its user root with the password
-	 * {@code SM_TEST_MYSQL_PASSWORD}, by default empty
+	 * The MySQL that tests share. Tests are skipped where the environment variable
+	 * {@code SM_TEST_MYSQLD} names no program.
+	 * @return the server, answering
 	 */
 	public static synchronized DatabaseServerFixture mySql() {
 		if (mySql == null) {
-			String url = System.getenv("SM_TEST_MYSQL_URL");
-			if (url == null) {
-				throw new TestAbortedException(
-						"skipped: no MySQL is named by SM_TEST_MYSQL_URL, such as jdbc:mysql://127.0.0.1:3306/");
+			String program = System.getenv("SM_TEST_MYSQLD");
+			if (program == null) {
+				throw new TestAbortedException("skipped: SM_TEST_MYSQLD does not name the program 'mysqld' of a MySQL");
 			}
-			DatabaseServerFixture fixture = new DatabaseServerFixture(url, List.of(), Path.of(""));
-			fixture.execute("root", "create database if not exists cache");
-			fixture.execute("root", "create user if not exists sm@'%' identified by 'pass-w0rd'");
-			fixture.execute("root", "grant all on cache.* to sm@'%'");
-			fixture.execute("root", "grant process on *.* to sm@'%'");
-			mySql = fixture;
+			mySql = startMySql(program);
 		}
 		return mySql;
+	}
+
+	private static DatabaseServerFixture startMySql(String program) {
+		Path directory = directory("sm-mysql");
+		int port = RedisServerFixture.freePort();
+		List<String> command = new ArrayList<>(
+				List.of(program, "--no-defaults", "--datadir=" + directory.resolve("data")));
+		if (root()) {
+			command.add("--user=root");
+		}
+		List<String> install = new ArrayList<>(command);
+		install.add("--initialize-insecure");
+		run(directory, install);
+		command.addAll(List.of("--socket=" + directory.resolve("socket"), "--mysqlx=OFF", "--port=" + port,
+				"--bind-address=127.0.0.1", "--innodb-flush-log-at-trx-commit=2", "--innodb-buffer-pool-size=64M"));
+		DatabaseServerFixture fixture = new DatabaseServerFixture("jdbc:mysql://127.0.0.1:" + port + "/", command,
+				directory);
+		fixture.launch("root");
+		fixture.execute("root", "create database cache");
+		fixture.execute("root", "create user sm@'%' identified by 'pass-w0rd'");
+		fixture.execute("root", "grant all on cache.* to sm@'%'");
+		fixture.execute("root", "grant process on *.* to sm@'%'");
+		return fixture;
 	}
 
 	private static DatabaseServerFixture startMariaDb() {
@@ -211,9 +226,7 @@ public final class DatabaseServerFixture implements AutoCloseable {
 	}
 
 	private Connection administer(String user) throws SQLException {
-		String password = this.command.isEmpty() ? System.getenv("SM_TEST_MYSQL_PASSWORD") : "";
-		return DriverManager.getConnection(this.url + (this.url.contains("postgresql") ? "postgres" : ""), user,
-				(password != null) ? password : "");
+		return DriverManager.getConnection(this.url + (this.url.contains("postgresql") ? "postgres" : ""), user, "");
 	}
 
 	/**
@@ -314,7 +327,7 @@ public final class DatabaseServerFixture implements AutoCloseable {
 	}
 
 	private static void closeIn(Path directory) {
-		Stream.of(mariaDb, postgreSql)
+		Stream.of(mariaDb, mySql, postgreSql)
 			.filter((fixture) -> fixture != null && fixture.directory.equals(directory))
 			.forEach(DatabaseServerFixture::close);
 	}

@@ -74,8 +74,12 @@ final class DocumentChecks {
 			case "participants" -> put(this.registered, id, (value != null) ? field(value, 0, 1) : null);
 			case "status" -> {
 				put(this.statuses, id, (value != null) ? value.lines().toList() : null);
-				this.statuses.getOrDefault(id, List.of())
-					.forEach((line) -> this.told.add(id + " " + field(String.valueOf(value), 0, 1) + " " + line));
+				this.statuses.getOrDefault(id, List.of()).forEach((line) -> {
+					this.told.add(id + " " + field(String.valueOf(value), 0, 1) + " " + line);
+					if (line.startsWith("H\t")) {
+						this.world.checks().completed(line.split("\t")[1], Long.parseLong(line.split("\t")[2]));
+					}
+				});
 			}
 			case "assignments" -> {
 				old.put(id, this.documents.getOrDefault(id, Document.NONE));
@@ -127,7 +131,7 @@ final class DocumentChecks {
 					+ " is taken for " + heir + ", which has not prepared it: " + this.documents);
 	}
 
-	/** The shards that are held and on their way to somebody else. */
+	/** The shards that are held, and those on their way to another participant. */
 	private Set<String> moving() {
 		Set<String> held = new HashSet<>();
 		Set<String> leaving = new HashSet<>();

@@ -3,7 +3,7 @@ package dev.sm.testkit;
 import java.time.Duration;
 import java.util.List;
 
-import dev.sm.manager.HungDrop;
+import dev.sm.manager.DropTimeoutPolicy;
 
 /**
  * What goes wrong in a simulation, and what people ask for meanwhile, as its seed says.
@@ -141,8 +141,8 @@ final class Mayhem {
 	}
 
 	/**
-	 * Long enough for all that was under way to be lost as well; sometimes back before
-	 * somebody who cannot take notice must have stopped.
+	 * Long enough to lose all requests in progress; sometimes back before a paused
+	 * participant must have stopped.
 	 */
 	private void loss() {
 		if (this.world.network().isDown()) {
@@ -198,7 +198,7 @@ final class Mayhem {
 			}
 			kept.add(instance);
 		}
-		if (this.world.settings().hungDrop() == HungDrop.EXIT
+		if (this.world.settings().hungDrop() == DropTimeoutPolicy.EXIT
 				|| this.world.instances().stream().allMatch((instance) -> instance.stopping() || instance.observer())) {
 			this.world.start("p5");
 		}

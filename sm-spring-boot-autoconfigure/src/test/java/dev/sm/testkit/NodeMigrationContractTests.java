@@ -16,7 +16,6 @@ import dev.sm.storage.FencedOffException;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.KeyValue;
-import dev.sm.storage.Looked;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.MigrationCommand.Guard;
 import dev.sm.storage.MigrationCommand.Operation;
@@ -27,11 +26,12 @@ import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
 import dev.sm.storage.NodeSize;
 import dev.sm.storage.NodeStorage;
-import dev.sm.storage.Peeked;
 import dev.sm.storage.PhaseMismatchException;
 import dev.sm.storage.ScanPage;
+import dev.sm.storage.SourceKeyState;
 import dev.sm.storage.StepAnswer;
 import dev.sm.storage.SurveyPage;
+import dev.sm.storage.ValueWithTtl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -234,7 +234,7 @@ public abstract class NodeMigrationContractTests {
 	void keyMovesInFiveSteps() {
 		record(7, Stage.RUN);
 		put("k", "v");
-		Peeked peeked = peek("k");
+		SourceKeyState peeked = peek("k");
 		run(new MigrationCommand.Stage(GUARD, List.of(new MigrationCommand.Staging("p:7:1", peeked.copy()))));
 		assertThat(mark("k", peeked.copy(), "p:7:1")).isTrue();
 		assertThat(value("k")).isNull();
@@ -280,7 +280,7 @@ public abstract class NodeMigrationContractTests {
 		assertThat(value("k")).isEqualTo("w");
 		run(new NodeCommand.Delete(keys("k"), null));
 		assertThat(mark("k", seen, "p:7:1")).isFalse();
-		assertThat(peek("k")).isEqualTo(Peeked.ABSENT);
+		assertThat(peek("k")).isEqualTo(SourceKeyState.ABSENT);
 	}
 
 	@Test
@@ -345,19 +345,19 @@ public abstract class NodeMigrationContractTests {
 		String text = "7=x\u0000-";
 		put("k", text);
 		assertThat(source(replace("k", "other", "new")).<Boolean>answer()).isFalse();
-		assertThat(source(look("k")).<Looked>answer().value()).isEqualTo(bytes(text));
+		assertThat(source(look("k")).<ValueWithTtl>answer().value()).isEqualTo(bytes(text));
 		assertThat(source(replace("k", text, "\u0000new")).<Boolean>answer()).isTrue();
 		assertThat(value("k")).isEqualTo("\u0000new");
 		assertThat(source(replace("k", "\u0000new", null)).<Boolean>answer()).isTrue();
 		assertThat(source(replace("k", "x", "y")).kind()).isEqualTo(StepAnswer.Kind.GO);
 		assertThat(source(look("k")).kind()).isEqualTo(StepAnswer.Kind.GO);
-		assertThat(target(look("k")).<Looked>answer().value()).isNull();
+		assertThat(target(look("k")).<ValueWithTtl>answer().value()).isNull();
 		assertThat(target(replace("k", "x", "y")).<Boolean>answer()).isFalse();
 		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:1", ""))));
 		assertThat(target(new Operation(
 				new NodeCommand.Replace(bytes("k"), bytes(""), bytes("z"), Duration.ofHours(1), null), "p:7:1"))
 			.<Boolean>answer()).isTrue();
-		assertThat(target(look("k")).<Looked>answer()).satisfies((looked) -> {
+		assertThat(target(look("k")).<ValueWithTtl>answer()).satisfies((looked) -> {
 			assertThat(text(looked.value())).isEqualTo("z");
 			assertThat(looked.remaining()).isBetween(3_540_000L, 3_600_000L);
 		});
@@ -435,7 +435,7 @@ public abstract class NodeMigrationContractTests {
 		assertThat(value("n")).isEqualTo("100");
 	}
 
-	protected final <R> R run(NodeCommand<R> command) {
+	public final <R> R run(NodeCommand<R> command) {
 		try {
 			return this.node.execute(command).toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
 		}
@@ -447,15 +447,15 @@ public abstract class NodeMigrationContractTests {
 		}
 	}
 
-	protected final NodeRecord record(long m, Stage stage) {
+	public final NodeRecord record(long m, Stage stage) {
 		return run(new MigrationCommand.RaiseRecord("p", new NodeRecord(m, stage, "f")));
 	}
 
-	protected final Peeked peek(String key) {
+	public final SourceKeyState peek(String key) {
 		return run(new MigrationCommand.Peek(GUARD, keys(key))).get(0);
 	}
 
-	protected final boolean mark(String key, KeyCopy seen, String token) {
+	public final boolean mark(String key, KeyCopy seen, String token) {
 		return run(new MigrationCommand.Mark(GUARD, List.of(marking(key, seen, token)))).get(0);
 	}
 

@@ -780,7 +780,7 @@ public abstract class NodeStorageContractTests {
 		});
 	}
 
-	/** A key of its own that lives longer tells when the time is over. */
+	/** A separate key that lives longer shows when the time is over. */
 	private void awaitLongerThanShort() {
 		run(new NodeCommand.Put(List.of(entry("canary", "v")), SHORT.multipliedBy(2), null));
 		awaitGone("canary");

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 import dev.sm.manager.OwnershipMode;
@@ -48,6 +48,9 @@ final class OwnershipChecks {
 	 * affinity, one that is cut off may go on with what it was given.
 	 */
 	void added(SimulatedInstance instance, Shard shard) {
+		if (this.world.forgetful()) {
+			forgetHigher(shard);
+		}
 		Highest before = this.highest.get(shard.id());
 		boolean again = before != null && before.shard() == shard;
 		boolean apart = this.world.settings().ownership() == OwnershipMode.AFFINITY;
@@ -59,19 +62,32 @@ final class OwnershipChecks {
 		}
 	}
 
-	/** A shard was added, and the call was not given up before. */
-	void completed(Shard shard) {
-		this.completed.computeIfAbsent(shard.id(), (any) -> new TreeSet<>()).add(shard.epoch());
+	/**
+	 * Somebody who starts in a store that has just lost all epochs knows none of them. If
+	 * its clock is behind, those that it assigns are lower, although they are later.
+	 */
+	private void forgetHigher(Shard shard) {
+		this.highest.computeIfPresent(shard.id(),
+				(id, before) -> (before.shard().epoch() > shard.epoch()) ? null : before);
+		this.completed.getOrDefault(shard.id(), new TreeSet<>()).tailSet(shard.epoch() + 1).clear();
+	}
+
+	/** An owner has told the store that it has added a shard. */
+	void completed(String shard, long epoch) {
+		this.completed.computeIfAbsent(shard, (any) -> new TreeSet<>()).add(epoch);
 	}
 
 	/**
-	 * What an owner left comes to the next one: nobody has added the shard in between.
+	 * An owner's state reaches the next one: no other owner is known to have added the
+	 * shard in between. With affinity, one that is cut off may add it at the same time.
 	 */
 	void inherited(SimulatedInstance instance, Shard shard, long epoch) {
 		SortedSet<Long> between = this.completed.getOrDefault(shard.id(), new TreeSet<>())
 			.subSet(epoch + 1, Math.max(epoch + 1, shard.epoch()));
-		that(between.isEmpty() && epoch < shard.epoch(), "state", () -> instance.name() + " adds shard " + shard.id()
-				+ " at " + shard.epoch() + " with what was left at " + epoch + ", although it was added at " + between);
+		boolean apart = this.world.settings().ownership() == OwnershipMode.AFFINITY && !this.settled;
+		that((apart || between.isEmpty()) && epoch < shard.epoch(), "state",
+				() -> instance.name() + " adds shard " + shard.id() + " at " + shard.epoch() + " with what was left at "
+						+ epoch + ", although it was added at " + between);
 	}
 
 	/** Shards that lack the copies that they should have. */
@@ -112,7 +128,7 @@ final class OwnershipChecks {
 		}
 	}
 
-	/** O3: every shard that somebody may hold is held. */
+	/** O3: every shard that a participant may hold is held. */
 	List<String> unheld() {
 		List<String> unheld = new ArrayList<>();
 		List<SimulatedInstance> eligible = eligible();
@@ -136,7 +152,7 @@ final class OwnershipChecks {
 		return List.copyOf(surplus);
 	}
 
-	/** O6: counts at floor or ceiling, where nobody wished otherwise. */
+	/** O6: counts at floor or ceiling, unless a request says otherwise. */
 	boolean even() {
 		List<Integer> counts = eligible().stream().map((instance) -> instance.heldShards().size()).sorted().toList();
 		return counts.isEmpty() || counts.get(counts.size() - 1) - counts.get(0) <= 1;

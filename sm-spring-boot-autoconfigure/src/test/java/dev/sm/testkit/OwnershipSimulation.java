@@ -3,7 +3,7 @@ package dev.sm.testkit;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.manager.ServiceEvent;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.shard.Ownership;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ public final class OwnershipSimulation {
 	private OwnershipSimulation(long seed, SimulatedMachines machines, boolean traced) {
 		this.seed = seed;
 		this.time = new Timeline(seed, traced);
-		this.world = new SimulatedWorld(machines, this.time, machines.smallDocuments(seed));
+		this.world = new SimulatedWorld(machines, this.time, machines.smallDocuments(seed), machines.slowWork(seed));
 	}
 
 	/**

@@ -37,6 +37,8 @@ public final class RedisServerFixture implements AutoCloseable {
 
 	private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
+	private static String executable;
+
 	private final int port;
 
 	private final List<String> command;
@@ -58,24 +60,39 @@ public final class RedisServerFixture implements AutoCloseable {
 	 * @return the server, answering
 	 */
 	public static RedisServerFixture start(String... options) {
-		try {
-			int port = freePort();
-			Path directory = Files.createTempDirectory("sm-redis");
-			List<String> command = new ArrayList<>(List.of(executable()));
-			List<String> more = new ArrayList<>(Arrays.asList(options));
-			if (!more.isEmpty() && !more.get(0).startsWith("--")) {
-				command.add(more.remove(0));
+		for (int attempt = 1;; attempt++) {
+			try {
+				return start(freePort(), options);
 			}
-			command.addAll(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--save", "",
-					"--appendonly", "no", "--dir", directory.toString()));
-			command.addAll(more);
-			RedisServerFixture server = new RedisServerFixture(port, command, directory);
-			server.launch();
-			return server;
+			catch (IllegalStateException ex) {
+				if (attempt == 5 || !String.valueOf(ex.getMessage()).contains("already in use")) {
+					throw ex;
+				}
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException(ex);
+			}
 		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
+	}
+
+	private static RedisServerFixture start(int port, String... options) throws IOException {
+		Path directory = Files.createTempDirectory("sm-redis");
+		List<String> command = new ArrayList<>(List.of(executable()));
+		List<String> more = new ArrayList<>(Arrays.asList(options));
+		if (!more.isEmpty() && !more.get(0).startsWith("--")) {
+			command.add(more.remove(0));
 		}
+		int debug = more.indexOf("--enable-debug-command");
+		if (debug >= 0 && majorVersion() < 7) {
+			// always enabled there, and the option is unknown
+			more.subList(debug, debug + 2).clear();
+		}
+		command.addAll(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--save", "", "--appendonly",
+				"no", "--dir", directory.toString()));
+		command.addAll(more);
+		RedisServerFixture server = new RedisServerFixture(port, command, directory);
+		server.launch();
+		return server;
 	}
 
 	public int port() {
@@ -87,7 +104,7 @@ public final class RedisServerFixture implements AutoCloseable {
 	}
 
 	/**
-	 * Where it keeps what it is told to save.
+	 * The directory of saved data.
 	 * @return the folder
 	 */
 	public Path directory() {
@@ -153,8 +170,12 @@ public final class RedisServerFixture implements AutoCloseable {
 			out.flush();
 			InputStream in = socket.getInputStream();
 			String line = line(in);
-			return (line.startsWith("$") && !line.equals("$-1"))
+			String answer = (line.startsWith("$") && !line.equals("$-1"))
 					? new String(in.readNBytes(Integer.parseInt(line.substring(1))), StandardCharsets.UTF_8) : line;
+			// the server no longer counts this connection once it has closed its side
+			socket.shutdownOutput();
+			in.readAllBytes();
+			return answer;
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
@@ -185,7 +206,19 @@ public final class RedisServerFixture implements AutoCloseable {
 		Runtime.getRuntime().addShutdownHook(new Thread(this.process::destroyForcibly));
 		await("Redis on port " + this.port).atMost(START_TIMEOUT)
 			.pollInterval(Duration.ofMillis(10))
-			.until(() -> this.process.isAlive() && answers());
+			.until(() -> answers() || !this.process.isAlive());
+		if (!this.process.isAlive()) {
+			throw new IllegalStateException("Redis ended at once: " + log());
+		}
+	}
+
+	private String log() {
+		try {
+			return Files.readString(this.directory.resolve("redis.log"));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	private boolean answers() {
@@ -206,7 +239,7 @@ public final class RedisServerFixture implements AutoCloseable {
 
 	private void signal(String name) {
 		try {
-			int code = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).inheritIO().start().waitFor();
+			int code = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).inheritIO().start().waitFor();
 			if (code != 0) {
 				throw new IllegalStateException("kill -" + name + " failed with " + code);
 			}
@@ -232,7 +265,7 @@ public final class RedisServerFixture implements AutoCloseable {
 	}
 
 	/**
-	 * Finds a port that nobody listens on.
+	 * Finds a free port.
 	 * @return the port
 	 */
 	public static int freePort() {
@@ -249,24 +282,33 @@ public final class RedisServerFixture implements AutoCloseable {
 	 * @param major the first major version that will do
 	 */
 	public static void assumeVersion(int major) {
+		int version = majorVersion();
+		if (version < major) {
+			throw skip("redis-server is older than version " + major + ": " + version, null);
+		}
+	}
+
+	private static int majorVersion() {
 		try {
 			Process process = new ProcessBuilder(executable(), "--version").start();
 			String version = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 			Matcher matcher = Pattern.compile("v=(\\d+)\\.").matcher(version);
-			if (!matcher.find() || Integer.parseInt(matcher.group(1)) < major) {
-				skip("redis-server is older than version " + major + ": " + version.strip(), null);
-			}
+			return matcher.find() ? Integer.parseInt(matcher.group(1)) : 0;
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
 	}
 
-	private static String executable() throws IOException {
-		File installed = new File("/usr/bin/redis-server");
-		if (installed.canExecute()) {
-			return installed.getPath();
+	private static synchronized String executable() throws IOException {
+		if (executable == null) {
+			File installed = new File("/usr/bin/redis-server");
+			executable = installed.canExecute() ? installed.getPath() : bundled();
 		}
+		return executable;
+	}
+
+	private static String bundled() throws IOException {
 		try {
 			return ExecutableProvider.newJarResourceProvider().get().getPath();
 		}

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceAction;
-import dev.sm.manager.ServiceEvent;
-import dev.sm.manager.ServiceMachine;
 import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.runtime.OwnershipStateMachine;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.membership.SessionAction;
 import dev.sm.membership.SessionEvent;
-import dev.sm.membership.SessionMachine;
+import dev.sm.membership.SessionStateMachine;
 
 /**
  * One instance of a large cluster: the machines of production, which never fail.
@@ -22,9 +22,9 @@ final class ScaleInstance {
 
 	private final ScaleSimulation world;
 
-	private final SessionMachine session = new SessionMachine(ScaleSimulation.TTL);
+	private final SessionStateMachine session = new SessionStateMachine(ScaleSimulation.TTL);
 
-	private final ServiceMachine service;
+	private final OwnershipStateMachine service;
 
 	private final Map<Long, Runnable> watches = new HashMap<>();
 
@@ -32,7 +32,7 @@ final class ScaleInstance {
 
 	ScaleInstance(ScaleSimulation world, String id, ServiceSettings settings) {
 		this.world = world;
-		this.service = new ServiceMachine(OwnershipSettings.of("/sm", id), settings, true, world.time::now);
+		this.service = new OwnershipStateMachine(OwnershipSettings.of("/sm", id), settings, true, world.time::now);
 	}
 
 	void start() {

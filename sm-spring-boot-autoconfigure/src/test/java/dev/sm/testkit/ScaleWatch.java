@@ -9,7 +9,7 @@ import dev.sm.coordination.WatchEvent;
  * A watch of one instance in a large cluster.
  *
  * @param number sets it apart from all others
- * @param listener is told
+ * @param listener receives the changes
  */
 record ScaleWatch(long number, BiConsumer<List<WatchEvent>, Long> listener) implements Comparable<ScaleWatch> {
 

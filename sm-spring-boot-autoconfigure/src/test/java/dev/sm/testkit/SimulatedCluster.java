@@ -2,6 +2,7 @@ package dev.sm.testkit;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -14,17 +15,25 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import dev.sm.manager.OwnershipDriver;
+import dev.sm.cache.json.JsonCacheCodec;
+import dev.sm.handler.ShardHandlers;
+import dev.sm.handler.state.KeptStates;
+import dev.sm.handler.state.ShardStates;
+import dev.sm.handler.state.StateValues;
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceAction.Invoke;
+import dev.sm.manager.RunLog;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.ShardCallback;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardManagerException;
+import dev.sm.manager.runtime.OwnershipDriver;
+import dev.sm.manager.state.ServiceAction.Invoke;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A cluster in one thread and virtual time: the machines of production over a simulated
@@ -35,6 +44,8 @@ import dev.sm.shard.ShardSpec;
 public final class SimulatedCluster implements AutoCloseable {
 
 	private static final Duration STEP = Duration.ofMillis(100);
+
+	private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
 
 	private static final int QUIET_STEPS = 10;
 
@@ -62,6 +73,18 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private final Map<String, Integer> lives = new HashMap<>();
 
+	private final SimulatedTransactions transactions = new SimulatedTransactions();
+
+	/** One for all participants, so that none has to ask another. */
+	private final ShardStates states = new ShardStates(() -> {
+		throw new IllegalStateException("there is no network");
+	}, new StateValues(() -> new JsonCacheCodec(JsonMapper.builder().build())),
+			new KeptStates(() -> null, Duration.ZERO));
+
+	private String asked;
+
+	private long refreshAt;
+
 	SimulatedCluster(ClusterBuilder builder) {
 		this.time = new Timeline(builder.seed, false);
 		SimulatedNetwork network = new SimulatedNetwork(this.time);
@@ -72,10 +95,30 @@ public final class SimulatedCluster implements AutoCloseable {
 		this.settings = builder.service;
 		this.sessionTtl = builder.sessionTtl;
 		this.callbacks = builder.callbacks;
-		this.beans = (builder.classes.isEmpty()) ? (id) -> null : (id) -> new ParticipantBeans(id,
-				this.settings.service(), this.clock, builder.parent, builder.classes);
+		this.beans = (builder.classes.isEmpty()) ? (id) -> null
+				: (id) -> new ParticipantBeans(id, this, builder.parent, builder.classes);
 		this.wishes = new OwnershipDriver(new SimulatedCoordination(store), OwnershipSettings.of("/sm", "person"),
 				List.of(this.settings), Runnable::run);
+		this.wishes.register(this.settings.service(), new NamedShards());
+		if (builder.classes.stream().anyMatch(ShardHandlers::namesShards)) {
+			this.time.after(STEP.toNanos(), this::refresh);
+		}
+	}
+
+	/** What the controller does as soon as it is one, and now and then. */
+	private void refresh() {
+		String controller = seen().map(ServiceDescription::controller).orElse(null);
+		if (controller != null && (!controller.equals(this.asked) || this.time.now() >= this.refreshAt)) {
+			this.asked = controller;
+			this.refreshAt = this.time.now() + REFRESH_INTERVAL.toNanos();
+			try {
+				manager().refresh();
+			}
+			catch (ShardManagerException ex) {
+				note(controller, ex.getMessage());
+			}
+		}
+		this.time.after(STEP.toNanos(), this::refresh);
 	}
 
 	/**
@@ -277,7 +320,7 @@ public final class SimulatedCluster implements AutoCloseable {
 		manager().resume(participantId);
 	}
 
-	private ShardManager manager() {
+	ShardManager manager() {
 		return this.wishes.manager(this.settings.service());
 	}
 
@@ -315,6 +358,18 @@ public final class SimulatedCluster implements AutoCloseable {
 		this.history.add(String.format(Locale.ROOT, "%.3f %s %s", this.time.now() / 1e9, who, what));
 	}
 
+	RunLog runs() {
+		return this.wishes.runs(this.settings.service());
+	}
+
+	ShardStates states() {
+		return this.states;
+	}
+
+	SimulatedTransactions transactions() {
+		return this.transactions;
+	}
+
 	SimulatedSite site() {
 		return this.site;
 	}
@@ -328,6 +383,31 @@ public final class SimulatedCluster implements AutoCloseable {
 	public void close() {
 		this.wishes.close();
 		this.all.forEach(SimulatedParticipant::close);
+	}
+
+	/** Names the shards that the handler of a participant names. */
+	private final class NamedShards implements ShardCallback {
+
+		@Override
+		public Collection<ShardSpec> shards() throws Exception {
+			for (SimulatedParticipant participant : SimulatedCluster.this.all) {
+				if (participant.reachable()) {
+					return participant.callback().shards();
+				}
+			}
+			return null;
+		}
+
+		@Override
+		public void add(Shard shard) {
+			// holds none
+		}
+
+		@Override
+		public void drop(Shard shard) {
+			// holds none
+		}
+
 	}
 
 }

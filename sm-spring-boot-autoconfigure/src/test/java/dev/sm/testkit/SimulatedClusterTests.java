@@ -8,7 +8,7 @@ import java.util.Set;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
-import dev.sm.manager.HungDrop;
+import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.ShardCallback;
@@ -36,8 +36,8 @@ class SimulatedClusterTests {
 
 	private SimulatedCluster cluster(long seed, Duration grace) {
 		return SimulatedCluster.builder()
-			.service(new ServiceSettings("test", 6, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2), HungDrop.FENCE,
-					null, 0.1, grace, true))
+			.service(new ServiceSettings("test", 6, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2),
+					DropTimeoutPolicy.FENCE, null, 0.1, grace, true))
 			.sessionTtl(Duration.ofSeconds(4))
 			.seed(seed)
 			.callbacks(Leaving::new)

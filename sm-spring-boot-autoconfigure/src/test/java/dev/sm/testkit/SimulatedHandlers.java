@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import dev.sm.manager.ServiceAction.Call;
-import dev.sm.manager.ServiceAction.Invoke;
-import dev.sm.manager.ServiceEvent;
+import dev.sm.manager.state.ServiceAction.Call;
+import dev.sm.manager.state.ServiceAction.Invoke;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.shard.Shard;
 
 /**
@@ -35,8 +35,6 @@ final class SimulatedHandlers {
 
 	private final Map<Long, Runnable> interruptible = new HashMap<>();
 
-	private final Set<Long> givenUp = new HashSet<>();
-
 	private final Set<String> copies = new TreeSet<>();
 
 	SimulatedHandlers(SimulatedInstance instance, SimulatedWorld world) {
@@ -46,6 +44,12 @@ final class SimulatedHandlers {
 
 	void invoke(Invoke invoke) {
 		Shard shard = invoke.shard();
+		if (invoke.call() == Call.KEEP) {
+			this.world.time()
+				.after(this.world.time().between(100_000L, 20_000_000L),
+						() -> this.instance.deliver(new ServiceEvent.InvocationDone(invoke.invocationId(), null)));
+			return;
+		}
 		Call other = this.running.put(shard.id(), invoke.call());
 		this.world.checks()
 			.that(other == null, "order", () -> this.instance.name() + " calls " + invoke.call() + " of shard "
@@ -103,7 +107,6 @@ final class SimulatedHandlers {
 	}
 
 	void interrupt(long invocationId) {
-		this.givenUp.add(invocationId);
 		Runnable hanging = this.interruptible.remove(invocationId);
 		if (hanging != null) {
 			hanging.run();
@@ -132,9 +135,6 @@ final class SimulatedHandlers {
 		}
 		else if (invoke.call() == Call.ADD && error == null) {
 			this.complete.add(shard);
-			if (!this.givenUp.contains(invoke.invocationId())) {
-				this.world.checks().completed(invoke.shard());
-			}
 		}
 		if (invoke.call() == Call.PREPARE) {
 			this.copies.add(shard);

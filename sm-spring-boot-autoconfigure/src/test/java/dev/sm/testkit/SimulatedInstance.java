@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceAction;
-import dev.sm.manager.ServiceEvent;
-import dev.sm.manager.ServiceMachine;
-import dev.sm.membership.SessionMachine;
+import dev.sm.manager.runtime.OwnershipStateMachine;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
+import dev.sm.membership.SessionStateMachine;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 
@@ -39,7 +39,7 @@ final class SimulatedInstance extends SimulatedProcess {
 		this.world = world;
 		this.id = id;
 		this.skewMillis = world.time().between(-1500, 1500);
-		SessionMachine session = world.machines().session(settings.sessionTtl());
+		SessionStateMachine session = world.machines().session(settings.sessionTtl());
 		this.handlers = new SimulatedHandlers(this, world);
 		this.service = add(world.machines().service(settings, world.settings(), this::clock), new Calls());
 		this.observer = !settings.participates();
@@ -62,7 +62,7 @@ final class SimulatedInstance extends SimulatedProcess {
 		return this.handlers;
 	}
 
-	ServiceMachine service() {
+	OwnershipStateMachine service() {
 		return this.service.machine();
 	}
 
@@ -77,6 +77,11 @@ final class SimulatedInstance extends SimulatedProcess {
 
 	List<String> heldShards() {
 		return this.handlers.heldShards();
+	}
+
+	@Override
+	long work() {
+		return this.world.work();
 	}
 
 	@Override

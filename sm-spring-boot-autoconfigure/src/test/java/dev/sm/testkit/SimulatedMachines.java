@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceMachine;
 import dev.sm.manager.ServiceSettings;
-import dev.sm.membership.SessionMachine;
+import dev.sm.manager.runtime.OwnershipStateMachine;
+import dev.sm.membership.SessionStateMachine;
 
 /**
  * Makes the machines that a simulation runs: those of production, unless a test plants a
@@ -18,12 +18,12 @@ public interface SimulatedMachines {
 	SimulatedMachines PRODUCTION = new SimulatedMachines() {
 	};
 
-	default SessionMachine session(Duration ttl) {
-		return new SessionMachine(ttl);
+	default SessionStateMachine session(Duration ttl) {
+		return new SessionStateMachine(ttl);
 	}
 
-	default ServiceMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
-		return new ServiceMachine(settings, service, true, clock);
+	default OwnershipStateMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
+		return new OwnershipStateMachine(settings, service, true, clock);
 	}
 
 	/**
@@ -52,6 +52,16 @@ public interface SimulatedMachines {
 	 */
 	default boolean smallDocuments(long seed) {
 		return seed % 4 == 0;
+	}
+
+	/**
+	 * Whether the work of an instance takes time, so that it acts late on what it has
+	 * decided. Renewals of its session do not wait for it.
+	 * @param seed the seed of the simulation
+	 * @return whether it does
+	 */
+	default boolean slowWork(long seed) {
+		return seed % 5 == 3;
 	}
 
 }

@@ -47,7 +47,7 @@ final class SimulatedNetwork {
 		this.reliable = true;
 	}
 
-	/** Whether the store is away for everybody. */
+	/** Whether the store is unavailable for all participants. */
 	void down(boolean down) {
 		this.down = down;
 	}
@@ -70,7 +70,7 @@ final class SimulatedNetwork {
 	 * @param hears whether it is reached
 	 * @param request what the store does
 	 * @param answer takes the answer
-	 * @param failure is told why there is none
+	 * @param failure receives the reason
 	 */
 	<T> void send(Supplier<Boolean> reachable, Supplier<Boolean> hears, Supplier<T> request, Consumer<T> answer,
 			Consumer<String> failure) {

@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceAction.Call;
-import dev.sm.manager.ServiceAction.Invoke;
-import dev.sm.manager.ServiceEvent;
-import dev.sm.manager.ServiceMachine;
 import dev.sm.manager.ShardCallback;
-import dev.sm.membership.SessionMachine;
+import dev.sm.manager.runtime.OwnershipStateMachine;
+import dev.sm.manager.state.ServiceAction.Call;
+import dev.sm.manager.state.ServiceAction.Invoke;
+import dev.sm.manager.state.ServiceEvent;
+import dev.sm.membership.SessionStateMachine;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 
@@ -53,10 +53,13 @@ public final class SimulatedParticipant {
 		this.beans = beans;
 		this.callback = callback;
 		this.process = new Process(cluster.site(), name);
-		this.service = this.process.add(new ServiceMachine(settings, cluster.settings(), true, this.process::clock),
-				new Calls());
+		this.service = this.process
+			.add(new OwnershipStateMachine(settings, cluster.settings(), true, this.process::clock), new Calls());
 		this.service.deliver(new ServiceEvent.Look());
-		this.process.begin(new SessionMachine(settings.sessionTtl()));
+		if (beans != null) {
+			beans.belongTo(this);
+		}
+		this.process.begin(new SessionStateMachine(settings.sessionTtl()));
 	}
 
 	/**
@@ -143,7 +146,7 @@ public final class SimulatedParticipant {
 		this.process.cutOff(cutOff);
 	}
 
-	/** It begins to stop in good order: it hands off what it holds, and ends. */
+	/** It begins to stop gracefully: it hands off what it holds, and ends. */
 	public void stop() {
 		this.cluster.note(this.id, "stops");
 		this.process.stop(Duration.ofSeconds(30));
@@ -159,11 +162,20 @@ public final class SimulatedParticipant {
 		this.handlerTime = time;
 	}
 
+	/** Does something now, or when its pause is over, or never if it is gone. */
+	void run(Runnable what) {
+		this.process.run(what);
+	}
+
+	ShardCallback callback() {
+		return this.callback;
+	}
+
 	boolean reachable() {
 		return this.process.reachable() && !this.process.stopping();
 	}
 
-	ServiceMachine machine() {
+	OwnershipStateMachine machine() {
 		return this.service.machine();
 	}
 
@@ -197,7 +209,9 @@ public final class SimulatedParticipant {
 
 	}
 
-	/** Calls the handler when the machine says so, and tells it later how it went. */
+	/**
+	 * Calls the handler when the state machine requests it, and reports the result later.
+	 */
 	private final class Calls implements SimulatedService.Calls {
 
 		@Override
@@ -239,6 +253,11 @@ public final class SimulatedParticipant {
 					return callback.release(shard);
 				}
 				case DISCARD -> callback.discard(shard);
+				case KEEP -> {
+					if (!callback.keep(shard, invoke.state())) {
+						throw new IllegalStateException("no place is set for it");
+					}
+				}
 				default -> throw new IllegalStateException(String.valueOf(invoke.call()));
 			}
 			return null;

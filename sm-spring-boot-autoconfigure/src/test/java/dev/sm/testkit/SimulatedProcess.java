@@ -9,12 +9,11 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import dev.sm.manager.ServiceAction;
-import dev.sm.manager.ServiceEvent;
-import dev.sm.manager.ServiceMachine;
+import dev.sm.manager.runtime.OwnershipStateMachine;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.membership.SessionAction;
 import dev.sm.membership.SessionEvent;
-import dev.sm.membership.SessionMachine;
+import dev.sm.membership.SessionStateMachine;
 
 /**
  * One application instance: the real machines, with a driver in virtual time. It can be
@@ -36,7 +35,7 @@ abstract class SimulatedProcess {
 
 	private final List<SimulatedService> services = new ArrayList<>();
 
-	private SessionMachine session;
+	private SessionStateMachine session;
 
 	private boolean crashed;
 
@@ -64,16 +63,16 @@ abstract class SimulatedProcess {
 		this.name = name;
 		this.rate = rate;
 		this.offset = offset;
-		this.session = new SessionMachine(Duration.ofSeconds(10));
+		this.session = new SessionStateMachine(Duration.ofSeconds(10));
 	}
 
-	final void begin(SessionMachine session) {
+	final void begin(SessionStateMachine session) {
 		this.session = session;
 		this.services.forEach((service) -> service.deliver(new ServiceEvent.Start()));
 		deliver(new SessionEvent.Start());
 	}
 
-	final SimulatedService add(ServiceMachine machine, SimulatedService.Calls calls) {
+	final SimulatedService add(OwnershipStateMachine machine, SimulatedService.Calls calls) {
 		SimulatedService service = new SimulatedService(this, machine, calls);
 		this.services.add(service);
 		return service;
@@ -185,7 +184,7 @@ abstract class SimulatedProcess {
 	private void schedule() {
 		long at = next(this.session.wakeUpAt());
 		for (SimulatedService service : this.services) {
-			at = Math.min(at, next(service.machine().wakeUpAt()));
+			at = service.working() ? at : Math.min(at, next(service.machine().wakeUpAt()));
 		}
 		if (at == Long.MAX_VALUE || at == this.tickAt) {
 			return;
@@ -245,6 +244,11 @@ abstract class SimulatedProcess {
 	/** From when a renewal counts that was sent at a time of its clock. */
 	long countedFrom(long sent) {
 		return sent;
+	}
+
+	/** How long a service works on what has happened, before it acts. */
+	long work() {
+		return 0;
 	}
 
 	/** How far behind the participants in a list are. */

@@ -1,12 +1,13 @@
 package dev.sm.testkit;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.manager.ServiceAction;
-import dev.sm.manager.ServiceEvent;
-import dev.sm.manager.ServiceMachine;
+import dev.sm.manager.runtime.OwnershipStateMachine;
+import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 
@@ -17,19 +18,23 @@ final class SimulatedService {
 
 	private final SimulatedProcess process;
 
-	private final ServiceMachine machine;
+	private final OwnershipStateMachine machine;
 
 	private final Calls calls;
 
 	private final Map<Long, SimulatedWatch> watches = new HashMap<>();
 
-	SimulatedService(SimulatedProcess process, ServiceMachine machine, Calls calls) {
+	private final List<ServiceEvent> inbox = new ArrayList<>();
+
+	private boolean working;
+
+	SimulatedService(SimulatedProcess process, OwnershipStateMachine machine, Calls calls) {
 		this.process = process;
 		this.machine = machine;
 		this.calls = calls;
 	}
 
-	ServiceMachine machine() {
+	OwnershipStateMachine machine() {
 		return this.machine;
 	}
 
@@ -41,11 +46,38 @@ final class SimulatedService {
 		this.process.run(() -> on(event));
 	}
 
+	/** Whether it does not act yet on what has happened; what comes meanwhile waits. */
+	boolean working() {
+		return this.working;
+	}
+
 	void on(ServiceEvent event) {
 		if (!(event instanceof ServiceEvent.Tick)) {
 			this.process.note("<- " + event);
 		}
-		this.machine.on(event, this.process.clock()).forEach(this::act);
+		this.inbox.add(event);
+		if (!this.working) {
+			takeAll();
+		}
+	}
+
+	private void takeAll() {
+		List<ServiceEvent> events = List.copyOf(this.inbox);
+		this.inbox.clear();
+		List<ServiceAction> actions = this.machine.on(events, this.process.clock());
+		long work = this.process.work();
+		if (work == 0) {
+			actions.forEach(this::act);
+			return;
+		}
+		this.working = true;
+		this.process.site().time().after(work, () -> this.process.run(() -> {
+			this.working = false;
+			actions.forEach(this::act);
+			if (!this.working && !this.inbox.isEmpty()) {
+				takeAll();
+			}
+		}));
 	}
 
 	private void act(ServiceAction action) {

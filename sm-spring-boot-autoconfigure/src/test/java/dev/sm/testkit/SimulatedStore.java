@@ -84,7 +84,7 @@ final class SimulatedStore {
 		List.copyOf(this.listeners).forEach((listener) -> listener.accept(List.of(), -1L));
 	}
 
-	/** Forgets what happened before, so that watches have to begin anew. */
+	/** Forgets what happened before, so that watches have to begin again. */
 	void compact() {
 		this.history.clear();
 		this.compacted = this.revision;

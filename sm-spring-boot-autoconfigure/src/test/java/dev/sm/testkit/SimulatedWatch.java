@@ -5,7 +5,7 @@ import java.util.function.BiConsumer;
 
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.WatchEvent;
-import dev.sm.manager.ServiceEvent;
+import dev.sm.manager.state.ServiceEvent;
 
 /**
  * A watch of one instance: in order, delayed, and broken by a gap when the instance or
@@ -44,7 +44,7 @@ final class SimulatedWatch {
 	private void changed(List<WatchEvent> events, long revision) {
 		if (revision < 0 && !this.closed) {
 			close();
-			deliver(new ServiceEvent.Gap(this.id, "the store has lost what it had"), 200_000_000L);
+			deliver(new ServiceEvent.Gap(this.id, "the store has lost its data"), 200_000_000L);
 			return;
 		}
 		List<WatchEvent> covered = events.stream().filter((event) -> Keys.covers(this.prefix, event.key())).toList();

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
-import dev.sm.manager.HungDrop;
+import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ServiceSettings;
@@ -31,7 +31,7 @@ final class SimulatedWorld {
 	private static final int FIXED_SHARDS = 6;
 
 	/** So little that a document of three shards has chunks. */
-	private static final int SMALL_DOCUMENT = 100;
+	private static final int SMALL_DOCUMENT = 50;
 
 	private final SimulatedMachines machines;
 
@@ -63,21 +63,23 @@ final class SimulatedWorld {
 
 	private final boolean lossy;
 
+	private final boolean slowWork;
+
 	private long lostUntil;
 
 	private long lastStart;
 
 	private boolean handlersFaulty = true;
 
-	SimulatedWorld(SimulatedMachines machines, Timeline time, boolean chunked) {
+	SimulatedWorld(SimulatedMachines machines, Timeline time, boolean chunked, boolean slowWork) {
 		this.machines = machines;
 		this.time = time;
 		this.store = new SimulatedStore(time, 0.99 + 0.0001 * time.below(201));
 		this.network = new SimulatedNetwork(time);
 		this.site = new SimulatedSite(time, this.store, this.network);
 		Duration grace = time.chance(0.7) ? Duration.ZERO : Duration.ofMillis(1500);
-		HungDrop hungDrop = time
-			.oneOf(List.of(HungDrop.FENCE, HungDrop.FENCE, HungDrop.FENCE, HungDrop.WAIT, HungDrop.EXIT));
+		DropTimeoutPolicy hungDrop = time.oneOf(List.of(DropTimeoutPolicy.FENCE, DropTimeoutPolicy.FENCE,
+				DropTimeoutPolicy.FENCE, DropTimeoutPolicy.WAIT, DropTimeoutPolicy.EXIT));
 		OwnershipMode mode = time.chance(0.15) ? OwnershipMode.AFFINITY : OwnershipMode.EXCLUSIVE;
 		this.varied = time.chance(0.3);
 		this.stranger = time.chance(0.2);
@@ -85,6 +87,7 @@ final class SimulatedWorld {
 		ServiceSettings settings = new ServiceSettings("orders", FIXED_SHARDS, mode, Duration.ofMillis(400), hungDrop,
 				time.chance(0.5) ? 1 : null, 0.1, grace, true);
 		this.chunked = chunked;
+		this.slowWork = slowWork;
 		this.settings = chunked ? settings.withDocumentBytes(SMALL_DOCUMENT) : settings;
 		this.checks = new OwnershipChecks(this);
 		this.store.listen(new DocumentChecks(this)::changed);
@@ -96,6 +99,14 @@ final class SimulatedWorld {
 		for (int i = 0; i < FIXED_SHARDS; i++) {
 			this.shards.put(Integer.toString(i), Wanted.NOTHING);
 		}
+	}
+
+	/** How long an instance works on what has happened, before it acts. */
+	long work() {
+		if (!this.slowWork || !this.network.isFaulty()) {
+			return 0;
+		}
+		return this.time.between(1, this.time.chance(0.95) ? 20_000_000L : 3 * TTL.toNanos() / 2);
 	}
 
 	/** Whether participants differ in zone, weight and limit. */

@@ -10,10 +10,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives each test of a class a {@link SimulatedCluster} of its own, in which one's own
- * {@link dev.sm.handler.ShardHandler} beans are told to add and drop shards, in one
- * thread and in virtual time. Methods take the cluster, and its {@link VirtualClock}, as
- * parameters.
+ * Gives each test of a class its own {@link SimulatedCluster}, which calls your
+ * {@link dev.sm.handler.ShardHandler} beans in one thread and in virtual time. Methods
+ * take the cluster, and its {@link VirtualClock}, as parameters.
  * <p>
  * Each participant gets beans of its own, in an application context of its own. Beans
  * that all of them share, such as a fake of a database, are those of the test's

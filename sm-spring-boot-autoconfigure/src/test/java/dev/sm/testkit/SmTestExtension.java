@@ -1,8 +1,10 @@
 package dev.sm.testkit;
 
 import java.time.Duration;
+import java.util.stream.Stream;
 
-import dev.sm.manager.HungDrop;
+import dev.sm.handler.ShardHandlers;
+import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ServiceSettings;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -66,8 +68,9 @@ final class SmTestExtension implements BeforeEachCallback, AfterEachCallback, Pa
 		for (Class<?> outer = test; annotation == null; outer = outer.getEnclosingClass()) {
 			annotation = AnnotatedElementUtils.findMergedAnnotation(outer, SmTest.class);
 		}
-		ServiceSettings service = new ServiceSettings(annotation.service(), annotation.shards(),
-				OwnershipMode.EXCLUSIVE, duration(annotation.handlerTimeout()), HungDrop.FENCE, null, 0.1,
+		int shards = Stream.of(annotation.value()).anyMatch(ShardHandlers::namesShards) ? 0 : annotation.shards();
+		ServiceSettings service = new ServiceSettings(annotation.service(), shards, OwnershipMode.EXCLUSIVE,
+				duration(annotation.handlerTimeout()), DropTimeoutPolicy.FENCE, null, 0.1,
 				duration(annotation.recoveryGrace()), true);
 		SimulatedCluster cluster = SimulatedCluster.builder()
 			.service(service)

@@ -118,7 +118,7 @@ public final class StoreMirror implements WatchListener, AutoCloseable {
 	}
 
 	/**
-	 * What the prefix has, as far as was told.
+	 * The content of the prefix, as far as it was reported.
 	 * @return the entries in the order of their keys
 	 */
 	public synchronized List<Entry> entries() {
@@ -126,15 +126,15 @@ public final class StoreMirror implements WatchListener, AutoCloseable {
 	}
 
 	/**
-	 * All changes that were told.
-	 * @return the changes in the order in which they were told
+	 * All reported changes.
+	 * @return the changes in the reported order
 	 */
 	public synchronized List<WatchEvent> events() {
 		return List.copyOf(this.events);
 	}
 
 	/**
-	 * What was told and must not have been.
+	 * Changes that should not have been reported.
 	 * @return the faults
 	 */
 	public synchronized List<String> faults() {

@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * Reads documents as anybody could by their description: what is in one key as it is,
- * what has chunks put together.
+ * Reads documents by their public format: those in one key as they are, those with chunks
+ * joined.
  */
 final class StoredText {
 

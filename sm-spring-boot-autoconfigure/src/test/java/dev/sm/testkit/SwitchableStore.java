@@ -2,8 +2,10 @@ package dev.sm.testkit;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 import dev.sm.coordination.CommitResult;
@@ -27,7 +29,11 @@ public final class SwitchableStore implements CoordinationStore {
 
 	private final CoordinationStore store;
 
+	private final Set<String> sessions = ConcurrentHashMap.newKeySet();
+
 	private volatile boolean cut;
+
+	private volatile CompletionStage<?> answers = CompletableFuture.completedFuture(null);
 
 	public SwitchableStore(CoordinationStore store) {
 		this.store = store;
@@ -41,6 +47,22 @@ public final class SwitchableStore implements CoordinationStore {
 	/** Everything gets through again. */
 	public void join() {
 		this.cut = false;
+	}
+
+	/**
+	 * What is requested from here on reaches the store at once, and is answered later.
+	 * @param until completes when answers arrive
+	 */
+	public void delayAnswers(CompletionStage<?> until) {
+		this.answers = until;
+	}
+
+	/**
+	 * The sessions that were opened and not closed again.
+	 * @return their ids
+	 */
+	public Set<String> openSessions() {
+		return Set.copyOf(this.sessions);
 	}
 
 	@Override
@@ -75,7 +97,7 @@ public final class SwitchableStore implements CoordinationStore {
 
 	private <T> CompletionStage<T> through(Supplier<CompletionStage<T>> request) {
 		return this.cut ? CompletableFuture.failedFuture(new CoordinationException("the store is away"))
-				: request.get();
+				: request.get().thenCombine(this.answers, (answer, ignored) -> answer);
 	}
 
 	/**
@@ -87,6 +109,7 @@ public final class SwitchableStore implements CoordinationStore {
 
 		private SwitchableSession(Session session) {
 			this.session = session;
+			SwitchableStore.this.sessions.add(session.id());
 		}
 
 		@Override
@@ -106,13 +129,13 @@ public final class SwitchableStore implements CoordinationStore {
 
 		@Override
 		public CompletionStage<Void> close() {
-			return through(this.session::close);
+			return through(this.session::close).thenRun(() -> SwitchableStore.this.sessions.remove(this.session.id()));
 		}
 
 	}
 
 	/**
-	 * Loses what is told while the way is cut, and then tells no more than that.
+	 * Loses changes while the connection is cut, and reports nothing more afterwards.
 	 */
 	private final class SwitchableListener implements WatchListener {
 

@@ -19,9 +19,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands between a client and a server on the loopback interface. When told to, it cuts
- * their connections, delays answers, or holds back what is sent on them, as a network
- * does that loses packets and delivers them when they are sent again.
+ * Stands between a client and a server on the loopback interface. On request it cuts
+ * their connections, delays responses, or holds back data, like a network that loses
+ * packets and delivers them when they are sent again.
  */
 public final class TcpProxyFixture implements AutoCloseable {
 

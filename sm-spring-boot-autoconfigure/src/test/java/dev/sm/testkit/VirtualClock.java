@@ -7,8 +7,8 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
- * The time of a {@link SimulatedCluster}: it passes only when the cluster is told to go
- * on. To be used on the test's thread.
+ * The time of a {@link SimulatedCluster}: it passes only when the test advances the
+ * cluster. To be used on the test's thread.
  */
 public final class VirtualClock extends Clock {
 

@@ -1,7 +1,7 @@
 package dev.sm.testkit;
 
 /**
- * What somebody asked for a shard.
+ * The requested state of a shard.
  *
  * @param pin the only participant that may own it, or {@code ""}
  * @param tag what a participant must have, or {@code ""}
@@ -11,7 +11,7 @@ record Wanted(String pin, String tag, int standbys) {
 
 	static final Wanted NOTHING = new Wanted("", "", 0);
 
-	/** Whether anybody may own it. */
+	/** Whether any participant may own it. */
 	boolean isFree() {
 		return this.pin.isEmpty() && this.tag.isEmpty();
 	}

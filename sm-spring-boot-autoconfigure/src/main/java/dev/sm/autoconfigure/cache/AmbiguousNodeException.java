@@ -1,8 +1,10 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.List;
 
-/** Several beans tell where one node is. */
+import dev.sm.autoconfigure.properties.StartFailureException;
+
+/** Thrown when several beans define the address of one node. */
 @SuppressWarnings("serial")
 final class AmbiguousNodeException extends StartFailureException {
 
@@ -10,7 +12,7 @@ final class AmbiguousNodeException extends StartFailureException {
 		super("The node '" + node + "' of the pool '" + pool + "' has several connection details: the beans '"
 				+ String.join("' and '", beans) + "'.",
 				"Keep one of the beans '" + String.join("' and '", beans)
-						+ "', or let each tell another 'getNode()' or 'getPool()'.",
+						+ "', or let each return a different 'getNode()' or 'getPool()'.",
 				null);
 	}
 

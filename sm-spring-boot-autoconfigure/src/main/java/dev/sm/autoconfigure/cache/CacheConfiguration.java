@@ -1,28 +1,34 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
+import dev.sm.autoconfigure.properties.CoordinationProperties;
+import dev.sm.autoconfigure.properties.Identity;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheListener;
-import dev.sm.cache.NearCaching;
+import dev.sm.cache.NearCache;
 import dev.sm.cache.NodeDecorator;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolSettings;
-import dev.sm.cache.Pools;
 import dev.sm.cache.PrefixRules;
 import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import dev.sm.handler.HandlerExecutors;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.memory.MemoryNodeFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.thread.Threading;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -32,12 +38,11 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** The pools of the routed cache. */
+/** Configuration of the pools of the sharded cache. */
 @Configuration(proxyBeanMethods = false)
 @Import({ JsonCodecConfiguration.class, NearCacheConfiguration.class, RedisNodesConfiguration.class,
-		MissingRedisConfiguration.class, JdbcNodesConfiguration.class, MissingJdbcConfiguration.class,
-		ShardedTemplateRegistrar.class })
-class CacheConfiguration {
+		JdbcNodesConfiguration.class, ShardedTemplateRegistrar.class })
+public class CacheConfiguration {
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
@@ -45,28 +50,38 @@ class CacheConfiguration {
 		return new MemoryNodeFactory();
 	}
 
+	@Bean
+	@Order(Ordered.LOWEST_PRECEDENCE)
+	MissingClientNodeFactory missingClientNodeFactory(ApplicationContext context) {
+		return new MissingClientNodeFactory(context.getClassLoader());
+	}
+
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean(ShardedTemplates.class)
 	Pools shardedTemplates(SmProperties properties, CoordinationStore store, ObjectProvider<SslBundles> sslBundles,
-			ObjectProvider<UnconfiguredPool> unconfigured, ObjectProvider<NodeFactory> factories,
+			ObjectProvider<DefaultPool> unconfigured, ObjectProvider<NodeFactory> factories,
 			ObjectProvider<ContinuumAlgorithm> algorithms, ObjectProvider<CacheCodec> codec,
-			ObjectProvider<CacheListener> listeners, ObjectProvider<NearCaching.Factory> near,
+			ObjectProvider<CacheListener> listeners, ObjectProvider<NearCache.Factory> near,
 			ObjectProvider<NodeDecorator> decorator, ApplicationContext context) {
 		boolean shared = !(store instanceof LocalCoordinationStore);
 		CoordinationProperties coordination = properties.coordination();
-		List<PoolSettings> pools = settings(
-				new PoolSettingsMapper(sslBundles, ConnectedNodes.of(context, properties.cache()), shared),
-				unconfigured);
-		// nobody asked for the one in memory, so that it can wait until somebody uses it
-		boolean unasked = pools.isEmpty() && !shared;
+		List<PoolSettings> pools = new PoolSettingsMapper(sslBundles,
+				NodeConnectionDetailsResolver.of(context, properties.cache()), shared)
+			.map();
+		// it was not configured, so it is created only when it is used
+		boolean unasked = pools.isEmpty();
 		if (unasked) {
-			pools.add(UnconfiguredPool.inMemory());
+			unconfigured.orderedStream()
+				.flatMap((pool) -> pool.settings().stream())
+				.findFirst()
+				.or(() -> shared ? Optional.empty() : Optional.of(DefaultPool.inMemory()))
+				.ifPresent(pools::add);
 		}
 		PrefixRules rules = PrefixRulesMapper.map(properties.cache().prefixes(),
 				pools.stream().map(PoolSettings::name).toList());
 		return Pools.builder()
 			.pools(pools)
-			.whenUsed(unasked && rules == null)
+			.lazy(unasked && rules == null)
 			.rules(rules)
 			.nodeFactories(factories.orderedStream().toList())
 			.algorithms(algorithms.orderedStream().toList())
@@ -74,11 +89,12 @@ class CacheConfiguration {
 			.listener(listener(listeners.orderedStream().toList()))
 			.near(near.getIfAvailable())
 			.decorator(decorator.getIfAvailable(() -> NodeDecorator.NONE))
-			.weightsIn(store, coordination.prefix(), coordination.startTimeout())
+			.coordinationStore(store, coordination.prefix(), coordination.startTimeout())
+			.sharedStore(shared)
 			.participant(Identity.participantId(properties.participant().id(), context.getEnvironment()),
 					coordination.sessionTtl())
 			.zone(properties.participant().zone())
-			.loadExecutor(HandlerExecutors.create("sm-load-"))
+			.loadExecutor(HandlerExecutors.create("sm-load-", Threading.VIRTUAL.isActive(context.getEnvironment())))
 			.build();
 	}
 
@@ -89,7 +105,10 @@ class CacheConfiguration {
 		return pools.migrations();
 	}
 
-	/** A template of one pool is what an unqualified injection gets. */
+	/**
+	 * A fallback bean, because an unqualified injection gets the template of one pool
+	 * first.
+	 */
 	@Bean
 	@Fallback
 	@Conditional(OnPrefixRulesCondition.class)
@@ -97,15 +116,6 @@ class CacheConfiguration {
 	@ConditionalOnMissingBean
 	PrefixTemplate prefixTemplate(Pools pools) {
 		return pools.byPrefix().orElseThrow();
-	}
-
-	private static List<PoolSettings> settings(PoolSettingsMapper mapper,
-			ObjectProvider<UnconfiguredPool> unconfigured) {
-		List<PoolSettings> settings = mapper.map();
-		if (settings.isEmpty()) {
-			unconfigured.stream().findFirst().flatMap(UnconfiguredPool::settings).ifPresent(settings::add);
-		}
-		return settings;
 	}
 
 	private static CacheListener listener(List<CacheListener> listeners) {

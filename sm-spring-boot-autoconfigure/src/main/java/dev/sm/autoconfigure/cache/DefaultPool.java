@@ -1,35 +1,35 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.Optional;
 
 import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolSettings;
 
-/** What the one pool is made of when none is configured. */
+/** Default pool of an application that configures none. */
 @FunctionalInterface
-interface UnconfiguredPool {
+interface DefaultPool {
 
-	/** The name of the pool that there is when none is configured. */
+	/** The name of the default pool. */
 	String NAME = "default";
 
 	/**
-	 * The settings of the pool.
-	 * @return the settings, unless the application has nothing to make it of
+	 * Returns the settings of the pool.
+	 * @return the settings, or nothing if the application has no suitable server
 	 */
 	Optional<PoolSettings> settings();
 
 	/**
-	 * A pool of one node in memory.
-	 * @return its settings
+	 * Creates the settings of a pool with one node in memory.
+	 * @return the settings
 	 */
 	static PoolSettings inMemory() {
 		return of(NodeSettings.of("memory", "memory:", NodeSettings.DEFAULT_WEIGHT));
 	}
 
 	/**
-	 * A pool of one node.
+	 * Creates the settings of a pool with one node.
 	 * @param node the node
-	 * @return its settings
+	 * @return the settings
 	 */
 	static PoolSettings of(NodeSettings node) {
 		return PoolSettings.named(NAME).node(node).build();

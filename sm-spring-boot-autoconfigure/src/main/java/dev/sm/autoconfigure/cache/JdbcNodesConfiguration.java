@@ -1,13 +1,19 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
+import java.util.Objects;
+
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.storage.jdbc.JdbcNodeFactory;
+
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Nodes that are databases. */
+/** Configuration of database nodes. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(name = { "org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource" })
 class JdbcNodesConfiguration {
@@ -16,10 +22,15 @@ class JdbcNodesConfiguration {
 	@Order(Ordered.LOWEST_PRECEDENCE)
 	JdbcNodeFactory jdbcNodeFactory(SmProperties properties) {
 		CacheProperties.Jdbc jdbc = properties.cache().jdbc();
-		CacheProperties.InitializeSchema schema = jdbc.initializeSchema();
-		Boolean create = (schema == CacheProperties.InitializeSchema.EMBEDDED) ? null
-				: Boolean.valueOf(schema == CacheProperties.InitializeSchema.ALWAYS);
-		return new JdbcNodeFactory(new JdbcNodeFactory.Settings(create, jdbc.connections(), jdbc.sweepInterval()));
+		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(jdbc.initializeSchema(),
+				properties.coordination().jdbc().initializeSchema());
+		return new JdbcNodeFactory(
+				new JdbcNodeFactory.Settings(schema.create(), jdbc.connections(), jdbc.sweepInterval()));
+	}
+
+	@Bean
+	DatabasePool databasePool(SmProperties properties, ApplicationContext context) {
+		return new DatabasePool(properties, context);
 	}
 
 }

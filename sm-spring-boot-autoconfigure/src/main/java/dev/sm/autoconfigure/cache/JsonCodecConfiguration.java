@@ -1,14 +1,15 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import dev.sm.cache.CacheCodec;
+import tools.jackson.databind.json.JsonMapper;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import tools.jackson.databind.json.JsonMapper;
 
-/** Values as JSON. */
+/** Configuration of the JSON codec. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(JsonMapper.class)
 class JsonCodecConfiguration {

@@ -1,14 +1,15 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.lang.reflect.Type;
 import java.util.function.Supplier;
 
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.json.JsonCacheCodec;
-import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Loads Jackson when the first value needs it, so that a start does not wait for it. */
+import org.springframework.util.function.SingletonSupplier;
+
+/** JSON codec that loads Jackson when the first value needs it, for a faster startup. */
 final class LazyJsonCodec implements CacheCodec {
 
 	private final Supplier<JsonCacheCodec> codec;
@@ -20,6 +21,11 @@ final class LazyJsonCodec implements CacheCodec {
 	@Override
 	public byte[] encode(Object value) {
 		return this.codec.get().encode(value);
+	}
+
+	@Override
+	public byte[] encode(Object value, Type type) {
+		return this.codec.get().encode(value, type);
 	}
 
 	@Override

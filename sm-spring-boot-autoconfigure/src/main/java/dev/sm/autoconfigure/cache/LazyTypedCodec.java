@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.lang.reflect.Type;
 import java.util.LinkedHashSet;
@@ -9,14 +9,15 @@ import java.util.function.Supplier;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.json.JsonCacheCodec;
-import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.util.function.SingletonSupplier;
+
 /**
- * JSON that tells types; loads Jackson when the first value needs it. Its messages name
- * the property that trusts a type.
+ * JSON codec with type names, which loads Jackson when the first value needs it. Its
+ * error messages name the property for trusted packages.
  */
-final class LazyTypedCodec implements CacheCodec {
+public final class LazyTypedCodec implements CacheCodec {
 
 	private final Supplier<CacheCodec> codec;
 
@@ -26,9 +27,9 @@ final class LazyTypedCodec implements CacheCodec {
 	 * Creates a codec.
 	 * @param mapper the application's mapper
 	 * @param own the application's packages
-	 * @param further packages that are trusted too
+	 * @param further additional trusted packages
 	 */
-	LazyTypedCodec(Supplier<JsonMapper> mapper, List<String> own, List<String> further) {
+	public LazyTypedCodec(Supplier<JsonMapper> mapper, List<String> own, List<String> further) {
 		this.trusted = new LinkedHashSet<>(own);
 		this.trusted.addAll(further);
 		this.codec = SingletonSupplier.of(() -> JsonCacheCodec.typed(mapper.get(), this.trusted));
@@ -57,7 +58,7 @@ final class LazyTypedCodec implements CacheCodec {
 	private CacheCodecException explained(CacheCodecException ex) {
 		String message = String.valueOf(ex.getMessage());
 		return message.contains("not trusted") ? new CacheCodecException(
-				message + ", which are " + this.trusted + ": add others to 'sm.cache.spring.trusted-packages'", null)
+				message + ". Trusted are " + this.trusted + ". Add others to 'sm.cache.spring.trusted-packages'", null)
 				: ex;
 	}
 

@@ -1,20 +1,21 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
-import dev.sm.cache.NearCaching;
+import dev.sm.cache.NearCache;
 import dev.sm.cache.near.CaffeineNearCaching;
+
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Values of nodes inside this instance. */
+/** Configuration of near caches. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(name = "com.github.benmanes.caffeine.cache.Caffeine")
 class NearCacheConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	NearCaching.Factory nearCaching() {
+	NearCache.Factory nearCaching() {
 		return CaffeineNearCaching::new;
 	}
 

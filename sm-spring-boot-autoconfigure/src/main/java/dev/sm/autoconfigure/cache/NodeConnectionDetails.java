@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import org.jspecify.annotations.Nullable;
 
@@ -6,18 +6,18 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Where one node of a pool is. A bean of this type stands for the {@code url},
- * {@code username}, {@code password}, {@code ssl} and {@code read-from} of that node in
- * the configuration, so that a container can be a node; weight, label and index stay the
- * configuration's. There can be as many beans as there are nodes. Nodes of a pool that
- * has none in the configuration are those that beans are for.
+ * Connection details of one node. A bean of this type replaces the {@code url},
+ * {@code username}, {@code password}, {@code ssl} and {@code read-from} properties of
+ * that node, so that a container can be a node. Weight, label and index still come from
+ * the properties. There can be one bean for each node. If a pool has no nodes in the
+ * configuration, the beans define them.
  * <p>
- * What the methods return is read once, when pools are made.
+ * The methods are called once, when pools are created.
  */
 public interface NodeConnectionDetails extends ConnectionDetails {
 
 	/**
-	 * The pool that the node is in.
+	 * Returns the pool of the node.
 	 * @return the pool's name, or {@code null} for the pool that an unqualified injection
 	 * gets: {@code default}, or the only one
 	 */
@@ -26,7 +26,7 @@ public interface NodeConnectionDetails extends ConnectionDetails {
 	}
 
 	/**
-	 * The node.
+	 * Returns the id of the node.
 	 * @return the node's id in its pool, or {@code null} for the only one in the
 	 * configuration that is a Redis server or has no URL
 	 */
@@ -35,40 +35,40 @@ public interface NodeConnectionDetails extends ConnectionDetails {
 	}
 
 	/**
-	 * Where the node is.
+	 * Returns the URL of the node.
 	 * @return a URL as in the configuration, such as {@code redis://localhost:6379}
 	 */
 	String getUrl();
 
 	/**
-	 * The user.
-	 * @return the user, or {@code null} for the URL's or none
+	 * Returns the user name.
+	 * @return the user name, or {@code null} for that of the URL, or none
 	 */
 	default @Nullable String getUsername() {
 		return null;
 	}
 
 	/**
-	 * The password.
-	 * @return the password, or {@code null} for the URL's or none
+	 * Returns the password.
+	 * @return the password, or {@code null} for that of the URL, or none
 	 */
 	default @Nullable String getPassword() {
 		return null;
 	}
 
 	/**
-	 * How to make a TLS context; whether TLS is used is the URL's matter.
-	 * @return the bundle, or {@code null} for the JVM's own certificates
+	 * Returns the SSL bundle. The URL decides whether TLS is used.
+	 * @return the bundle, or {@code null} for the JVM's trust store
 	 */
 	default @Nullable SslBundle getSslBundle() {
 		return null;
 	}
 
 	/**
-	 * Details of a node without credentials in the pool that an unqualified injection
-	 * gets.
+	 * Creates the details of a node without credentials in the pool that an unqualified
+	 * injection gets.
 	 * @param node the node's id
-	 * @param url where it is
+	 * @param url its URL
 	 * @return the details
 	 */
 	static NodeConnectionDetails of(String node, String url) {

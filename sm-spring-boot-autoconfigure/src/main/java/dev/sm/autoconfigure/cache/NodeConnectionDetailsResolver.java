@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.autoconfigure.properties.CacheProperties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,47 +16,50 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.StringUtils;
 
-/** Finds the connection details of each node. */
-final class ConnectedNodes {
+/** Resolver that finds the connection details of each node. */
+final class NodeConnectionDetailsResolver {
 
-	private static final Logger logger = LoggerFactory.getLogger(ConnectedNodes.class);
+	private static final Logger logger = LoggerFactory.getLogger(NodeConnectionDetailsResolver.class);
 
-	/** The id of a node that nobody has named; it is that of the Redis of Boot too. */
+	/**
+	 * The id of a node without a configured name, also used for the Redis of Spring Boot.
+	 */
 	private static final String UNNAMED = "redis";
 
 	private final Map<String, NodeConnectionDetails> details;
 
 	private final Map<String, CacheProperties.Pool> pools;
 
-	private ConnectedNodes(Map<String, NodeConnectionDetails> details, Map<String, CacheProperties.Pool> pools) {
+	private NodeConnectionDetailsResolver(Map<String, NodeConnectionDetails> details,
+			Map<String, CacheProperties.Pool> pools) {
 		this.details = details;
 		this.pools = pools;
 	}
 
 	/**
-	 * Looks for beans with connection details, and tells of those that are for no node.
-	 * @param beans has the beans
-	 * @param properties the pools that are configured
-	 * @return what was found
+	 * Finds beans with connection details, and logs those that match no node.
+	 * @param beans the bean factory
+	 * @param properties the configured pools
+	 * @return a resolver for these beans
 	 */
-	static ConnectedNodes of(ListableBeanFactory beans, CacheProperties properties) {
+	static NodeConnectionDetailsResolver of(ListableBeanFactory beans, CacheProperties properties) {
 		Map<String, NodeConnectionDetails> details = beans.getBeansOfType(NodeConnectionDetails.class);
 		Map<String, CacheProperties.Pool> pools = new LinkedHashMap<>(properties.pools());
-		if (pools.isEmpty() && details.values().stream().anyMatch(ConnectedNodes::isForDefault)) {
-			pools.put(UnconfiguredPool.NAME, new Binder().bindOrCreate("", Bindable.of(CacheProperties.Pool.class)));
+		if (pools.isEmpty() && details.values().stream().anyMatch(NodeConnectionDetailsResolver::isForDefault)) {
+			pools.put(DefaultPool.NAME, new Binder().bindOrCreate("", Bindable.of(CacheProperties.Pool.class)));
 		}
-		ConnectedNodes nodes = new ConnectedNodes(details, pools);
+		NodeConnectionDetailsResolver nodes = new NodeConnectionDetailsResolver(details, pools);
 		details.forEach(nodes::tellIfUnused);
 		return nodes;
 	}
 
 	private static boolean isForDefault(NodeConnectionDetails node) {
-		return node.getPool() == null || UnconfiguredPool.NAME.equals(node.getPool());
+		return node.getPool() == null || DefaultPool.NAME.equals(node.getPool());
 	}
 
 	/**
-	 * The pools to make: those that are configured, or else one of the nodes that there
-	 * are details of.
+	 * Returns the pools to create: the configured ones, or one with the nodes that have
+	 * connection details.
 	 * @return the pools by name
 	 */
 	Map<String, CacheProperties.Pool> pools() {
@@ -63,11 +67,11 @@ final class ConnectedNodes {
 	}
 
 	/**
-	 * The details of the nodes of a pool.
+	 * Returns the details for the nodes of a pool.
 	 * @param name the pool's name
 	 * @param pool the pool
 	 * @return the details by the node's id
-	 * @throws AmbiguousNodeException if two are for one node
+	 * @throws AmbiguousNodeException if there are two for one node
 	 */
 	Map<String, NodeConnectionDetails> of(String name, CacheProperties.Pool pool) {
 		Map<String, NodeConnectionDetails> found = new LinkedHashMap<>();
@@ -91,7 +95,7 @@ final class ConnectedNodes {
 		if (pool != null) {
 			return names.contains(pool) ? pool : null;
 		}
-		return names.contains(UnconfiguredPool.NAME) ? UnconfiguredPool.NAME
+		return names.contains(DefaultPool.NAME) ? DefaultPool.NAME
 				: (names.size() == 1) ? names.iterator().next() : null;
 	}
 
@@ -121,13 +125,13 @@ final class ConnectedNodes {
 		String name = pool(node);
 		CacheProperties.Pool pool = (name != null) ? this.pools.get(name) : null;
 		if (pool == null) {
-			logger.info("The connection details '{}' are not used: they are for {}, and the pools are {}", bean,
+			logger.info("Connection details '{}' are not used: they are for {}, but the pools are {}", bean,
 					(node.getPool() != null) ? "pool '" + node.getPool() + "'" : "the pool 'default' or the only pool",
 					new TreeSet<>(this.pools.keySet()));
 		}
 		else if (id(node, pool) == null) {
-			logger.info("The connection details '{}' are not used: they are for {} of pool '{}', whose nodes are {}",
-					bean, (node.getNode() != null) ? "node '" + node.getNode() + "'" : "the only Redis node", name,
+			logger.info("Connection details '{}' are not used: they are for {} of pool '{}', whose nodes are {}", bean,
+					(node.getNode() != null) ? "node '" + node.getNode() + "'" : "the only Redis node", name,
 					new TreeSet<>(pool.nodes().keySet()));
 		}
 	}

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.Map;
 
@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Whether there are rules that say which pool a key belongs to. */
+/** Condition that prefix rules are configured. */
 final class OnPrefixRulesCondition extends SpringBootCondition {
 
 	private static final Bindable<Map<String, Object>> RULES = Bindable.mapOf(String.class, Object.class);

@@ -1,15 +1,18 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.PoolRefresh.Outcome;
-import dev.sm.cache.Pools;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -25,11 +28,12 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Reads the configuration of pools again, when asked or when Spring Cloud tells of it.
+ * Configuration that reloads the settings of pools on request, or when Spring Cloud
+ * reports a change.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnSingleCandidate(Pools.class)
-class PoolRefreshConfiguration {
+public class PoolRefreshConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(PoolRefresh.class);
 
@@ -44,12 +48,13 @@ class PoolRefreshConfiguration {
 			if (cache.pools().isEmpty()) {
 				return unconfigured(pools);
 			}
-			return pools.refresh(new PoolSettingsMapper(sslBundles, ConnectedNodes.of(context, cache), shared).map());
+			return pools.refresh(
+					new PoolSettingsMapper(sslBundles, NodeConnectionDetailsResolver.of(context, cache), shared).map());
 		};
 	}
 
 	/**
-	 * What stands for configured pools cannot be configured, so that it does not change.
+	 * The default pool has no configuration, so a refresh does not change it.
 	 */
 	private static Map<String, Outcome> unconfigured(Pools pools) {
 		Map<String, Outcome> outcomes = new LinkedHashMap<>();
@@ -57,14 +62,16 @@ class PoolRefreshConfiguration {
 		return outcomes;
 	}
 
-	/** Binds and checks as a start does. */
+	/** Binds and checks the properties as during the start. */
 	private static CacheProperties bound(Environment environment) {
 		CacheProperties cache = Binder.get(environment).bindOrCreate("sm.cache", Bindable.of(CacheProperties.class));
 		PoolPropertyChecks.check(cache);
 		return cache;
 	}
 
-	/** Spring Cloud tells which properties have changed. */
+	/**
+	 * Configuration for Spring Cloud, which reports the names of the changed properties.
+	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(EnvironmentChangeEvent.class)
 	static class SpringCloud {
@@ -82,7 +89,10 @@ class PoolRefreshConfiguration {
 			return key.startsWith(PoolPropertyChecks.PREFIX) || key.startsWith(PrefixRulesMapper.PREFIX);
 		}
 
-		/** Whoever refreshes has more to refresh than pools. */
+		/**
+		 * Refreshes the pools. This must not fail, because a Spring Cloud refresh may
+		 * concern other beans too.
+		 */
 		private static void refresh(PoolRefresh refresh) {
 			try {
 				refresh.refresh().forEach((pool, outcome) -> {
@@ -92,7 +102,9 @@ class PoolRefreshConfiguration {
 				});
 			}
 			catch (RuntimeException ex) {
-				logger.error("The configuration of pools was read again and is refused; they stay as they are", ex);
+				logger.error(
+						"The changed configuration of pools is invalid. The pools keep their current configuration",
+						ex);
 			}
 		}
 

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +7,9 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.PoolPropertyChecks;
+import dev.sm.autoconfigure.properties.SslBundleCheck;
 import dev.sm.cache.GutterSettings;
 import dev.sm.cache.HealthSettings;
 import dev.sm.cache.LoadSettings;
@@ -16,6 +19,7 @@ import dev.sm.cache.PoolSettings;
 import dev.sm.cache.ReplicaSettings;
 import dev.sm.cache.ValueSettings;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -24,33 +28,33 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
-/** Makes the settings of pools of their properties. */
+/** Mapper from properties to the settings of pools. */
 final class PoolSettingsMapper {
-
-	private static final String H2_MEMORY = "jdbc:h2:mem:";
 
 	private final ObjectProvider<SslBundles> sslBundles;
 
-	private final ConnectedNodes connected;
+	private final NodeConnectionDetailsResolver connected;
 
 	private final boolean sharedCoordination;
 
 	/**
 	 * Creates a mapper.
-	 * @param sslBundles knows TLS settings by name
-	 * @param connected knows where nodes are that have connection details
-	 * @param sharedCoordination whether instances coordinate through a store that they
-	 * share, so that nodes should be shared too
+	 * @param sslBundles has the SSL bundles
+	 * @param connected has the connection details of nodes
+	 * @param sharedCoordination whether instances share a coordination store, so that
+	 * they should share nodes too
 	 */
-	PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, ConnectedNodes connected, boolean sharedCoordination) {
+	PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, NodeConnectionDetailsResolver connected,
+			boolean sharedCoordination) {
 		this.sslBundles = sslBundles;
 		this.connected = connected;
 		this.sharedCoordination = sharedCoordination;
 	}
 
 	/**
-	 * Makes the settings of all pools.
-	 * @return the settings; none if no pool is configured and no node has details
+	 * Creates the settings of all pools.
+	 * @return the settings; none if no pool is configured and no node has connection
+	 * details
 	 */
 	List<PoolSettings> map() {
 		List<PoolSettings> settings = new ArrayList<>();
@@ -112,7 +116,7 @@ final class PoolSettingsMapper {
 	private NodeSettings node(String pool, String id, CacheProperties.Pool settings, CacheProperties.Node node,
 			@Nullable NodeConnectionDetails details) {
 		NodeSettings mapped = (details != null) ? connected(id, node, details) : configured(pool, id, node);
-		if (this.sharedCoordination && !settings.allowPrivateNodes() && isPrivate(mapped)) {
+		if (this.sharedCoordination && !settings.allowPrivateNodes() && mapped.isPrivate()) {
 			throw PrivateNodesException.configured(pool, id);
 		}
 		return mapped;
@@ -130,11 +134,6 @@ final class PoolSettingsMapper {
 		return new NodeSettings(id, details.getUrl().trim(), node.weight(), node.label(), node.index(),
 				details.getUsername(), details.getPassword(), (bundle != null) ? bundle::createSslContext : null,
 				node.zone(), List.of());
-	}
-
-	/** Whether every instance would have a node of its own. */
-	private static boolean isPrivate(NodeSettings node) {
-		return "memory".equals(node.scheme()) || node.url().regionMatches(true, 0, H2_MEMORY, 0, H2_MEMORY.length());
 	}
 
 	private @Nullable Supplier<SSLContext> ssl(String key, @Nullable String bundle) {

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.cache.PrefixRule;
 import dev.sm.cache.PrefixRules;
 import org.jspecify.annotations.Nullable;
 
-/** Makes rules for keys of their properties. */
+/** Mapper from properties to prefix rules. */
 final class PrefixRulesMapper {
 
 	static final String PREFIX = "sm.cache.prefixes.";
@@ -20,10 +22,10 @@ final class PrefixRulesMapper {
 	}
 
 	/**
-	 * Makes the rules.
-	 * @param pools the names of the pools that there are
+	 * Creates the rules.
+	 * @param pools the names of all pools
 	 * @return the rules, or {@code null} if none are configured
-	 * @throws InvalidPropertyException if they cannot be
+	 * @throws InvalidPropertyException if they are invalid
 	 */
 	static @Nullable PrefixRules map(CacheProperties.Prefixes prefixes, Collection<String> pools) {
 		if (prefixes.rules().isEmpty() && prefixes.defaultPool() == null) {
@@ -50,14 +52,14 @@ final class PrefixRulesMapper {
 		if (prefix.isEmpty() || prefix.length() > PrefixRule.MAX_PREFIX) {
 			throw InvalidPropertyException.of(key + ".prefix",
 					(rule.prefix() != null) ? prefix.length() + " characters" : null, "1 to " + PrefixRule.MAX_PREFIX
-							+ " characters; what no rule is for goes to '" + PREFIX + "default-pool'");
+							+ " characters; the pool for keys without a rule is '" + PREFIX + "default-pool'");
 		}
 		return new PrefixRule(name, prefix, known(key + ".pool", rule.pool(), pools));
 	}
 
 	private static String defaultPool(@Nullable String configured, Collection<String> pools) {
-		if (configured == null && pools.contains(UnconfiguredPool.NAME)) {
-			return UnconfiguredPool.NAME;
+		if (configured == null && pools.contains(DefaultPool.NAME)) {
+			return DefaultPool.NAME;
 		}
 		if (configured == null && pools.size() == 1) {
 			return pools.iterator().next();

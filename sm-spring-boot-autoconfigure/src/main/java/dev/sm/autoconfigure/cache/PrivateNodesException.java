@@ -1,6 +1,9 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
-/** Every instance would have its own memory in place of one that they share. */
+import dev.sm.autoconfigure.properties.PoolPropertyChecks;
+import dev.sm.autoconfigure.properties.StartFailureException;
+
+/** Thrown when each instance would have its own memory node instead of a shared node. */
 @SuppressWarnings("serial")
 final class PrivateNodesException extends StartFailureException {
 
@@ -12,8 +15,8 @@ final class PrivateNodesException extends StartFailureException {
 		String key = PoolPropertyChecks.PREFIX + pool;
 		return new PrivateNodesException(
 				"The node '" + node + "' of the pool '" + pool
-						+ "' is memory inside each JVM, and instances coordinate through a store that they share: "
-						+ "each would read and write a node of its own.",
+						+ "' is local to each JVM, but the instances share a coordination store. "
+						+ "Each instance would see different values.",
 				"Set '" + key + ".nodes." + node
 						+ ".url' to a server that all instances share, such as redis://HOST:6379, or set '" + key
 						+ ".allow-private-nodes' to true.");
@@ -22,9 +25,8 @@ final class PrivateNodesException extends StartFailureException {
 	static PrivateNodesException unconfigured(String pool) {
 		String key = PoolPropertyChecks.PREFIX + pool;
 		return new PrivateNodesException(
-				"The pool '" + pool + "' is used and not configured, so that it would be memory inside each JVM, and "
-						+ "instances coordinate through a store that they share: "
-						+ "each would read and write a node of its own.",
+				"The pool '" + pool + "' is not configured, so its values would be local to each JVM. But the "
+						+ "instances share a coordination store. " + "Each instance would see different values.",
 				"Set '" + key
 						+ ".nodes.n1.url' to a server that all instances share, such as redis://HOST:6379, or set it to "
 						+ "memory: and '" + key + ".allow-private-nodes' to true.");

@@ -1,11 +1,14 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
+import java.util.Optional;
 import java.util.Set;
 
+import dev.sm.cache.NodeSettings;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.redis.RedisNodeFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -16,17 +19,13 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
-/** Redis nodes, and the pool that an application with a Redis has without asking. */
+/**
+ * Configuration of Redis nodes, and of the default pool on the application's own Redis.
+ */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnClass(
-		name = { "io.lettuce.core.RedisClient", "org.springframework.data.redis.connection.RedisConnectionFactory" })
+@ConditionalOnClass(name = { "io.lettuce.core.RedisClient",
+		"org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails" })
 class RedisNodesConfiguration {
-
-	/** The scheme of the node that uses the application's own connection factory. */
-	private static final String FACTORY = "sm-connection-factory";
-
-	/** Begins the URL of the node that Boot's properties configure. */
-	private static final String PROPERTIES = "sm-redis-properties";
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
@@ -36,57 +35,47 @@ class RedisNodesConfiguration {
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
-	ConnectionFactoryNodeFactory connectionFactoryNodeFactory(ObjectProvider<RedisConnectionFactory> factory) {
-		return new ConnectionFactoryNodeFactory(factory);
+	ApplicationRedisFactory applicationRedisFactory(ObjectProvider<RedisConnectionFactory> factory) {
+		return new ApplicationRedisFactory(factory);
 	}
 
 	@Bean
-	@Order(Ordered.LOWEST_PRECEDENCE)
-	PropertiesNodeFactory propertiesNodeFactory() {
-		return new PropertiesNodeFactory();
+	@Order(0)
+	DefaultPool configuredRedis(ApplicationRedisFactory nodes, ConfigurableListableBeanFactory beans,
+			Environment environment) {
+		return () -> ApplicationRedis.isConfigured(beans, environment) ? nodes.settings().map(DefaultPool::of)
+				: Optional.empty();
 	}
 
-	@Bean
-	UnconfiguredPool configuredRedis(ConfigurableListableBeanFactory beanFactory, Environment environment) {
-		ConfiguredRedis redis = new ConfiguredRedis(beanFactory, environment);
-		return () -> redis.find(RedisConnectionFactory.class, FACTORY + ":", PROPERTIES + ":")
-			.map(UnconfiguredPool::of);
-	}
+	/** Node factory for the application's own Redis, with Boot's connection settings. */
+	static final class ApplicationRedisFactory implements NodeFactory {
 
-	/** Makes nodes of the application's own connection factory. */
-	static final class ConnectionFactoryNodeFactory implements NodeFactory {
+		private static final String SCHEME = "sm-connection-factory";
 
 		private final ObjectProvider<RedisConnectionFactory> factory;
 
-		ConnectionFactoryNodeFactory(ObjectProvider<RedisConnectionFactory> factory) {
+		ApplicationRedisFactory(ObjectProvider<RedisConnectionFactory> factory) {
 			this.factory = factory;
+		}
+
+		/**
+		 * Empty if it is not clear which Redis to use, or sm does not support its client.
+		 */
+		Optional<NodeSettings> settings() {
+			RedisConnectionFactory redis = this.factory.getIfUnique();
+			return (redis != null && RedisNodeFactory.supports(redis))
+					? Optional.of(NodeSettings.of("redis", SCHEME + ":", NodeSettings.DEFAULT_WEIGHT))
+					: Optional.empty();
 		}
 
 		@Override
 		public Set<String> schemes() {
-			return Set.of(FACTORY);
+			return Set.of(SCHEME);
 		}
 
 		@Override
 		public NodeStorage create(NodeConfig config) {
 			return RedisNodeFactory.ofConnectionFactory(config, this.factory.getObject());
-		}
-
-	}
-
-	/** Makes nodes of Boot's properties, where Boot's own module for Redis is missing. */
-	static final class PropertiesNodeFactory implements NodeFactory {
-
-		@Override
-		public Set<String> schemes() {
-			return Set.of(PROPERTIES);
-		}
-
-		@Override
-		public NodeStorage create(NodeConfig config) {
-			return RedisNodeFactory
-				.ofSpringProperties(new NodeConfig(config.id(), config.url().substring(PROPERTIES.length() + 1),
-						config.username(), config.password(), config.timeout(), config.ssl(), config.guard()));
 		}
 
 	}

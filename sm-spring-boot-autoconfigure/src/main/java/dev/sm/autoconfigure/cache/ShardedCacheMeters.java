@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import dev.sm.cache.spring.ShardedCacheManager.Counted;
 import dev.sm.cache.spring.ShardedCacheManager.Counts;
@@ -7,10 +7,11 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
 
-/** Micrometer's meters of caches, for those on pools. */
-final class ShardedCacheMeters extends CacheMeterBinder<Counted> {
+/** Provider of Micrometer's cache metrics for caches on pools. */
+public final class ShardedCacheMeters extends CacheMeterBinder<Counted> {
 
 	private ShardedCacheMeters(Counted cache, Iterable<Tag> tags) {
 		super(cache, cache.getName(), tags);
@@ -52,11 +53,11 @@ final class ShardedCacheMeters extends CacheMeterBinder<Counted> {
 
 	@Override
 	protected void bindImplementationSpecificMetrics(MeterRegistry registry) {
-		// there are none
+		// pools have no such metric
 	}
 
-	/** Gives Boot the meters of a cache. */
-	static final class Provider implements CacheMeterBinderProvider<Counted> {
+	/** Provider that Boot uses to bind the metrics of a cache. */
+	public static final class Provider implements CacheMeterBinderProvider<Counted> {
 
 		@Override
 		public MeterBinder getMeterBinder(Counted cache, Iterable<Tag> tags) {

@@ -1,9 +1,9 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 
-/** Makes the beans of the pools' templates. */
+/** Factory for the template beans. */
 final class ShardedTemplateBean {
 
 	private ShardedTemplateBean() {

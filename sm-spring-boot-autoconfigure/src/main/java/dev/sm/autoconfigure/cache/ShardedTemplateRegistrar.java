@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -6,6 +6,7 @@ import java.util.Set;
 
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
+
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
@@ -18,9 +19,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * Registers a template per pool under the pool's name. A bean of the user's with that
- * name wins: if it is a template, it is used in place of ours; if not, ours gets another
- * bean name and is still found by the pool's name as qualifier.
+ * Registrar that adds a template bean for each pool, with the pool's name. An
+ * application's bean with that name takes precedence. If it is a template, it replaces
+ * that of sm. Otherwise, that of sm gets another bean name, and the pool's name as its
+ * qualifier.
  */
 final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 
@@ -40,11 +42,11 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 		Set<String> pools = new LinkedHashSet<>(
 				Binder.get(this.environment).bind("sm.cache.pools", POOLS).orElse(Map.of()).keySet());
 		if (pools.isEmpty()) {
-			register(UnconfiguredPool.NAME, true, true, registry);
+			register(DefaultPool.NAME, true, true, registry);
 		}
 		for (String pool : pools) {
-			boolean unqualified = pools.size() == 1 || UnconfiguredPool.NAME.equals(pool)
-					|| !pools.contains(UnconfiguredPool.NAME);
+			boolean unqualified = pools.size() == 1 || DefaultPool.NAME.equals(pool)
+					|| !pools.contains(DefaultPool.NAME);
 			register(pool, unqualified, false, registry);
 		}
 	}

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.cache;
 
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -6,16 +6,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.cache.spring.ShardedCacheManager;
+import dev.sm.handler.HandlerExecutors;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.thread.Threading;
 import org.springframework.core.env.Environment;
 
-/** Makes the manager of Spring's caches of its properties. */
-final class SpringCaches {
+/** Factory that creates Spring's cache manager from the properties. */
+public final class SpringCaches {
 
 	private static final String POOL = "sm.cache.spring.pool";
 
@@ -25,16 +30,17 @@ final class SpringCaches {
 
 	private final Environment environment;
 
-	SpringCaches(CacheProperties properties, ShardedTemplates templates, Environment environment) {
+	public SpringCaches(CacheProperties properties, ShardedTemplates templates, Environment environment) {
 		this.properties = properties;
 		this.templates = templates;
 		this.environment = environment;
 	}
 
-	ShardedCacheManager manager(CacheCodec codec) {
+	public ShardedCacheManager manager(CacheCodec codec) {
 		CacheProperties.Spring spring = this.properties.spring();
 		ShardedCacheManager.Builder builder = ShardedCacheManager.builder(this.templates::get, codec)
-			.transactionAware(spring.transactionAware());
+			.transactionAware(spring.transactionAware())
+			.executor(HandlerExecutors.create("sm-cache-", Threading.VIRTUAL.isActive(this.environment)));
 		String pool = pool();
 		this.properties.caches()
 			.forEach((name, cache) -> builder.cache(name, settings("sm.cache.caches." + name + ".pool",
@@ -56,7 +62,7 @@ final class SpringCaches {
 			return configured;
 		}
 		Set<String> names = this.templates.names();
-		return names.contains(UnconfiguredPool.NAME) ? UnconfiguredPool.NAME
+		return names.contains(DefaultPool.NAME) ? DefaultPool.NAME
 				: (names.size() == 1) ? names.iterator().next() : null;
 	}
 

@@ -1,17 +1,18 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.consul;
 
 import dev.sm.routing.loadbalancer.InstanceHealth;
+
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.consul.discovery.ConsulServiceInstance;
 import org.springframework.cloud.consul.model.http.health.Check;
 import org.springframework.cloud.consul.model.http.health.HealthService;
 
 /**
- * An instance out of Consul is well while all its checks pass. Unless
- * {@code spring.cloud.consul.discovery.query-passing} is set, Spring Cloud Consul gives
- * the others as well.
+ * Health of an instance from Consul: it is healthy while all its checks pass. Unless
+ * {@code spring.cloud.consul.discovery.query-passing} is set, Spring Cloud Consul also
+ * returns unhealthy instances.
  */
-final class ConsulHealth implements InstanceHealth {
+public final class ConsulHealth implements InstanceHealth {
 
 	@Override
 	public boolean isWell(ServiceInstance instance) {

@@ -1,23 +1,28 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.consul;
 
 import java.net.URI;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.autoconfigure.ownership.ParticipantAddress;
 import dev.sm.manager.OwnershipSettings;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.consul.serviceregistry.ConsulRegistration;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.Environment;
 
 /**
- * Adds to a registration in Consul what sm knows of this instance, once the port of the
- * web server is known. What the configuration gives as metadata goes first.
+ * Listener that adds sm's metadata to this instance's registration in Consul, once the
+ * port of the web server is known. Configured metadata takes precedence.
  */
-final class ConsulMetadata implements ApplicationListener<InstancePreRegisteredEvent> {
+public final class ConsulMetadata implements ApplicationListener<InstancePreRegisteredEvent> {
 
-	/** A weight of 1 is one of 100 on a continuum over instances. */
+	/**
+	 * The factor between a participant's weight and that on a continuum over instances: a
+	 * weight of 1 becomes 100.
+	 */
 	private static final int PARTS = 100;
 
 	private final OwnershipSettings settings;
@@ -26,7 +31,7 @@ final class ConsulMetadata implements ApplicationListener<InstancePreRegisteredE
 
 	private final Environment environment;
 
-	ConsulMetadata(OwnershipSettings settings, @Nullable String address, Environment environment) {
+	public ConsulMetadata(OwnershipSettings settings, @Nullable String address, Environment environment) {
 		this.settings = settings;
 		this.address = address;
 		this.environment = environment;

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.consul;
 
 import java.util.Collection;
 import java.util.List;
@@ -8,9 +8,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
@@ -21,23 +23,22 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.http.ResponseEntity;
 
 /**
- * Waits for changes of the healthy instances of services in Consul by blocking queries,
- * makes Spring Cloud LoadBalancer forget the instances that it remembers, and publishes
- * the event by which Spring Cloud tells of a change of discovery. One thread for each
- * service.
+ * Watch for the healthy instances of services in Consul, by blocking queries. After a
+ * change, it clears the cache of Spring Cloud LoadBalancer and publishes Spring Cloud's
+ * discovery event. It uses one thread for each service.
  */
-final class ConsulServiceWatch implements SmartLifecycle {
+public final class ConsulServiceWatch implements SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(ConsulServiceWatch.class);
 
-	/** The name that Spring Cloud LoadBalancer gives to the cache of its instances. */
+	/** The name of the instance cache in Spring Cloud LoadBalancer. */
 	private static final String CACHE = "CachingServiceInstanceListSupplierCache";
 
 	private static final long WAIT_SECONDS = 20;
 
 	/**
-	 * Less after a change: who asked discovery before it may have put the answer into the
-	 * cache after it was forgotten.
+	 * The shorter wait after a change: a concurrent lookup may have put the old instances
+	 * into the cache after it was cleared.
 	 */
 	private static final long WAIT_AFTER_CHANGE_SECONDS = 1;
 
@@ -57,7 +58,7 @@ final class ConsulServiceWatch implements SmartLifecycle {
 
 	private volatile @Nullable ExecutorService threads;
 
-	ConsulServiceWatch(ConsulClient consul, @Nullable String token, Collection<String> services,
+	public ConsulServiceWatch(ConsulClient consul, @Nullable String token, Collection<String> services,
 			@Nullable CacheManager caches, ApplicationEventPublisher events) {
 		this.consul = consul;
 		this.token = token;
@@ -68,11 +69,7 @@ final class ConsulServiceWatch implements SmartLifecycle {
 
 	@Override
 	public void start() {
-		ExecutorService started = Executors.newCachedThreadPool((task) -> {
-			Thread thread = new Thread(task, "sm-consul-services");
-			thread.setDaemon(true);
-			return thread;
-		});
+		ExecutorService started = Executors.newCachedThreadPool(DaemonThreads.named("sm-consul-services"));
 		this.threads = started;
 		this.services.forEach((service) -> started.execute(() -> watch(service)));
 	}
@@ -84,11 +81,11 @@ final class ConsulServiceWatch implements SmartLifecycle {
 			try {
 				long now = await(service, index, wait);
 				wait = (now != index) ? WAIT_AFTER_CHANGE_SECONDS : WAIT_SECONDS;
-				// also when it goes back: what is above it has not been seen
+				// also if it goes back: later changes were not read yet
 				index = now;
 			}
 			catch (RuntimeException ex) {
-				logger.debug("Watch of service '{}' in Consul was cut", service, ex);
+				logger.debug("Lost the watch of service '{}' in Consul. Reconnecting", service, ex);
 				index = 0;
 				rest();
 			}
@@ -100,7 +97,7 @@ final class ConsulServiceWatch implements SmartLifecycle {
 		ResponseEntity<?> answer = this.consul.getHealthServices(service, true, this.token, List.of(), query);
 		String header = answer.getHeaders().getFirst("X-Consul-Index");
 		if (!answer.getStatusCode().is2xxSuccessful() || header == null) {
-			throw new IllegalStateException("Consul answered " + answer.getStatusCode());
+			throw new IllegalStateException("Consul returned status " + answer.getStatusCode());
 		}
 		long now = Math.max(1, Long.parseLong(header));
 		if (isRunning()) {

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.consul;
 
 import java.util.HashSet;
 import java.util.List;
@@ -7,20 +7,23 @@ import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.autoconfigure.properties.PushgatewayProperties;
+import dev.sm.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.cloud.consul.ConsulClient;
 import org.springframework.cloud.consul.model.http.agent.NewService;
 
 /**
- * Registers the configured gateways with the Consul agent, each with a check of its own,
- * and removes those that it registered earlier and that are configured no longer. Goes on
- * doing so, since an agent may forget.
+ * Registration of the configured gateways with the Consul agent, each with its own health
+ * check. It removes gateways that are no longer configured, and repeats the registration,
+ * because an agent may lose it.
  */
-final class GatewayRegistration implements InitializingBean, DisposableBean {
+public final class GatewayRegistration implements InitializingBean, DisposableBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(GatewayRegistration.class);
 
@@ -38,15 +41,11 @@ final class GatewayRegistration implements InitializingBean, DisposableBean {
 
 	private final Set<String> registered = new HashSet<>();
 
-	GatewayRegistration(ConsulClient consul, @Nullable String token, PushgatewayProperties settings) {
+	public GatewayRegistration(ConsulClient consul, @Nullable String token, PushgatewayProperties settings) {
 		this.consul = consul;
 		this.token = token;
 		this.settings = settings;
-		this.loop = new ScheduledThreadPoolExecutor(1, (task) -> {
-			Thread thread = new Thread(task, "sm-pushgateway-registration");
-			thread.setDaemon(true);
-			return thread;
-		});
+		this.loop = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-pushgateway-registration"));
 	}
 
 	@Override
@@ -60,7 +59,7 @@ final class GatewayRegistration implements InitializingBean, DisposableBean {
 			register();
 		}
 		catch (RuntimeException ex) {
-			logger.warn("The gateways could not be registered in Consul, will be tried again: {}", ex.getMessage());
+			logger.warn("Could not register the Pushgateways in Consul. Retrying: {}", ex.getMessage());
 			pause = 1;
 		}
 		if (!this.loop.isShutdown()) {
@@ -82,7 +81,7 @@ final class GatewayRegistration implements InitializingBean, DisposableBean {
 			present.forEach((id, service) -> {
 				Map<String, String> meta = service.getMeta();
 				if (meta != null && this.settings.service().equals(meta.get(MARK)) && !wanted.contains(id)) {
-					logger.info("Gateway '{}' is configured no longer and is removed from Consul", id);
+					logger.info("Removed Pushgateway '{}' from Consul: it is no longer configured", id);
 					this.consul.agentServiceDeregister(id, this.token);
 				}
 			});

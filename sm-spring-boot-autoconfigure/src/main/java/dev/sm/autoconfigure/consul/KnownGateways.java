@@ -1,15 +1,20 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.consul;
 
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
+import dev.sm.autoconfigure.properties.PushgatewayProperties;
+
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** The gateways that are configured or that discovery knows, with their weights. */
-final class KnownGateways implements Supplier<Map<String, Integer>> {
+/**
+ * Supplier of all gateways from the configuration and service discovery, with their
+ * weights.
+ */
+public final class KnownGateways implements Supplier<Map<String, Integer>> {
 
 	private static final int DEFAULT_WEIGHT = 100;
 
@@ -19,7 +24,7 @@ final class KnownGateways implements Supplier<Map<String, Integer>> {
 
 	private final List<DiscoveryClient> discovery;
 
-	KnownGateways(PushgatewayProperties settings, List<DiscoveryClient> discovery) {
+	public KnownGateways(PushgatewayProperties settings, List<DiscoveryClient> discovery) {
 		this.settings = settings;
 		this.discovery = discovery;
 	}

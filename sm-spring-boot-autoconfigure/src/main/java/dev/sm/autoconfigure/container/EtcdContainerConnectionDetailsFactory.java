@@ -3,7 +3,7 @@ package dev.sm.autoconfigure.container;
 import java.net.URI;
 import java.util.List;
 
-import dev.sm.autoconfigure.EtcdConnectionDetails;
+import dev.sm.autoconfigure.coordination.EtcdConnectionDetails;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.Container;
 
@@ -11,7 +11,9 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
 
-/** Lets instances coordinate through a container with etcd. */
+/**
+ * Factory for etcd connection details from a Testcontainers container, for coordination.
+ */
 final class EtcdContainerConnectionDetailsFactory
 		extends ContainerConnectionDetailsFactory<Container<?>, EtcdConnectionDetails> {
 
@@ -24,6 +26,7 @@ final class EtcdContainerConnectionDetailsFactory
 		return new EtcdContainerConnectionDetails(source);
 	}
 
+	/** Connection details of an etcd container. */
 	private static final class EtcdContainerConnectionDetails extends ContainerConnectionDetails<Container<?>>
 			implements EtcdConnectionDetails {
 

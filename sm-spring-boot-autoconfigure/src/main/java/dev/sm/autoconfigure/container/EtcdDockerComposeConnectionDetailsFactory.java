@@ -3,7 +3,7 @@ package dev.sm.autoconfigure.container;
 import java.net.URI;
 import java.util.List;
 
-import dev.sm.autoconfigure.EtcdConnectionDetails;
+import dev.sm.autoconfigure.coordination.EtcdConnectionDetails;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.docker.compose.core.RunningService;
@@ -11,7 +11,9 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionSource;
 import org.springframework.boot.ssl.SslBundle;
 
-/** Lets instances coordinate through a service with etcd. */
+/**
+ * Factory for etcd connection details from a Docker Compose service, for coordination.
+ */
 final class EtcdDockerComposeConnectionDetailsFactory
 		extends DockerComposeConnectionDetailsFactory<EtcdConnectionDetails> {
 
@@ -24,6 +26,7 @@ final class EtcdDockerComposeConnectionDetailsFactory
 		return new EtcdDockerComposeConnectionDetails(source.getRunningService());
 	}
 
+	/** Connection details of an etcd service. */
 	private static final class EtcdDockerComposeConnectionDetails extends DockerComposeConnectionDetails
 			implements EtcdConnectionDetails {
 

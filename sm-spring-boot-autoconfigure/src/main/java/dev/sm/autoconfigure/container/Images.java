@@ -2,7 +2,7 @@ package dev.sm.autoconfigure.container;
 
 import java.util.List;
 
-/** The images that are known, by their repositories, and the ports in them. */
+/** Supported container images, by repository, with their ports. */
 final class Images {
 
 	static final List<String> REDIS = List.of("redis", "redis/redis-stack", "redis/redis-stack-server",

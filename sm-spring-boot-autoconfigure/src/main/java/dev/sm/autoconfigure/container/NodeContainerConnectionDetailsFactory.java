@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.container;
 
-import dev.sm.autoconfigure.NodeConnectionDetails;
+import dev.sm.autoconfigure.cache.NodeConnectionDetails;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.Container;
 
@@ -9,8 +9,8 @@ import org.springframework.boot.testcontainers.service.connection.ContainerConne
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
 
 /**
- * Makes a container with Redis the only node of a pool. The class is not named like the
- * one that Spring Boot has for its own Redis, since beans are.
+ * Factory that makes a Redis container the only node of a pool. Its name differs from
+ * that of Spring Boot's factory for Redis, because the bean names are derived from it.
  */
 final class NodeContainerConnectionDetailsFactory
 		extends ContainerConnectionDetailsFactory<Container<?>, NodeConnectionDetails> {
@@ -24,6 +24,7 @@ final class NodeContainerConnectionDetailsFactory
 		return new NodeContainerConnectionDetails(source);
 	}
 
+	/** Connection details of a Redis container. */
 	private static final class NodeContainerConnectionDetails extends ContainerConnectionDetails<Container<?>>
 			implements NodeConnectionDetails {
 

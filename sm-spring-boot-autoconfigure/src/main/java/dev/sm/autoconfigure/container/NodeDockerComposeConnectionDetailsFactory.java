@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.container;
 
-import dev.sm.autoconfigure.NodeConnectionDetails;
+import dev.sm.autoconfigure.cache.NodeConnectionDetails;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.docker.compose.core.RunningService;
@@ -9,8 +9,8 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Makes a service with Redis the node of its name. The labels {@code dev.sm.node} and
- * {@code dev.sm.pool} say otherwise.
+ * Factory that makes a Redis service of Docker Compose the node with its name. The labels
+ * {@code dev.sm.node} and {@code dev.sm.pool} can select another one.
  */
 final class NodeDockerComposeConnectionDetailsFactory
 		extends DockerComposeConnectionDetailsFactory<NodeConnectionDetails> {
@@ -24,6 +24,7 @@ final class NodeDockerComposeConnectionDetailsFactory
 		return new NodeDockerComposeConnectionDetails(source.getRunningService());
 	}
 
+	/** Connection details of a Redis service. */
 	private static final class NodeDockerComposeConnectionDetails extends DockerComposeConnectionDetails
 			implements NodeConnectionDetails {
 

@@ -1,17 +1,21 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
+
+import dev.sm.autoconfigure.properties.StartFailureException;
 
 import org.springframework.boot.cloud.CloudPlatform;
 
-/** Instances on a cloud platform would coordinate with nobody. */
+/**
+ * Thrown when the application runs on a cloud platform without a shared coordination
+ * store.
+ */
 @SuppressWarnings("serial")
 final class CloudPlatformException extends StartFailureException {
 
 	CloudPlatformException(CloudPlatform platform) {
 		super("The application runs on the cloud platform " + platform
-				+ ", and no coordination store is configured. With coordination inside each JVM, "
-				+ "every instance there would own every shard.",
-				"Configure a store that instances share and set 'sm.coordination.type' to it, or set it to local if "
-						+ "there is never more than one instance.",
+				+ ", and no coordination store is configured. Without one, " + "every instance would own all shards.",
+				"Set 'sm.coordination.type' to a store that all instances share, such as jdbc, or to local if "
+						+ "there is only one instance.",
 				null);
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -6,18 +6,20 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
+import dev.sm.autoconfigure.properties.CoordinationType;
+
 import org.springframework.context.annotation.Conditional;
 
-/** Matches if a kind of coordination store is to be used. */
+/** Conditional annotation that matches if a type of coordination store is selected. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Conditional(OnCoordinationCondition.class)
-@interface ConditionalOnCoordination {
+public @interface ConditionalOnCoordination {
 
 	/**
-	 * The kind of store.
-	 * @return the kind
+	 * Returns the required type.
+	 * @return the type
 	 */
 	CoordinationType value();
 

@@ -1,7 +1,10 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.consul.ConsulCoordinationStore;
+
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
@@ -9,13 +12,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** Coordination on Consul. */
+/** Configuration of coordination through Consul. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.CONSUL)
 @ConditionalOnClass(name = { "org.springframework.cloud.consul.ConsulProperties",
 		"org.springframework.web.client.RestClient", "tools.jackson.databind.json.JsonMapper" })
 @ConditionalOnMissingBean(CoordinationStore.class)
-class ConsulCoordinationConfiguration {
+public class ConsulCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
 	ConsulCoordinationStore coordinationStore(SmProperties properties, Environment environment) {

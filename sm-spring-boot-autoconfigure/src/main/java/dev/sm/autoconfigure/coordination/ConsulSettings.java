@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,8 +12,11 @@ import java.util.List;
 
 import javax.net.ssl.SSLContext;
 
+import dev.sm.autoconfigure.diagnostics.InvalidPoolFailureAnalyzer;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.coordination.consul.ConsulCoordinationStore.Settings;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
@@ -22,12 +25,15 @@ import org.springframework.cloud.consul.ConsulProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** Where Consul is, as Spring Cloud Consul is told. */
-final class ConsulSettings {
+/**
+ * Factory for the connection settings of Consul, from the properties of Spring Cloud
+ * Consul.
+ */
+public final class ConsulSettings {
 
 	private static final String TLS = ConsulProperties.PREFIX + ".tls";
 
-	/** Where Spring Cloud Consul looks for its token as well. */
+	/** The properties from which Spring Cloud Consul takes its token too. */
 	private static final List<String> TOKENS = List.of("spring.cloud.consul.token",
 			"spring.cloud.consul.discovery.acl-token", "consul.token", "CONSUL_TOKEN");
 
@@ -49,11 +55,11 @@ final class ConsulSettings {
 		}
 	}
 
-	static @Nullable String token(Environment environment) {
+	static public @Nullable String token(Environment environment) {
 		return TOKENS.stream().map(environment::getProperty).filter(StringUtils::hasText).findFirst().orElse(null);
 	}
 
-	/** As Spring Cloud Consul reads the same properties. */
+	/** Creates the TLS context from the same properties as Spring Cloud Consul. */
 	private static @Nullable SSLContext ssl(ConsulProperties.@Nullable TLSConfig tls) {
 		if (tls == null) {
 			return null;
@@ -67,7 +73,7 @@ final class ConsulSettings {
 		}
 		catch (IOException | GeneralSecurityException | IllegalStateException ex) {
 			throw new InvalidPropertyException(TLS,
-					"The keys and certificates of '" + TLS + "' cannot be read (" + ex.getMessage() + ").",
+					"Cannot read the keys and certificates of '" + TLS + "' (" + ex.getMessage() + ").",
 					"Correct the paths, types and passwords below '" + TLS + "'.");
 		}
 	}

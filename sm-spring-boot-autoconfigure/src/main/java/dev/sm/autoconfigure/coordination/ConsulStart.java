@@ -1,20 +1,23 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import dev.sm.autoconfigure.properties.CoordinationProperties;
 import dev.sm.coordination.consul.ConsulCoordinationStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
+
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.SmartLifecycle;
 
 /**
- * Waits for Consul before the web server opens: from then on Spring Cloud Consul
- * registers the application, which fails the start at once where Consul is away.
+ * Lifecycle bean that waits for Consul before the web server opens. After that, Spring
+ * Cloud Consul registers the application, and fails the start at once if Consul is
+ * unavailable.
  */
 final class ConsulStart extends UnpausedLifecycle {
 

@@ -1,12 +1,15 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
+
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -15,13 +18,13 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Which kind of coordination store is to be used.
+ * Selected type of coordination store.
  *
- * @param type the kind
- * @param explicit whether {@code sm.coordination.type} says so
- * @param reason why it is this one
+ * @param type the type
+ * @param explicit whether {@code sm.coordination.type} selects it
+ * @param reason why it was selected
  */
-record CoordinationChoice(CoordinationType type, boolean explicit, String reason) {
+public record CoordinationChoice(CoordinationType type, boolean explicit, String reason) {
 
 	private static final String TYPE = "sm.coordination.type";
 
@@ -30,17 +33,17 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 	 * @param context has the configuration and the beans
 	 * @return the choice
 	 */
-	static CoordinationChoice of(ApplicationContext context) {
+	public static CoordinationChoice of(ApplicationContext context) {
 		return of(context.getEnvironment(), context);
 	}
 
 	/**
-	 * Chooses: the type that is named, else the one that is configured, by properties or
-	 * by connection details, else local.
+	 * Selects the type: the one in {@code sm.coordination.type}, else the one that is
+	 * configured by properties or connection details, else local.
 	 * @param environment has the configuration
 	 * @param beans may have connection details
 	 * @return the choice
-	 * @throws InvalidPropertyException if several are configured and none is named
+	 * @throws InvalidPropertyException if several are configured and none is selected
 	 */
 	static CoordinationChoice of(Environment environment, ListableBeanFactory beans) {
 		Binder binder = Binder.get(environment);
@@ -50,14 +53,17 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 	}
 
 	private static CoordinationChoice ofConfigured(Binder binder, ListableBeanFactory beans) {
-		List<CoordinationChoice> configured = Stream.of(CoordinationType.ETCD, CoordinationType.RAFT)
+		List<CoordinationChoice> configured = Stream
+			.of(CoordinationType.ETCD, CoordinationType.RAFT, CoordinationType.JDBC)
 			.flatMap((type) -> configured(type, binder, beans).stream())
 			.toList();
 		if (configured.size() > 1) {
+			String first = text(configured.get(0).type());
+			String second = text(configured.get(1).type());
 			throw new InvalidPropertyException(TYPE,
-					"Both etcd and raft are to be used (" + configured.get(0).reason() + ", "
-							+ configured.get(1).reason() + "), and '" + TYPE + "' does not say which one.",
-					"Set '" + TYPE + "' to etcd or raft.");
+					"Both " + first + " and " + second + " are configured (" + configured.get(0).reason() + ", "
+							+ configured.get(1).reason() + "), and '" + TYPE + "' does not select one.",
+					"Set '" + TYPE + "' to " + first + " or " + second + ".");
 		}
 		return configured.isEmpty() ? new CoordinationChoice(CoordinationType.LOCAL, false, "no other is configured")
 				: configured.get(0);
@@ -80,12 +86,12 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 	}
 
 	/**
-	 * What to call a store in front of people.
+	 * Returns the name of a store for messages.
 	 * @param store the store
 	 * @param context has the configuration and the beans
-	 * @return the name of its type, or of its class if it is the user's own
+	 * @return the name of its type, or of its class if the application defines it
 	 */
-	static String describe(CoordinationStore store, ApplicationContext context) {
+	public static String describe(CoordinationStore store, ApplicationContext context) {
 		if (store instanceof LocalCoordinationStore) {
 			return text(CoordinationType.LOCAL);
 		}

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.net.URI;
 import java.util.List;
@@ -9,31 +9,31 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Where the etcd is that instances coordinate through. A bean of this type stands for all
- * properties below {@code sm.coordination.etcd}, and chooses etcd where
- * {@code sm.coordination.type} chooses nothing else. Several beans are members of one
- * cluster: their endpoints are joined, the rest is the first one's.
+ * Connection details of etcd for coordination. A bean of this type replaces all
+ * properties below {@code sm.coordination.etcd}, and selects etcd unless
+ * {@code sm.coordination.type} selects another store. Several beans describe members of
+ * one cluster: their endpoints are joined, and all other values come from the first one.
  * <p>
- * What the methods return is read once, when the store is made.
+ * The methods are called once, when the store is created.
  */
 public interface EtcdConnectionDetails extends ConnectionDetails {
 
 	/**
-	 * The endpoints.
+	 * Returns the endpoints.
 	 * @return URLs with scheme {@code http} or {@code https}, host and port; at least one
 	 */
 	List<URI> getEndpoints();
 
 	/**
-	 * The user.
-	 * @return the user, or {@code null} for none
+	 * Returns the user name.
+	 * @return the user name, or {@code null} for none
 	 */
 	default @Nullable String getUsername() {
 		return null;
 	}
 
 	/**
-	 * The password of the user.
+	 * Returns the password.
 	 * @return the password, or {@code null} for none
 	 */
 	default @Nullable String getPassword() {
@@ -41,8 +41,8 @@ public interface EtcdConnectionDetails extends ConnectionDetails {
 	}
 
 	/**
-	 * How to make a TLS context for endpoints with scheme {@code https}.
-	 * @return the bundle, or {@code null} for the JVM's own certificates
+	 * Returns the SSL bundle for endpoints with scheme {@code https}.
+	 * @return the bundle, or {@code null} for the JVM's trust store
 	 */
 	default @Nullable SslBundle getSslBundle() {
 		return null;

@@ -1,10 +1,15 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.net.URI;
 import java.util.List;
 
+import dev.sm.autoconfigure.diagnostics.InvalidPoolFailureAnalyzer;
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.etcd.EtcdCoordinationStore;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -13,12 +18,12 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Coordination on etcd. */
+/** Configuration of coordination through etcd. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.ETCD)
-@ConditionalOnClass(name = { "io.etcd.jetcd.api.LeaseGrpc", "io.grpc.netty.NettyChannelBuilder" })
+@ConditionalOnClass(name = "io.etcd.jetcd.Client")
 @ConditionalOnMissingBean(CoordinationStore.class)
-class EtcdCoordinationConfiguration {
+public class EtcdCoordinationConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(EtcdConnectionDetails.class)

@@ -1,15 +1,21 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
+import dev.sm.autoconfigure.properties.ClientLibrary;
+import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
+
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** What tells that the coordination store that was chosen needs a client. */
+/**
+ * Configuration that fails the start if the client library for the selected coordination
+ * store is missing.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(CoordinationStore.class)
-class MissingCoordinationConfiguration {
+public class MissingCoordinationConfiguration {
 
 	@Bean
 	CoordinationStore coordinationStore(ApplicationContext context) {

@@ -1,4 +1,6 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
+
+import dev.sm.autoconfigure.properties.CoordinationType;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
@@ -10,8 +12,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.Assert;
 
 /**
- * Matches if a kind of coordination store is to be used. Beans with connection details
- * are looked at, so that it is not known before these are registered.
+ * Condition that a type of coordination store is selected. It is evaluated after beans
+ * are registered, because connection details may select the type.
  */
 final class OnCoordinationCondition extends SpringBootCondition implements ConfigurationCondition {
 

@@ -1,17 +1,20 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 
+import dev.sm.autoconfigure.properties.CoordinationProperties;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
+import dev.sm.autoconfigure.properties.SslBundleCheck;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.StringUtils;
 
-/** Where etcd is, as the properties say. */
-final class PropertiesEtcdConnectionDetails implements EtcdConnectionDetails {
+/** Connection details of etcd from properties. */
+public final class PropertiesEtcdConnectionDetails implements EtcdConnectionDetails {
 
 	private final CoordinationProperties.Etcd properties;
 

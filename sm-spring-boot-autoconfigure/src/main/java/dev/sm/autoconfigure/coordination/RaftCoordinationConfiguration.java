@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -7,11 +7,18 @@ import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
+import dev.sm.autoconfigure.diagnostics.InvalidPoolFailureAnalyzer;
+import dev.sm.autoconfigure.properties.CoordinationProperties;
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.autoconfigure.properties.SslBundleCheck;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Keys;
-import dev.sm.coordination.http.KeySpace;
 import dev.sm.coordination.raft.RaftCoordinationStore;
+import dev.sm.keyvalue.KeySpace;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -27,13 +34,13 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** Coordination on an embedded Raft group. */
+/** Configuration of coordination through an embedded Raft group. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.RAFT)
 @ConditionalOnClass(name = { "org.apache.ratis.server.RaftServer", "org.apache.ratis.grpc.GrpcFactory",
 		"org.apache.ratis.metrics.impl.MetricRegistriesImpl" })
 @ConditionalOnMissingBean(CoordinationStore.class)
-class RaftCoordinationConfiguration {
+public class RaftCoordinationConfiguration {
 
 	private static final String PREFIX = "sm.coordination.raft";
 
@@ -42,7 +49,8 @@ class RaftCoordinationConfiguration {
 	private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
 	/**
-	 * Longer ones would let sessions end over an election, shorter ones cause elections.
+	 * The maximum election timeout. With a longer one, sessions would expire during an
+	 * election; a shorter one causes more elections.
 	 */
 	private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -66,15 +74,15 @@ class RaftCoordinationConfiguration {
 		catch (RaftCoordinationStore.RefusedException ex) {
 			throw new InvalidPropertyException(PREFIX,
 					InvalidPoolFailureAnalyzer.sentence(String.valueOf(ex.getMessage())),
-					"Give each instance a folder ('" + PREFIX + ".data-dir') and an address ('" + PREFIX
-							+ ".address') of its own; a folder that is not needed any more can be deleted.");
+					"Give each instance a data directory ('" + PREFIX + ".data-dir') and an address ('" + PREFIX
+							+ ".address') of its own. You can delete a data directory that is no longer needed.");
 		}
 	}
 
 	private static void checkPrefix(String prefix) {
 		if (Keys.covers(prefix, KeySpace.ROOT) || Keys.covers(KeySpace.ROOT, prefix)) {
 			throw InvalidPropertyException.of("sm.coordination.prefix", prefix,
-					"a path that has nothing to do with '" + KeySpace.ROOT + "', where the keys of HTTP clients are");
+					"a path outside '" + KeySpace.ROOT + "', which contains the keys of HTTP clients");
 		}
 	}
 
@@ -97,7 +105,10 @@ class RaftCoordinationConfiguration {
 		return (a.compareTo(b) > 0) ? a : b;
 	}
 
-	/** Who says nothing of others is alone, at whatever address. */
+	/**
+	 * The peers of this member. Without the property, it forms a group alone, whatever
+	 * its address is.
+	 */
 	private static List<String> peers(CoordinationProperties.Raft raft, Environment environment) {
 		boolean named = Binder.get(environment).bind(PREFIX + ".peers", Bindable.listOf(String.class)).isBound();
 		if (named) {
@@ -125,7 +136,10 @@ class RaftCoordinationConfiguration {
 		return new RaftCoordinationStore.Tls(keys[0], trust[0]);
 	}
 
-	/** Ratis tells of every step of every election, and of lost members as errors. */
+	/**
+	 * Raises the log level of Ratis, which logs every step of an election, and lost
+	 * members as errors.
+	 */
 	private static void quieten(LoggingSystem logging) {
 		LoggerConfiguration configured = logging.getLoggerConfiguration(LIBRARY);
 		if (configured == null || configured.getConfiguredLevel() == null) {

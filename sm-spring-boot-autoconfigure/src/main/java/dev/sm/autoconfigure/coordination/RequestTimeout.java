@@ -1,8 +1,8 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.time.Duration;
 
-/** How long one request to a coordination store may take. */
+/** Timeout of requests to a coordination store. */
 final class RequestTimeout {
 
 	private static final Duration MAX = Duration.ofSeconds(5);
@@ -11,9 +11,10 @@ final class RequestTimeout {
 	}
 
 	/**
-	 * Not longer than the quarter of the session that lies between renewals.
-	 * @param sessionTtl the time to live of sessions
-	 * @return the time limit
+	 * Returns the timeout, which is at most the interval between renewals, a quarter of
+	 * the TTL.
+	 * @param sessionTtl the session TTL
+	 * @return the timeout
 	 */
 	static Duration of(Duration sessionTtl) {
 		Duration timeout = sessionTtl.dividedBy(4);

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -6,18 +6,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.stream.Collectors;
 
+import dev.sm.autoconfigure.properties.SmProperties;
+
 import org.springframework.context.ApplicationContext;
 
 /**
- * Looks at the addresses of a store that a start could not use, since clients say what
- * their last request met and not what is wrong.
+ * Diagnosis of the addresses of an unreachable store, because clients report their last
+ * error and not its cause.
  */
-final class StoreAddresses {
+public final class StoreAddresses {
 
 	private static final int TIMEOUT_MILLIS = 1000;
 
@@ -29,9 +30,9 @@ final class StoreAddresses {
 	/**
 	 * Tries to connect to each address of the store, a second each.
 	 * @param context has the addresses
-	 * @return a sentence for each; empty for stores that have no address to look at
+	 * @return a sentence for each; empty for stores without a known address
 	 */
-	static String look(ApplicationContext context) {
+	public static String look(ApplicationContext context) {
 		return switch (CoordinationChoice.of(context).type()) {
 			case ETCD -> look(context.getBeanProvider(EtcdConnectionDetails.class)
 				.stream()
@@ -45,7 +46,7 @@ final class StoreAddresses {
 				.stream()
 				.map((peer) -> peer.substring(peer.indexOf('@') + 1).trim())
 				.toList());
-			case CONSUL, LOCAL -> "";
+			case CONSUL, JDBC, REDIS, LOCAL -> "";
 		};
 	}
 
@@ -58,19 +59,19 @@ final class StoreAddresses {
 		try (Socket socket = new Socket()) {
 			InetAddress host = InetAddress.getByName(address.substring(0, colon));
 			socket.connect(new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1))), TIMEOUT_MILLIS);
-			return address + " takes connections.";
+			return address + ": connection works.";
 		}
 		catch (UnknownHostException ex) {
-			return address + ": there is no host of this name.";
+			return address + ": unknown host.";
 		}
 		catch (ConnectException ex) {
-			return address + " refuses connections: nothing listens there.";
+			return address + ": connection refused. No server is listening there.";
 		}
 		catch (SocketTimeoutException ex) {
-			return address + " does not answer a connection: the host is away, or something between drops it.";
+			return address + ": connection timed out. The host is down, or a firewall blocks it.";
 		}
 		catch (IOException | IllegalArgumentException ex) {
-			return address + " cannot be connected to (" + ex.getMessage() + ").";
+			return address + ": connection failed (" + ex.getMessage() + ").";
 		}
 	}
 

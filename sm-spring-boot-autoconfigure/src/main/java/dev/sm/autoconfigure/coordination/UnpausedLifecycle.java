@@ -1,9 +1,12 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import org.springframework.context.SmartLifecycle;
 
-/** Begins and ends with the context, and is not paused with it. */
-abstract class UnpausedLifecycle implements SmartLifecycle {
+/**
+ * Base class for lifecycle beans that start and stop with the context, and continue while
+ * it is paused.
+ */
+public abstract class UnpausedLifecycle implements SmartLifecycle {
 
 	private volatile boolean running;
 

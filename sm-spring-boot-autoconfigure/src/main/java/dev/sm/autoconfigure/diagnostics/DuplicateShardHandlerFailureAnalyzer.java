@@ -1,12 +1,13 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.diagnostics;
 
 import dev.sm.handler.DuplicateShardHandlerException;
+
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Explains which handlers want the shards of one service. */
+/** Failure analyzer for services with more than one shard handler. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class DuplicateShardHandlerFailureAnalyzer extends AbstractFailureAnalyzer<DuplicateShardHandlerException> {
 

@@ -1,12 +1,14 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.diagnostics;
 
+import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.storage.InvalidNodeException;
+
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Explains why a node cannot be made of its properties. */
+/** Failure analyzer for nodes with invalid properties. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class InvalidNodeFailureAnalyzer extends AbstractFailureAnalyzer<InvalidNodeException> {
 

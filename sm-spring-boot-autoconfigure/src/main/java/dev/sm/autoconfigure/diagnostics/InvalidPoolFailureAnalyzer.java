@@ -1,18 +1,21 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.diagnostics;
 
+import dev.sm.autoconfigure.properties.NearestName;
+import dev.sm.autoconfigure.properties.PoolPropertyChecks;
+import dev.sm.cache.InvalidAlgorithmException;
 import dev.sm.cache.InvalidPoolException;
 import dev.sm.cache.MissingIndexException;
 import dev.sm.cache.PoolWeightsChangedException;
-import dev.sm.cache.UnknownAlgorithmException;
 import dev.sm.cache.UnknownNodeSchemeException;
+
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Explains why a pool cannot be made of its properties. */
+/** Failure analyzer for pools with invalid properties. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
-final class InvalidPoolFailureAnalyzer extends AbstractFailureAnalyzer<InvalidPoolException> {
+public final class InvalidPoolFailureAnalyzer extends AbstractFailureAnalyzer<InvalidPoolException> {
 
 	@Override
 	protected FailureAnalysis analyze(Throwable rootFailure, InvalidPoolException cause) {
@@ -21,7 +24,7 @@ final class InvalidPoolFailureAnalyzer extends AbstractFailureAnalyzer<InvalidPo
 
 	private static String action(InvalidPoolException cause) {
 		String pool = PoolPropertyChecks.PREFIX + cause.getPool();
-		if (cause instanceof UnknownAlgorithmException unknown) {
+		if (cause instanceof InvalidAlgorithmException unknown) {
 			return "Set '" + pool + ".continuum' to " + nearest(unknown)
 					+ ", or add a bean of type ContinuumAlgorithm named '" + unknown.getAlgorithm() + "'.";
 		}
@@ -41,13 +44,13 @@ final class InvalidPoolFailureAnalyzer extends AbstractFailureAnalyzer<InvalidPo
 		return "Correct the properties below '" + pool + "'.";
 	}
 
-	private static String nearest(UnknownAlgorithmException unknown) {
+	private static String nearest(InvalidAlgorithmException unknown) {
 		return NearestName.of(unknown.getAlgorithm(), unknown.getKnown())
-			.map((name) -> "'" + name + "', which is nearest")
+			.map((name) -> "'" + name + "', the nearest name")
 			.orElse("an algorithm that exists");
 	}
 
-	static String sentence(String message) {
+	public static String sentence(String message) {
 		String capitalised = Character.toUpperCase(message.charAt(0)) + message.substring(1);
 		return capitalised.endsWith(".") ? capitalised : capitalised + ".";
 	}

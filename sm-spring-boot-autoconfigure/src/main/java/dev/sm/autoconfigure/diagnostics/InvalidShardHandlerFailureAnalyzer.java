@@ -1,12 +1,13 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.diagnostics;
 
 import dev.sm.handler.InvalidShardHandlerException;
+
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Explains why a shard handler cannot be called. */
+/** Failure analyzer for shard handlers with invalid methods. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class InvalidShardHandlerFailureAnalyzer extends AbstractFailureAnalyzer<InvalidShardHandlerException> {
 

@@ -1,11 +1,13 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.diagnostics;
+
+import dev.sm.autoconfigure.properties.StartFailureException;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Explains what the wiring itself refuses. */
+/** Failure analyzer for the configuration errors that sm itself detects. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class StartFailureAnalyzer extends AbstractFailureAnalyzer<StartFailureException> {
 

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.diagnostics;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -6,7 +6,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
@@ -18,8 +20,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Says what a value of {@code sm} must be that cannot be read as what the property is.
- * Texts can always be read, so that no secret is shown.
+ * Failure analyzer for property values that cannot be converted, which lists the valid
+ * ones. It never shows a secret, because secrets are texts and need no conversion.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class UnreadableValueFailureAnalyzer extends AbstractFailureAnalyzer<BindException> {

@@ -1,8 +1,9 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.loadbalancer;
 
-import dev.sm.routing.loadbalancer.InFlight;
+import dev.sm.routing.loadbalancer.InFlightRequests;
 import dev.sm.routing.loadbalancer.InstanceHealth;
 import dev.sm.routing.loadbalancer.KeyedLoadBalancer;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.core.ReactorLoadBalancer;
@@ -13,20 +14,23 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** The load balancer of one service, in the context that it has of its own. */
+/**
+ * Configuration of the load balancer for one service, in the child context of that
+ * service.
+ */
 @Configuration(proxyBeanMethods = false)
 @Conditional(OnKeyedServiceCondition.class)
-class KeyedLoadBalancerConfiguration {
+public class KeyedLoadBalancerConfiguration {
 
 	@Bean
-	InFlight inFlight() {
-		return new InFlight();
+	InFlightRequests inFlight() {
+		return new InFlightRequests();
 	}
 
 	@Bean
 	ReactorLoadBalancer<ServiceInstance> reactorServiceInstanceLoadBalancer(KeyedServices services,
 			Environment environment, ObjectProvider<ServiceInstanceListSupplier> suppliers,
-			ObjectProvider<InstanceHealth> health, InFlight inFlight) {
+			ObjectProvider<InstanceHealth> health, InFlightRequests inFlight) {
 		String name = environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME);
 		return new KeyedLoadBalancer(services.get(name), suppliers, health.getIfAvailable(() -> (instance) -> true),
 				inFlight, System::nanoTime);

@@ -1,9 +1,12 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.loadbalancer;
 
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
+import dev.sm.autoconfigure.properties.RoutingPropertyChecks;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.routing.key.KeyCanonicalizer;
@@ -13,12 +16,16 @@ import dev.sm.routing.loadbalancer.KeyedService;
 import dev.sm.routing.loadbalancer.Replication;
 import org.jspecify.annotations.Nullable;
 
-/** What the configuration says of discovered services, made usable. */
-final class KeyedServices {
+/**
+ * Settings of the discovered services that are routed to by key, created from the
+ * properties.
+ */
+public final class KeyedServices {
 
 	private final Map<String, KeyedService> services = new TreeMap<>();
 
-	KeyedServices(SmProperties properties, List<KeyCanonicalizer> canonicalizers, List<ContinuumAlgorithm> algorithms) {
+	public KeyedServices(SmProperties properties, List<KeyCanonicalizer> canonicalizers,
+			List<ContinuumAlgorithm> algorithms) {
 		ContinuumAlgorithms known = new ContinuumAlgorithms(algorithms);
 		properties.routing().services().forEach((name, service) -> {
 			String prefix = RoutingPropertyChecks.SERVICES + name + ".";
@@ -56,7 +63,7 @@ final class KeyedServices {
 		return (found != null) ? canonicalizer.canonical(found) : null;
 	}
 
-	Map<String, KeyedService> byName() {
+	public Map<String, KeyedService> byName() {
 		return this.services;
 	}
 

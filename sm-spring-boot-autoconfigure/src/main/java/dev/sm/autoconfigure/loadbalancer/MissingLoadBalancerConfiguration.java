@@ -1,14 +1,20 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.loadbalancer;
+
+import dev.sm.autoconfigure.properties.ClientLibrary;
+import dev.sm.autoconfigure.properties.SmProperties;
 
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** What tells that discovered services need Spring Cloud LoadBalancer. */
+/**
+ * Configuration that fails the start if Spring Cloud LoadBalancer is missing for
+ * configured services.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingClass("org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory")
-class MissingLoadBalancerConfiguration {
+public class MissingLoadBalancerConfiguration {
 
 	@Bean
 	InitializingBean loadBalancerCheck(SmProperties properties) {

@@ -1,6 +1,8 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.loadbalancer;
 
 import java.util.Map;
+
+import dev.sm.autoconfigure.properties.RoutingProperties;
 
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -11,7 +13,10 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Whether the service of a load balancer's context is configured below {@code sm}. */
+/**
+ * Condition that the service of a load balancer's child context is configured below
+ * {@code sm}.
+ */
 final class OnKeyedServiceCondition extends SpringBootCondition {
 
 	@Override

@@ -1,33 +1,39 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 
+import dev.sm.autoconfigure.properties.Identity;
+import dev.sm.autoconfigure.properties.ParticipantProperties;
+import dev.sm.autoconfigure.properties.ProgramChecks;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.handler.HandlerExecutors;
-import dev.sm.manager.LoadSettings;
-import dev.sm.manager.OwnershipDriver;
+import dev.sm.handler.state.ShardStates;
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceSettings;
+import dev.sm.manager.ShardCallInterceptor;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.routing.DefaultShardRouter;
 import dev.sm.routing.ShardRouter;
+import io.micrometer.observation.ObservationRegistry;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.task.SimpleAsyncTaskSchedulerBuilder;
+import org.springframework.boot.thread.Threading;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Ownership of shards, and the way to their owners. */
+/** Configuration of shard ownership and of the router to the owners. */
 @Configuration(proxyBeanMethods = false)
-class OwnershipConfiguration {
+@Import(StatesConfiguration.class)
+public class OwnershipConfiguration {
 
 	private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -41,31 +47,51 @@ class OwnershipConfiguration {
 				properties.coordination().sessionTtl(), REQUEST_TIMEOUT);
 	}
 
+	@Bean
+	OwnedServices ownedServices(SmProperties properties, ConfigurableApplicationContext context) {
+		return OwnedServices.of(properties, context);
+	}
+
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	OwnershipDriver ownershipDriver(CoordinationStore store, OwnershipSettings settings, SmProperties properties,
-			Environment environment) {
-		return new OwnershipDriver(store, settings, services(properties, environment),
-				HandlerExecutors.create("sm-handler-"));
+	OwnershipDriver ownershipDriver(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
+			ObjectProvider<StoreDecorator> decorators, Environment environment) {
+		CoordinationStore decorated = decorators.stream()
+			.reduce(store, (inner, outer) -> outer.decorate(inner), (one, other) -> other);
+		return new OwnershipDriver(decorated, settings, services.settings(),
+				HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
+	}
+
+	@Bean
+	ShardScheduling shardScheduling(OwnershipDriver driver, OwnershipSettings settings, OwnedServices services,
+			ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
+			ObjectProvider<ObservationRegistry> observations) {
+		ShardScheduling scheduling = new ShardScheduling(driver, services, builders, observations);
+		services.refreshIntervals()
+			.forEach((service, interval) -> driver.addListener(new ShardRefreshTimer(driver.manager(service),
+					settings.participantId(), interval, scheduling::scheduler)));
+		return scheduling;
 	}
 
 	@Bean
 	OwnershipLifecycle ownershipLifecycle(OwnershipDriver driver, SmProperties properties,
-			ObjectProvider<CallbackDecorator> decorators, ConfigurableApplicationContext context) {
+			ObjectProvider<ShardCallInterceptor> interceptors, ShardScheduling scheduling, ShardStates states,
+			ConfigurableApplicationContext context) {
 		String service = Identity.service(properties, context.getEnvironment());
-		ShardCallbacks callbacks = new ShardCallbacks(context.getBeanFactory(), service, decorators,
-				ProgramChecks.urls(properties.shards(), service));
-		return new OwnershipLifecycle(driver, properties, callbacks, context);
+		ShardCallbacks callbacks = new ShardCallbacks(context.getBeanFactory(), service, interceptors, scheduling,
+				states, ProgramChecks.urls(properties.shards(), service));
+		return new OwnershipLifecycle(driver, properties, callbacks, states, context);
 	}
 
 	@Bean
-	StopDelay stopDelay(SmProperties properties, ConfigurableApplicationContext context) {
-		return new StopDelay(properties.participant().stopDelay(), context);
+	PreStopDelay stopDelay(SmProperties properties, ConfigurableApplicationContext context,
+			ObjectProvider<ApplicationAvailability> availability) {
+		return new PreStopDelay(properties.participant().stopDelay(), context, availability);
 	}
 
 	@Bean
 	static LazyInitializationExcludeFilter eagerOwnership() {
-		return LazyInitializationExcludeFilter.forBeanTypes(OwnershipLifecycle.class, StopDelay.class);
+		return LazyInitializationExcludeFilter.forBeanTypes(OwnershipLifecycle.class, PreStopDelay.class);
 	}
 
 	@Bean
@@ -75,46 +101,14 @@ class OwnershipConfiguration {
 	}
 
 	/**
-	 * Lazy, since an application that routes nothing need not know where all shards are.
+	 * Lazy, because an application without routing need not know the owners of all
+	 * shards.
 	 */
 	@Bean
 	@Lazy
 	@ConditionalOnMissingBean(ShardRouter.class)
-	DefaultShardRouter shardRouter(ShardManager manager, SmProperties properties, Environment environment) {
-		Map<String, Integer> counts = services(properties, environment).stream()
-			.collect(Collectors.toMap(ServiceSettings::service, ServiceSettings::count));
-		return new DefaultShardRouter(manager, counts);
-	}
-
-	static List<ServiceSettings> services(SmProperties properties, Environment environment) {
-		ShardsProperties own = properties.shards();
-		List<ServiceSettings> services = new ArrayList<>();
-		String name = Identity.service(properties, environment);
-		services
-			.add(service(name, own, new ShardsProperties.Service(null, null, null, null, null), properties.balance()));
-		if (properties.pushgateway().enabled()) {
-			services.add(service(PushgatewayShard.SERVICE, own, new ShardsProperties.Service(1, null, null, null, null),
-					properties.balance()));
-		}
-		own.services().forEach((further, service) -> {
-			if (further.equals(name)) {
-				throw new InvalidPropertyException("sm.shards.services." + further,
-						"'sm.shards.services." + further + "' has the name of the application's own service.",
-						"Move what is below it to 'sm.shards', or name another service.");
-			}
-			services.add(service(further, own, service, properties.balance()));
-		});
-		return services;
-	}
-
-	private static ServiceSettings service(String name, ShardsProperties own, ShardsProperties.Service service,
-			BalanceProperties balance) {
-		return new ServiceSettings(name, Optional.ofNullable(service.count()).orElse(own.count()),
-				Optional.ofNullable(service.ownership()).orElse(own.ownership()),
-				Optional.ofNullable(service.handlerTimeout()).orElse(own.handlerTimeout()),
-				Optional.ofNullable(service.hungDrop()).orElse(own.hungDrop()), balance.maxMovesInFlight(),
-				balance.tolerance(), balance.recoveryGrace(), balance.zoneSpread(),
-				new LoadSettings(balance.loadHalfLife(), balance.loadMaxAge(), balance.coolDown()));
+	DefaultShardRouter shardRouter(ShardManager manager, OwnedServices services) {
+		return new DefaultShardRouter(manager, services.counts());
 	}
 
 }

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -14,15 +14,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Where requests for this instance's shards go: what the configuration says, and for the
- * rest what the web server does, once its port is open.
+ * Address at which other instances reach this one. Missing parts of the configured
+ * address come from the web server, once its port is open.
  */
-final class ParticipantAddress {
+public final class ParticipantAddress {
 
 	private static final Logger logger = LoggerFactory.getLogger(ParticipantAddress.class);
 
@@ -30,7 +31,7 @@ final class ParticipantAddress {
 	}
 
 	/**
-	 * The address of this instance.
+	 * Returns the address of this instance.
 	 * @param configured {@code sm.participant.address}: a URI, a host, or a host with a
 	 * port
 	 * @param environment has the settings and the port of the web server
@@ -41,7 +42,7 @@ final class ParticipantAddress {
 		return of(configured, environment, environment.getProperty("local.server.port", Integer.class));
 	}
 
-	static @Nullable URI of(@Nullable String configured, Environment environment, @Nullable Integer port) {
+	static public @Nullable URI of(@Nullable String configured, Environment environment, @Nullable Integer port) {
 		if (StringUtils.hasText(configured) && configured.contains("://")) {
 			return URI.create(configured);
 		}
@@ -50,9 +51,8 @@ final class ParticipantAddress {
 		}
 		if (port == null || port <= 0) {
 			if (StringUtils.hasText(configured)) {
-				logger.warn(
-						"'sm.participant.address' is '{}', without a port, and there is no web server that has one: "
-								+ "others are told no address of this instance. Add the port, or remove it.",
+				logger.warn("'sm.participant.address' is '{}', which has no port, and no web server is running. "
+						+ "Other instances cannot send requests to this one. Add the port, or remove the property.",
 						configured);
 			}
 			return null;
@@ -60,6 +60,12 @@ final class ParticipantAddress {
 		String host = StringUtils.hasText(configured) ? configured
 				: serverHost(environment).orElseGet(ParticipantAddress::ownHost);
 		return URI.create(scheme(environment) + "://" + host + ":" + port);
+	}
+
+	/** The host at which others reach this instance, whatever port it serves. */
+	static String host(@Nullable String configured, Environment environment) {
+		URI address = of(configured, environment, 1);
+		return (address != null && address.getHost() != null) ? address.getHost() : ownHost();
 	}
 
 	private static String scheme(Environment environment) {
@@ -76,7 +82,7 @@ final class ParticipantAddress {
 			.map(ParticipantAddress::text);
 	}
 
-	/** The first address by which others may reach this host. */
+	/** The first address at which others may reach this host. */
 	private static String ownHost() {
 		try {
 			List<NetworkInterface> interfaces = Collections.list(NetworkInterface.getNetworkInterfaces());
@@ -91,7 +97,8 @@ final class ParticipantAddress {
 			return InetAddress.getLocalHost().getHostAddress();
 		}
 		catch (IOException ex) {
-			logger.warn("This host has no address that others could reach ({}); set 'sm.participant.address'",
+			logger.warn(
+					"Found no address at which other instances can reach this one ({}). Set 'sm.participant.address'",
 					ex.getMessage());
 			return InetAddress.getLoopbackAddress().getHostAddress();
 		}
@@ -102,7 +109,7 @@ final class ParticipantAddress {
 			return networkInterface.isUp() && !networkInterface.isLoopback();
 		}
 		catch (SocketException ex) {
-			logger.debug("Network interface {} cannot be looked at", networkInterface.getName(), ex);
+			logger.debug("Cannot read network interface {}", networkInterface.getName(), ex);
 			return false;
 		}
 	}

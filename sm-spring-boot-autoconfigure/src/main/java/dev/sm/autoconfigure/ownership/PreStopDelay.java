@@ -1,27 +1,44 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.autoconfigure.coordination.UnpausedLifecycle;
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
+import dev.sm.autoconfigure.properties.PropertyChecks;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * The beginning of an orderly stop: readiness goes down, and for a while everything goes
- * on, so that whoever looks at readiness sends nothing more when shards are handed off
- * and the web server closes.
+ * Delay at the start of a graceful shutdown, after readiness has gone down. Requests are
+ * still served until load balancers have noticed this, then shards are handed off and the
+ * web server closes. Readiness stays down even if the application is stopped while it
+ * starts, when Boot would report it as ready at the end of the start.
  */
-final class StopDelay extends UnpausedLifecycle {
+final class PreStopDelay extends UnpausedLifecycle
+		implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
 	private final Duration delay;
 
-	private final ApplicationContext context;
+	private final ConfigurableApplicationContext context;
 
-	StopDelay(Duration delay, ApplicationContext context) {
+	/**
+	 * Creates a delay.
+	 * @param availability has the last state; it is created first, so that it receives
+	 * the events first
+	 */
+	PreStopDelay(Duration delay, ConfigurableApplicationContext context,
+			ObjectProvider<ApplicationAvailability> availability) {
+		availability.ifAvailable((made) -> {
+		});
 		this.delay = delay;
 		this.context = context;
 		Duration limit = phaseLimit(context.getEnvironment());
@@ -31,11 +48,18 @@ final class StopDelay extends UnpausedLifecycle {
 		}
 	}
 
-	/** How long Spring lets the beans of one phase take to stop. */
+	/** The timeout of Spring for stopping the beans of one phase. */
 	static Duration phaseLimit(Environment environment) {
 		return Binder.get(environment)
 			.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
 			.orElse(Duration.ofSeconds(30));
+	}
+
+	@Override
+	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && this.context.isClosed()) {
+			refuseTraffic();
+		}
 	}
 
 	@Override
@@ -50,12 +74,17 @@ final class StopDelay extends UnpausedLifecycle {
 	}
 
 	/**
-	 * A context with a web server has said so already, to the same effect.
+	 * Reports that readiness is down. A context with a web server has done this already,
+	 * with the same effect.
 	 */
 	@Override
 	public void stop() {
-		AvailabilityChangeEvent.publish(this.context, ReadinessState.REFUSING_TRAFFIC);
+		refuseTraffic();
 		super.stop();
+	}
+
+	private void refuseTraffic() {
+		AvailabilityChangeEvent.publish(this.context, ReadinessState.REFUSING_TRAFFIC);
 	}
 
 }

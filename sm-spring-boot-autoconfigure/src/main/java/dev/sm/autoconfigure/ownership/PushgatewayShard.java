@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.time.Duration;
 
@@ -7,15 +7,16 @@ import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
 import dev.sm.pushgateway.PushgatewayDriver;
 import dev.sm.shard.Shard;
+
 import org.springframework.beans.factory.InitializingBean;
-import org.springframework.context.event.EventListener;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.context.event.EventListener;
 
 /**
- * The clean-up of gateways is owned like a shard: it runs on one instance of the layer.
+ * Shard for the cleanup of Pushgateways, so that it runs on one instance of the proxy.
  */
 @ShardHandler(PushgatewayShard.SERVICE)
-class PushgatewayShard implements InitializingBean {
+public class PushgatewayShard implements InitializingBean {
 
 	static final String SERVICE = "sm-pushgateway";
 
@@ -23,7 +24,7 @@ class PushgatewayShard implements InitializingBean {
 
 	private final Duration interval;
 
-	PushgatewayShard(PushgatewayDriver driver, Duration interval) {
+	public PushgatewayShard(PushgatewayDriver driver, Duration interval) {
 		this.driver = driver;
 		this.interval = interval;
 	}
@@ -43,7 +44,7 @@ class PushgatewayShard implements InitializingBean {
 		this.driver.lead(null);
 	}
 
-	/** Discovery has changed. */
+	/** Refreshes the gateways after a change in service discovery. */
 	@EventListener
 	void changed(HeartbeatEvent event) {
 		this.driver.wakeUp();

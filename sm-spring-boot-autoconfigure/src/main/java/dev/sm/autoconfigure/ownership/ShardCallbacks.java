@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.net.URI;
 import java.util.List;
@@ -7,15 +7,21 @@ import java.util.TreeMap;
 
 import dev.sm.handler.DuplicateShardHandlerException;
 import dev.sm.handler.ShardHandlers;
+import dev.sm.handler.state.ShardStates;
 import dev.sm.handler.program.ProgramCallback;
-import dev.sm.manager.OwnershipDriver;
+import dev.sm.manager.ShardCallInterceptor;
 import dev.sm.manager.ShardCallback;
+import dev.sm.manager.runtime.OwnershipDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
-/** Finds the shard handlers of an application and puts around them what there is. */
+/**
+ * Factory that finds the shard handlers of an application and creates their callbacks
+ * with all interceptors.
+ */
 final class ShardCallbacks {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardCallbacks.class);
@@ -24,28 +30,40 @@ final class ShardCallbacks {
 
 	private final String defaultService;
 
-	private final ObjectProvider<CallbackDecorator> decorators;
+	private final ObjectProvider<ShardCallInterceptor> interceptors;
+
+	private final ShardScheduling scheduling;
+
+	private final ShardStates states;
 
 	private final Map<String, URI> programs;
 
 	/**
-	 * Creates it.
+	 * Creates a factory.
 	 * @param beanFactory has the handlers
 	 * @param defaultService the service of handlers that name none
-	 * @param decorators put something around what there is
-	 * @param programs where programs serve that are told instead, by service
+	 * @param interceptors intercept the calls of all callbacks
+	 * @param scheduling runs scheduled methods
+	 * @param states hands states to the next owners
+	 * @param programs the URLs of external processes that replace handlers, by service
 	 */
-	ShardCallbacks(ListableBeanFactory beanFactory, String defaultService, ObjectProvider<CallbackDecorator> decorators,
+	ShardCallbacks(ListableBeanFactory beanFactory, String defaultService,
+			ObjectProvider<ShardCallInterceptor> interceptors, ShardScheduling scheduling, ShardStates states,
 			Map<String, URI> programs) {
+		this.states = states;
+		this.scheduling = scheduling;
 		this.programs = programs;
 		this.beanFactory = beanFactory;
 		this.defaultService = defaultService;
-		this.decorators = decorators;
+		this.interceptors = interceptors;
 	}
 
-	void registerWith(OwnershipDriver driver) {
-		Map<String, ShardCallback> callbacks = new TreeMap<>(
-				ShardHandlers.of(this.beanFactory, this.defaultService).callbacks());
+	/** Returns whether there is any, so that this instance may own shards. */
+	boolean registerWith(OwnershipDriver driver) {
+		ShardHandlers handlers = ShardHandlers.of(this.beanFactory, this.defaultService, this.scheduling::of,
+				this.states);
+		this.scheduling.show(handlers.scheduledTasks());
+		Map<String, ShardCallback> callbacks = new TreeMap<>(handlers.callbacks());
 		this.programs.forEach((service, url) -> {
 			ShardCallback program = new ProgramCallback(url);
 			ShardCallback handler = callbacks.put(service, program);
@@ -56,23 +74,24 @@ final class ShardCallbacks {
 		driver.services()
 			.stream()
 			.filter((service) -> !callbacks.containsKey(service))
-			.forEach(
-					(service) -> logger.info("Service '{}' has no bean with @ShardHandler in this application, so that "
-							+ "this instance holds none of its shards", service));
+			.filter((service) -> callbacks.isEmpty() || !service.equals(this.defaultService))
+			.forEach((service) -> logger.info("Service '{}' has no @ShardHandler bean in this application, so "
+					+ "this instance owns none of its shards", service));
 		callbacks.forEach((service, callback) -> {
 			if (!driver.services().contains(service)) {
 				throw new UnknownServiceException(service, callback, driver.services());
 			}
-			driver.register(service, decorate(service, callback));
+			driver.register(service, intercepted(callback));
 		});
+		return !callbacks.isEmpty();
 	}
 
-	private ShardCallback decorate(String service, ShardCallback callback) {
-		ShardCallback decorated = callback;
-		for (CallbackDecorator decorator : this.decorators.orderedStream().toList()) {
-			decorated = decorator.decorate(service, decorated);
+	private ShardCallback intercepted(ShardCallback callback) {
+		ShardCallback intercepted = callback;
+		for (ShardCallInterceptor interceptor : this.interceptors.orderedStream().toList()) {
+			intercepted = interceptor.around(intercepted);
 		}
-		return decorated;
+		return intercepted;
 	}
 
 }

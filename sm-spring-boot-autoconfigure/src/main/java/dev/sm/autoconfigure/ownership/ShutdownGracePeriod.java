@@ -1,47 +1,55 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.autoconfigure.coordination.UnpausedLifecycle;
+
 import org.springframework.core.env.Environment;
 
 /**
- * The end of an orderly stop: after all shards were handed off, and before the web server
- * closes, requests that still come are forwarded, and their answers tell clients where to
- * go. It ends as soon as none has come for a while: a client that is in the middle of
- * sending one on a connection that closes cannot know whether it has arrived.
+ * Grace period at the end of a graceful shutdown, in which late requests are still
+ * forwarded after the handoff of all shards. It ends early when no request has arrived
+ * for a while. If a connection closes while a client sends a request, the client cannot
+ * know whether it has arrived.
  */
-final class StopLinger extends UnpausedLifecycle {
+public final class ShutdownGracePeriod extends UnpausedLifecycle {
 
 	/**
-	 * After ownership has stopped, and before the graceful shutdown of the web server.
+	 * The phase after ownership has stopped, and before the graceful shutdown of the web
+	 * server.
 	 */
 	static final int PHASE = OwnershipLifecycle.PHASE - 256;
 
-	/** For how long no request must have come. */
+	/** The time without a request after which the grace period ends. */
 	private static final Duration QUIET = Duration.ofSeconds(1);
 
 	private final Duration bound;
 
+	private final Runnable atEnd;
+
 	private volatile long lastRequest = System.nanoTime() - QUIET.toNanos();
 
 	/**
-	 * Creates it.
-	 * @param bound how long it lasts at most, if the phase leaves so much
+	 * Creates a grace period.
+	 * @param bound its maximum length, if the timeout of the phase allows it
+	 * @param environment the environment
+	 * @param atEnd called at its end, before the web server waits for its last requests
 	 */
-	StopLinger(Duration bound, Environment environment) {
+	public ShutdownGracePeriod(Duration bound, Environment environment, Runnable atEnd) {
+		this.atEnd = atEnd;
 		Duration budget = OwnershipLifecycle.budget(environment);
 		this.bound = (bound.compareTo(budget) < 0) ? bound : budget;
 	}
 
-	/** How long it lasts at most. */
+	/** The maximum length. */
 	Duration bound() {
 		return this.bound;
 	}
 
-	/** A request has come. */
-	void requested() {
+	/** Notes that a request has arrived. */
+	public void requested() {
 		this.lastRequest = System.nanoTime();
 	}
 
@@ -55,7 +63,12 @@ final class StopLinger extends UnpausedLifecycle {
 		long now = System.nanoTime();
 		long left = Math.min(deadline - now, this.lastRequest + QUIET.toNanos() - now);
 		if (left <= 0) {
-			callback.run();
+			try {
+				this.atEnd.run();
+			}
+			finally {
+				callback.run();
+			}
 			return;
 		}
 		CompletableFuture.delayedExecutor(left, TimeUnit.NANOSECONDS, Runnable::run)

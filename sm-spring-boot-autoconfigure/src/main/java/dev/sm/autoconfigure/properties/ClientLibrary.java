@@ -1,40 +1,45 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.util.ClassUtils;
 
 /**
- * The libraries that are only needed by what an application chooses.
+ * Optional client library that only some features need.
  */
-enum ClientLibrary {
+public enum ClientLibrary {
 
 	/** For etcd as coordination store. */
-	ETCD(List.of("io.etcd.jetcd.api.LeaseGrpc", "io.grpc.netty.NettyChannelBuilder"), "io.etcd:jetcd-grpc"),
+	ETCD(List.of("io.etcd.jetcd.Client"), "io.etcd:jetcd-core:0.8.7"),
 
 	/** For an embedded Raft group as coordination store. */
 	RAFT(List.of("org.apache.ratis.server.RaftServer", "org.apache.ratis.grpc.GrpcFactory",
-			"org.apache.ratis.metrics.impl.MetricRegistriesImpl"), "org.apache.ratis:ratis-server",
-			"org.apache.ratis:ratis-grpc", "org.apache.ratis:ratis-metrics-default"),
+			"org.apache.ratis.metrics.impl.MetricRegistriesImpl"), "org.apache.ratis:ratis-server:3.3.0",
+			"org.apache.ratis:ratis-grpc:3.3.0", "org.apache.ratis:ratis-metrics-default:3.3.0"),
 
 	/** For Consul as coordination store. */
 	CONSUL(List.of("org.springframework.cloud.consul.ConsulProperties", "org.springframework.web.client.RestClient",
 			"tools.jackson.databind.json.JsonMapper"),
-			"org.springframework.cloud:spring-cloud-starter-consul-discovery",
-			"org.springframework.boot:spring-boot-starter-webmvc"),
+			"org.springframework.cloud:spring-cloud-starter-consul-discovery:5.0.2",
+			"org.springframework.boot:spring-boot-starter-restclient"),
 
-	/** For Redis nodes. */
-	REDIS(List.of("io.lettuce.core.RedisClient", "org.springframework.data.redis.connection.RedisConnectionFactory"),
-			"io.lettuce:lettuce-core", "org.springframework.data:spring-data-redis"),
+	/** For Redis as coordination store, and for Redis nodes. */
+	REDIS(List.of("io.lettuce.core.RedisClient",
+			"org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails"),
+			"org.springframework.boot:spring-boot-starter-data-redis"),
 
-	/** For nodes that are databases; the driver is the user's choice. */
+	/**
+	 * For a database as coordination store, and for database nodes; the application
+	 * chooses the driver.
+	 */
 	JDBC(List.of("org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource"),
-			"org.springframework:spring-jdbc", "com.zaxxer:HikariCP"),
+			"org.springframework.boot:spring-boot-starter-jdbc"),
 
-	/** For discovered services. */
+	/** For discovered services that are routed to by key. */
 	LOAD_BALANCER(List.of("org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory"),
-			"org.springframework.cloud:spring-cloud-starter-loadbalancer");
+			"org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2");
 
 	private final List<String> classNames;
 
@@ -45,8 +50,10 @@ enum ClientLibrary {
 		this.coordinates = List.of(coordinates);
 	}
 
-	static ClientLibrary of(CoordinationType type) {
+	public static ClientLibrary of(CoordinationType type) {
 		return switch (type) {
+			case JDBC -> JDBC;
+			case REDIS -> REDIS;
 			case ETCD -> ETCD;
 			case RAFT -> RAFT;
 			case CONSUL -> CONSUL;
@@ -54,17 +61,17 @@ enum ClientLibrary {
 		};
 	}
 
-	boolean isPresent(@Nullable ClassLoader classLoader) {
+	public boolean isPresent(@Nullable ClassLoader classLoader) {
 		return this.classNames.stream().allMatch((name) -> ClassUtils.isPresent(name, classLoader));
 	}
 
 	/**
-	 * That the library is missing.
-	 * @param key the property that chooses what needs it
-	 * @param value the value of the property, no secret
-	 * @return what to throw
+	 * Creates the exception for a missing library.
+	 * @param key the property that selects the feature
+	 * @param value the value of the property, not a secret
+	 * @return the exception
 	 */
-	MissingClientException missing(String key, String value) {
+	public MissingClientException missing(String key, String value) {
 		return new MissingClientException(key, value, this.coordinates);
 	}
 

@@ -1,25 +1,25 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.regex.Pattern;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The web page for operators.
+ * Web console for operators.
  *
- * @param enabled Whether the page is served.
- * @param path Path at which the page is served.
- * @param readOnly Whether the page only shows. If not, operators can drain participants,
- * move shards, and end or abort migrations from it.
- * @param operatorRole Role that operators need, for the console and to write to
- * endpoints, where Spring Security is on the class path.
+ * @param enabled Whether to serve the console.
+ * @param path Path of the console.
+ * @param readOnly Whether the console only shows state. If not, operators can drain and
+ * resume participants, retry quarantined shards, and end or abort migrations.
+ * @param operatorRole Role that users need to operate the console and to write to
+ * endpoints. Requires Spring Security.
  */
-record ConsoleProperties(@DefaultValue("false") boolean enabled, @DefaultValue("/sm/console") String path,
+public record ConsoleProperties(@DefaultValue("false") boolean enabled, @DefaultValue("/sm/console") String path,
 		@DefaultValue("true") boolean readOnly, @DefaultValue("SM_OPERATOR") String operatorRole) {
 
 	private static final Pattern PATH = Pattern.compile("(/[\\p{Alnum}._~-]+)+");
 
-	ConsoleProperties {
+	public ConsoleProperties {
 		if (!PATH.matcher(path).matches()) {
 			throw InvalidPropertyException.of("sm.console.path", path,
 					"a path such as '/sm/console': with a leading slash, none at the end, of letters, digits, '.', '_', '~' and '-'");

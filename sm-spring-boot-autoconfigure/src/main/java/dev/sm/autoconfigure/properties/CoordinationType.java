@@ -1,10 +1,16 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
-/** Kinds of coordination store. */
-enum CoordinationType {
+/** Type of the coordination store. */
+public enum CoordinationType {
 
 	/** Inside this JVM. */
 	LOCAL,
+
+	/** The relational database of the application. */
+	JDBC,
+
+	/** The Redis of the application. */
+	REDIS,
 
 	/** An embedded Raft group. */
 	RAFT,

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,15 +7,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import dev.sm.autoconfigure.KnownProperties.Kind;
+import dev.sm.autoconfigure.properties.KnownProperties.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches environment variables with known properties. A dot and a dash may both be an
- * underscore, so that a variable is known if there is any way to read it as a property.
- * One is called unknown only if it starts with a group of ours, such as
- * {@code SM_CACHE_}, and is none of those that Kubernetes makes for a service of that
- * name.
+ * Matcher of environment variables with known properties. An underscore may stand for a
+ * dot or a dash, so a variable is known if any reading of it is a property. It counts as
+ * unknown only if it starts with a group of sm, such as {@code SM_CACHE_}, and does not
+ * come from Kubernetes for a service with that name.
  */
 final class EnvironmentVariables {
 
@@ -29,10 +28,9 @@ final class EnvironmentVariables {
 	}
 
 	/**
-	 * Looks at a variable.
+	 * Checks a variable.
 	 * @param variable its name
-	 * @return the names of the key that it seems to stand for if that is unknown, else
-	 * {@code null}
+	 * @return the key that it seems to stand for if that is unknown, else {@code null}
 	 */
 	@Nullable List<String> unknownName(String variable) {
 		String upper = variable.toUpperCase(Locale.ROOT);
@@ -60,7 +58,7 @@ final class EnvironmentVariables {
 		return false;
 	}
 
-	/** Reads words as a key as far as they are one, and joins the rest by dashes. */
+	/** Reads words as a known key as far as possible, and joins the rest with dashes. */
 	private static List<String> key(KnownProperties property, List<String> words) {
 		List<String> names = new ArrayList<>();
 		KnownProperties current = property;

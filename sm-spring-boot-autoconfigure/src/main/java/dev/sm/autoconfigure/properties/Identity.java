@@ -1,15 +1,16 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Who this instance is, where the configuration does not say.
+ * Default names of the service and of this instance.
  */
-final class Identity {
+public final class Identity {
 
 	private static final String APPLICATION = "application";
 
@@ -19,12 +20,12 @@ final class Identity {
 	}
 
 	/**
-	 * The service whose shards the application owns.
+	 * Returns the service whose shards the application owns.
 	 * @param properties the configuration
 	 * @param environment has the application's name
 	 * @return {@code sm.service}, else the application's name
 	 */
-	static String service(SmProperties properties, Environment environment) {
+	public static String service(SmProperties properties, Environment environment) {
 		String service = properties.service();
 		if (StringUtils.hasText(service)) {
 			return service;
@@ -35,23 +36,23 @@ final class Identity {
 	}
 
 	/**
-	 * Whether nothing says what the application's service is called.
+	 * Whether neither the service nor the application has a configured name.
 	 * @param properties the configuration
 	 * @param environment has the application's name
-	 * @return whether it goes by the name of all applications without one
+	 * @return whether it uses the default name of all unnamed applications
 	 */
-	static boolean isUnnamed(SmProperties properties, Environment environment) {
+	public static boolean isUnnamed(SmProperties properties, Environment environment) {
 		return !StringUtils.hasText(properties.service())
 				&& !StringUtils.hasText(environment.getProperty("spring.application.name"));
 	}
 
 	/**
-	 * The id of this instance among all live ones.
+	 * Returns the unique id of this instance.
 	 * @param configured {@code sm.participant.id}
 	 * @param environment has the application's name
 	 * @return the configured id, else the application's name and a random part
 	 */
-	static String participantId(@Nullable String configured, Environment environment) {
+	public static String participantId(@Nullable String configured, Environment environment) {
 		if (StringUtils.hasText(configured)) {
 			return configured;
 		}

@@ -1,26 +1,26 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import org.jspecify.annotations.Nullable;
 
-/** The value of a property is out of its range. */
+/** Thrown when the value of a property is invalid. */
 @SuppressWarnings("serial")
-final class InvalidPropertyException extends StartFailureException {
+public final class InvalidPropertyException extends StartFailureException {
 
 	private final String key;
 
-	InvalidPropertyException(String key, String description, String action) {
+	public InvalidPropertyException(String key, String description, String action) {
 		super(description, action, null);
 		this.key = key;
 	}
 
 	/**
-	 * A value that is not what it must be.
+	 * Creates the exception for an invalid value.
 	 * @param key the property
-	 * @param value its value, no secret, or {@code null} if it is missing
-	 * @param expected what the value must be
+	 * @param value its value, not a secret, or {@code null} if it is missing
+	 * @param expected the description of valid values
 	 * @return the exception
 	 */
-	static InvalidPropertyException of(String key, @Nullable Object value, String expected) {
+	public static InvalidPropertyException of(String key, @Nullable Object value, String expected) {
 		String actual = (value != null) ? "was '" + value + "'" : "is missing";
 		return new InvalidPropertyException(key, "'" + key + "' must be " + expected + " (" + actual + ").",
 				"Change '" + key + "' so that it is " + expected + ".");

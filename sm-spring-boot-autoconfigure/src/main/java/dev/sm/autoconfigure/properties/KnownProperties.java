@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
 /**
- * The tree of known properties, read from the records that they are bound to, as far as
- * it is looked at. Not thread-safe.
+ * Tree of all known properties, which is read on access from the records that they are
+ * bound to. Not thread-safe.
  */
 final class KnownProperties {
 
@@ -27,27 +28,27 @@ final class KnownProperties {
 
 	private @Nullable Map<String, KnownProperties> children;
 
-	/** The kinds of property. */
+	/** Kind of a property. */
 	enum Kind {
 
 		/** One value. */
 		VALUE,
 
-		/** Values by number. */
+		/** A list of values. */
 		LIST,
 
-		/** Properties by fixed names. */
+		/** Properties with fixed names. */
 		GROUP,
 
-		/** Properties by names of the user's choice. */
+		/** Properties with names that the user chooses. */
 		MAP
 
 	}
 
 	/**
 	 * Creates a tree.
-	 * @param kind what may stand below
-	 * @param type of a group its record, and of a map the type of its values
+	 * @param kind the kind of its root
+	 * @param type the record of a group, or the type of a map's values
 	 */
 	private KnownProperties(Kind kind, @Nullable Class<?> type) {
 		this.kind = kind;
@@ -68,15 +69,15 @@ final class KnownProperties {
 		return new KnownProperties(Collection.class.isAssignableFrom(type) ? Kind.LIST : Kind.VALUE, null);
 	}
 
-	/** What may stand below. */
+	/** The kind of this property. */
 	Kind kind() {
 		return this.kind;
 	}
 
 	/**
-	 * What stands below.
-	 * @return of a group each by its name in kebab case; of a map what each value is, by
-	 * the empty name
+	 * Returns the properties directly below this one.
+	 * @return the properties of a group by name in kebab case; for a map, the type of its
+	 * values by the empty name
 	 */
 	Map<String, KnownProperties> children() {
 		if (this.children == null) {
@@ -100,9 +101,9 @@ final class KnownProperties {
 	}
 
 	/**
-	 * What stands below this under a name, in any of the forms that binding accepts.
+	 * Returns the property with a name below this one, in any form that binding accepts.
 	 * @param name the name
-	 * @return the child, or {@code null} if there is none
+	 * @return the property, or {@code null} if there is none
 	 */
 	@Nullable KnownProperties child(String name) {
 		return switch (this.kind) {
@@ -123,10 +124,9 @@ final class KnownProperties {
 	}
 
 	/**
-	 * All properties that hold a value, for suggestions.
-	 * @param names the names of a key that was given; they stand for names of the user's
-	 * choice
-	 * @return the keys, each as its names
+	 * Returns all properties that have a value, for suggestions.
+	 * @param names the parts of an unknown key, which replace names that the user chooses
+	 * @return the keys, each as its parts
 	 */
 	List<List<String>> values(List<String> names) {
 		List<List<String>> values = new ArrayList<>();

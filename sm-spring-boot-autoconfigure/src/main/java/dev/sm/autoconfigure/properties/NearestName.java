@@ -1,34 +1,34 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds what was probably meant. */
-final class NearestName {
+/** Search for the most similar name. */
+public final class NearestName {
 
 	private NearestName() {
 	}
 
 	/**
-	 * The nearest of some names, by edit distance.
-	 * @param name what was given
-	 * @param known what there is
-	 * @return the nearest; the first in order if several are
+	 * Returns the most similar name, by edit distance.
+	 * @param name the unknown name
+	 * @param known the valid names
+	 * @return the most similar one; the first of several
 	 */
-	static Optional<String> of(String name, Collection<String> known) {
+	public static Optional<String> of(String name, Collection<String> known) {
 		return known.stream()
 			.min(Comparator.<String>comparingInt((candidate) -> distance(name, candidate))
 				.thenComparing(Comparator.naturalOrder()));
 	}
 
 	/**
-	 * The nearest of some keys. A key with the right last name in the wrong group is near
-	 * too.
-	 * @param key the names of the key that was given
-	 * @param known the keys that there are
-	 * @return the nearest
+	 * Returns the most similar key. A key with the same last part in another group counts
+	 * as similar too.
+	 * @param key the parts of the unknown key
+	 * @param known the valid keys
+	 * @return the most similar one
 	 */
 	static Optional<String> ofKey(List<String> key, Collection<List<String>> known) {
 		return known.stream()
@@ -48,7 +48,7 @@ final class NearestName {
 		return Math.min(whole, 3 + 2 * last + elsewhere);
 	}
 
-	/** Levenshtein's distance, by two rows of his matrix. */
+	/** The Levenshtein distance, computed with two rows of the matrix. */
 	static int distance(String left, String right) {
 		int[] previous = new int[right.length() + 1];
 		int[] current = new int[right.length() + 1];

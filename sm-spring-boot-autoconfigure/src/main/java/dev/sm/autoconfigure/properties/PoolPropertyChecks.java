@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.Map;
 import java.util.Set;
@@ -8,20 +8,21 @@ import dev.sm.cache.LoadSettings;
 import dev.sm.cache.NearSettings;
 import dev.sm.cache.NodeSettings;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
-/** Checks the ranges of the properties of pools. */
-final class PoolPropertyChecks {
+/** Range checks for the properties of pools. */
+public final class PoolPropertyChecks {
 
-	static final String PREFIX = "sm.cache.pools.";
+	public static final String PREFIX = "sm.cache.pools.";
 
 	private static final Pattern PERCENT = Pattern.compile("(100|\\d{1,2})%");
 
 	private PoolPropertyChecks() {
 	}
 
-	static void check(CacheProperties cache) {
+	public static void check(CacheProperties cache) {
 		int connections = cache.jdbc().connections();
 		PropertyChecks.require(connections >= 1 && connections <= 1000, "sm.cache.jdbc.connections", connections,
 				"between 1 and 1000");
@@ -92,12 +93,12 @@ final class PoolPropertyChecks {
 	}
 
 	/**
-	 * Checks that it is known where each node is.
+	 * Checks that each node has an address.
 	 * @param pool the pool's name
 	 * @param nodes its nodes
 	 * @param connected the ids of nodes that have connection details
 	 */
-	static void checkUrls(String pool, Map<String, CacheProperties.Node> nodes, Set<String> connected) {
+	public static void checkUrls(String pool, Map<String, CacheProperties.Node> nodes, Set<String> connected) {
 		String key = PREFIX + pool + ".nodes";
 		PropertyChecks.require(!nodes.isEmpty() || !connected.isEmpty(), key, null,
 				"a map with one node or more, each with its 'url'");
@@ -110,8 +111,8 @@ final class PoolPropertyChecks {
 		int total = nodes.values().stream().mapToInt(CacheProperties.Node::weight).sum();
 		if (total == 0 && !nodes.isEmpty()) {
 			throw new InvalidPropertyException(key,
-					"All nodes of '" + key + "' have the weight 0, so that none can hold a key.",
-					"Set the 'weight' of one node at least to 1 or more.");
+					"All nodes of '" + key + "' have the weight 0, so no node can store keys.",
+					"Set the 'weight' of at least one node to 1 or more.");
 		}
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.net.URI;
 import java.util.Map;
@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks where programs serve that hold shards, and finds them. */
-final class ProgramChecks {
+/** Checks for the URLs of external processes that own shards. */
+public final class ProgramChecks {
 
 	private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[(0*:)+0*1]");
 
@@ -25,19 +25,21 @@ final class ProgramChecks {
 		PropertyChecks.require(valid, prefix + ".url", (url != null) ? url.getHost() : null,
 				"a URL such as 'http://127.0.0.1:9000'");
 		if (url != null && !program.remote() && !LOOPBACK.matcher(url.getHost()).matches()) {
-			throw new InvalidPropertyException(prefix + ".url", "'" + prefix + ".url' names the host '" + url.getHost()
-					+ "', which is not this one: a program that lives on when this instance dies would go on with its shards.",
-					"Let it serve on loopback, or set '" + prefix + ".remote' to true if its writes carry the epoch.");
+			throw new InvalidPropertyException(prefix + ".url",
+					"'" + prefix + ".url' names the host '" + url.getHost()
+							+ "', which is another host. If this instance crashes, the process there keeps its shards.",
+					"Run the process on this host, or set '" + prefix
+							+ ".remote' to true if the process sends the epoch with its writes.");
 		}
 	}
 
 	/**
-	 * The programs of all services.
+	 * Returns the external processes of all services.
 	 * @param shards the configuration
 	 * @param own the application's own service
-	 * @return where each serves, by service
+	 * @return the URLs, by service
 	 */
-	static Map<String, URI> urls(ShardsProperties shards, String own) {
+	public static Map<String, URI> urls(ShardsProperties shards, String own) {
 		Map<String, URI> urls = new TreeMap<>();
 		put(urls, own, shards.program());
 		shards.services().forEach((name, service) -> put(urls, name, service.program()));

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -10,8 +10,8 @@ import dev.sm.coordination.Keys;
 import dev.sm.manager.ServiceSettings;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the ranges of all properties but those of pools. */
-final class PropertyChecks {
+/** Range checks for all properties except those of pools. */
+public final class PropertyChecks {
 
 	static final Duration MIN_SESSION_TTL = Duration.ofSeconds(1);
 
@@ -61,9 +61,9 @@ final class PropertyChecks {
 			throw new InvalidPropertyException("sm.coordination.session-ttl",
 					"'sm.coordination.session-ttl' must be between " + text(MIN_SESSION_TTL) + " and "
 							+ text(MAX_SESSION_TTL) + " (was '" + text(ttl)
-							+ "'). A session is renewed every quarter of it, here every " + text(ttl.dividedBy(4))
-							+ ": a shorter one ends before a renewal that is late by one pause or one round trip, "
-							+ "a longer one keeps the shards of a dead instance without owner for as long.",
+							+ "'). Instances renew their session every quarter of this time, here every "
+							+ text(ttl.dividedBy(4)) + ". With a shorter time, a single late renewal ends the session. "
+							+ "With a longer time, the shards of a crashed instance have no owner for as long.",
 					"Set 'sm.coordination.session-ttl' to a value between " + text(MIN_SESSION_TTL) + " and "
 							+ text(MAX_SESSION_TTL) + "; 10s is the default.");
 		}
@@ -127,14 +127,22 @@ final class PropertyChecks {
 	private static void checkShards(ShardsProperties shards) {
 		checkCount("sm.shards.count", shards.count());
 		positive("sm.shards.handler-timeout", shards.handlerTimeout());
+		positive("sm.shards.refresh-interval", shards.refreshInterval());
+		checkRemoval("sm.shards.max-removal", shards.maxRemoval());
 		ProgramChecks.check("sm.shards.program", shards.program());
 		shards.services().forEach((name, service) -> {
 			String prefix = "sm.shards.services." + name;
 			checkService(prefix, name);
 			checkCount(prefix + ".count", service.count());
 			positive(prefix + ".handler-timeout", service.handlerTimeout());
+			positive(prefix + ".refresh-interval", service.refreshInterval());
+			checkRemoval(prefix + ".max-removal", service.maxRemoval());
 			ProgramChecks.check(prefix + ".program", service.program());
 		});
+	}
+
+	private static void checkRemoval(String key, @Nullable Double part) {
+		require(part == null || part >= 0 && part <= 1, key, part, "between 0 and 1, where 0.5 is half of the shards");
 	}
 
 	private static void checkCount(String key, @Nullable Integer count) {
@@ -157,7 +165,7 @@ final class PropertyChecks {
 		}
 	}
 
-	static String text(Duration duration) {
+	public static String text(Duration duration) {
 		if (duration.toMillis() % 1000 != 0 || duration.isZero()) {
 			return duration.isZero() ? "0s" : duration.toMillis() + "ms";
 		}

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,66 +7,67 @@ import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Access layer in front of Prometheus Pushgateways.
+ * Proxy for Prometheus Pushgateways.
  *
- * @param enabled Whether this instance takes pushes and passes them on.
- * @param service Name of the service that the gateways are, in discovery.
- * @param gateways Comma-separated list of gateways, host and port each, beside those that
- * discovery knows.
- * @param register Whether the configured gateways are registered in Consul, if there is
- * one, with a check each.
- * @param checkInterval How often Consul checks the gateways that are registered.
- * @param mode Whether pushes are passed on, or clients are told where to go.
- * @param onFailure What becomes of a push whose gateway cannot be reached.
- * @param continuum Algorithm that places groups on gateways.
- * @param timeout How long one request to a gateway may take.
- * @param probeInterval How often gateways are asked whether they live.
- * @param settle How long the set of gateways stays as it is before copies of groups are
- * removed.
+ * @param enabled Whether this instance accepts pushes and forwards them to Pushgateways.
+ * @param service Service name of the Pushgateways in service discovery.
+ * @param gateways Comma-separated Pushgateways (host:port) in addition to discovered
+ * ones.
+ * @param register Whether to register the configured Pushgateways in Consul, with a
+ * health check each.
+ * @param checkInterval Interval of Consul's health checks, from 100ms to 10m.
+ * @param mode Whether to forward pushes (proxy) or to redirect clients.
+ * @param onFailure What to do with a push whose Pushgateway is unreachable: fail, or use
+ * the next one.
+ * @param continuum Consistent hashing algorithm that assigns groups to Pushgateways.
+ * @param timeout Maximum time of a request to a Pushgateway, from 100ms to 10m.
+ * @param probeInterval Interval between health probes of Pushgateways, from 100ms to 10m.
+ * @param stabilizationWindow Time that the set of Pushgateways must be unchanged before
+ * duplicate groups are removed, from 100ms to 10m.
  */
-record PushgatewayProperties(@DefaultValue("false") boolean enabled, @DefaultValue("pushgateway") String service,
+public record PushgatewayProperties(@DefaultValue("false") boolean enabled, @DefaultValue("pushgateway") String service,
 		@DefaultValue List<String> gateways, @DefaultValue("true") boolean register,
 		@DefaultValue("5s") Duration checkInterval, @DefaultValue("proxy") Mode mode,
 		@DefaultValue("fail") OnFailure onFailure, @DefaultValue("weighted") String continuum,
 		@DefaultValue("10s") Duration timeout, @DefaultValue("1s") Duration probeInterval,
-		@DefaultValue("3s") Duration settle) {
+		@DefaultValue("3s") Duration stabilizationWindow) {
 
 	static final String PREFIX = "sm.pushgateway.";
 
 	private static final Pattern GATEWAY = Pattern.compile("([\\p{Alnum}.\\-]+|\\[[\\p{XDigit}:]+]):\\d{1,5}");
 
-	/** What becomes of a push. */
-	enum Mode {
+	/** Mode for handling a push. */
+	public enum Mode {
 
-		/** It is passed on. */
+		/** The push is forwarded. */
 		PROXY,
 
-		/** The client is sent to the gateway with status 307. */
+		/** The client is redirected to the gateway with status 307. */
 		REDIRECT
 
 	}
 
-	/** What becomes of a push whose gateway cannot be reached. */
-	enum OnFailure {
+	/** Policy for a push whose gateway is unreachable. */
+	public enum OnFailure {
 
-		/** It is answered with status 503. */
+		/** The client gets status 503. */
 		FAIL,
 
-		/** It goes to the next gateway for its group. */
+		/** The push is forwarded to the next gateway for its group. */
 		NEXT
 
 	}
 
-	PushgatewayProperties {
+	public PushgatewayProperties {
 		PropertyChecks.checkService(PREFIX + "service", service);
 		for (String gateway : gateways) {
 			if (!GATEWAY.matcher(gateway).matches()) {
-				throw InvalidPropertyException.of(PREFIX + "gateways", gateway, "a list of hosts with a port each");
+				throw InvalidPropertyException.of(PREFIX + "gateways", gateway, "a list of 'host:port'");
 			}
 		}
 		check("timeout", timeout);
 		check("probe-interval", probeInterval);
-		check("settle", settle);
+		check("stabilization-window", stabilizationWindow);
 		check("check-interval", checkInterval);
 	}
 

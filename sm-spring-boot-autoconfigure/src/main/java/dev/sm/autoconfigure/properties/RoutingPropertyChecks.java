@@ -1,15 +1,15 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import dev.sm.routing.key.RequestKey;
 
-/** Checks the properties of routing. */
-final class RoutingPropertyChecks {
+/** Checks for the properties of routing. */
+public final class RoutingPropertyChecks {
 
-	static final String SERVICES = "sm.routing.services.";
+	public static final String SERVICES = "sm.routing.services.";
 
-	static final String FORWARD = "sm.routing.forward.";
+	public static final String FORWARD = "sm.routing.forward.";
 
-	static final String ROUTES = FORWARD + "routes.";
+	public static final String ROUTES = FORWARD + "routes.";
 
 	private RoutingPropertyChecks() {
 	}
@@ -24,10 +24,10 @@ final class RoutingPropertyChecks {
 				PropertyChecks.text(forward.ownerWait()), "0s or more");
 		PropertyChecks.positive(FORWARD + "timeout", forward.timeout());
 		PropertyChecks.positive(FORWARD + "connect-timeout", forward.connectTimeout());
-		PropertyChecks.require(!forward.drain().isNegative(), FORWARD + "drain", PropertyChecks.text(forward.drain()),
-				"0s or more");
-		PropertyChecks.require(!forward.linger().isNegative(), FORWARD + "linger",
-				PropertyChecks.text(forward.linger()), "0s or more");
+		PropertyChecks.require(!forward.drainTimeout().isNegative(), FORWARD + "drain-timeout",
+				PropertyChecks.text(forward.drainTimeout()), "0s or more");
+		PropertyChecks.require(!forward.shutdownGracePeriod().isNegative(), FORWARD + "shutdown-grace-period",
+				PropertyChecks.text(forward.shutdownGracePeriod()), "0s or more");
 		PropertyChecks.require(forward.maxHops() >= 1 && forward.maxHops() <= 10, FORWARD + "max-hops",
 				forward.maxHops(), "between 1 and 10");
 		forward.routes().forEach((name, route) -> {
@@ -35,7 +35,8 @@ final class RoutingPropertyChecks {
 			String path = route.path();
 			PropertyChecks.require(path != null && path.startsWith("/"), prefix + "path", path,
 					"a pattern such as '/carts/{id}'");
-			PropertyChecks.require(route.key() != null, prefix + "key", null, "what of a request is its key");
+			PropertyChecks.require(route.key() != null, prefix + "key", null,
+					"the source of the key, such as 'path:id' or 'header:X-Tenant'");
 			checkKey(prefix + "key", String.valueOf(route.key()));
 		});
 	}
@@ -61,8 +62,7 @@ final class RoutingPropertyChecks {
 			RequestKey.parse(value);
 		}
 		catch (IllegalArgumentException ex) {
-			throw new InvalidPropertyException(key,
-					"'" + key + "' is not the key of a request: " + ex.getMessage() + ".",
+			throw new InvalidPropertyException(key, "'" + key + "' is not a valid key source: " + ex.getMessage() + ".",
 					"Change '" + key + "' to one of these forms.");
 		}
 	}

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.List;
 import java.util.TreeSet;
@@ -7,26 +7,26 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.SslBundles;
 
-/** Checks names of TLS settings before something connects with them. */
-final class SslBundleCheck {
+/** Check for the names of SSL bundles before a client uses them. */
+public final class SslBundleCheck {
 
 	private SslBundleCheck() {
 	}
 
 	/**
-	 * Makes sure that there is a bundle.
+	 * Checks that a bundle exists.
 	 * @param key the property that names it
 	 * @param bundle its name
-	 * @param bundles the bundles that there are
+	 * @param bundles all bundles
 	 * @return the bundles
-	 * @throws InvalidPropertyException if it is not one of them
+	 * @throws InvalidPropertyException if it does not exist
 	 */
-	static SslBundles requireBundle(String key, String bundle, @Nullable SslBundles bundles) {
+	public static SslBundles requireBundle(String key, String bundle, @Nullable SslBundles bundles) {
 		List<String> names = (bundles != null) ? bundles.getBundleNames() : List.of();
 		if (bundles == null || !names.contains(bundle)) {
 			String known = names.isEmpty() ? "none is configured" : "there is " + new TreeSet<>(names);
 			throw new InvalidPropertyException(key,
-					"'" + key + "' must be the name of an SSL bundle, of which " + known + " (was '" + bundle + "').",
+					"'" + key + "' must be the name of an SSL bundle; " + known + " (was '" + bundle + "').",
 					"Configure the bundle '" + bundle + "' below 'spring.ssl.bundle', or correct '" + key + "'.");
 		}
 		return bundles;

@@ -1,26 +1,26 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * The start fails because of something that whoever configured the application can
- * change. The message tells what is wrong, and no secret.
+ * Thrown when the application cannot start because of its configuration. The message
+ * describes the problem and contains no secrets.
  */
 @SuppressWarnings("serial")
-abstract class StartFailureException extends RuntimeException {
+public abstract class StartFailureException extends RuntimeException {
 
 	private final String action;
 
-	StartFailureException(String description, String action, @Nullable Throwable cause) {
+	public StartFailureException(String description, String action, @Nullable Throwable cause) {
 		super(description, cause);
 		this.action = action;
 	}
 
 	/**
-	 * What to change.
+	 * Returns how to fix the problem.
 	 * @return the property or bean to change, and how
 	 */
-	final String getAction() {
+	public final String getAction() {
 		return this.action;
 	}
 

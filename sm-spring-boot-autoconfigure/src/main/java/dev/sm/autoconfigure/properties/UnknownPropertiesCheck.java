@@ -1,12 +1,13 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import dev.sm.autoconfigure.UnknownPropertyException.UnknownProperty;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
@@ -18,10 +19,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Refuses keys below {@code sm} that bind to nothing, wherever they come from. Names of
- * environment variables are ambiguous, and an unrelated one may start with {@code SM_}
- * too, so these are looked at more leniently. Keys below {@code sm.test} are left to
- * tests.
+ * Check for unknown properties below {@code sm}. It is more lenient with environment
+ * variables: their names are ambiguous, and an unrelated one may start with {@code SM_}.
+ * It ignores keys below {@code sm.test}, which tests use.
  */
 final class UnknownPropertiesCheck {
 
@@ -31,24 +31,22 @@ final class UnknownPropertiesCheck {
 
 	private final KnownProperties known = KnownProperties.of(SmProperties.class);
 
-	private final Map<String, UnknownProperty> unknown = new TreeMap<>();
+	private final Map<String, String> unknown = new TreeMap<>();
 
 	private UnknownPropertiesCheck() {
 	}
 
 	/**
-	 * Checks all sources of an environment that can be enumerated.
+	 * Checks all enumerable sources of an environment.
 	 * @param environment the environment
-	 * @throws UnknownPropertyException if there are unknown keys
+	 * @return a sentence for each unknown key, with the most similar one
 	 */
-	static void check(Environment environment) {
+	static Collection<String> check(Environment environment) {
 		UnknownPropertiesCheck check = new UnknownPropertiesCheck();
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
 			check.checkSource(source);
 		}
-		if (!check.unknown.isEmpty()) {
-			throw new UnknownPropertyException(check.unknown);
-		}
+		return check.unknown.values();
 	}
 
 	private void checkSource(ConfigurationPropertySource source) {
@@ -88,8 +86,12 @@ final class UnknownPropertiesCheck {
 	}
 
 	private void add(String key, List<String> names, String origin) {
+		if (RenamedProperties.NAMES.containsKey("sm." + String.join(".", names))) {
+			return;
+		}
 		String nearest = NearestName.ofKey(names, this.known.values(names)).orElseThrow();
-		this.unknown.putIfAbsent(key, new UnknownProperty("sm." + nearest, origin));
+		this.unknown.putIfAbsent(key,
+				"Unknown property '" + key + "' (from " + origin + "). Did you mean 'sm." + nearest + "'?");
 	}
 
 	private static String origin(ConfigurationPropertySource source, @Nullable ConfigurationProperty found) {

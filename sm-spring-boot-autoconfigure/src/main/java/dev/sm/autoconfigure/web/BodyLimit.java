@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.web;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,25 +26,26 @@ import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
 
 /**
- * Refuses bodies of sm's own endpoints and controllers that are longer than any of them
- * can be meant. Who reads them makes a value of the whole, of which many small parts take
- * many times the memory. Others' bodies are left alone. Thread-safe.
+ * Limit for request bodies of sm's own endpoints and controllers. These bodies are parsed
+ * into memory, and many small values can take far more space than the text. Other request
+ * bodies are not limited. Thread-safe.
  */
 @ControllerAdvice
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class BodyLimit extends RequestBodyAdviceAdapter {
 
-	/** In bytes: a task of 64 KB may be written in escapes of six each. */
+	/**
+	 * The limit in bytes: a task of 64 KB may be written in escapes of six bytes each.
+	 */
 	static final int MAX = 1024 * 1024;
 
-	private static final Set<String> CONTROLLERS = Set.of("dev.sm.console", "dev.sm.coordination.http");
+	private static final Set<String> CONTROLLERS = Set.of("dev.sm.console", "dev.sm.keyvalue");
 
 	private final Supplier<Set<String>> endpoints;
 
 	/**
-	 * Creates it.
-	 * @param endpoints gives the paths of sm's own endpoints, without what is before all
-	 * endpoints
+	 * Creates a limit.
+	 * @param endpoints supplies the paths of sm's own endpoints, without the base path
 	 */
 	BodyLimit(Supplier<Set<String>> endpoints) {
 		this.endpoints = endpoints;
@@ -57,7 +58,10 @@ final class BodyLimit extends RequestBodyAdviceAdapter {
 		return CONTROLLERS.contains(asked.getPackageName()) || (BootEndpoints.isOne(asked) && isOurs());
 	}
 
-	/** All endpoints are methods of one class of Boot's. */
+	/**
+	 * Whether an endpoint is one of sm's; Boot calls all endpoints through methods of one
+	 * class.
+	 */
 	private boolean isOurs() {
 		RequestAttributes request = RequestContextHolder.getRequestAttributes();
 		Object pattern = (request != null)
@@ -87,7 +91,7 @@ final class BodyLimit extends RequestBodyAdviceAdapter {
 			.body(Map.of("error", String.valueOf(failure.getReason())));
 	}
 
-	/** A body that was read. */
+	/** Request body that was read. */
 	private record Read(HttpHeaders headers, InputStream body) implements HttpInputMessage {
 
 		@Override
@@ -102,12 +106,15 @@ final class BodyLimit extends RequestBodyAdviceAdapter {
 
 	}
 
-	/** Which Spring MVC answers with 413 also where there are no advices. */
+	/**
+	 * Exception for a body that is too long, which Spring MVC answers with status 413
+	 * even without advices.
+	 */
 	@SuppressWarnings("serial")
 	static final class TooLongException extends ResponseStatusException {
 
 		private TooLongException() {
-			super(HttpStatus.CONTENT_TOO_LARGE, "the body must have at most " + MAX + " bytes");
+			super(HttpStatus.CONTENT_TOO_LARGE, "the request body must have at most " + MAX + " bytes");
 		}
 
 	}

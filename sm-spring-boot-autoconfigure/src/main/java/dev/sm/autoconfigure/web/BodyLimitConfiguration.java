@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.web;
 
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,14 +14,15 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.servlet.DispatcherServlet;
 
-/** How long bodies may be that sm reads as a whole. */
+/** Configuration of the limit for request bodies. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(DispatcherServlet.class)
-class BodyLimitConfiguration {
+public class BodyLimitConfiguration {
 
 	private static final String OURS = "dev.sm.endpoint";
 
+	/** Configuration with the actuator's web endpoints. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(PathMappedEndpoints.class)
 	static class WithEndpoints {
@@ -39,6 +40,7 @@ class BodyLimitConfiguration {
 
 	}
 
+	/** Configuration without the actuator. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnMissingClass("org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints")
 	static class WithoutEndpoints {

@@ -1,19 +1,23 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.web;
 
 import java.util.regex.Pattern;
 
 /**
- * What Spring MVC calls where a path is an endpoint's.
+ * Helper that recognizes the handlers with which Spring Boot calls endpoints.
  */
-final class BootEndpoints {
+public final class BootEndpoints {
 
 	private static final Pattern PACKAGES = Pattern.compile("org\\.springframework\\.boot\\.(.*\\.)?actuate\\..*");
 
 	private BootEndpoints() {
 	}
 
-	/** Whether a type is one of those of Spring Boot that call endpoints. */
-	static boolean isOne(Class<?> type) {
+	/**
+	 * Whether a type is such a handler.
+	 * @param type the type of the handler
+	 * @return whether it is
+	 */
+	public static boolean isOne(Class<?> type) {
 		return PACKAGES.matcher(type.getName()).matches();
 	}
 

@@ -1,15 +1,10 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.web;
 
-import dev.sm.routing.web.Answers;
 import dev.sm.routing.web.OwnerInterceptor;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.ReadinessState;
-import org.springframework.context.ApplicationListener;
+
 import org.springframework.core.Ordered;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerExceptionResolver;
@@ -17,48 +12,27 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.ModelAndView;
 
 /**
- * What is done with every request before a controller sees it, whoever has set up Spring
- * MVC: it goes to its owner first. That is made when the first request comes. An instance
- * that is about to stop says so to clients of sm, and asks for the end of the connections
- * that are in use, so that no request is on its way on one of them when the web server
- * closes. Boot's own endpoints are left alone.
+ * Interceptor that routes every request to its owner before a controller handles it,
+ * however Spring MVC is configured. The routing itself is created with the first request.
+ * Boot's own endpoints are excluded.
  */
-final class OwnerRoutingStep implements HandlerInterceptor, HandlerExceptionResolver, Ordered,
-		SmartInitializingSingleton, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+public final class OwnerRoutingStep implements HandlerInterceptor, HandlerExceptionResolver, Ordered {
 
-	private final ObjectProvider<OwnerInterceptor> interceptor;
+	private final OwnerInterceptor interceptor;
 
-	private final StopLinger linger;
-
-	private final boolean checked;
-
-	private volatile boolean leaving;
+	private final ShutdownNotice notice;
 
 	/**
-	 * Creates it.
-	 * @param interceptor finds the owner
-	 * @param linger is told of requests
-	 * @param checked whether a mistake in its configuration is to fail the start
+	 * Creates an interceptor.
+	 * @param interceptor checks that this instance may serve a request
+	 * @param notice receives each request
 	 */
-	OwnerRoutingStep(ObjectProvider<OwnerInterceptor> interceptor, StopLinger linger, boolean checked) {
+	public OwnerRoutingStep(OwnerInterceptor interceptor, ShutdownNotice notice) {
 		this.interceptor = interceptor;
-		this.linger = linger;
-		this.checked = checked;
+		this.notice = notice;
 	}
 
-	@Override
-	public void afterSingletonsInstantiated() {
-		if (this.checked) {
-			this.interceptor.getObject();
-		}
-	}
-
-	@Override
-	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
-		this.leaving = event.getState() == ReadinessState.REFUSING_TRAFFIC;
-	}
-
-	/** Of what it says to exceptions: after who only looks at them. */
+	/** The order as an exception resolver: after those that only observe exceptions. */
 	@Override
 	public int getOrder() {
 		return Ordered.HIGHEST_PRECEDENCE + 1;
@@ -70,12 +44,17 @@ final class OwnerRoutingStep implements HandlerInterceptor, HandlerExceptionReso
 		if (isEndpoint(handler)) {
 			return true;
 		}
-		this.linger.requested();
-		if (this.leaving) {
-			response.setHeader("Connection", "close");
-			Answers.tellLeaving(request, response);
-		}
-		return this.interceptor.getObject().preHandle(request, response, handler);
+		requested(request, response);
+		return this.interceptor.preHandle(request, response, handler);
+	}
+
+	/**
+	 * Notes a request that a controller serves, here or at its owner.
+	 * @param request the request
+	 * @param response its response, which is not committed yet
+	 */
+	public void requested(HttpServletRequest request, HttpServletResponse response) {
+		this.notice.requested(request::getHeader).forEach(response::setHeader);
 	}
 
 	@Override
@@ -84,13 +63,13 @@ final class OwnerRoutingStep implements HandlerInterceptor, HandlerExceptionReso
 		if (isEndpoint(handler)) {
 			return;
 		}
-		this.interceptor.getObject().afterCompletion(request, response, handler, ex);
+		this.interceptor.afterCompletion(request, response, handler, ex);
 	}
 
 	@Override
 	public @Nullable ModelAndView resolveException(HttpServletRequest request, HttpServletResponse response,
 			@Nullable Object handler, Exception ex) {
-		return this.interceptor.getObject().resolveException(request, response, handler, ex);
+		return this.interceptor.resolveException(request, response, handler, ex);
 	}
 
 	private static boolean isEndpoint(Object handler) {

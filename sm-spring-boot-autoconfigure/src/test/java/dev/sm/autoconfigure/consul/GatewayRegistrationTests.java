@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.consul;
 
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 
+import dev.sm.autoconfigure.properties.ConsulCoordinationTests;
 import dev.sm.testkit.consul.TestConsul;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.coordination;
 
 import java.io.File;
 import java.io.IOException;
@@ -8,12 +8,15 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 
+import dev.sm.autoconfigure.OwnershipTests;
+import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * An application on a real etcd.
  */
+@Tag("full")
 @Timeout(60)
 class EtcdCoordinationTests {
 

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.net.URI;
 

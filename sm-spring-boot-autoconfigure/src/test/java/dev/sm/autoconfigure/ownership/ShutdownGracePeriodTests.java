@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,51 +15,57 @@ import static org.assertj.core.api.Assertions.assertThat;
  * How long an instance stays that has handed off its shards.
  */
 @Timeout(60)
-class StopLingerTests {
+class ShutdownGracePeriodTests {
 
 	private final MockEnvironment environment = new MockEnvironment();
 
 	private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
+	private volatile boolean streamsEnded;
+
 	@Test
 	void doesNotWaitWhenNobodyHasAsked() {
-		linger(Duration.ofSeconds(10)).stop(this::stopped);
+		gracePeriod(Duration.ofSeconds(10)).stop(this::stopped);
 		assertThat(this.stopped).isDone();
 	}
 
 	@Test
 	void waitsUntilNobodyAsks() {
-		StopLinger linger = linger(Duration.ofSeconds(10));
+		ShutdownGracePeriod gracePeriod = gracePeriod(Duration.ofSeconds(10));
 		long begun = System.nanoTime();
-		linger.requested();
-		linger.stop(this::stopped);
+		gracePeriod.requested();
+		gracePeriod.stop(this::stopped);
 		this.stopped.join();
 		assertThat(System.nanoTime() - begun).isGreaterThan(Duration.ofMillis(900).toNanos());
+		assertThat(this.streamsEnded).isTrue();
 	}
 
 	@Test
 	void doesNotWaitForLongerThanItMay() {
-		StopLinger linger = linger(Duration.ZERO);
-		linger.requested();
-		linger.stop(this::stopped);
+		ShutdownGracePeriod gracePeriod = gracePeriod(Duration.ZERO);
+		gracePeriod.requested();
+		gracePeriod.stop(this::stopped);
 		assertThat(this.stopped).isDone();
 	}
 
 	@Test
 	void staysBetweenOwnershipAndTheWebServer() {
-		assertThat(StopLinger.PHASE).isLessThan(OwnershipLifecycle.PHASE)
+		assertThat(ShutdownGracePeriod.PHASE).isLessThan(OwnershipLifecycle.PHASE)
 			.isGreaterThan(WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE);
 	}
 
 	@Test
 	void endsBeforeSpringWouldCutIt() {
 		this.environment.setProperty("spring.lifecycle.timeout-per-shutdown-phase", "5s");
-		assertThat(linger(Duration.ofSeconds(4)).bound()).isEqualTo(Duration.ofSeconds(4));
-		assertThat(linger(Duration.ofSeconds(10)).bound()).isEqualTo(Duration.ofMillis(4500));
+		assertThat(gracePeriod(Duration.ofSeconds(4)).bound()).isEqualTo(Duration.ofSeconds(4));
+		assertThat(gracePeriod(Duration.ofSeconds(10)).bound()).isEqualTo(Duration.ofMillis(4500));
 	}
 
-	private StopLinger linger(Duration bound) {
-		return new StopLinger(bound, this.environment);
+	private ShutdownGracePeriod gracePeriod(Duration bound) {
+		return new ShutdownGracePeriod(bound, this.environment, () -> {
+			assertThat(this.stopped).isNotDone();
+			this.streamsEnded = true;
+		});
 	}
 
 	private void stopped() {

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.ownership;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -7,6 +7,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
@@ -34,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Ownership beside a real web server.
  */
 @Timeout(60)
-class WebLifecycleTests {
+public class WebLifecycleTests {
 
 	private static final int SHARDS = 4;
 
@@ -94,7 +95,7 @@ class WebLifecycleTests {
 		return this.context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
 	}
 
-	static boolean isOpen(int port) {
+	public static boolean isOpen(int port) {
 		try (Socket socket = new Socket()) {
 			socket.connect(new InetSocketAddress("127.0.0.1", port), 1000);
 			return true;

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,13 +28,16 @@ class ConfigurationMetadataTests {
 
 	/** Properties whose absence means something, so that they have no default. */
 	private static final Set<String> OPTIONAL = Set.of("sm.balance.max-moves-in-flight", "sm.cache.caches",
-			"sm.cache.pools", "sm.cache.prefixes.default-pool", "sm.cache.prefixes.rules", "sm.cache.spring.pool",
+			"sm.cache.jdbc.initialize-schema", "sm.cache.pools", "sm.cache.prefixes.default-pool",
+			"sm.cache.prefixes.rules", "sm.cache.spring.enabled", "sm.cache.spring.pool",
 			"sm.cache.spring.trusted-packages", "sm.cache.spring.ttl", "sm.coordination.etcd.password",
-			"sm.coordination.etcd.ssl.bundle", "sm.coordination.etcd.username", "sm.coordination.raft.data-dir",
-			"sm.coordination.raft.http.token", "sm.coordination.raft.id", "sm.coordination.raft.ssl.bundle",
-			"sm.coordination.type", "sm.participant.address", "sm.participant.id", "sm.participant.max-shards",
-			"sm.participant.tags", "sm.pushgateway.gateways", "sm.routing.forward.routes",
-			"sm.routing.forward.ssl.bundle", "sm.routing.services", "sm.shards.services", "sm.shards.program.url");
+			"sm.coordination.etcd.ssl.bundle", "sm.coordination.etcd.username", "sm.coordination.jdbc.data-source",
+			"sm.coordination.jdbc.poll-interval", "sm.coordination.raft.data-dir", "sm.coordination.raft.http.token",
+			"sm.coordination.raft.id", "sm.coordination.raft.ssl.bundle", "sm.coordination.type",
+			"sm.participant.address", "sm.participant.id", "sm.participant.max-shards", "sm.participant.tags",
+			"sm.pushgateway.gateways", "sm.routing.forward.routes", "sm.routing.forward.ssl.bundle",
+			"sm.routing.services", "sm.shards.services", "sm.shards.program.url", "sm.shards.state-store",
+			"sm.transaction.initialize-schema");
 
 	static List<JsonNode> properties() throws IOException {
 		try (InputStream in = ConfigurationMetadataTests.class
@@ -44,7 +47,7 @@ class ConfigurationMetadataTests {
 				.readTree(in)
 				.get("properties")
 				.valueStream()
-				.filter((property) -> name(property).startsWith("sm."))
+				.filter((property) -> name(property).startsWith("sm.") && !property.has("deprecation"))
 				.toList();
 		}
 	}
@@ -97,6 +100,14 @@ class ConfigurationMetadataTests {
 		for (RecordComponent component : type.getRecordComponents()) {
 			assertThat(comment).containsPattern("@param " + component.getName() + " [A-Z]");
 		}
+	}
+
+	@Test
+	void namesTheReplacementOfFormerNames() throws IOException {
+		String metadata = Files
+			.readString(Path.of("src/main/resources/META-INF/additional-spring-configuration-metadata.json"));
+		RenamedProperties.NAMES.forEach(
+				(former, name) -> assertThat(metadata).containsSubsequence("\"" + former + "\"", "\"" + name + "\""));
 	}
 
 	private static String name(JsonNode property) {

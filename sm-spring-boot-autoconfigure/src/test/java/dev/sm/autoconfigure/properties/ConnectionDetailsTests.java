@@ -1,10 +1,15 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
+import dev.sm.autoconfigure.OwnershipTests;
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.cache.NodeConnectionDetails;
+import dev.sm.autoconfigure.coordination.EtcdConnectionDetails;
+import dev.sm.autoconfigure.coordination.PropertiesEtcdConnectionDetails;
 import dev.sm.cache.InvalidPoolException;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.ShardedTemplate;
@@ -134,7 +139,7 @@ class ConnectionDetailsTests {
 				.containsOnly(Map.entry("n1", 100)));
 		assertThat(output)
 			.contains("'typo' are not used: they are for node 'n9' of pool 'orders', whose nodes are [n1]")
-			.contains("'lost' are not used: they are for pool 'ordrs', and the pools are [orders]");
+			.contains("'lost' are not used: they are for pool 'ordrs', but the pools are [orders]");
 	}
 
 	@Test

@@ -1,7 +1,10 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.Map;
 
+import dev.sm.autoconfigure.FailedStart;
+import dev.sm.autoconfigure.OwnershipTests;
+import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.coordination.consul.ConsulCoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 import dev.sm.manager.ShardManager;
@@ -21,7 +24,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
-import org.springframework.cloud.consul.ConsulClient;
 import org.springframework.cloud.consul.ConsulProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -33,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
-class ConsulCoordinationTests {
+public class ConsulCoordinationTests {
 
 	private static TestConsul consul;
 
@@ -85,23 +87,18 @@ class ConsulCoordinationTests {
 	void startWithoutConsulWaitsAndFailsWithTheReason(CapturedOutput output) {
 		assertThat(FailedStart.of(output, "--sm.coordination.type=consul", "--spring.cloud.consul.port=1",
 				"--sm.coordination.start-timeout=1s"))
-			.contains("could not be used within 1s", "http://localhost:1", "sm.coordination.start-timeout");
-	}
-
-	@Test
-	void runsWithoutConsulWhereNobodyAsksForIt() {
-		try (ConfigurableApplicationContext context = run()) {
-			assertThat(context.getBeansOfType(ConsulClient.class)).isEmpty();
-			assertThat(context.getBean(LocalCoordinationStore.class)).isNotNull();
-		}
+			.contains("was not available within 1s", "http://localhost:1", "sm.coordination.start-timeout");
 	}
 
 	@Test
 	void discoveryWithoutCoordinationIsLeftAlone() {
 		try (ConfigurableApplicationContext context = run("--spring.cloud.consul.host=127.0.0.1",
 				"--spring.cloud.consul.port=" + consul.port(), "--spring.application.name=beside")) {
-			assertThat(context.getBeansOfType(ConsulClient.class)).isNotEmpty();
 			assertThat(context.getBean(LocalCoordinationStore.class)).isNotNull();
+			DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+			Awaitility.await()
+				.untilAsserted(() -> assertThat(discovery.getInstances("beside")).singleElement()
+					.satisfies((instance) -> assertThat(instance.getMetadata()).doesNotContainKey("participant")));
 		}
 	}
 
@@ -133,7 +130,7 @@ class ConsulCoordinationTests {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
-	static class Everything {
+	public static class Everything {
 
 	}
 

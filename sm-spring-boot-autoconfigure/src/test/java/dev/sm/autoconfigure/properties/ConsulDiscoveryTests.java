@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,6 +16,7 @@ import dev.sm.testkit.consul.TestConsul;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class ConsulDiscoveryTests {
 
 	/** Of five times the median is bounded, since others use the machine as well. */
 	@ParameterizedTest
+	@Tag("full")
 	@ValueSource(booleans = { false, true })
 	void aDeadInstanceIsOffTheContinuumWithinASecond(boolean queryPassing) throws Exception {
 		List<Duration> times = new ArrayList<>();

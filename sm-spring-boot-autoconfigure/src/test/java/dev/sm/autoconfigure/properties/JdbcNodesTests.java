@@ -1,8 +1,9 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.UUID;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.cache.NodeCallback;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.storage.jdbc.JdbcNodeFactory;
@@ -44,7 +45,7 @@ class JdbcNodesTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOfSatisfying(MissingClientException.class, (ex) -> assertThat(ex.getCoordinates())
-					.contains("org.springframework:spring-jdbc", "com.zaxxer:HikariCP")));
+					.containsExactly("org.springframework.boot:spring-boot-starter-jdbc")));
 	}
 
 	@Test

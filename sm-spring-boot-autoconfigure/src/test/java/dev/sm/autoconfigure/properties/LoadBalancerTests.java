@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -9,6 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.SmLoadBalancerAutoConfiguration;
 import dev.sm.routing.key.KeyCanonicalizer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -214,7 +216,7 @@ class LoadBalancerTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOfSatisfying(MissingClientException.class, (ex) -> assertThat(ex.getCoordinates())
-					.containsExactly("org.springframework.cloud:spring-cloud-starter-loadbalancer")));
+					.containsExactly("org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2")));
 	}
 
 	private static RestClient client(org.springframework.context.ApplicationContext context) {

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.io.IOException;
 import java.net.URI;
@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.sm.autoconfigure.ownership.WebLifecycleTests;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardPrepare;
@@ -21,13 +22,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
@@ -44,6 +48,8 @@ class OrderlyStopTests {
 	private static final int SHARDS = 4;
 
 	private static final List<String> journal = new CopyOnWriteArrayList<>();
+
+	private static final CompletableFuture<ApplicationAvailability> readiness = new CompletableFuture<>();
 
 	private static final HttpClient client = HttpClient.newHttpClient();
 
@@ -129,6 +135,18 @@ class OrderlyStopTests {
 	}
 
 	@Test
+	void readinessStaysDownWhenTheStopBeginsDuringTheStart() {
+		ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class,
+				StopDuringTheStart.class)
+			.web(WebApplicationType.NONE)
+			.properties("spring.main.banner-mode=off", "sm.coordination.prefix=/orderly-stop-early",
+					"sm.participant.stop-delay=500ms", "spring.cloud.consul.enabled=false")
+			.run();
+		assertThat(context.isClosed()).isTrue();
+		assertThat(readiness.join().getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+	}
+
+	@Test
 	void refusesADelayThatSpringWouldCut() {
 		CompletableFuture<Throwable> failure = new CompletableFuture<>();
 		try {
@@ -170,6 +188,21 @@ class OrderlyStopTests {
 	@EnableAutoConfiguration
 	@Import(Handler.class)
 	static class Application {
+
+	}
+
+	/** Tells the application to stop before it is ready. */
+	@Configuration(proxyBeanMethods = false)
+	static class StopDuringTheStart {
+
+		@Bean
+		CommandLineRunner stop(ConfigurableApplicationContext context, ApplicationAvailability availability) {
+			return (arguments) -> {
+				new Thread(context::close).start();
+				Awaitility.await().until(context::isClosed);
+				readiness.complete(availability);
+			};
+		}
 
 	}
 

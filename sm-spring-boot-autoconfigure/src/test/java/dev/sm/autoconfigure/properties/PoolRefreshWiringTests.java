@@ -1,8 +1,9 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.PoolRefresh.Result;

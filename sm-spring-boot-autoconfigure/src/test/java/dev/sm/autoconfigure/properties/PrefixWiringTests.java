@@ -1,8 +1,9 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedOperations;
@@ -73,7 +74,7 @@ class PrefixWiringTests {
 			textBlock = """
 					rules.people.pool=nobody           | ~'sm.cache.prefixes.rules.people.pool' must be the name of a pool: default, users (was 'nobody').~
 					rules.other.prefix=x               | ~'sm.cache.prefixes.rules.other.pool' must be the name of a pool: default, users (is missing).~
-					rules.other.pool=users             | ~'sm.cache.prefixes.rules.other.prefix' must be 1 to 256 characters; what no rule is for goes to 'sm.cache.prefixes.default-pool' (is missing).~
+					rules.other.pool=users             | ~'sm.cache.prefixes.rules.other.prefix' must be 1 to 256 characters; the pool for keys without a rule is 'sm.cache.prefixes.default-pool' (is missing).~
 					default-pool=nobody                | ~'sm.cache.prefixes.default-pool' must be the name of a pool: default, users (was 'nobody').~
 					""")
 	void whatIsWrongFailsTheStart(String property, String message) {

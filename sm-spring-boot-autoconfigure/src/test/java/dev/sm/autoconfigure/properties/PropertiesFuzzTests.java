@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;

@@ -1,8 +1,10 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import dev.sm.autoconfigure.OwnershipTests;
+import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.coordination.raft.RaftCoordinationStore;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;

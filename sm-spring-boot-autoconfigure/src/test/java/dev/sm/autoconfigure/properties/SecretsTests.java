@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,6 +26,7 @@ import dev.sm.testkit.RedisServerFixture;
 import dev.sm.testkit.consul.TestConsul;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -80,6 +81,7 @@ class SecretsTests {
 	private Path folder;
 
 	@Test
+	@Tag("full")
 	void nothingIsToldByNodesThatAcceptRefuseOrAreNotThere(CapturedOutput output) {
 		String dead = "127.0.0.1:" + TestSocketUtils.findAvailableTcpPort();
 		String member = "localhost:" + TestSocketUtils.findAvailableTcpPort();
@@ -182,6 +184,7 @@ class SecretsTests {
 	}
 
 	@Test
+	@Tag("full")
 	void nothingIsToldByStoresThatAreNotThere(CapturedOutput output) {
 		String port = Integer.toString(TestSocketUtils.findAvailableTcpPort());
 		look(output, "sm.coordination.type=etcd", "sm.coordination.etcd.endpoints=http://127.0.0.1:" + port,
@@ -193,6 +196,7 @@ class SecretsTests {
 	}
 
 	@Test
+	@Tag("full")
 	void nothingIsToldByAConsulThatAcceptsOrRefuses(CapturedOutput output) {
 		try (TestConsul consul = TestConsul.start()) {
 			for (String token : new String[] { MARK, MARK + "-wrong" }) {

@@ -1,11 +1,11 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 import dev.sm.cache.PoolSettings.OnChange;
-import dev.sm.manager.HungDrop;
+import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,11 +64,15 @@ class SmPropertiesTests {
 	void bindsShards() {
 		ShardsProperties shards = bind("sm.shards.count", "5", "sm.shards.ownership", "affinity",
 				"sm.shards.handler-timeout", "3s", "sm.shards.hung-drop", "exit", "sm.shards.services.other.count",
-				"16", "sm.shards.services.other.hung-drop", "wait")
+				"16", "sm.shards.services.other.hung-drop", "wait", "sm.shards.refresh-interval", "4s",
+				"sm.shards.max-removal", "1", "sm.shards.state-store", "database", "sm.shards.snapshot-interval", "6s",
+				"sm.shards.services.other.refresh-interval", "5s")
 			.shards();
-		assertThat(shards)
-			.isEqualTo(new ShardsProperties(5, OwnershipMode.AFFINITY, Duration.ofSeconds(3), HungDrop.EXIT,
-					Map.of("other", new ShardsProperties.Service(16, null, null, HungDrop.WAIT, null)), null));
+		assertThat(shards).isEqualTo(new ShardsProperties(5, OwnershipMode.AFFINITY, Duration.ofSeconds(3),
+				DropTimeoutPolicy.EXIT, Duration.ofSeconds(4), 1, "database", Duration.ofSeconds(6),
+				Map.of("other", new ShardsProperties.Service(16, null, null, DropTimeoutPolicy.WAIT,
+						Duration.ofSeconds(5), null, null)),
+				null));
 	}
 
 	@Test
@@ -110,17 +114,18 @@ class SmPropertiesTests {
 			"sm.coordination.start-timeout | 0s", "sm.participant.id | a b", "sm.participant.address | http://",
 			"sm.participant.address | not a uri", "sm.participant.weight | -1", "sm.participant.max-shards | -1",
 			"sm.participant.zone | a/b", "sm.participant.tags | a,/", "sm.participant.stop-delay | -1s",
-			"sm.routing.forward.linger | -1s", "sm.shards.count | -1", "sm.shards.count | 100001",
+			"sm.routing.forward.shutdown-grace-period | -1s", "sm.shards.count | -1", "sm.shards.count | 100001",
 			"sm.shards.handler-timeout | 0s", "sm.shards.services.other.count | -1",
-			"sm.shards.services.other.handler-timeout | 0s", "sm.balance.max-moves-in-flight | 0",
-			"sm.balance.tolerance | 11", "sm.balance.recovery-grace | -1s", "sm.balance.load-half-life | -1s",
-			"sm.balance.load-max-age | 0s", "sm.balance.cool-down | -1s", "sm.cache.pools.p.continuum | ''",
-			"sm.cache.pools.p.hash-tag | {", "sm.cache.pools.p.default-ttl | 0s", "sm.cache.pools.p.timeout | 0s",
-			"sm.cache.pools.p.load.deadline | 0s", "sm.cache.pools.p.near-cache.max-entries | 0",
-			"sm.cache.pools.p.near-cache.max-staleness | 9ms", "sm.cache.pools.p.migration.rate | 0",
-			"sm.cache.pools.p.read.hedge-budget | 5", "sm.cache.pools.p.nodes.n1.weight | 1000001",
-			"sm.cache.pools.p.nodes.n1.index | -1", "sm.cache.jdbc.connections | 0", "sm.cache.jdbc.connections | 1001",
-			"sm.cache.jdbc.sweep-interval | 0s" })
+			"sm.shards.services.other.handler-timeout | 0s", "sm.shards.refresh-interval | 0s",
+			"sm.shards.max-removal | 1.5", "sm.shards.services.other.max-removal | -0.1",
+			"sm.balance.max-moves-in-flight | 0", "sm.balance.tolerance | 11", "sm.balance.recovery-grace | -1s",
+			"sm.balance.load-half-life | -1s", "sm.balance.load-max-age | 0s", "sm.balance.cool-down | -1s",
+			"sm.cache.pools.p.continuum | ''", "sm.cache.pools.p.hash-tag | {", "sm.cache.pools.p.default-ttl | 0s",
+			"sm.cache.pools.p.timeout | 0s", "sm.cache.pools.p.load.deadline | 0s",
+			"sm.cache.pools.p.near-cache.max-entries | 0", "sm.cache.pools.p.near-cache.max-staleness | 9ms",
+			"sm.cache.pools.p.migration.rate | 0", "sm.cache.pools.p.read.hedge-budget | 5",
+			"sm.cache.pools.p.nodes.n1.weight | 1000001", "sm.cache.pools.p.nodes.n1.index | -1",
+			"sm.cache.jdbc.connections | 0", "sm.cache.jdbc.connections | 1001", "sm.cache.jdbc.sweep-interval | 0s" })
 	void refusesWhatIsOutOfRange(String key, String value) {
 		assertThatExceptionOfType(BindException.class)
 			.isThrownBy(() -> bind("sm.cache.pools.p.nodes.n1.url", "memory:", key, value))

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.properties;
 
 import java.util.Map;
 
@@ -17,8 +17,7 @@ import org.springframework.core.io.ByteArrayResource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 class UnknownPropertiesCheckTests {
 
@@ -30,7 +29,7 @@ class UnknownPropertiesCheckTests {
 			"sm.shards.services.other.cuont, sm.shards.services.other.count",
 			"sm.coordination.raft.http.tokn, sm.coordination.raft.http.token" })
 	void namesTheNearestKey(String key, String nearest) {
-		assertUnknown(map(key), "'" + key + "' (from", "'" + nearest + "' instead of '" + key + "'");
+		assertUnknown(map(key), "'" + key + "' (from", "Did you mean '" + nearest + "'?");
 	}
 
 	@ParameterizedTest
@@ -66,9 +65,8 @@ class UnknownPropertiesCheckTests {
 	void readsSystemProperties() {
 		System.setProperty("sm.balance.tolerence", "0.2");
 		try {
-			assertThatExceptionOfType(UnknownPropertyException.class)
-				.isThrownBy(() -> UnknownPropertiesCheck.check(new StandardEnvironment()))
-				.withMessageContaining("sm.balance.tolerence");
+			assertThat(UnknownPropertiesCheck.check(new StandardEnvironment())).singleElement(STRING)
+				.contains("sm.balance.tolerence");
 		}
 		finally {
 			System.clearProperty("sm.balance.tolerence");
@@ -82,9 +80,8 @@ class UnknownPropertiesCheckTests {
 
 	@Test
 	void tellsNoValue() {
-		assertThatExceptionOfType(UnknownPropertyException.class)
-			.isThrownBy(() -> check(new MapPropertySource("test", Map.of("sm.pasword", "s3cret"))))
-			.satisfies((ex) -> assertThat(ex.getMessage() + ex.getAction()).doesNotContain("s3cret"));
+		assertThat(check(new MapPropertySource("test", Map.of("sm.pasword", "s3cret")))).contains("pasword")
+			.doesNotContain("s3cret");
 	}
 
 	@ParameterizedTest
@@ -100,9 +97,9 @@ class UnknownPropertiesCheckTests {
 	@ParameterizedTest
 	@CsvSource({ "SM_COORDINATION_SESION_TTL, sm.coordination.session-ttl",
 			"SM_CACHE_POOLS_A_NODES_N1_WIGHT, sm.cache.pools.a.nodes.n1.weight", "SM_SHARDS_CUONT, sm.shards.count" })
-	void refusesEnvironmentVariablesOfItsGroups(String variable, String nearest) {
+	void findsEnvironmentVariablesOfItsGroups(String variable, String nearest) {
 		assertUnknown(variable(variable), "'" + variable + "' (from environment variable)",
-				"'" + nearest + "' instead of");
+				"Did you mean '" + nearest + "'?");
 	}
 
 	private static PropertySource<?> map(String key) {
@@ -115,20 +112,19 @@ class UnknownPropertiesCheckTests {
 	}
 
 	private static void assertKnown(PropertySource<?> source) {
-		assertThatCode(() -> check(source)).doesNotThrowAnyException();
+		assertThat(check(source)).isEmpty();
 	}
 
 	private static void assertUnknown(PropertySource<?> source, String... parts) {
-		assertThatExceptionOfType(UnknownPropertyException.class).isThrownBy(() -> check(source))
-			.satisfies((ex) -> assertThat(ex.getMessage() + ex.getAction()).contains(parts));
+		assertThat(check(source)).contains(parts);
 	}
 
-	private static void check(PropertySource<?> source) {
+	private static String check(PropertySource<?> source) {
 		StandardEnvironment environment = new StandardEnvironment();
 		environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
 		environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
 		environment.getPropertySources().addFirst(source);
-		UnknownPropertiesCheck.check(environment);
+		return String.join("\n", UnknownPropertiesCheck.check(environment));
 	}
 
 }

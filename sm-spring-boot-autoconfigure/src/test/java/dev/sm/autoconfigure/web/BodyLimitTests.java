@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.web;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -41,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(60)
 class BodyLimitTests {
 
-	private static final String REFUSED = "{\"error\":\"the body must have at most 1048576 bytes\"}";
+	private static final String REFUSED = "{\"error\":\"the request body must have at most 1048576 bytes\"}";
 
 	private static final String DRAIN = "{\"action\":\"drain\",\"participant\":\"nobody\"}";
 

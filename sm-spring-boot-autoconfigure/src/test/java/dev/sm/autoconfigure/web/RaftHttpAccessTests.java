@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure;
+package dev.sm.autoconfigure.web;
 
 import java.io.IOException;
 import java.net.URI;
@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import dev.sm.autoconfigure.SmRaftHttpAutoConfiguration;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.Transaction;
-import dev.sm.coordination.http.GroupController;
 import dev.sm.coordination.raft.RaftCoordinationStore;
+import dev.sm.keyvalue.GroupController;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +108,7 @@ class RaftHttpAccessTests {
 		try (Server server = new Server(setUp)) {
 			List<String> asked = new ArrayList<>();
 			server.mappings().forEach((mapping) -> mapping.getHandlerMethods().forEach((info, method) -> {
-				if (method.getBeanType().getPackageName().equals("dev.sm.coordination.http")) {
+				if (method.getBeanType().getPackageName().equals("dev.sm.keyvalue")) {
 					String path = info.getPatternValues().iterator().next().replaceAll("\\{.*?}", "7");
 					info.getMethodsCondition().getMethods().forEach((verb) -> {
 						isRefused(server.ask(verb.name(), path, null), verb + " " + path);
@@ -175,7 +177,7 @@ class RaftHttpAccessTests {
 			String tooLong = " ".repeat(BodyLimit.MAX + 1);
 			assertThat(server.send("POST", "/sm/raft/join", null, tooLong).status()).isEqualTo(401);
 			assertThat(server.send("POST", "/sm/raft/join", "s3cret", tooLong))
-				.isEqualTo(new Answer(413, "{\"error\":\"the body must have at most 1048576 bytes\"}"));
+				.isEqualTo(new Answer(413, "{\"error\":\"the request body must have at most 1048576 bytes\"}"));
 		}
 	}
 

@@ -40,7 +40,7 @@ final class ConsulChecks {
 
 	private final AtomicBoolean asking = new AtomicBoolean();
 
-	/** When the servers know of it: the agent tells them a little later. */
+	/** When the servers know about it: the agent informs them a little later. */
 	final long syncedAt;
 
 	String status;

@@ -48,7 +48,7 @@ public final class ConsulData {
 		return copy;
 	}
 
-	/** Answers whoever waits. */
+	/** Responds to waiting requests. */
 	synchronized void abandon() {
 		this.abandoned = true;
 		notifyAll();

@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Runs the operations of one transaction on a copy of the keys. All that fail are told.
+ * Runs the operations of one transaction on a copy of the keys. All failures are
+ * reported.
  */
 final class ConsulTxn {
 

@@ -123,14 +123,13 @@ public final class TestConsul implements AutoCloseable {
 		this.server = listen(this.port);
 	}
 
-	/** Forgets everything; the index begins anew. */
+	/** Forgets everything; the index restarts. */
 	public void wipe() {
 		replace(new ConsulData(0));
 	}
 
 	/**
-	 * Goes back to what it was at an earlier time, index and all; whoever waits is
-	 * answered.
+	 * Returns to an earlier state, index included; waiting requests get a response.
 	 * @param backup what {@link #backup()} gave
 	 */
 	public void restore(ConsulData backup) {

@@ -1,0 +1,77 @@
+package dev.sm.autoconfigure;
+
+import java.time.Duration;
+import java.util.Objects;
+
+import javax.sql.DataSource;
+
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.manager.ShardCallInterceptor;
+import dev.sm.shard.Shard;
+import dev.sm.transaction.FencedTransactions;
+import dev.sm.transaction.JdbcFencedTransactions;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.jdbc.core.JdbcOperations;
+import org.springframework.transaction.PlatformTransactionManager;
+
+/**
+ * Auto-configuration of fenced transactions, if there is a database with a transaction
+ * manager. The table for them is created only if a bean injects them.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class,
+		afterName = { "org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration",
+				"org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration",
+				"org.springframework.boot.transaction.jta.autoconfigure.JtaAutoConfiguration" })
+@ConditionalOnClass({ JdbcOperations.class, PlatformTransactionManager.class })
+@ConditionalOnSm
+@ConditionalOnBean(PlatformTransactionManager.class)
+public final class SmTransactionAutoConfiguration {
+
+	/**
+	 * Created when another bean injects it. Like JDBC templates, it waits for the scripts
+	 * that create tables.
+	 */
+	@Bean
+	@Lazy
+	@ConditionalOnSingleCandidate(DataSource.class)
+	@ConditionalOnMissingBean(FencedTransactions.class)
+	JdbcFencedTransactions fencedTransactions(DataSource dataSource, PlatformTransactionManager transactionManager,
+			ObjectProvider<JdbcOperations> templates, SmProperties properties) {
+		templates.stream().forEach((template) -> {
+		});
+		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(
+				properties.transaction().initializeSchema(), properties.coordination().jdbc().initializeSchema());
+		Duration timeout = properties.shards().handlerTimeout().dividedBy(2);
+		return new JdbcFencedTransactions(dataSource, transactionManager, timeout, schema.create());
+	}
+
+	/**
+	 * Writes each new epoch to the table before a handler adds the shard.
+	 */
+	@Bean
+	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beanFactory) {
+		return ShardCallInterceptor.beforeAdd((shard) -> raise(beanFactory, shard));
+	}
+
+	private static void raise(ConfigurableListableBeanFactory beanFactory, Shard shard) {
+		for (String name : beanFactory.getBeanNamesForType(JdbcFencedTransactions.class, true, false)) {
+			if (beanFactory.containsSingleton(name)) {
+				beanFactory.getBean(name, JdbcFencedTransactions.class).raise(shard);
+			}
+		}
+	}
+
+}

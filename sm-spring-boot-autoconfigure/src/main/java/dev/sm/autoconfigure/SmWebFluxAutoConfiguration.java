@@ -1,0 +1,124 @@
+package dev.sm.autoconfigure;
+
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.autoconfigure.web.BootEndpoints;
+import dev.sm.autoconfigure.web.ShutdownNotice;
+import dev.sm.routing.ServedShards;
+import dev.sm.routing.web.Forwarder;
+import dev.sm.routing.web.Hop;
+import dev.sm.routing.web.HopReader;
+import dev.sm.routing.web.OpenStreams;
+import dev.sm.routing.web.Services;
+import dev.sm.routing.webflux.ForwardingHandler;
+import dev.sm.routing.webflux.HeaderLimit;
+import dev.sm.routing.webflux.KeyLookup;
+import dev.sm.routing.webflux.OwnerFilter;
+import reactor.core.publisher.Mono;
+import reactor.netty.http.server.HttpRequestDecoderSpec;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.server.reactive.HttpHandlerDecoratorFactory;
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.reactive.DispatcherHandler;
+import org.springframework.web.reactive.HandlerMapping;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.adapter.HttpWebHandlerAdapter;
+
+/**
+ * Auto-configuration of request forwarding to the owner of the shard in Spring WebFlux.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+@ConditionalOnClass(DispatcherHandler.class)
+@ConditionalOnSm
+@Import(ForwardingConfiguration.class)
+public final class SmWebFluxAutoConfiguration {
+
+	/** Lazy, because all handler mappings exist when the first request arrives. */
+	@Bean
+	@Lazy
+	KeyLookup keyLookup(SmProperties properties, ApplicationContext context, ObjectProvider<HandlerMapping> mappings) {
+		return new KeyLookup(context, mappings.orderedStream().toList(),
+				ForwardingConfiguration.routes(properties.routing().forward()));
+	}
+
+	@Bean
+	HeaderLimit headerLimit() {
+		return new HeaderLimit();
+	}
+
+	/** Before the filters, and before forwarded headers change the request. */
+	@Bean
+	@Order(Ordered.HIGHEST_PRECEDENCE)
+	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<KeyLookup> keys,
+			ObjectProvider<Forwarder> forwarder, HopReader reader, HeaderLimit limit, ServedShards served,
+			OpenStreams streams, ShutdownNotice notice) {
+		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
+				// the port for management has a context of its own
+				? next : new ForwardingHandler(next, keys::getObject, forwarder::getObject, reader, limit, served,
+						streams, (request, response) -> note(notice, request, response));
+	}
+
+	@Bean
+	OwnerFilter ownerFilter(ObjectProvider<KeyLookup> keys, Services services, ServedShards served,
+			ShutdownNotice notice) {
+		return new OwnerFilter(keys::getObject, services, served,
+				(exchange) -> exchange.getResponse().beforeCommit(() -> Mono.fromRunnable(() -> {
+					if (!isEndpoint(exchange)) {
+						note(notice, exchange.getRequest(), exchange.getResponse());
+					}
+				})));
+	}
+
+	private static void note(ShutdownNotice notice, ServerHttpRequest request, ServerHttpResponse response) {
+		notice.requested(request.getHeaders()::getFirst).forEach(response.getHeaders()::set);
+	}
+
+	private static boolean isEndpoint(ServerWebExchange exchange) {
+		return exchange.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE) instanceof HandlerMethod method
+				&& BootEndpoints.isOne(method.getBeanType());
+	}
+
+	/** Configuration of Reactor Netty. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(NettyReactiveWebServerFactory.class)
+	static class NettyConfiguration {
+
+		/**
+		 * The headers of an instance are longer than those of its client. Without an
+		 * order, so that it follows the customizers for the application's own settings.
+		 */
+		@Bean
+		WebServerFactoryCustomizer<NettyReactiveWebServerFactory> hopHeaders(HeaderLimit limit) {
+			return (factory) -> factory.addServerCustomizers((server) -> {
+				HttpRequestDecoderSpec own = server.configuration().decoder();
+				limit.set(own.maxHeaderSize());
+				return server.httpRequestDecoder((spec) -> spec.maxHeaderSize(own.maxHeaderSize() + Hop.MARGIN)
+					.maxInitialLineLength(own.maxInitialLineLength())
+					.validateHeaders(own.validateHeaders())
+					.initialBufferSize(own.initialBufferSize())
+					.allowDuplicateContentLengths(own.allowDuplicateContentLengths())
+					.allowPartialChunks(own.allowPartialChunks())
+					.h2cMaxContentLength(own.h2cMaxContentLength()));
+			});
+		}
+
+	}
+
+}

@@ -1,0 +1,298 @@
+package dev.sm.autoconfigure.properties;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+import dev.sm.cache.PoolSettings.MigrationFence;
+import dev.sm.cache.PoolSettings.OnChange;
+import dev.sm.cache.PoolSettings.Type;
+import dev.sm.cache.ReplicaSettings;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Configuration of the sharded cache.
+ *
+ * @param pools Pools by name. Without any, there is one pool on the Redis that is
+ * configured for Spring Boot, or in memory.
+ * @param spring Support for Spring's cache abstraction (@Cacheable).
+ * @param caches Caches of Spring's cache abstraction by name. They are created at
+ * startup.
+ * @param prefixes Routing of keys to pools by prefix.
+ * @param jdbc Settings of all database nodes.
+ */
+public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultValue Spring spring,
+		@DefaultValue Map<String, Cache> caches, @DefaultValue Prefixes prefixes, @DefaultValue Jdbc jdbc) {
+
+	/**
+	 * Routing of keys to pools by prefix.
+	 *
+	 * @param defaultPool Name of the pool for keys that match no rule. By default the
+	 * pool named default, or the only pool.
+	 * @param rules Rules by name. The rule with the longest matching prefix applies;
+	 * their order does not matter.
+	 */
+	public record Prefixes(@Nullable String defaultPool, @DefaultValue Map<String, Rule> rules) {
+
+	}
+
+	/**
+	 * Rule that routes keys to a pool.
+	 *
+	 * @param prefix Prefix of the keys that the rule applies to, 1 to 256 characters.
+	 * @param pool Name of the pool that stores these keys.
+	 */
+	public record Rule(@Nullable String prefix, @Nullable String pool) {
+
+	}
+
+	/**
+	 * Settings of database nodes.
+	 *
+	 * @param initializeSchema When to create missing tables: for embedded databases only,
+	 * always, or never. By default the value of sm.coordination.jdbc.initialize-schema.
+	 * @param connections Maximum number of connections per node for commands, from 1 to
+	 * 1000.
+	 * @param sweepInterval Interval between removals of expired values, 1ms or more.
+	 */
+	public record Jdbc(@Nullable InitializeSchema initializeSchema, @DefaultValue("8") int connections,
+			@DefaultValue("1m") Duration sweepInterval) {
+
+	}
+
+	/** Mode for the creation of missing tables. */
+	public enum InitializeSchema {
+
+		/** Create them in every database. */
+		ALWAYS,
+
+		/** Create them in embedded databases only. */
+		EMBEDDED,
+
+		/** Never create them. */
+		NEVER;
+
+		/**
+		 * Returns the mode as stores take it.
+		 * @return whether to create missing tables, or {@code null} for embedded
+		 * databases only
+		 */
+		public @Nullable Boolean create() {
+			return (this != EMBEDDED) ? Boolean.valueOf(this == ALWAYS) : null;
+		}
+
+	}
+
+	/**
+	 * Support for Spring's cache abstraction.
+	 *
+	 * @param enabled Whether to create a CacheManager if caching is enabled and there is
+	 * no CacheManager bean. By default only if another property below sm.cache.spring or
+	 * sm.cache.caches is set. Not created if spring.cache.type is set.
+	 * @param pool Name of the pool for caches that specify none. By default the pool
+	 * named default, or the only pool.
+	 * @param ttl Default TTL of cache entries, 1ms or more. The pool's default-ttl by
+	 * default.
+	 * @param nullValues Whether caches store null values by default.
+	 * @param dynamic Whether to create caches that are not configured when they are first
+	 * used.
+	 * @param transactionAware Whether writes and evictions inside a transaction take
+	 * effect only when it commits.
+	 * @param trustedPackages Additional packages whose types may be deserialized from
+	 * cached values.
+	 */
+	public record Spring(@Nullable Boolean enabled, @Nullable String pool, @Nullable Duration ttl,
+			@DefaultValue("true") boolean nullValues, @DefaultValue("true") boolean dynamic,
+			@DefaultValue("false") boolean transactionAware, @DefaultValue List<String> trustedPackages) {
+
+	}
+
+	/**
+	 * Cache of Spring's cache abstraction.
+	 *
+	 * @param pool Name of the cache's pool. The value of sm.cache.spring.pool by default.
+	 * @param ttl TTL of the cache's entries, 1ms or more. The value of
+	 * sm.cache.spring.ttl by default.
+	 * @param nullValues Whether the cache stores null values. The value of
+	 * sm.cache.spring.null-values by default.
+	 */
+	public record Cache(@Nullable String pool, @Nullable Duration ttl, @Nullable Boolean nullValues) {
+
+	}
+
+	/**
+	 * Pool of cache nodes.
+	 *
+	 * @param type Whether each key is on one node (sharded) or on every node
+	 * (replicated).
+	 * @param continuum Consistent hashing algorithm that assigns keys to nodes, such as
+	 * weighted, jump or twemproxy-ketama, or the name of a ContinuumAlgorithm bean.
+	 * @param hash Hash function, for algorithms that support several, such as fnv1a_64.
+	 * @param hashTag Two characters that enclose the part of a key that is hashed, or
+	 * empty for none. By default {} for weighted, jump and redis-cluster.
+	 * @param keyPrefix Prefix added to every key, at most 256 characters.
+	 * @param defaultTtl Default TTL of values, 1ms or more. Values do not expire by
+	 * default.
+	 * @param timeout Maximum time of an operation, 1ms or more.
+	 * @param onChange What to do at startup if the configured weights differ from the
+	 * stored ones: keep the stored ones, migrate, or fail.
+	 * @param nodes Nodes by id. Their order does not matter.
+	 * @param allowPrivateNodes Whether to allow memory nodes, which each instance has for
+	 * itself, although instances share a coordination store.
+	 * @param write Number of nodes of a replicated pool that must store a value before
+	 * the write succeeds.
+	 * @param read Reads of a replicated pool.
+	 * @param repair Repair of replicated nodes that missed writes.
+	 * @param gutter Name of the failover pool, used while a node's circuit breaker is
+	 * open.
+	 * @param gutterTtl Maximum TTL of values in the failover pool, 1ms or more.
+	 * @param values Size limit and compression of values.
+	 * @param nearCache Near cache inside the instance.
+	 * @param health Circuit breaker of each node.
+	 * @param migration Limits of migrations.
+	 * @param load Loading of missing values with getOrLoad.
+	 */
+	public record Pool(@DefaultValue("sharded") Type type, @DefaultValue("weighted") String continuum,
+			@Nullable String hash, @Nullable String hashTag, @DefaultValue("") String keyPrefix,
+			@Nullable Duration defaultTtl, @DefaultValue("2s") Duration timeout,
+			@DefaultValue("keep") OnChange onChange, @DefaultValue Map<String, Node> nodes,
+			@DefaultValue("false") boolean allowPrivateNodes, @DefaultValue("all") ReplicaSettings.Write write,
+			@DefaultValue Read read, @DefaultValue Repair repair, @Nullable String gutter,
+			@DefaultValue("10s") Duration gutterTtl, @DefaultValue Values values, @DefaultValue NearCache nearCache,
+			@DefaultValue Health health, @DefaultValue Migration migration, @DefaultValue Load load) {
+
+	}
+
+	/**
+	 * Node of a pool.
+	 *
+	 * @param url URL of the node. Its scheme selects the kind of node: redis, rediss,
+	 * jdbc or memory.
+	 * @param weight Share of the keys relative to other nodes, from 0 (configured, but
+	 * without keys) to 1000000.
+	 * @param label Name of the node in the hash function. Its id by default.
+	 * @param index Position of the node, 0 or more, for algorithms that number their
+	 * nodes, such as jump.
+	 * @param username User name. Taken from the URL by default.
+	 * @param password Password. Taken from the URL by default.
+	 * @param ssl TLS settings.
+	 * @param zone Zone of the node. Instances in the same sm.participant.zone prefer it
+	 * for reads from a replicated pool.
+	 * @param readFrom Comma-separated URLs of read replicas. Reads from them may return
+	 * outdated values.
+	 */
+	public record Node(@Nullable String url, @DefaultValue("100") int weight, @Nullable String label,
+			@Nullable Integer index, @Nullable String username, @Nullable String password,
+			@DefaultValue CoordinationProperties.Ssl ssl, @Nullable String zone, @DefaultValue List<String> readFrom) {
+
+		@Override
+		public String toString() {
+			return "Node[weight=" + this.weight + "]";
+		}
+
+	}
+
+	/**
+	 * Reads of a replicated pool.
+	 *
+	 * @param hedgeBudget Maximum share of reads that are also sent to a second node
+	 * because the first is slow, in percent. 5% by default.
+	 * @param askOthers Whether to query the other nodes if a node does not have the
+	 * value.
+	 */
+	public record Read(@Nullable String hedgeBudget, @DefaultValue("true") boolean askOthers) {
+
+	}
+
+	/**
+	 * Repair of replicated nodes that missed writes.
+	 *
+	 * @param ttl Maximum TTL of a value that was copied to a node that did not have it,
+	 * 1ms or more.
+	 * @param warmUp Maximum time that a recovered node is filled before it serves reads.
+	 * 0s disables this.
+	 * @param maxMissed Maximum number of missed writes to remember per node, 1 or more. A
+	 * node that missed more is cleared.
+	 * @param directory Directory that keeps missed writes across restarts. They are kept
+	 * in memory only by default.
+	 */
+	public record Repair(@DefaultValue("1m") Duration ttl, @DefaultValue("10s") Duration warmUp,
+			@DefaultValue("100000") int maxMissed, @Nullable Path directory) {
+
+	}
+
+	/**
+	 * Size limit and compression of values.
+	 *
+	 * @param maxSize Maximum size of a stored value, 1B or more. Larger values are
+	 * rejected. Unlimited by default.
+	 * @param compressAbove Size above which values are compressed, 0B or more. Values are
+	 * not compressed by default.
+	 */
+	public record Values(@Nullable DataSize maxSize, @Nullable DataSize compressAbove) {
+
+	}
+
+	/**
+	 * Near cache inside the instance.
+	 *
+	 * @param enabled Whether to cache values inside this instance.
+	 * @param maxEntries Maximum number of cached values, 1 or more.
+	 * @param maxStaleness Maximum staleness of cached values, 10ms or more. Normally a
+	 * change invalidates the value at once.
+	 */
+	public record NearCache(@DefaultValue("false") boolean enabled, @DefaultValue("10000") int maxEntries,
+			@DefaultValue("1s") Duration maxStaleness) {
+
+	}
+
+	/**
+	 * Circuit breaker of a node.
+	 *
+	 * @param failures Number of consecutive timeouts or connection failures that open the
+	 * node's circuit breaker, 1 or more.
+	 * @param probeInterval Delay before the first probe of a node whose circuit breaker
+	 * is open, 1ms or more. It doubles with each probe.
+	 * @param maxProbeInterval Maximum delay between two probes, probe-interval or more.
+	 * @param maxInFlight Maximum number of operations in flight per node, 1 or more. A
+	 * slow node gets a sixteenth of that. Further operations fail at once.
+	 */
+	public record Health(@DefaultValue("5") int failures, @DefaultValue("200ms") Duration probeInterval,
+			@DefaultValue("5s") Duration maxProbeInterval, @DefaultValue("1024") int maxInFlight) {
+
+	}
+
+	/**
+	 * Limits of migrations.
+	 *
+	 * @param rate Maximum number of keys that a migration moves per second, 1 or more.
+	 * Unlimited by default.
+	 * @param fence How to reject late commands of instances that missed a migration:
+	 * close their connections, or check every command with a script.
+	 */
+	public record Migration(@Nullable Integer rate, @DefaultValue("connection") MigrationFence fence) {
+
+	}
+
+	/**
+	 * Loading of missing values with getOrLoad.
+	 *
+	 * @param deadline Maximum time of a load, 1ms or more. After that, another instance
+	 * may load the value.
+	 * @param staleTtl Time after its expiry during which a value is still returned while
+	 * it is reloaded in the background. 0s disables this.
+	 * @param earlyRefresh Probability factor for reloading a value before it expires
+	 * (XFetch), from 0 (never) to 100. 1 is usual.
+	 * @param negativeTtl Time to remember that a loader returned no value, 1ms or more.
+	 * Disabled by default.
+	 */
+	public record Load(@DefaultValue("10s") Duration deadline, @DefaultValue("0s") Duration staleTtl,
+			@DefaultValue("0") double earlyRefresh, @Nullable Duration negativeTtl) {
+
+	}
+
+}

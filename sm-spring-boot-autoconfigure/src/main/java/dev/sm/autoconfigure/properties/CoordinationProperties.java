@@ -1,0 +1,109 @@
+package dev.sm.autoconfigure.properties;
+
+import java.time.Duration;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Coordination store that all instances share.
+ *
+ * @param type Type of the coordination store. By default the one that is configured,
+ * otherwise local.
+ * @param prefix Prefix of all keys in the store.
+ * @param sessionTtl Session timeout: time after its last renewal until an instance counts
+ * as failed, from 1s to 10m.
+ * @param startTimeout Maximum time to wait for the store at startup, 1ms or more.
+ * @param jdbc Coordination through a relational database.
+ * @param etcd Connection to etcd.
+ * @param raft Embedded Raft group.
+ */
+public record CoordinationProperties(@Nullable CoordinationType type, @DefaultValue("/sm") String prefix,
+		@DefaultValue("10s") Duration sessionTtl, @DefaultValue("60s") Duration startTimeout, @DefaultValue Jdbc jdbc,
+		@DefaultValue Etcd etcd, @DefaultValue Raft raft) {
+
+	/**
+	 * Coordination through a relational database.
+	 *
+	 * @param dataSource Name of the DataSource bean to use. By default the only or the
+	 * primary one.
+	 * @param initializeSchema When to create missing tables: in embedded databases only,
+	 * always, or never.
+	 * @param tablePrefix Prefix of the table names, at most 40 letters, digits and
+	 * underscores. May begin with a schema and a dot.
+	 * @param pollInterval Interval at which an idle instance looks for changes, from 10ms
+	 * to 1m. By default 100ms to 1s, depending on the number of instances.
+	 */
+	public record Jdbc(@Nullable String dataSource,
+			@DefaultValue("embedded") CacheProperties.InitializeSchema initializeSchema,
+			@DefaultValue("SM_") String tablePrefix, @Nullable Duration pollInterval) {
+
+	}
+
+	/**
+	 * Connection to etcd.
+	 *
+	 * @param endpoints Comma-separated endpoint URLs.
+	 * @param username User name.
+	 * @param password Password.
+	 * @param ssl TLS settings.
+	 */
+	public record Etcd(@DefaultValue("http://localhost:2379") List<String> endpoints, @Nullable String username,
+			@Nullable String password, @DefaultValue Ssl ssl) {
+
+		@Override
+		public String toString() {
+			return "Etcd[endpoints=" + this.endpoints.size() + "]";
+		}
+
+	}
+
+	/**
+	 * Embedded Raft group.
+	 *
+	 * @param id Id of this instance in the group. Derived from the address by default. If
+	 * set, the peers must list this instance as id@host:port.
+	 * @param address Host and port at which this instance listens and its peers reach it.
+	 * @param peers Comma-separated addresses of the members that bootstrap the group, the
+	 * same on each. This instance alone by default. Other instances join the group.
+	 * @param dataDir Data directory of this instance. By default sm-raft/ and the
+	 * address.
+	 * @param ssl TLS settings.
+	 * @param insecure Whether to allow peers on other hosts without TLS.
+	 * @param http HTTP API for keys, values and leases.
+	 */
+	public record Raft(@Nullable String id, @DefaultValue("localhost:7400") String address,
+			@DefaultValue("localhost:7400") List<String> peers, @Nullable String dataDir, @DefaultValue Ssl ssl,
+			@DefaultValue("false") boolean insecure, @DefaultValue Http http) {
+
+	}
+
+	/**
+	 * HTTP API for keys, values and leases of the Raft group.
+	 *
+	 * @param enabled Whether the web server offers the API at /sm/kv, /sm/lease and
+	 * /sm/raft.
+	 * @param token Bearer token that requests must have. Without a token, only requests
+	 * from this host are accepted.
+	 */
+	public record Http(@DefaultValue("false") boolean enabled, @Nullable String token) {
+
+		@Override
+		public String toString() {
+			return "Http[enabled=" + this.enabled + "]";
+		}
+
+	}
+
+	/**
+	 * TLS settings.
+	 *
+	 * @param bundle Name of the SSL bundle.
+	 */
+	public record Ssl(@Nullable String bundle) {
+
+	}
+
+}

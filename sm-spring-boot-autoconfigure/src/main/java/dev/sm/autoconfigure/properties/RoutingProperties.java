@@ -1,0 +1,106 @@
+package dev.sm.autoconfigure.properties;
+
+import java.time.Duration;
+import java.util.Map;
+
+import dev.sm.routing.loadbalancer.Replication;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Routing of requests by key.
+ *
+ * @param services Discovered services whose requests are routed by key, by name.
+ * @param forward Forwarding of requests to the owner of their shard.
+ */
+public record RoutingProperties(@DefaultValue Map<String, Service> services, @DefaultValue Forward forward) {
+
+	/**
+	 * Forwarding of requests to the owner of their shard.
+	 *
+	 * @param enabled Whether to forward requests to the owner. If not, they are answered
+	 * with 421.
+	 * @param ownerWait Maximum time a request waits for a shard that currently has no
+	 * owner.
+	 * @param timeout Maximum time that the owner may be silent before it begins to
+	 * respond.
+	 * @param connectTimeout Maximum time to connect to the owner.
+	 * @param maxHops Maximum number of times a request is forwarded, from 1 to 10.
+	 * @param drainTimeout Maximum time to wait for requests in flight before a shard is
+	 * dropped. Must be less than the handler timeout.
+	 * @param shutdownGracePeriod Maximum time that a stopping instance still forwards
+	 * requests after the handoff of its shards, 0s or more. Ends early when requests stop
+	 * arriving, and with "spring.lifecycle.timeout-per-shutdown-phase".
+	 * @param exposeOwner Whether responses to clients of sm contain the owner's address,
+	 * so that they can call it directly.
+	 * @param ssl TLS settings for requests to other instances.
+	 * @param routes Paths whose requests have a key, by name, in addition to annotated
+	 * controller methods.
+	 */
+	public record Forward(@DefaultValue("true") boolean enabled, @DefaultValue("10s") Duration ownerWait,
+			@DefaultValue("1m") Duration timeout, @DefaultValue("1s") Duration connectTimeout,
+			@DefaultValue("3") int maxHops, @DefaultValue("5s") Duration drainTimeout,
+			@DefaultValue("10s") Duration shutdownGracePeriod, @DefaultValue("false") boolean exposeOwner,
+			@DefaultValue Ssl ssl, @DefaultValue Map<String, Route> routes) {
+
+	}
+
+	/**
+	 * TLS settings for requests to other instances.
+	 *
+	 * @param bundle Name of the SSL bundle. The JVM's trust store by default.
+	 */
+	public record Ssl(@Nullable String bundle) {
+
+	}
+
+	/**
+	 * Path whose requests have a key.
+	 *
+	 * @param path Path pattern, such as '/carts/{id}/**'.
+	 * @param key Source of the key: 'path', 'path:NUMBER' (a path segment), 'path:NAME'
+	 * (a path variable), 'header:NAME', 'param:NAME', 'cookie:NAME', or an expression in
+	 * '#{...}'.
+	 * @param service Service that owns the shards. The application's own by default.
+	 * @param shardId Whether the key is the id of a shard.
+	 * @param idempotencyKey Header that contains the idempotency key.
+	 */
+	public record Route(@Nullable String path, @Nullable String key, @DefaultValue("") String service,
+			@DefaultValue("false") boolean shardId, @DefaultValue("") String idempotencyKey) {
+
+	}
+
+	/**
+	 * Discovered service whose requests are routed by key.
+	 *
+	 * @param key Source of the key: 'path', 'path:NUMBER' (a path segment),
+	 * 'header:NAME', 'param:NAME', 'cookie:NAME', or an expression in '#{...}'.
+	 * @param canonical Name of the rule that normalizes keys, such as pushgateway-group.
+	 * @param continuum Consistent hashing algorithm that assigns keys to the service's
+	 * instances.
+	 * @param keepInstances Time to keep using the last known instances when service
+	 * discovery returns none.
+	 * @param maxLoad Maximum in-flight requests of an instance, relative to the average.
+	 * Must be greater than 1. Unlimited by default.
+	 * @param retries Maximum number of other instances to try when an idempotent request
+	 * fails, from 0 to 10.
+	 * @param zoneAffinity Whether to prefer instances in this instance's zone
+	 * (sm.participant.zone).
+	 * @param mode Instances whose response an idempotent request needs: the owner, the
+	 * first of several, a majority, or all.
+	 * @param replicas Number of instances per key for modes that use more than one, from
+	 * 1 to 100.
+	 * @param hedgeBudget Maximum share of additional requests with mode 'first', from 0
+	 * to 1.
+	 * @param timeout Maximum time of a request that is sent to several instances.
+	 */
+	public record Service(@DefaultValue("path") String key, @Nullable String canonical,
+			@DefaultValue("weighted") String continuum, @DefaultValue("1m") Duration keepInstances,
+			@Nullable Double maxLoad, @DefaultValue("1") int retries, @DefaultValue("false") boolean zoneAffinity,
+			@DefaultValue("owner") Replication.Mode mode, @DefaultValue("3") int replicas,
+			@DefaultValue("0.05") double hedgeBudget, @DefaultValue("2s") Duration timeout) {
+
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * Configuration of Spring MVC and Spring WebFlux.
+ */
+@NullMarked
+package dev.sm.autoconfigure.web;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,148 @@
+// The cache: its nodes with what they do, and keys on their way from node to node.
+import { h, svg, byId, put, count, amount, percent, duration, list } from './dom.js';
+import { model, now } from './model.js';
+import { part } from './verdict.js';
+import { rights, finish, takeBack } from './operations.js';
+
+const MAX_NODES = 200;
+
+const STABLE = 'STABLE';
+
+export function showCache() {
+  put(byId('cache'), model.pools.map(pool), prefixes());
+  byId('cache').querySelectorAll('[data-finish]').forEach((button) => { button.onclick = () => finish(button.dataset.finish); });
+  byId('cache').querySelectorAll('[data-back]').forEach((button) => { button.onclick = () => takeBack(button.dataset.back); });
+}
+
+function pool(one) {
+  const migration = model.migrations.find((each) => each.pool === one.name && each.phase !== STABLE && each.mode);
+  const id = `pool-${one.name}`;
+  return h('section', { class: `card pool${migration ? ' moves' : ''}`, 'data-pool': one.name, 'aria-label': `Cache pool ${one.name}` },
+    h('div', {}, h('div', { class: 'head' }, h('h2', { id }, `Cache pool ${one.name}`), model.cutSince ? null : one.unserved > 0
+      ? h('em', { class: 'warn', css: { 'font-style': 'normal' } }, `${part(one.unserved)} of the keys cannot be read`) : h('span', { class: 'soft' }, 'every key can be read')), nodes(one, migration)),
+    migration ? moving(one, migration) : null);
+}
+
+const progress = ({ moved, remaining }) => (remaining === null ? 0 : moved / Math.max(1, moved + remaining));
+
+// While keys move, a node's share is what has arrived.
+function shareOf(node, migration) {
+  if (!migration) {
+    return node.share;
+  }
+  const sum = (weights) => Object.values(weights).reduce((total, weight) => total + weight, 0) || 1;
+  const from = (migration.from[node.name] ?? 0) / sum(migration.from);
+  return from + ((migration.to[node.name] ?? 0) / sum(migration.to) - from) * progress(migration);
+}
+
+function nodes(one, migration) {
+  const all = [...one.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })).slice(0, MAX_NODES);
+  const shares = all.map((node) => shareOf(node, migration));
+  const most = Math.max(...shares, 0.01) * 1.35;
+  const figures = all.map((node) => model.nodes.get(`${one.name}/${node.name}`) ?? {});
+  const keys = figures.some((each) => each.keys !== null && each.keys !== undefined);
+  return h('table', {}, h('thead', {}, h('tr', {}, h('th', {}, 'Node'), h('th', {}, 'Share of keys'), keys ? h('th', { class: 'n hide' }, 'Keys') : null,
+    h('th', { class: 'n hide' }, 'Commands/s'), h('th', { class: 'n' }, 'p99'), h('th', {}))),
+  h('tbody', {}, all.map((node, place) => h('tr', {}, h('td', {}, h('b', {}, node.name), ' ', h('span', { class: 'soft hide' }, figures[place].address ?? '')),
+    h('td', {}, h('div', { class: 'share' }, h('div', { class: 'meter' }, h('i', { css: { width: `${100 * shares[place] / most}%` } })), percent(shares[place]))),
+    keys ? h('td', { class: 'n hide' }, figures[place].keys === null ? '' : count(figures[place].keys)) : null,
+    h('td', { class: 'n hide' }, figures[place].commands ? amount(figures[place].commands) : '0'),
+    h('td', { class: 'n' }, figures[place].slow ? `${amount(figures[place].slow)} ms` : '\u2013'), h('td', { class: 'n' }, state(node, migration))))));
+}
+
+function state(node, migration) {
+  if (model.cutSince) {
+    return h('span', { class: 'pill warn' }, 'not known');
+  }
+  if (!node.up) {
+    return h('span', { class: 'pill bad' }, 'does not respond');
+  }
+  const filling = migration && (migration.to[node.name] ?? 0) > (migration.from[node.name] ?? 0) && progress(migration) < 1;
+  const text = filling ? 'filling' : { SERVING: 'up', LEFT_ALONE: 'does not respond', CATCHING_UP: 'catching up', WARMING: 'warming' }[node.state] ?? 'up';
+  return h('span', { class: text === 'up' ? 'pill' : 'pill warn' }, text);
+}
+
+// Of algorithms for which pairs are not known, what each node loses goes to those that gain.
+function pairs(migration) {
+  if (migration.flows.length > 0) {
+    return migration.flows;
+  }
+  const sum = (weights) => Object.values(weights).reduce((total, weight) => total + weight, 0) || 1;
+  const change = (name) => (migration.to[name] ?? 0) / sum(migration.to) - (migration.from[name] ?? 0) / sum(migration.from);
+  const names = [...new Set([...Object.keys(migration.from), ...Object.keys(migration.to)])];
+  const gains = names.filter((name) => change(name) > 0);
+  const gained = gains.reduce((total, name) => total + change(name), 0) || 1;
+  return names.filter((name) => change(name) < 0).flatMap((from) => gains.map((to) => ({ from, to, share: -change(from) * change(to) / gained })));
+}
+
+function title(moves) {
+  const share = moves.reduce((total, move) => total + move.share, 0);
+  const into = [...new Set(moves.map((move) => move.to))];
+  const from = [...new Set(moves.map((move) => move.from))];
+  const what = `Moving ${part(share).replace(/^[A-Z]/, (letter) => letter.toLowerCase())} of the keys`;
+  return into.length <= 2 ? `${what} to ${list(into)}` : from.length <= 2 ? `${what} off ${list(from)}` : what;
+}
+
+function moving(one, migration) {
+  const moves = pairs(migration);
+  const { moved, remaining, rate } = migration;
+  const done = remaining === 0;
+  const passive = migration.mode === 'passive';
+  const next = done ? [h('b', {}, 'All keys have moved.'), ' Finish makes the new shares final.']
+    : remaining === null ? passive ? [h('b', {}, `${count(moved)} keys moved.`), ' Values move when they are read or written. Finish when the old ones have expired.'] : [h('b', {}, `${count(moved)} keys moved.`), ' The keys are being counted.']
+      : [h('b', {}, `${count(moved)} of ${count(moved + remaining)} keys moved.`), rate > 0 ? ` ${amount(rate)} a second, ${duration(1000 * remaining / rate)} left.` : ''];
+  return h('div', { class: 'migration' }, h('div', { class: 'head' }, h('h2', {}, title(moves)), migration.startedAt ? h('span', { class: 'soft push' }, `since ${duration(now() - migration.startedAt)}`) : null),
+    flow(moves, !done),
+    remaining === null ? null : h('div', { class: 'done', role: 'progressbar', 'aria-valuenow': Math.round(100 * progress(migration)), 'aria-label': 'Keys moved' }, h('i', { css: { width: `${100 * progress(migration)}%` } })),
+    h('div', { class: 'row' }, h('p', { class: 'soft' }, next),
+      rights.operator ? [h('button', { 'data-back': one.name }, 'Take back'), h('button', { class: 'main', 'data-finish': one.name, disabled: !done && !passive, title: done || passive ? null : 'When all keys have moved' }, 'Finish')] : null));
+}
+
+const WIDE = 620;
+
+const HIGH = 150;
+
+function flow(moves, runs) {
+  const left = side(moves, 'from');
+  const right = side(moves, 'to');
+  const [x1, x2] = [78, WIDE - 110];
+  const shown = moves.filter((move) => left.has(move.from) && right.has(move.to)).slice(0, 64);
+  const bands = shown.map((move, place) => {
+    const [from, to] = [left.get(move.from), right.get(move.to)];
+    const [a, b] = [from.next(move.share), to.next(move.share)];
+    const d = `M${x1} ${a.toFixed(1)}C${(x1 + x2) / 2} ${a.toFixed(1)} ${(x1 + x2) / 2} ${b.toFixed(1)} ${x2} ${b.toFixed(1)}`;
+    return [svg('path', { class: 'band', d, 'stroke-width': Math.max(1, Math.min(from.size(move.share), to.size(move.share))).toFixed(1), 'stroke-opacity': (0.3 - 0.07 * (place % 3)).toFixed(2) }),
+      runs && shown.length <= 16 ? svg('path', { class: 'keys', d }) : null];
+  });
+  const ends = (nodes, x, anchor, text, kind) => [...nodes].map(([name, node]) => [svg('rect', { class: kind, x, y: node.top.toFixed(1), width: 6, height: node.height.toFixed(1), rx: 2 }),
+    node.height > 11 ? svg('text', { x: text, y: (node.top + node.height / 2 + (node.height > 26 ? -2 : 4)).toFixed(1), 'text-anchor': anchor }, name) : null,
+    node.height > 26 ? svg('text', { class: 's', x: text, y: (node.top + node.height / 2 + 13).toFixed(1), 'text-anchor': anchor }, percent(node.share)) : null]);
+  return svg('svg', { class: 'flow', viewBox: `0 0 ${WIDE} ${HIGH}`, role: 'img', 'aria-label': list(moves.map((move) => `${percent(move.share)} of the keys from ${move.from} to ${move.to}`), 8) },
+    bands, ends(left, x1 - 6, 'end', x1 - 14, 'from'), ends(right, x2, 'start', x2 + 15, 'into'));
+}
+
+// The nodes of one side, each as high as its part of what moves.
+function side(moves, end) {
+  const shares = new Map();
+  moves.forEach((move) => shares.set(move[end], (shares.get(move[end]) ?? 0) + move.share));
+  const total = [...shares.values()].reduce((sum, share) => sum + share, 0) || 1;
+  const gap = shares.size > 8 ? 2 : 14;
+  const room = Math.max(20, Math.min(HIGH - 8 - gap * (shares.size - 1), end === 'to' ? 116 : HIGH));
+  let top = (HIGH - room - gap * (shares.size - 1)) / 2;
+  return new Map([...shares].sort(([one], [other]) => one.localeCompare(other, 'en', { numeric: true })).map(([name, share]) => {
+    const node = { share, top, height: room * share / total, used: 0, size: (of) => room * of / total };
+    node.next = (of) => {
+      const middle = node.top + node.used + node.size(of) / 2;
+      node.used += node.size(of);
+      return middle;
+    };
+    top += node.height + gap;
+    return [name, node];
+  }));
+}
+
+function prefixes() {
+  return model.prefixes ? h('section', { class: 'card pool prefixes', 'aria-label': 'Pools by prefix' }, h('div', {}, h('div', { class: 'head' }, h('h2', {}, 'Which pool a key belongs to')),
+    h('table', {}, h('thead', {}, h('tr', {}, h('th', {}, 'Keys that begin with'), h('th', {}, 'Pool'))),
+      h('tbody', {}, model.prefixes.rules.map((rule) => h('tr', {}, h('td', {}, h('code', {}, rule.prefix)), h('td', {}, rule.pool))), h('tr', {}, h('td', { class: 'soft' }, 'anything else'), h('td', {}, model.prefixes.defaultPool)))))) : null;
+}

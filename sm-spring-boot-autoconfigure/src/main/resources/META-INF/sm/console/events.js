@@ -1,0 +1,66 @@
+// What happened: one line for each cause, the latest first.
+import { h, byId, put, clock, duration, count, dialog, facts, choose, closeButton } from './dom.js';
+import { model, now } from './model.js';
+
+let only = '';
+
+export function prepareEvents() {
+  byId('people').addEventListener('click', (event) => {
+    const button = event.target.closest('button');
+    if (button) {
+      only = button.dataset.only;
+      choose(byId('people'), button);
+      showEvents();
+    }
+  });
+  byId('timeline').addEventListener('click', (event) => {
+    const number = event.target.closest('button')?.dataset.entry;
+    if (number) {
+      open(Number(number));
+    }
+  });
+}
+
+export function showEvents() {
+  const entries = [...model.timeline.values()].filter((entry) => !only || entry.who).reverse();
+  put(byId('timeline'), entries.length > 0 ? entries.map((entry) => line(entry))
+    : h('li', { class: 'soft' }, h('i', {}), h('div', {}, only ? 'No operator actions yet.' : 'Nothing since this instance started.')));
+}
+
+function line(entry) {
+  const runs = entry.until === 0;
+  const level = { INFO: '', WARN: 'warn', ERROR: 'bad' }[entry.level];
+  const moves = runs && entry.total > 0 && entry.done < entry.total && entry.level === 'INFO';
+  return h('li', { class: `${level}${runs ? ' now' : ''}` }, h('i', {}), h('div', {},
+    h('div', { class: 'row' }, h('button', { class: 'plain', 'data-entry': entry.number }, entry.title), h('time', {}, runs && now() - entry.at < 60000 ? 'now' : clock(entry.at))),
+    moves ? h('div', { class: 'done' }, h('i', { css: { width: `${100 * entry.done / entry.total}%` } })) : null,
+    h('p', {}, text(entry, moves))));
+}
+
+function text(entry, moves) {
+  const migration = entry.title.startsWith('Keys of pool') && !entry.until ? model.migrations.find((one) => entry.title === `Keys of pool ${one.pool} move`) : null;
+  const parts = [entry.text];
+  if (migration) {
+    parts[0] = migration.remaining === null ? `${count(migration.moved)} moved` : `${count(migration.moved)} of ${count(migration.moved + migration.remaining)} moved`;
+  }
+  else if (moves) {
+    const left = entry.done > 0 ? (now() - entry.at) / entry.done * (entry.total - entry.done) : 0;
+    parts[0] = `${count(entry.done)} of ${count(entry.total)} shards handed over${left > 0 ? `, about ${duration(left)} left` : ''}`;
+  }
+  if (entry.who) {
+    parts.push(`Asked by ${entry.who}`);
+  }
+  return parts.filter(Boolean).join('. ');
+}
+
+async function open(number) {
+  const answer = await fetch(`api/timeline?entry=${number}`).catch(() => null);
+  const entry = model.timeline.get(number);
+  const moves = answer?.ok ? (await answer.json()).moves : [];
+  dialog(entry.title, h('p', { class: 'soft' }, text(entry, false)),
+    facts({ began: clock(entry.at, true), 'was over': entry.until ? clock(entry.until, true) : 'it goes on', 'longest gap': entry.gap ? duration(entry.gap) : null }),
+    moves.length > 0 ? h('table', {}, h('thead', {}, h('tr', {}, ['Shard', 'From', 'To', 'Gap'].map((head) => h('th', { scope: 'col' }, head)))),
+      h('tbody', {}, moves.map((move) => h('tr', { title: move.reason }, h('td', {}, h('b', {}, move.shard)), h('td', {}, move.from || 'none'), h('td', {}, move.to || 'none'), h('td', {}, move.gap ? duration(move.gap) : 'none'))))) : null,
+    entry.done > moves.length ? h('p', { class: 'soft' }, `The first ${count(moves.length)} of ${count(entry.done)}.`) : null,
+    h('div', { class: 'acts end' }, closeButton()));
+}

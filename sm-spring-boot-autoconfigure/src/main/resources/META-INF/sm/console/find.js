@@ -1,0 +1,99 @@
+// Where a key, a shard or a participant is. The answer stays true while everything moves.
+import { h, byId, put, facts, shards as some } from './dom.js';
+import { model, services, color, isServed } from './model.js';
+import { ring } from './owners.js';
+
+const PAUSE = 150;
+
+const MAX_MATCHES = 5;
+
+let found = null;
+
+let timer = 0;
+
+export function prepareFind() {
+  byId('find').addEventListener('input', () => {
+    clearTimeout(timer);
+    timer = setTimeout(ask, PAUSE);
+    showFound();
+  });
+  byId('find').addEventListener('focus', () => showFound());
+  document.addEventListener('keydown', (event) => {
+    if (event.key === '/' && !event.target.closest('input, select, dialog[open]')) {
+      event.preventDefault();
+      byId('find').focus();
+    }
+    else if (event.key === 'Escape' && !byId('dialog').open) {
+      byId('find').value = '';
+      found = null;
+      showFound();
+    }
+  });
+  document.addEventListener('pointerdown', (event) => {
+    if (!event.target.closest('.search')) {
+      byId('answer').hidden = true;
+    }
+  });
+}
+
+async function ask() {
+  const key = byId('find').value;
+  if (!key) {
+    found = null;
+    return;
+  }
+  const answer = await fetch(`api/key?key=${encodeURIComponent(key)}`).catch(() => null);
+  if (answer?.ok && byId('find').value === key) {
+    found = { ...await answer.json(), pools_at: model.pools, migrations_at: model.migrations.map((one) => one.phase).join() };
+    showFound();
+  }
+}
+
+// Which shard a key has never changes; who owns that shard is looked up each time.
+export function showFound() {
+  const text = byId('find').value;
+  const focused = byId('find').parentNode.contains(document.activeElement) || !byId('answer').hidden;
+  byId('answer').hidden = !text || !focused;
+  if (!text) {
+    ring([]);
+    return;
+  }
+  if (found?.key === text && found.migrations_at !== model.migrations.map((one) => one.phase).join()) {
+    ask();
+  }
+  const participants = matches(text);
+  const shards = services().filter((service) => service.shards.has(text)).map((service) => [service, service.shards.get(text)]);
+  const key = found?.key === text ? found : null;
+  const open = byId('answer').querySelector('details')?.open;
+  put(byId('answer'),
+    participants.map(([service, one]) => [h('p', { class: 'soft' }, `Participant of ${service.name}`), h('div', { class: 'path' }, owner(service, one.id), h('span', {}, some(service.held.get(one.id)?.length ?? 0)))]),
+    shards.map(([service, shard]) => [h('p', { class: 'soft' }, `Shard of ${service.name}`), path(service, shard, [])]),
+    key ? inServices(key, text) : null, key ? inPools(key) : null, key ? why(key, open) : h('p', { class: 'soft' }, 'Looking'));
+  ring([...shards.map(([service]) => `${service.name}/${text}`), ...(key && shards.length === 0 ? key.services.map((one) => `${one.service}/${one.shard}`) : [])]);
+}
+
+const matches = (text) => services().flatMap((service) => service.participants.filter((one) => text.length > 1 && one.id.toLowerCase().includes(text.toLowerCase())).map((one) => [service, one])).slice(0, MAX_MATCHES);
+
+const owner = (service, id) => h('span', { class: 'own', css: { background: color(service, id) } }, id);
+
+function path(service, shard, before) {
+  const end = !shard ? h('span', {}, 'not there') : isServed(shard) ? owner(service, shard.owner) : h('span', { class: 'warn' }, 'no owner');
+  return h('div', { class: 'path' }, before.map((step) => [h('span', {}, step), h('span', { class: 'to' }, '\u2192')]), h('span', {}, `shard ${shard?.id ?? '?'}`), h('span', { class: 'to' }, '\u2192'), end);
+}
+
+function inServices(key, text) {
+  return services().map((service) => {
+    const one = key.services.find((each) => each.service === service.name);
+    return one ? [h('p', { class: 'soft' }, `A request for this key${key.services.length > 1 ? ` of ${service.name}` : ''} goes to`), path(service, service.shards.get(one.shard), [text])] : null;
+  });
+}
+
+function inPools(key) {
+  const pools = key.pool ? key.pools.filter((one) => one.pool === key.pool) : key.pools;
+  return pools.length === 0 ? null : [h('p', { class: 'soft' }, 'Its cached value is on'),
+    pools.map((one) => h('div', { class: 'path' }, h('span', {}, `pool ${one.pool}`), h('span', { class: 'to' }, '\u2192'), h('span', { class: 'node' }, one.node)))];
+}
+
+const why = (key, open) => h('details', { open }, h('summary', {}, 'Why'),
+  key.services.map((one) => facts({ service: one.service, shard: one.shard, reason: one.reason, standbys: one.standbys.join(', ') })),
+  key.pools.map((one) => facts({ pool: one.pool, 'then on': one.nodes.slice(1).join(', '), ...one.why })));

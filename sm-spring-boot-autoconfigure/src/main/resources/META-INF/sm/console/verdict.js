@@ -1,0 +1,176 @@
+// Is everything served? One sentence, the causes if not, and the last 15 minutes in three figures.
+import { h, svg, byId, put, count, clock, duration, list, percent, shards as some, dialog, facts, closeButton } from './dom.js';
+import { model, services, now, missing, HANDOFF } from './model.js';
+import { rights, tryNow } from './operations.js';
+
+const MAX_ISSUES = 3;
+
+export function showVerdict() {
+  if (!model.session) {
+    return;
+  }
+  const says = verdict();
+  const place = document.querySelector('.says');
+  place.className = `says ${says.level}`;
+  put(place, says.text);
+  const shown = says.issues.slice(0, MAX_ISSUES);
+  put(byId('issues'), shown.map(issue),
+    says.issues.length > MAX_ISSUES ? h('p', { class: 'soft' }, `${count(says.issues.length - MAX_ISSUES)} more of them below`) : null,
+    says.calm ? h('p', { class: 'soft' }, says.calm) : null);
+  // what a button does cannot be compared, so it is set where the buttons are
+  byId('issues').querySelectorAll('.issue').forEach((box, number) => {
+    const [details, main] = box.querySelectorAll('button');
+    if (details) {
+      details.onclick = shown[number].details;
+    }
+    if (main) {
+      main.onclick = shown[number].act;
+    }
+  });
+  figures();
+}
+
+function issue({ level, what, code, soft, links, details, act, actText }) {
+  return h('div', { class: `issue ${level}` }, h('div', {}, what, code ? [' ', h('code', {}, code)] : null, soft ? [h('br', {}), h('span', { class: 'soft' }, soft)] : null, links ?? null),
+    details || act ? h('div', { class: 'acts' }, details ? h('button', {}, 'Details') : null, act ? h('button', { class: 'main' }, actText) : null) : null);
+}
+
+function verdict() {
+  const total = services().reduce((sum, service) => sum + service.shards.size, 0);
+  if (model.cutSince) {
+    return cutOff();
+  }
+  const issues = [...controllers(), ...nodes()];
+  if (!model.session.valid) {
+    return storeAway(issues);
+  }
+  const found = services().map((service) => [service, missing(service)]);
+  const unserved = found.reduce((sum, [, shards]) => sum + shards.length, 0);
+  const causes = found.flatMap(([service, shards]) => byReason(service, shards));
+  const all = [...causes, ...issues];
+  const keys = unreadable();
+  if (total === 0) {
+    return { level: '', text: 'There are no shards yet.', issues: all, calm: all.length === 0 ? people() : null };
+  }
+  if (unserved === total) {
+    return { level: 'bad', text: [h('em', {}, 'No shard is served.'), ` ${model.services.size === 1 && services()[0].participants.length === 0 ? 'There is no participant.' : ''}`], issues: all };
+  }
+  if (unserved > 0) {
+    return { level: 'warn', text: [`${count(total - unserved)} of ${some(total)} are served. `, h('em', {}, unserved === 1 ? '1 is not.' : `${count(unserved)} are not.`)], issues: all };
+  }
+  if (keys.share > 0) {
+    return { level: 'warn', text: ['All shards are served. ', h('em', {}, `${part(keys.share)} of the cached keys cannot be read`), `: ${list(keys.nodes)} ${keys.nodes.length === 1 ? 'does' : 'do'} not respond.`], issues: all };
+  }
+  return { level: '', text: `All ${some(total)} are served.`.replace('All 1 shard are', 'The only shard is'), issues: all, calm: all.length === 0 ? people() : null };
+}
+
+function cutOff() {
+  const here = model.session.participant;
+  const others = [...new Map(services().flatMap((service) => service.participants)
+    .filter((one) => one.id !== here && /^https?:/.test(one.address ?? '')).map((one) => [one.id, one])).values()].slice(0, 4);
+  return {
+    level: 'bad', text: [h('em', {}, `Cut off from ${here}.`), ` This is how it was at ${clock(model.cutSince, true)}.`],
+    issues: others.length === 0 ? [] : [{ level: 'bad', what: 'Reconnecting. Other instances may have newer data: ', links: others.map((one, place) => [place ? ', ' : '', h('a', { href: new URL(location.pathname, one.address).href }, one.id)]) }],
+  };
+}
+
+function storeAway(issues) {
+  const { participant, store, answeredAt, error, affinity } = model.session;
+  const silent = answeredAt ? `last answered ${duration(now() - answeredAt)} ago` : 'has not answered yet';
+  const what = [h('b', {}, `The coordination store (${store})`), ` ${silent}${error ? ':' : ''}`];
+  if (affinity) {
+    return { level: 'warn', text: [h('em', {}, 'The coordination store does not respond.'), ' Shards stay where they are.'], issues: [{ level: '', what, code: error, soft: 'Nothing moves until it responds. This page shows the last known state.' }, ...issues] };
+  }
+  return {
+    level: 'bad', text: [h('em', {}, 'No shard is served here.'), ' The coordination store does not respond.'],
+    issues: [{ level: 'bad', what, code: error, soft: `${participant} released its shards when its session expired. It takes shards again when the store responds. The state of other participants is unknown here.` }, ...issues],
+  };
+}
+
+function byReason(service, unserved) {
+  const groups = new Map();
+  for (const shard of unserved) {
+    const known = groups.get(shard.reason) ?? [];
+    known.push(shard);
+    groups.set(shard.reason, known);
+  }
+  return [...groups].map(([reason, shards]) => {
+    const failed = shards.every((shard) => shard.state === 'Q');
+    const since = Math.min(...[...model.timeline.values()].filter((entry) => entry.service === service.name && entry.level !== 'INFO' && !entry.until).map((entry) => entry.at), Infinity);
+    const { code, retry } = split(reason);
+    return {
+      level: '', what: [h('b', {}, `${service.name} ${list(shards.map((shard) => shard.id))}`), failed ? ' cannot be opened by any participant:' : shards.length === 1 ? ' has no owner:' : ' have no owner:'],
+      code: code || 'the controller has not said why yet',
+      soft: [since < Infinity ? `Since ${duration(now() - since)}.` : '', retry ?? (failed ? 'Retried automatically.' : '')].join(' ').trim(),
+      details: () => dialog(`${service.name}: ${some(shards.length)} not served`, h('p', {}, h('code', {}, reason || 'no reason is known yet')),
+        facts({ shards: list(shards.map((shard) => shard.id), 200) }), h('div', { class: 'acts end' }, closeButton())),
+      act: failed && rights.operator ? () => tryNow(service.name, shards.map((shard) => shard.id)) : null, actText: 'Try now',
+    };
+  });
+}
+
+// The innermost message is what a person can act on.
+function split(reason) {
+  const messages = reason.split(/(?<=[a-z\])'"])(?:: )/);
+  return { code: messages.length > 1 && /failed|quarantined/.test(messages[0]) ? messages.at(-1).replace(/[}\s]+$/, '') : reason };
+}
+
+function controllers() {
+  return services().filter((service) => service.controller === null && service.participants.length > 0 && service.shards.size > 0 && !service.fresh)
+    .map((service) => ({ level: '', what: [h('b', {}, `${service.name} has no controller.`), ' Shards stay where they are until there is one.'], soft: 'A participant becomes the controller within the session TTL.' }));
+}
+
+const down = () => model.pools.flatMap((pool) => pool.nodes.filter((node) => !node.up).map((node) => ({ pool, node })));
+
+function nodes() {
+  return down().map(({ pool, node }) => {
+    const entry = [...model.timeline.values()].findLast((one) => one.subject === node.name && !one.until && !one.service);
+    return {
+      level: '', what: [h('b', {}, `Node ${node.name}`), ` of pool ${pool.name} does not respond. `, node.share > 0 ? `It has ${percent(node.share)} of the keys.` : 'It has no keys.'],
+      soft: `${entry ? `Since ${duration(now() - entry.at)}. ` : ''}It is used again as soon as it answers.`,
+    };
+  });
+}
+
+function unreadable() {
+  const worst = [...model.pools].sort((one, other) => other.unserved - one.unserved)[0];
+  return { share: worst?.unserved ?? 0, nodes: worst ? worst.nodes.filter((node) => !node.up).map((node) => node.name) : [] };
+}
+
+export function part(share) {
+  const close = (value) => Math.abs(share - value) < 0.012;
+  return close(0.25) ? 'A quarter' : close(1 / 3) ? 'A third' : close(0.5) ? 'Half' : close(2 / 3) ? 'Two thirds' : close(0.75) ? 'Three quarters' : share > 0.995 ? 'All' : percent(share);
+}
+
+function people() {
+  const ids = new Set(services().flatMap((service) => service.participants.map((one) => one.id)));
+  const moved = [...model.timeline.values()].filter((entry) => entry.done > 0).map((entry) => entry.until || now());
+  const still = moved.length > 0 ? now() - Math.max(...moved) : 0;
+  return `${count(ids.size)} ${ids.size === 1 ? 'participant' : 'participants'}.${still > HANDOFF ? ` Nothing has moved for ${duration(still)}.` : ''}`;
+}
+
+const spark = (values, most) => {
+  const points = values.length > 1 ? values : [0, 0];
+  const top = Math.max(...points, most);
+  return svg('svg', { width: 104, height: 26, viewBox: '0 0 104 26', 'aria-hidden': 'true' },
+    svg('path', { d: `M${points.map((value, place) => `${(place * 104 / (points.length - 1)).toFixed(1)} ${(24 - 21 * value / top).toFixed(1)}`).join('L')}` }));
+};
+
+// Sixty points are enough for a line of this size.
+function thin(values) {
+  const step = Math.max(1, Math.ceil(values.length / 60));
+  return values.length <= 60 ? values : Array.from({ length: Math.ceil(values.length / step) }, (_, place) => Math.max(...values.slice(place * step, (place + 1) * step)));
+}
+
+function figures() {
+  const samples = model.samples;
+  const handoffs = samples.map((sample) => sample.handoffs);
+  const gaps = samples.map((sample) => sample.gap / 1000);
+  const known = model.cutSince === 0;
+  const served = known ? 1 - unreadable().share : 0;
+  const minutes = samples.length < 170 ? Math.max(1, Math.round(samples.length / 12)) : 15;
+  put(byId('figures'),
+    h('div', {}, h('dt', {}, `Handoffs, ${minutes} min`), h('dd', {}, count(handoffs.reduce((sum, one) => sum + one, 0)), spark(thin(handoffs), 1))),
+    h('div', {}, h('dt', {}, 'Longest gap'), h('dd', {}, gaps.some((gap) => gap > 0) ? duration(1000 * Math.max(...gaps)) : 'none', spark(thin(gaps), 0.1))),
+    h('div', { class: served < 1 ? 'warn' : 'good' }, h('dt', {}, 'Keys served'), h('dd', {}, known ? percent(served) : 'not known', spark(samples.map((sample) => sample.served), 1))));
+}

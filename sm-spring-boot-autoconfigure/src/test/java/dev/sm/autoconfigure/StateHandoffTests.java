@@ -1,0 +1,145 @@
+package dev.sm.autoconfigure;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.OnShardDrop;
+import dev.sm.handler.ShardHandler;
+import dev.sm.shard.Shard;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Memory of shards that survives restarts of real applications.
+ */
+@Timeout(60)
+class StateHandoffTests {
+
+	private static final int SHARDS = 4;
+
+	private static final int SIZE = 200_000;
+
+	private final String prefix = "/" + UUID.randomUUID();
+
+	@Test
+	void rollingRestartKeepsLargeStates() {
+		restart(true);
+	}
+
+	@Test
+	void withoutAWebServerThereIsAPortOfItsOwn() {
+		restart(false);
+	}
+
+	private void restart(boolean web) {
+		ConfigurableApplicationContext first = start("a", web);
+		fill(first);
+		try (ConfigurableApplicationContext second = start("b", web)) {
+			first.close();
+			assertThat(all(second).values()).allMatch((state) -> state.length() == SIZE);
+		}
+	}
+
+	@Test
+	void everythingIsThereWhenAllHaveStopped(@TempDir Path directory) {
+		String store = "--sm.shards.state-store=" + directory;
+		try (ConfigurableApplicationContext only = start("a", true, store)) {
+			fill(only);
+			memory(only).put("0", "small");
+		}
+		try (ConfigurableApplicationContext next = start("b", true, store)) {
+			assertThat(all(next)).containsEntry("0", "small");
+			assertThat(memory(next).get("1")).hasSize(SIZE);
+		}
+	}
+
+	private static void fill(ConfigurableApplicationContext context) {
+		Awaitility.await().until(() -> memory(context).size() == SHARDS);
+		char[] state = new char[SIZE];
+		Arrays.fill(state, 'x');
+		all(context).replaceAll((shard, old) -> new String(state));
+	}
+
+	/** Waits until it has all shards. */
+	private static Map<String, String> all(ConfigurableApplicationContext context) {
+		Awaitility.await().untilAsserted(() -> assertThat(memory(context)).hasSize(SHARDS));
+		return memory(context);
+	}
+
+	private static Map<String, String> memory(ConfigurableApplicationContext context) {
+		return context.getBean(Memory.class).states;
+	}
+
+	private ConfigurableApplicationContext start(String id, boolean web, String... more) {
+		ConfigurableApplicationContext context = new SpringApplicationBuilder(web ? Web.class : Worker.class)
+			.web(web ? WebApplicationType.SERVLET : WebApplicationType.NONE)
+			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=memory",
+					"spring.main.banner-mode=off", "sm.shards.count=" + SHARDS, "sm.participant.id=" + id,
+					"sm.coordination.prefix=" + this.prefix, "sm.routing.forward.routes.all.path=/**",
+					"sm.routing.forward.routes.all.key=path", "server.servlet.context-path=" + (web ? "/shop" : ""))
+			.run(more);
+		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> !memory(context).isEmpty());
+		return context;
+	}
+
+	@ShardHandler
+	static class Memory {
+
+		final Map<String, String> states = new ConcurrentHashMap<>();
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable String state) {
+			this.states.put(shard.id(), (state != null) ? state : "");
+		}
+
+		@OnShardDrop
+		byte[] drop(Shard shard) {
+			return this.states.remove(shard.id()).getBytes(StandardCharsets.UTF_8);
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ImportAutoConfiguration(SmAutoConfiguration.class)
+	@Import(Memory.class)
+	static class Worker {
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ImportAutoConfiguration({ SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
+			TomcatServletWebServerAutoConfiguration.class })
+	@Import(Memory.class)
+	static class Web {
+
+		/** As strict as an application's security may be. */
+		@Bean
+		FilterRegistrationBean<jakarta.servlet.Filter> nobodyPasses() {
+			return new FilterRegistrationBean<>(
+					(request, response, chain) -> ((jakarta.servlet.http.HttpServletResponse) response).sendError(401));
+		}
+
+	}
+
+}

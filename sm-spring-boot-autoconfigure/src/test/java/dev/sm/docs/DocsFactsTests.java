@@ -1,0 +1,75 @@
+package dev.sm.docs;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Compares versions and figures in the docs with the build that they come from. */
+class DocsFactsTests {
+
+	private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+	private static final String POM = read(ROOT.resolve("pom.xml"));
+
+	@ParameterizedTest
+	@CsvSource({ "io\\.etcd:jetcd-core:, jetcd.version", "ratis-[a-z-]+:, ratis.version",
+			"'Spring Cloud ', spring-cloud.version" })
+	void versionsAreThoseOfTheBuild(String library, String property) {
+		Matcher version = Pattern.compile(library + "(\\d[\\w.-]*\\w)").matcher(pages());
+		assertThat(version.find()).isTrue();
+		do {
+			assertThat(POM).as(version.group()).contains("<" + property + ">" + version.group(1) + "</");
+		}
+		while (version.find());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "ownership in simulation, test.simulation.seeds", "migrations in simulation, test.migration.seeds",
+			"replicated pools in simulation, test.replicas.seeds", "`getOrLoad` in simulation, test.loads.seeds" })
+	void numbersOfSeedsAreThoseOfTheBuild(String row, String property) {
+		Matcher seeds = Pattern.compile(Pattern.quote("| " + row) + "[^|]*\\| ([\\d,]+) seeds")
+			.matcher(read(ROOT.resolve("docs/reliability.md")));
+		assertThat(seeds.find()).isTrue();
+		assertThat(POM).contains("<" + property + ">" + seeds.group(1).replace(",", "") + "</");
+	}
+
+	@Test
+	void everyPageIsInTheIndex() throws IOException {
+		String index = read(ROOT.resolve("docs/README.md"));
+		try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
+			assertThat(pages.map((page) -> page.getFileName().toString())
+				.filter((name) -> name.endsWith(".md") && !name.equals("README.md")))
+				.allMatch((name) -> index.contains("](" + name + ")"));
+		}
+	}
+
+	private static String pages() {
+		try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
+			return read(ROOT.resolve("README.md")) + String.join("\n",
+					pages.filter((page) -> page.toString().endsWith(".md")).map(DocsFactsTests::read).toList());
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	private static String read(Path file) {
+		try {
+			return Files.readString(file);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+}

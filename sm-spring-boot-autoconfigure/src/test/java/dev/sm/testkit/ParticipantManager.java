@@ -1,0 +1,117 @@
+package dev.sm.testkit;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardManager;
+import dev.sm.shard.Assignment;
+import dev.sm.shard.EncodedId;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardSpec;
+
+/**
+ * The shard manager of one simulated participant: what it holds and knows, and wishes
+ * that the simulated store has at once.
+ */
+final class ParticipantManager implements ShardManager {
+
+	private final String service;
+
+	private final Supplier<SimulatedParticipant> participant;
+
+	private final ShardManager wishes;
+
+	/**
+	 * Creates a manager.
+	 * @param service the name of the service
+	 * @param participant the participant; {@code null} while it is being made
+	 * @param wishes takes wishes
+	 */
+	ParticipantManager(String service, Supplier<SimulatedParticipant> participant, ShardManager wishes) {
+		this.service = service;
+		this.participant = participant;
+		this.wishes = wishes;
+	}
+
+	@Override
+	public String service() {
+		return this.service;
+	}
+
+	@Override
+	public Set<Shard> held() {
+		Set<Shard> held = new LinkedHashSet<>();
+		if (this.participant.get() != null) {
+			this.participant.get().given().stream().filter(Shard::held).map(EncodedId::decode).forEach(held::add);
+		}
+		return held;
+	}
+
+	@Override
+	public Assignment assignment() {
+		return (this.participant.get() != null) ? this.participant.get().machine().assignment()
+				: new Assignment(0, Map.of());
+	}
+
+	@Override
+	public ServiceDescription describe() {
+		return (this.participant.get() != null) ? this.participant.get().machine().describe()
+				: new ServiceDescription(this.service, 0, null, List.of(), List.of());
+	}
+
+	@Override
+	public void add(ShardSpec spec) {
+		this.wishes.add(spec);
+	}
+
+	@Override
+	public void ensure(Collection<ShardSpec> specs) {
+		this.wishes.ensure(specs);
+	}
+
+	@Override
+	public void refresh() {
+		this.wishes.refresh();
+	}
+
+	@Override
+	public void update(ShardSpec spec) {
+		this.wishes.update(spec);
+	}
+
+	@Override
+	public void remove(String shardId) {
+		this.wishes.remove(shardId);
+	}
+
+	@Override
+	public void move(String shardId, String participantId) {
+		this.wishes.move(shardId, participantId);
+	}
+
+	@Override
+	public void drain(String participantId) {
+		this.wishes.drain(participantId);
+	}
+
+	@Override
+	public void resume(String participantId) {
+		this.wishes.resume(participantId);
+	}
+
+	@Override
+	public void resumeShard(String shardId) {
+		this.wishes.resumeShard(shardId);
+	}
+
+	@Override
+	public ShardManager forService(String service) {
+		return service.equals(this.service) ? this : this.wishes.forService(service);
+	}
+
+}

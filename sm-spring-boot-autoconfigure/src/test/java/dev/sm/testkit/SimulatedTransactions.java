@@ -1,0 +1,49 @@
+package dev.sm.testkit;
+
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+import dev.sm.shard.EncodedId;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardNotHeldException;
+import dev.sm.transaction.FencedTransactions;
+
+/**
+ * Fenced transactions without a database, for handlers that are tested with fakes: work
+ * for a shard fails if the shard has a later owner. Nothing is rolled back.
+ */
+final class SimulatedTransactions implements FencedTransactions {
+
+	private final Map<String, Long> epochs = new HashMap<>();
+
+	void raise(Shard shard) {
+		this.epochs.merge(shard.id(), shard.epoch(), Math::max);
+	}
+
+	@Override
+	public <T> T call(Shard shard, Callable<T> work) {
+		join(shard);
+		try {
+			T result = work.call();
+			join(shard);
+			return result;
+		}
+		catch (RuntimeException ex) {
+			throw ex;
+		}
+		catch (Exception ex) {
+			throw new UndeclaredThrowableException(ex);
+		}
+	}
+
+	@Override
+	public void join(Shard shard) {
+		shard.requireHeld();
+		if (this.epochs.getOrDefault(EncodedId.encode(shard.id()), 0L) > shard.epoch()) {
+			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
+		}
+	}
+
+}

@@ -1,0 +1,4 @@
+sm:
+  coordination:
+    jdbc:
+      initialize-schema: always
