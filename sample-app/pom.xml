@@ -33,10 +33,30 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
+    <!-- only for the profile redis -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-data-redis</artifactId>
+    </dependency>
+    <!-- only for coordination through a database -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- only for the profile etcd -->
     <dependency>
       <groupId>io.etcd</groupId>
-      <artifactId>jetcd-grpc</artifactId>
+      <artifactId>jetcd-core</artifactId>
     </dependency>
     <!-- only for the profiles consul and pushgateway -->
     <dependency>
@@ -104,6 +124,8 @@
                   <profiles>
                     <profile>${aot.profiles}</profile>
                   </profiles>
+                  <!-- Spring Cloud's refresh scope cannot be processed beside a DataSource -->
+                  <jvmArguments>-Dspring.cloud.refresh.enabled=false</jvmArguments>
                 </configuration>
               </execution>
             </executions>

@@ -1,4 +1,4 @@
-# Coordination that several instances share: a Consul agent on this machine.
+# Coordination through a Consul agent on this machine.
 sm:
   coordination:
     type: consul
@@ -6,5 +6,6 @@ sm:
 spring:
   cloud:
     consul:
+      enabled: true
       host: localhost
       port: 8500

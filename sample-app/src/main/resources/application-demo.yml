@@ -1,5 +1,8 @@
-# Three named nodes in memory, and endpoints that can be written to.
+# The console, three named nodes in memory, and endpoints that can be written to.
 sm:
+  console:
+    enabled: true
+    read-only: false
   cache:
     pools:
       default:

@@ -1,4 +1,4 @@
-# Coordination that several instances share: an etcd on this machine.
+# Coordination through etcd on this machine.
 sm:
   coordination:
     type: etcd

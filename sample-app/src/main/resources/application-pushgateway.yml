@@ -1,6 +1,5 @@
-# An access layer in front of Prometheus Pushgateways on this machine. With a Consul agent
-# add the profile consul: the gateways are then registered there, and instances of the
-# layer agree through it.
+# A proxy for Prometheus Pushgateways on this machine. With a Consul agent, add the
+# profile consul: it registers the Pushgateways there, and uses Consul for coordination.
 sm:
   pushgateway:
     enabled: true
@@ -13,7 +12,7 @@ sm:
     count: 0
   cache:
     pools:
-      # the sample's own, which a layer does not use
+      # not used by the proxy
       default:
         nodes:
           n1: { url: "memory:" }

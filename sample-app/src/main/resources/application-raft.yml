@@ -1,4 +1,4 @@
-# Coordination that three instances on this machine are for each other: with raft, raft,second and raft,third.
+# Three instances on this machine as a Raft group: start them with the profiles raft, raft,second and raft,third.
 sm:
   coordination:
     type: raft

@@ -1,13 +1,18 @@
 spring:
   application:
     name: sample
-  # the gateway's filter for forms hides their fields from everybody else
-  cloud.gateway.server.webmvc.form-filter.enabled: false
+  cloud:
+    # the gateway's form filter hides form fields from other controllers
+    gateway.server.webmvc.form-filter.enabled: false
+    # the sample has the libraries of all profiles; the profile consul enables this one
+    consul.enabled: false
 server:
   port: 8080
   address: 127.0.0.1
   shutdown: graceful
 management:
+  # only pools use Redis, and smCache shows their nodes
+  health.redis.enabled: false
   endpoints:
     web:
       exposure:
@@ -19,5 +24,5 @@ management:
         enabled: true
 logging:
   level:
-    # one line for each of the 64 shards would hide what the import tells
-    dev.sm.manager.OwnershipDriver: warn
+    # hide one line for each of the 64 shards
+    dev.sm.manager.runtime.OwnershipDriver: warn

@@ -38,10 +38,13 @@ class CountController {
 
 	private final Importer importer;
 
-	CountController(Counts counts, Summaries summaries, Importer importer) {
+	private final InstanceSecret secret;
+
+	CountController(Counts counts, Summaries summaries, Importer importer, InstanceSecret secret) {
 		this.counts = counts;
 		this.summaries = summaries;
 		this.importer = importer;
+		this.secret = secret;
 	}
 
 	@PostMapping("/counts/{*name}")
@@ -81,13 +84,18 @@ class CountController {
 	}
 
 	@GetMapping("/internal/summary")
-	Summary summary(@RequestParam int n) {
+	Summary summary(@RequestParam int n,
+			@RequestHeader(name = InstanceSecret.HEADER, required = false) @Nullable String secret) {
+		this.secret.check(secret);
 		return this.summaries.here(n);
 	}
 
 	@PutMapping("/internal/shards/{shardId}/bases")
 	@ResponseStatus(HttpStatus.NO_CONTENT)
-	void setBases(@ShardKey(shardId = true) @PathVariable String shardId, @RequestBody Map<String, Long> bases) {
+	void setBases(@ShardKey(shardId = true) @PathVariable String shardId,
+			@RequestHeader(name = InstanceSecret.HEADER, required = false) @Nullable String secret,
+			@RequestBody Map<String, Long> bases) {
+		this.secret.check(secret);
 		this.counts.setBases(shardId, new TreeMap<>(bases));
 	}
 

@@ -68,6 +68,11 @@ class CountShards {
 		return counts;
 	}
 
+	boolean owns(String shardId) {
+		ShardCounts counts = this.owned.get(shardId);
+		return counts != null && counts.held();
+	}
+
 	Collection<ShardCounts> all() {
 		return List.copyOf(this.owned.values());
 	}

@@ -45,6 +45,11 @@ class Counts {
 		this.shards.get(shardId).setBases(bases);
 	}
 
+	/** Whether this instance owns a shard. */
+	boolean owns(String shardId) {
+		return this.shards.owns(shardId);
+	}
+
 	String shardFor(String name) {
 		return this.router.shardFor(name);
 	}

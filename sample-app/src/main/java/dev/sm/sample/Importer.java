@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
+import dev.sm.shard.ShardNotHeldException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.stereotype.Service;
@@ -68,8 +69,21 @@ class Importer {
 	}
 
 	private void flush(Map<String, SortedMap<String, Long>> batch) {
-		batch.forEach(this.instances::setBases);
+		batch.forEach(this::setBases);
 		batch.clear();
+	}
+
+	private void setBases(String shardId, SortedMap<String, Long> bases) {
+		if (this.counts.owns(shardId)) {
+			try {
+				this.counts.setBases(shardId, bases);
+				return;
+			}
+			catch (ShardNotHeldException ex) {
+				// it has moved to another instance
+			}
+		}
+		this.instances.setBases(shardId, bases);
 	}
 
 	private static void reject(List<ImportResult.Rejected> rejected, long number, BadInputException ex,

@@ -17,7 +17,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.util.UriComponentsBuilder;
 
 /**
- * Asks other instances, and this one in the same way.
+ * The HTTP client for the other instances.
  */
 @Component
 class Instances {
@@ -31,7 +31,10 @@ class Instances {
 
 	private final RestClient http;
 
-	Instances(RestClient.Builder http, ShardRequestInterceptor toOwners) {
+	private final InstanceSecret secret;
+
+	Instances(RestClient.Builder http, ShardRequestInterceptor toOwners, InstanceSecret secret) {
+		this.secret = secret;
 		JdkClientHttpRequestFactory requests = new JdkClientHttpRequestFactory();
 		requests.setReadTimeout(Duration.ofSeconds(20));
 		this.http = http.requestFactory(requests).requestInterceptor(toOwners).build();
@@ -43,6 +46,7 @@ class Instances {
 			this.untilServed.execute(() -> this.http.put()
 				.uri("http://owner/internal/shards/{shardId}/bases", shardId)
 				.attributes(ShardRequest.shard(shardId))
+				.header(InstanceSecret.HEADER, this.secret.value())
 				.body(bases)
 				.retrieve()
 				.toBodilessEntity());
@@ -55,6 +59,7 @@ class Instances {
 	Summary summary(URI instance, int top) {
 		return this.http.get()
 			.uri(UriComponentsBuilder.fromUri(instance).path("/internal/summary").queryParam("n", top).build().toUri())
+			.header(InstanceSecret.HEADER, this.secret.value())
 			.retrieve()
 			.requiredBody(Summary.class);
 	}

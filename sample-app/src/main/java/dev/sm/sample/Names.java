@@ -1,9 +1,6 @@
 package dev.sm.sample;
 
-import java.nio.charset.StandardCharsets;
-
 import org.springframework.http.server.PathContainer;
-import org.springframework.web.util.UriUtils;
 
 import static java.util.stream.Collectors.joining;
 
@@ -21,8 +18,8 @@ final class Names {
 	}
 
 	/**
-	 * Takes the name out of the path of a request, as it was sent: what stands for
-	 * {@code {*name}} in a pattern leaves out semicolons and what follows them.
+	 * Takes the name out of the path of a request. As in the key of the request, a
+	 * semicolon and what follows it do not count; a name has {@code %3B} instead.
 	 * @param path the path of a request to {@code /counts/NAME}
 	 * @return the name
 	 */
@@ -31,9 +28,10 @@ final class Names {
 			.elements()
 			.stream()
 			.skip(PREFIX)
-			.map(PathContainer.Element::value)
+			.map((element) -> (element instanceof PathContainer.PathSegment segment) ? segment.valueToMatch()
+					: element.value())
 			.collect(joining());
-		return check(UriUtils.decode(name, StandardCharsets.UTF_8));
+		return check(name);
 	}
 
 	static String check(String name) {

@@ -59,7 +59,7 @@ class SampleApplicationTests {
 
 	@Test
 	void takesANameAsItWasSent() {
-		for (String path : List.of("a;b", "a%3Bb;c=d/e", "//a", "..", "a/../b", "a%25b", "a+b%20c", "%C3%A9")) {
+		for (String path : List.of("a%3Bb", "a%3Bb%3Bc=d/e", "//a", "..", "a/../b", "a%25b", "a+b%20c", "%C3%A9")) {
 			String name = URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
 			assertThat(body(this.client.post("/counts/" + path, MediaType.TEXT_PLAIN, "")))
 				.isEqualTo(Map.of("name", name, "count", 1));
@@ -81,6 +81,17 @@ class SampleApplicationTests {
 		assertThat(body(this.client.add("test/once", 1, "Idempotency-Key", "k2"))).containsEntry("count", 6);
 		assertThat(body(this.client.add("test/once", 5, "Idempotency-Key", "k1"))).containsEntry("count", 5);
 		assertThat(body(this.client.get("/counts/test/once"))).containsEntry("count", 6);
+	}
+
+	@Test
+	void onlyInstancesCallInternalPaths() {
+		assertThat(this.client.get("/internal/summary?n=1").getStatusCode().value()).isEqualTo(403);
+		for (int shard = 0; shard < 64; shard++) {
+			ResponseEntity<Map<String, Object>> answer = this.client.put("/internal/shards/" + shard + "/bases",
+					Map.of("test/forged", 999_999));
+			assertThat(answer.getStatusCode().value()).isEqualTo(403);
+		}
+		assertThat(body(this.client.get("/counts/test/forged"))).containsEntry("count", 0);
 	}
 
 	@Test
@@ -131,7 +142,7 @@ class SampleApplicationTests {
 		Map<String, Object> sbom = body(this.client.get("/actuator/sbom/application"));
 		assertThat(sbom).containsEntry("bomFormat", "CycloneDX");
 		assertThat((List<Map<String, Object>>) sbom.get("components")).extracting("name")
-			.contains("sm-spring-boot-autoconfigure", "lettuce-core", "jetcd-grpc")
+			.contains("sm-spring-boot-autoconfigure", "lettuce-core", "jetcd-core")
 			.doesNotContain("junit-jupiter", "embedded-redis");
 	}
 

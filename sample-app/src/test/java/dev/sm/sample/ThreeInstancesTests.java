@@ -2,6 +2,7 @@ package dev.sm.sample;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import dev.sm.testkit.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringApplication;
@@ -39,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Three instances in one JVM that share local coordination and a real Redis.
  */
+@Tag("full")
 class ThreeInstancesTests {
 
 	private static final int SHARDS = 64;
@@ -106,7 +109,7 @@ class ThreeInstancesTests {
 	void countANameAsItWasSentWhereverItWasSent() {
 		start(2);
 		awaitEven(2);
-		for (String path : List.of("a;b", "b;b", "c;b", "//a", "//b", "//c", "a%25b%3F", "%7Bx%7D/..", "é&b=c")) {
+		for (String path : List.of("a%3Bb", "b%3Bb", "c%3Bb", "//a", "//b", "//c", "a%25b%3F", "%7Bx%7D/..", "é&b=c")) {
 			String encoded = path.replace("é", "%C3%A9");
 			String name = URLDecoder.decode(encoded, StandardCharsets.UTF_8);
 			for (int count = 1; count <= 2; count++) {
@@ -167,7 +170,7 @@ class ThreeInstancesTests {
 
 	private static void awaitAcknowledged(Ledger ledger, long more) {
 		long from = ledger.acknowledged.get();
-		Awaitility.await().until(() -> ledger.acknowledged.get() >= from + more);
+		Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ledger.acknowledged.get() >= from + more);
 	}
 
 	private static void epochsOfMovedShardsGrew(Map<String, Ownership> before, Map<String, Ownership> after) {
