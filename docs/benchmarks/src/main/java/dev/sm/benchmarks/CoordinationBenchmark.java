@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -21,9 +21,11 @@ import java.util.stream.Stream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.etcd.EtcdCoordinationStore;
+import dev.sm.coordination.jdbc.JdbcCoordinationStore;
 import dev.sm.coordination.raft.RaftCoordinationStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -34,7 +36,8 @@ import org.springframework.util.FileSystemUtils;
  * Measures the embedded Raft group beside etcd, with one member and with three: latency
  * and rate of writes and reads, and how long a restart takes and how much is on disk with
  * many keys. The members of etcd are processes of their own, those of Raft share this
- * one; all are on this machine and sync their logs to its disk.
+ * one; all are on this machine and sync their logs to its disk. A third argument adds a
+ * database: its JDBC URL.
  */
 public final class CoordinationBenchmark {
 
@@ -68,6 +71,9 @@ public final class CoordinationBenchmark {
 			for (int members : List.of(1, 3)) {
 				benchmark.measure("etcd x" + members, benchmark.new Etcd(members));
 				benchmark.measure("raft x" + members, benchmark.new Raft(members));
+			}
+			if (args.length > 2) {
+				benchmark.measure("database", benchmark.new Database(args[2]));
 			}
 		}
 		finally {
@@ -141,7 +147,7 @@ public final class CoordinationBenchmark {
 		long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
 		while (store.get("/any").handle((entry, failure) -> failure != null).toCompletableFuture().join()) {
 			if (System.nanoTime() - end > 0) {
-				throw new IllegalStateException(store + " does not answer");
+				throw new IllegalStateException(store + " does not respond");
 			}
 		}
 	}
@@ -186,7 +192,9 @@ public final class CoordinationBenchmark {
 		/** Where one member keeps everything. */
 		Path data();
 
-		String remarks() throws IOException;
+		default String remarks() throws IOException {
+			return "";
+		}
 
 		@Override
 		void close();
@@ -267,15 +275,62 @@ public final class CoordinationBenchmark {
 		}
 
 		@Override
-		public String remarks() {
-			return "";
-		}
-
-		@Override
 		public void close() {
 			Objects.requireNonNull(this.client).close();
 			this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
 			this.processes.clear();
+		}
+
+	}
+
+	/**
+	 * A database that is there. Only its client restarts, and its disk is not measured.
+	 */
+	private final class Database implements Peer {
+
+		private final HikariDataSource database = new HikariDataSource();
+
+		private JdbcCoordinationStore client;
+
+		Database(String url) {
+			this.database.setJdbcUrl(url);
+			this.client = connect();
+		}
+
+		private JdbcCoordinationStore connect() {
+			return new JdbcCoordinationStore(
+					new JdbcCoordinationStore.Settings(this.database, "SM_", true, TIMEOUT, null));
+		}
+
+		@Override
+		public void start() {
+			// it runs, and keeps nothing here
+			data().toFile().mkdir();
+		}
+
+		@Override
+		public CoordinationStore store() {
+			return this.client;
+		}
+
+		@Override
+		public double restart() {
+			this.client.close();
+			long start = System.nanoTime();
+			this.client = connect();
+			awaitAnswer(this.client);
+			return (System.nanoTime() - start) / 1e9;
+		}
+
+		@Override
+		public Path data() {
+			return CoordinationBenchmark.this.folder.resolve("database");
+		}
+
+		@Override
+		public void close() {
+			this.client.close();
+			this.database.close();
 		}
 
 	}

@@ -32,12 +32,11 @@ enum StartupVariant {
 			"spring-(aop|beans|context|core|expression|web|webmvc)-[0-9].*", "tomcat-embed-.*", "jackson-.*",
 			"micrometer-.*", "jspecify-.*", "logback-.*", "slf4j-.*", "jul-to-slf4j-.*", "log4j-(api|to-slf4j)-.*",
 			"snakeyaml-.*", "commons-logging-.*", "jakarta.annotation-api-.*", "HdrHistogram-.*", "LatencyUtils-.*")
-		.and(matching("spring-boot-(starter-)?cache-.*").negate());
+		.and(matching("spring-boot-(starter-)?(cache|data|netty|persistence|reactor|transaction|webclient|webflux)-.*")
+			.negate());
 
 	private static final Predicate<String> STARTER = matching("sm-spring-boot-[a-z]+-[0-9.]+(-SNAPSHOT)?.jar",
-			"spring-(data-.*|tx-.*|oxm-.*|context-support-.*)", "lettuce-core-.*", "redis-authx-core-.*",
-			"netty-(buffer|codec-base|common|handler|resolver|transport|transport-native-unix-common)-[0-9].*",
-			"netty-(codec-dns|resolver-dns)-.*", "reactor-core-.*", "reactive-streams-.*", "hash4j-.*");
+			"spring-tx-.*", "hash4j-.*", "httpcore5-[0-9].*");
 
 	private final String label;
 

@@ -4,17 +4,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-import redis.clients.jedis.Jedis;
+import redis.clients.jedis.ConnectionPoolConfig;
+import redis.clients.jedis.RedisClient;
 
 /**
- * Jedis with a connection to each server, one server after the other.
+ * Jedis with a pool of connections to each server, one server after the other.
  */
 final class JedisByHand implements Contender {
 
-	private final List<Jedis> servers = new ArrayList<>();
+	private final List<RedisClient> servers = new ArrayList<>();
 
 	JedisByHand(List<Integer> ports) {
-		ports.forEach((port) -> this.servers.add(new Jedis("127.0.0.1", port)));
+		ConnectionPoolConfig config = new ConnectionPoolConfig();
+		config.setMaxTotal(Turn.THREADS_AT_ONCE);
+		config.setMaxIdle(Turn.THREADS_AT_ONCE);
+		ports.forEach((port) -> this.servers
+			.add(RedisClient.builder().hostAndPort("127.0.0.1", port).poolConfig(config).build()));
 	}
 
 	@Override
@@ -49,7 +54,7 @@ final class JedisByHand implements Contender {
 
 	@Override
 	public void close() {
-		this.servers.forEach(Jedis::close);
+		this.servers.forEach(RedisClient::close);
 	}
 
 }

@@ -19,9 +19,9 @@ import java.util.concurrent.locks.LockSupport;
 
 import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolSettings;
-import dev.sm.cache.Pools;
 import dev.sm.cache.ReplicaSettings;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;

@@ -132,15 +132,18 @@ public final class SpeedBenchmark {
 	private void run(int turns, long nanos) {
 		List<String> keys = keys();
 		SpeedTable one = new SpeedTable("GET, one thread", this.contenders);
+		SpeedTable threads = new SpeedTable("GET, 64 threads", this.contenders);
 		SpeedTable later = new SpeedTable("GET without waiting, 256 in flight",
 				this.contenders.stream().filter(Contender::hasLater).toList());
 		SpeedTable many = new SpeedTable("100 keys at once", this.contenders);
 		for (int turn = -2; turn < turns; turn++) {
 			one.turn(turn, (contender) -> Turn.one(contender, keys, nanos));
+			threads.turn(turn, (contender) -> Turn.threads(contender, keys, nanos));
 			later.turn(turn, (contender) -> Turn.later(contender, keys, nanos));
 			many.turn(turn, (contender) -> Turn.many(contender, keys, nanos));
 		}
 		one.print("p50 at most 1.10", true);
+		threads.print("ops/s at least 1.00", false);
 		later.print("ops/s at least 0.95", false);
 		many.print("p50 at most 1.15", true);
 	}

@@ -3,7 +3,12 @@ package dev.sm.benchmarks.cache;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 
@@ -22,6 +27,8 @@ record Turn(double rate, double p50, double p99, double bytes) {
 	static final int IN_FLIGHT = 256;
 
 	static final int MANY = 100;
+
+	static final int THREADS_AT_ONCE = 64;
 
 	private static final int SAMPLED = 16;
 
@@ -62,6 +69,37 @@ record Turn(double rate, double p50, double p99, double bytes) {
 			now = ended;
 		}
 		return of(operations, now - started, Arrays.copyOf(took, operations), allocated() - allocated);
+	}
+
+	/**
+	 * Many threads read at once, each one value after the other. What they allocate is
+	 * not measured.
+	 */
+	static Turn threads(Contender contender, List<String> keys, long nanos) {
+		ExecutorService threads = Executors.newFixedThreadPool(THREADS_AT_ONCE);
+		try {
+			List<Future<Turn>> turns = new ArrayList<>();
+			for (int i = 0; i < THREADS_AT_ONCE; i++) {
+				List<String> own = new ArrayList<>(keys);
+				Collections.rotate(own, i * keys.size() / THREADS_AT_ONCE);
+				turns.add(threads.submit(() -> one(contender, own, nanos)));
+			}
+			double rate = 0;
+			double p50 = 0;
+			double p99 = 0;
+			for (Future<Turn> turn : turns) {
+				rate += turn.get().rate();
+				p50 += turn.get().p50() / THREADS_AT_ONCE;
+				p99 = Math.max(p99, turn.get().p99());
+			}
+			return new Turn(rate, p50, p99, Double.NaN);
+		}
+		catch (InterruptedException | ExecutionException ex) {
+			throw new IllegalStateException(ex);
+		}
+		finally {
+			threads.shutdown();
+		}
 	}
 
 	static Turn later(Contender contender, List<String> keys, long nanos) {

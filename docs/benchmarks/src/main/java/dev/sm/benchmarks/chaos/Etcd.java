@@ -65,7 +65,7 @@ class Etcd implements AutoCloseable {
 		this.members.forEach((member) -> FileSystemUtils.deleteRecursively(directory(member).toFile()));
 	}
 
-	private Path directory(Member member) {
+	Path directory(Member member) {
 		return this.directory.resolve(member.name);
 	}
 

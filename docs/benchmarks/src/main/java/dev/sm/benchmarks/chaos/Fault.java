@@ -32,7 +32,7 @@ enum Fault {
 	/** Nothing gets from a participant to anybody or back. */
 	ISOLATE("a participant is cut off everything"),
 
-	/** A participant's time of day jumps; it stays there. */
+	/** A participant's time of day jumps, and jumps back. */
 	CLOCK("a participant's clock is stepped"),
 
 	/** So does that of the one that plans. */
@@ -94,7 +94,7 @@ enum Fault {
 		return switch (this) {
 			case ALL_KILL, DISK_WIPE, DISK_FULL -> false;
 			// Consul's test server has no disk: to restart it is to wipe it
-			case STORE_RESTART -> bed.options.coordination().equals("etcd");
+			case STORE_RESTART -> !bed.options.coordination().equals("consul");
 			case LEADER_KILL, LEADER_PAUSE -> bed.options.etcd() > 1;
 			case LEADER_CUT -> bed.options.etcd() > 1 && bed.network.isReal();
 			case ISOLATE -> bed.network.isReal();

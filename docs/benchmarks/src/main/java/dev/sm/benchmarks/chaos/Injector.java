@@ -126,6 +126,9 @@ final class Injector {
 		long start = System.nanoTime();
 		this.bed.clocks.set(victim.id(), offset);
 		Waits.sleep(2 * this.bed.options.ttl().toMillis());
+		// instances refuse each other's requests until their clocks agree again
+		this.bed.clocks.set(victim.id(), Duration.ZERO);
+		Waits.sleep(2 * this.bed.options.ttl().toMillis());
 		checkNothingElseMoved(start, System.nanoTime(), null);
 		return awaitCovered(start, Set.of());
 	}

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * What the command line asks for.
  *
  * @param participants how many processes share the shards, 2 to 9
- * @param coordination the store: etcd, or raft for one that the participants are
+ * @param coordination the store: etcd, consul, jdbc for a PostgreSQL, or raft for one
+ * that the participants are
  * @param etcd how many members etcd has: 1 or 3
  * @param redis how many Redis servers the pool has, 1 to 9
  * @param shards how many shards there are
@@ -52,9 +53,10 @@ record Options(int participants, String coordination, int etcd, int redis, int s
 		check(etcd == 1 || etcd == 3, "--etcd must be 1 or 3 (was " + etcd + ")");
 		check(redis >= 1 && redis <= 9, "--redis must be between 1 and 9 (was " + redis + ")");
 		check(shards >= participants, "--shards must be at least --participants (was " + shards + ")");
-		check("coordination", coordination, "etcd", "raft", "consul");
+		check("coordination", coordination, "etcd", "raft", "consul", "jdbc");
 		check(!coordination.equals("consul") || (etcd == 1 && network.equals("proxies")),
 				"--coordination=consul has one server, on loopback: --etcd must be 1 and --network proxies");
+		check(!coordination.equals("jdbc") || etcd == 1, "--coordination=jdbc has one server: --etcd must be 1");
 		check("victim", victim, "any", "leader", "follower");
 		check("ownership", ownership, "exclusive", "affinity");
 		check("network", network, "auto", "namespaces", "proxies");

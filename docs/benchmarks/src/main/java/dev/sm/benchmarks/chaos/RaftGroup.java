@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 import org.springframework.util.FileSystemUtils;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The Raft group that the participants form among themselves, each with a disk of its own
@@ -141,7 +141,7 @@ final class RaftGroup implements AutoCloseable {
 	/** A member says so if its copy had what the group did not decide. */
 	void checkCopies() {
 		for (Participant participant : this.bed.participants) {
-			List<String> told = participant.process().told("is taken back after it was applied");
+			List<String> told = participant.process().told("was removed after it was applied");
 			if (!told.isEmpty()) {
 				this.bed.report.violation("agreement", participant + " applied what was not decided", told);
 			}

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A process of the operating system that can be started again. Once closed it is not.
  * Thread-safe.
  */
-final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements AutoCloseable {
 
 	private final String name;
 
@@ -25,12 +26,18 @@ final class ServerProcess implements AutoCloseable {
 
 	private boolean closed;
 
-	ServerProcess(String name, Path directory) {
+	/**
+	 * Creates a process that is not started yet.
+	 * @param name its name
+	 * @param directory where its log is
+	 */
+	public ServerProcess(String name, Path directory) {
 		this.name = name;
 		this.log = directory.resolve(name + ".log");
 	}
 
-	synchronized void start(List<String> command) {
+	/** Starts it, with a command and its arguments. */
+	public synchronized void start(List<String> command) {
 		if (this.closed) {
 			throw new IllegalStateException(this.name + " is not started any more");
 		}
@@ -44,26 +51,28 @@ final class ServerProcess implements AutoCloseable {
 		}
 	}
 
-	synchronized boolean running() {
+	public synchronized boolean running() {
 		return this.process != null && this.process.isAlive();
 	}
 
-	synchronized long pid() {
+	public synchronized long pid() {
 		return (this.process != null) ? this.process.pid() : -1;
 	}
 
 	/** As {@code kill -9}. */
-	void kill() {
+	public void kill() {
 		Process running = present();
 		if (running != null) {
+			List<ProcessHandle> children = running.descendants().toList();
 			running.destroyForcibly();
+			children.forEach(ProcessHandle::destroyForcibly);
 			// a busy machine takes its time to take a process apart
 			await(running, 60);
 		}
 	}
 
 	/** As {@code kill}: the process ends in its own time. */
-	void terminate(long seconds) {
+	public void terminate(long seconds) {
 		Process running = present();
 		if (running != null) {
 			running.destroy();
@@ -82,8 +91,7 @@ final class ServerProcess implements AutoCloseable {
 	private void signal(String signal) {
 		Process running = present();
 		try {
-			if (running == null
-					|| new ProcessBuilder("kill", signal, String.valueOf(running.pid())).start().waitFor() != 0) {
+			if (running == null || new ProcessBuilder(command(signal, running)).start().waitFor() != 0) {
 				throw new IllegalStateException("kill " + signal + " failed for " + this.name);
 			}
 		}
@@ -95,12 +103,19 @@ final class ServerProcess implements AutoCloseable {
 		}
 	}
 
+	/** A PostgreSQL is a process for each connection, and one that is their parent. */
+	private static List<String> command(String signal, Process running) {
+		List<String> command = new ArrayList<>(List.of("kill", signal, String.valueOf(running.pid())));
+		running.descendants().map((child) -> String.valueOf(child.pid())).forEach(command::add);
+		return command;
+	}
+
 	/**
 	 * What the process has logged, in all its lives.
 	 * @param text what is looked for
 	 * @return the lines that have it
 	 */
-	List<String> told(String text) {
+	public List<String> told(String text) {
 		try (Stream<String> lines = Files.lines(this.log, StandardCharsets.ISO_8859_1)) {
 			return lines.filter((line) -> line.contains(text)).toList();
 		}

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.JsonNode;
+
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Everything that is started. Closing it, once or more often, ends it all.
@@ -51,10 +52,17 @@ final class Testbed implements AutoCloseable {
 		this.recorder = new Recorder(options.shards(), report);
 		this.clocks = new Clocks(options, this.directory, report);
 		this.network = Network.of(options, report);
-		this.etcd = options.coordination().equals("consul") ? new Consul(this.network, this.directory)
-				: new Etcd(options.raft() ? 0 : options.etcd(), this.network, this.directory);
+		this.etcd = store();
 		this.raft = new RaftGroup(this, this.directory);
 		Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+	}
+
+	private Etcd store() {
+		return switch (this.options.coordination()) {
+			case "consul" -> new Consul(this.network, this.directory);
+			case "jdbc" -> new PostgreSql(this.network, this.directory);
+			default -> new Etcd(this.options.raft() ? 0 : this.options.etcd(), this.network, this.directory);
+		};
 	}
 
 	static Testbed start(Options options, Report report) throws IOException {

@@ -6,12 +6,13 @@ import java.util.function.BooleanSupplier;
 /**
  * Waiting.
  */
-final class Waits {
+public final class Waits {
 
 	private Waits() {
 	}
 
-	static void until(String what, Duration atMost, BooleanSupplier condition) {
+	/** Waits for a condition; it is an error if it does not become true. */
+	public static void until(String what, Duration atMost, BooleanSupplier condition) {
 		if (!isTrue(atMost, condition)) {
 			throw new IllegalStateException("waited " + atMost.toSeconds() + " s in vain until " + what);
 		}
@@ -28,7 +29,8 @@ final class Waits {
 		return true;
 	}
 
-	static void sleep(long millis) {
+	/** Waits for some time. */
+	public static void sleep(long millis) {
 		try {
 			Thread.sleep(millis);
 		}

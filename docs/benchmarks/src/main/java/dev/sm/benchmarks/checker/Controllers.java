@@ -72,7 +72,7 @@ final class Controllers {
 		if (state[at + STEP] > 0 && state[at + STEP] < 4 && state[CONTROLLER] != controller + 1) {
 			byte[] next = state.clone();
 			forget(next, at, 0);
-			steps.next(next, NAMES[controller] + " notices that it is controller no longer");
+			steps.next(next, NAMES[controller] + " notices that it is no longer the controller");
 		}
 	}
 

@@ -24,8 +24,8 @@ import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.NodeSettings;
 import dev.sm.cache.PoolSettings;
-import dev.sm.cache.Pools;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.bootstrap.Pools;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.storage.redis.RedisNodeFactory;
@@ -87,7 +87,7 @@ final class Member {
 		return Pools.builder()
 			.pools(List.of(settings))
 			.nodeFactories(List.of(new RedisNodeFactory()))
-			.weightsIn(store, "/sm", Duration.ofSeconds(60))
+			.coordinationStore(store, "/sm", Duration.ofSeconds(60))
 			.participant(id, Duration.ofSeconds(3))
 			.loadExecutor(Executors.newCachedThreadPool())
 			.build();
@@ -164,6 +164,7 @@ final class Member {
 				case "abort" -> told(this.pools.migrations().abort("p"));
 				case "status" -> told(this.pools.migrations().status("p"));
 				case "work" -> work();
+				case "mirror" -> mirror(Integer.parseInt(words[1]));
 				case "load" -> load(words[1], Long.parseLong(words[2]), Long.parseLong(words[3]));
 				default -> answer("what is " + words[0] + "?");
 			}
@@ -195,6 +196,21 @@ final class Member {
 				answer("failed " + key + " " + ex.getMessage());
 			}
 		}).start();
+	}
+
+	/** Repeats each change in a plain Redis server. */
+	private void mirror(int port) {
+		for (int i = 0; i < THREADS; i++) {
+			MirroredLoad load = new MirroredLoad(this.pool, port, this.id + "-" + i);
+			Thread worker = new Thread(() -> {
+				while (true) {
+					load.change();
+				}
+			});
+			worker.setDaemon(true);
+			worker.start();
+		}
+		answer("works");
 	}
 
 	private void work() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import com.typesafe.config.ConfigFactory;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -16,9 +17,6 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.sharding.internal.LeastShardAllocationStrategy;
 import org.jspecify.annotations.Nullable;
-
-import com.typesafe.config.ConfigFactory;
-
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Set$;
 import scala.collection.immutable.Vector;

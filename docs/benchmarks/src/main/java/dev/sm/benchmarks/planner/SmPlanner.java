@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.sm.shard.Participant;
-import dev.sm.shard.Plan;
-import dev.sm.shard.PlanOptions;
-import dev.sm.shard.PlanRequest;
-import dev.sm.shard.Planner;
 import dev.sm.shard.ShardSpec;
+import dev.sm.shard.planner.Participant;
+import dev.sm.shard.planner.Plan;
+import dev.sm.shard.planner.PlanOptions;
+import dev.sm.shard.planner.PlanRequest;
+import dev.sm.shard.planner.Planner;
 
 /**
  * The planner of sm. A replan begins as the controller has it: with the same list of

@@ -24,6 +24,8 @@ final class LoadBalancerBenchmark {
 
 	private static final int SERVERS = 3;
 
+	private static final int THREADS = Integer.getInteger("threads", 8);
+
 	private static final int WARM_UP = 2;
 
 	private static final int ROUNDS = 7;
@@ -33,10 +35,10 @@ final class LoadBalancerBenchmark {
 
 	public static void main(String[] args) throws Exception {
 		try (Nginx nginx = Nginx.balancing(SERVERS); ConfigurableApplicationContext context = application(nginx)) {
-			Way sm = new Way("sm", context.getBean("balanced", RestClient.Builder.class).build(), "http://items");
+			Way sm = way("sm", context.getBean("balanced", RestClient.Builder.class).build(), "http://items");
 			RestClient plain = context.getBean("plain", RestClient.Builder.class).build();
-			Way proxy = new Way("nginx", plain, nginx.at(SERVERS).toString());
-			Way direct = new Way("direct", plain, nginx.at(0).toString());
+			Way proxy = way("nginx", plain, nginx.at(SERVERS).toString());
+			Way direct = way("direct", plain, nginx.at(0).toString());
 			for (int round = -WARM_UP; round < ROUNDS; round++) {
 				for (Way way : List.of(sm, proxy, direct)) {
 					way.round(round >= 0);
@@ -47,6 +49,11 @@ final class LoadBalancerBenchmark {
 					sm.median(0) / proxy.median(0), sm.median(1) / proxy.median(1), sm.median(2) / proxy.median(2),
 					ROUNDS);
 		}
+	}
+
+	private static Way way(String name, RestClient client, String base) {
+		return new Way(name, THREADS,
+				() -> (number) -> client.get().uri(base + "/items/" + number).retrieve().body(String.class));
 	}
 
 	private static ConfigurableApplicationContext application(Nginx nginx) {

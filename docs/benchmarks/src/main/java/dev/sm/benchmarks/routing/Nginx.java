@@ -1,5 +1,6 @@
 package dev.sm.benchmarks.routing;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 import dev.sm.benchmarks.chaos.Ports;
 
@@ -20,7 +22,7 @@ import org.springframework.util.FileSystemUtils;
  */
 final class Nginx implements AutoCloseable {
 
-	private static final int MAX_PAUSES = 300;
+	private static final int MAX_PAUSES = 1800;
 
 	private static final long PAUSE_NANOS = 100_000_000;
 
@@ -34,6 +36,12 @@ final class Nginx implements AutoCloseable {
 		this.directory = directory;
 		this.process = process;
 		this.ports = ports;
+	}
+
+	/** Whether it is on the path. */
+	static boolean isInstalled() {
+		return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+			.anyMatch((directory) -> Files.isExecutable(Path.of(directory, "nginx")));
 	}
 
 	/** A port for each server, which does nothing but pass requests on to it. */
@@ -101,7 +109,8 @@ final class Nginx implements AutoCloseable {
 		return new Nginx(directory, process, ports);
 	}
 
-	private static void awaitOpen(int port) throws IOException {
+	/** Waits until a server listens. */
+	static void awaitOpen(int port) throws IOException {
 		for (int pauses = 0; pauses < MAX_PAUSES; pauses++) {
 			try {
 				new Socket(InetAddress.getLoopbackAddress(), port).close();
@@ -111,7 +120,7 @@ final class Nginx implements AutoCloseable {
 				LockSupport.parkNanos(PAUSE_NANOS);
 			}
 		}
-		throw new IOException("nginx does not listen on port " + port);
+		throw new IOException("nobody listens on port " + port);
 	}
 
 	/** Where a server is, or the proxy before it. */

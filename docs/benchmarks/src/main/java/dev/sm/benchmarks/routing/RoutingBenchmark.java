@@ -4,10 +4,9 @@ import dev.sm.benchmarks.chaos.SampleCluster;
 
 /**
  * Shows with three processes of the sample that every request is answered by its owner
- * wherever it is sent, how many need no hop when the client side is used, what a hop
- * costs beside a proxy, and that restarts under load fail no request. {@code etcd},
- * {@code redis-server} and {@code nginx} must be on the path. The exit code is 1 if a
- * request failed or was not answered by its owner.
+ * wherever it is sent, how many need no hop when the client side is used, and that
+ * restarts under load fail no request. {@code etcd} and {@code redis-server} must be on
+ * the path. The exit code is 1 if a request failed or was not answered by its owner.
  */
 final class RoutingBenchmark {
 
@@ -40,9 +39,6 @@ final class RoutingBenchmark {
 		Answerers answerers = new Answerers(cluster, clients, REQUESTS);
 		answerers.random();
 		answerers.byClients();
-		try (Nginx nginx = Nginx.before(cluster.addresses())) {
-			new HopCost(cluster, nginx, REQUESTS).measure();
-		}
 	}
 
 }

@@ -1,51 +1,55 @@
 package dev.sm.benchmarks.routing;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-
-import org.springframework.web.client.RestClient;
 
 /**
  * One way to servers, and what requests took on it.
  */
 final class Way {
 
-	private static final int THREADS = Integer.getInteger("threads", 8);
-
 	private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(Integer.getInteger("seconds", 4));
 
-	private static final int MOST = 1_000_000;
+	private static final int MOST = 2_000_000;
 
 	private final String name;
 
-	private final RestClient client;
+	private final int threads;
 
-	private final String base;
+	private final Callable<Client> clients;
 
 	/** Throughput, p50 and p99 of each round. */
 	private final List<double[]> rounds = new ArrayList<>();
 
-	Way(String name, RestClient client, String base) {
+	/**
+	 * Creates a way.
+	 * @param name what it is called
+	 * @param threads how many threads send requests, each one after the other
+	 * @param clients creates the client of a thread
+	 */
+	Way(String name, int threads, Callable<Client> clients) {
 		this.name = name;
-		this.client = client;
-		this.base = base;
+		this.threads = threads;
+		this.clients = clients;
 	}
 
-	/** Many threads for a while. */
+	/** All threads for a while. */
 	void round(boolean counts) throws Exception {
-		ExecutorService executor = Executors.newFixedThreadPool(THREADS);
+		ExecutorService executor = Executors.newFixedThreadPool(this.threads);
 		long end = System.nanoTime() + ROUND_NANOS;
-		List<Future<Latencies>> threads = new ArrayList<>();
-		for (int thread = 0; thread < THREADS; thread++) {
+		List<Future<Latencies>> running = new ArrayList<>();
+		for (int thread = 0; thread < this.threads; thread++) {
 			int first = thread * 1000;
-			threads.add(executor.submit(() -> requests(first, end)));
+			running.add(executor.submit(() -> requests(first, end)));
 		}
 		Latencies all = new Latencies(MOST);
-		for (Future<Latencies> thread : threads) {
+		for (Future<Latencies> thread : running) {
 			all.addAll(thread.get());
 		}
 		executor.shutdown();
@@ -54,14 +58,13 @@ final class Way {
 		}
 	}
 
-	private Latencies requests(int first, long end) {
-		Latencies latencies = new Latencies(MOST / THREADS);
-		for (long start = System.nanoTime(); start < end; start = System.nanoTime()) {
-			this.client.get()
-				.uri(this.base + "/items/" + (first + latencies.size() % 1000))
-				.retrieve()
-				.body(String.class);
-			latencies.add(System.nanoTime() - start);
+	private Latencies requests(int first, long end) throws Exception {
+		Latencies latencies = new Latencies(MOST / this.threads);
+		try (Client client = this.clients.call()) {
+			for (long start = System.nanoTime(); start < end; start = System.nanoTime()) {
+				client.send(first + latencies.size() % 1000);
+				latencies.add(System.nanoTime() - start);
+			}
 		}
 		return latencies;
 	}
@@ -74,6 +77,18 @@ final class Way {
 	void print() {
 		System.out.printf("%-8s %6.0f requests/s, p50 %.2f ms, p99 %.2f ms%n", this.name, median(0), median(1),
 				median(2));
+	}
+
+	/** Sends requests of one thread, and waits for the answer of each. */
+	@FunctionalInterface
+	interface Client extends AutoCloseable {
+
+		void send(int number) throws IOException;
+
+		@Override
+		default void close() throws IOException {
+		}
+
 	}
 
 }

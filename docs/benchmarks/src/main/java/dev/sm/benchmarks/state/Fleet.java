@@ -1,0 +1,79 @@
+package dev.sm.benchmarks.state;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * All instances as clients see them: behind a load balancer that sends each request once,
+ * to any instance that is ready. Thread-safe.
+ *
+ * @param instances the instances
+ * @param http the client
+ */
+record Fleet(List<Instance> instances, HttpClient http) {
+
+	/** The longest time for an answer. */
+	static final Duration PATIENCE = Duration.ofSeconds(90);
+
+	/**
+	 * Sends a request.
+	 * @param path the path
+	 * @param body the content to put there; if it is empty, the content is read
+	 * @return the body of the answer
+	 * @throws IOException if the request has failed
+	 */
+	byte[] send(String path, byte[] body) throws IOException {
+		List<Instance> ready = this.instances.stream().filter((instance) -> instance.ready).toList();
+		if (ready.isEmpty()) {
+			throw new IOException("no instance is ready");
+		}
+		return send(ready.get(ThreadLocalRandom.current().nextInt(ready.size())), path, body);
+	}
+
+	byte[] send(Instance instance, String path, byte[] body) throws IOException {
+		HttpRequest.Builder request = HttpRequest.newBuilder(instance.address().resolve(path)).timeout(PATIENCE);
+		if (body.length > 0) {
+			request.header("Content-Type", "application/octet-stream")
+				.PUT(HttpRequest.BodyPublishers.ofByteArray(body));
+		}
+		try {
+			HttpResponse<byte[]> answer = this.http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+			if (answer.statusCode() != 200) {
+				throw new IOException(instance + " answered " + answer.statusCode() + ": "
+						+ new String(answer.body(), StandardCharsets.UTF_8).replaceAll("\\d", "0"));
+			}
+			return answer.body();
+		}
+		catch (InterruptedException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/** The number of shards that an instance has; -1 if it does not answer. */
+	int shards(Instance instance) {
+		try {
+			String ids = new String(send(instance, "/shards", new byte[0]), StandardCharsets.UTF_8);
+			return (int) ids.chars().filter((letter) -> letter == '"').count() / 2;
+		}
+		catch (IOException ex) {
+			return -1;
+		}
+	}
+
+	boolean isReady(Instance instance) {
+		try {
+			send(instance, "/actuator/health/readiness", new byte[0]);
+			return true;
+		}
+		catch (IOException ex) {
+			return false;
+		}
+	}
+
+}
