@@ -6,6 +6,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
 
@@ -21,7 +22,7 @@ class Access {
 		String[] forPrograms = { "/actuator/**", "/sm/kv/**", "/sm/lease/**", "/sm/raft/**" };
 		return http.authorizeHttpRequests((requests) -> requests.requestMatchers("/actuator/health/**")
 			.permitAll()
-			// endpoints and console ask for the role themselves
+			// endpoints and console check the role themselves
 			.requestMatchers("/actuator/**", "/sm/console/**")
 			.authenticated()
 			.requestMatchers(HttpMethod.GET, forPrograms)
@@ -31,17 +32,21 @@ class Access {
 			.anyRequest()
 			.authenticated())
 			.httpBasic(Customizer.withDefaults())
-			// programs show their password each time; the console's page sends the token
+			// scripts send their password each time; the console sends the CSRF token
 			.csrf((csrf) -> csrf.ignoringRequestMatchers(forPrograms))
 			.build();
 	}
 	// end::chain[]
 
+	/**
+	 * Only finds users. The manager itself would replace these passwords by hashes that
+	 * take a tenth of a second with each request.
+	 */
 	@Bean
-	InMemoryUserDetailsManager users() {
+	UserDetailsService users() {
 		return new InMemoryUserDetailsManager(
 				User.withUsername("viewer").password("{noop}pass").roles("VIEWER").build(),
-				User.withUsername("operator").password("{noop}pass").roles("SM_OPERATOR").build());
+				User.withUsername("operator").password("{noop}pass").roles("SM_OPERATOR").build())::loadUserByUsername;
 	}
 
 }

@@ -139,9 +139,9 @@ class AccessTests {
 	@Test
 	void refusalsNameTheRole() {
 		assertThat(as("viewer").post("/actuator/shards/orders", DRAIN).body())
-			.contains("writing takes the role 'SM_OPERATOR'");
+			.contains("this requires the role 'SM_OPERATOR'");
 		assertThat(as("viewer").post("/actuator/migration/default", "{\"action\":\"abort\"}").body())
-			.contains("writing takes the role 'SM_OPERATOR'");
+			.contains("this requires the role 'SM_OPERATOR'");
 		assertThat(as("viewer").post("/sm/raft/leave", "{\"id\":\"nobody\"}").statusCode()).isEqualTo(403);
 		assertThat(as("viewer").get("/actuator/shards").body()).doesNotContain("DRAINING");
 	}
@@ -200,7 +200,7 @@ class AccessTests {
 		assertThat(operator
 			.post("/sm/console/api/operations", ORDER, rights.path("csrfHeader").asString(),
 					rights.path("csrfToken").asString(), "X-Sm-Console", "1")
-			.body()).contains("the console only shows; set 'sm.console.read-only' to false");
+			.body()).contains("the console is read-only; set 'sm.console.read-only' to false");
 		assertThat(operator.send("PUT", "/sm/kv/a", "b").statusCode()).isIn(404, 405);
 	}
 

@@ -1,0 +1,84 @@
+package dev.sm.docs.carts;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.sm.handler.ShardHandler;
+import dev.sm.routing.web.ShardKey;
+
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.security.web.csrf.CsrfToken;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.multipart.MultipartFile;
+import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
+import org.springframework.web.servlet.view.RedirectView;
+
+/**
+ * Pages, forms, uploads and events of carts. The owner of a cart knows all who watch it.
+ */
+@RestController
+@ShardHandler
+class CartController {
+
+	private final Map<String, Set<SseEmitter>> watchers = new ConcurrentHashMap<>();
+
+	private final JdbcClient jdbc;
+
+	CartController(JdbcClient jdbc) {
+		this.jdbc = jdbc;
+	}
+
+	@GetMapping("/carts/{cart}")
+	String show(@ShardKey @PathVariable String cart, CsrfToken token) {
+		List<String> items = this.jdbc.sql("select item from cart_items where cart = ?")
+			.param(cart)
+			.query(String.class)
+			.list();
+		return """
+				<p>%s</p>
+				<form method="post"><input name="_csrf" type="hidden" value="%s"/><input name="item"/></form>
+				""".formatted(items, token.getToken());
+	}
+
+	@PostMapping("/carts/{cart}")
+	RedirectView add(@ShardKey @PathVariable String cart, @RequestParam String item) {
+		this.jdbc.sql("insert into cart_items(cart, item) values (?, ?)").params(cart, item).update();
+		watchers(cart).forEach((watcher) -> send(watcher, item));
+		return new RedirectView("/carts/" + cart);
+	}
+
+	@PostMapping("/carts/{cart}/photo")
+	String photo(@ShardKey @PathVariable String cart, @RequestParam MultipartFile photo) {
+		return "received " + photo.getSize();
+	}
+
+	@GetMapping("/carts/{cart}/events")
+	SseEmitter watch(@ShardKey @PathVariable String cart) {
+		SseEmitter watcher = new SseEmitter(0L);
+		watcher.onCompletion(() -> watchers(cart).remove(watcher));
+		watchers(cart).add(watcher);
+		send(watcher, "watching");
+		return watcher;
+	}
+
+	private Set<SseEmitter> watchers(String cart) {
+		return this.watchers.computeIfAbsent(cart, (absent) -> ConcurrentHashMap.newKeySet());
+	}
+
+	private static void send(SseEmitter watcher, String event) {
+		try {
+			watcher.send(event);
+		}
+		catch (IOException | IllegalStateException ex) {
+			// the browser has gone, and asks again
+		}
+	}
+
+}

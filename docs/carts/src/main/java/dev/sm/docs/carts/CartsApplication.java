@@ -1,0 +1,34 @@
+package dev.sm.docs.carts;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.annotation.Bean;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.provisioning.InMemoryUserDetailsManager;
+
+/**
+ * Web application with carts. Users log in with a form, as Spring Boot configures it.
+ */
+@SpringBootApplication
+public class CartsApplication {
+
+	/**
+	 * Starts it.
+	 * @param args properties
+	 */
+	public static void main(String[] args) {
+		SpringApplication.run(CartsApplication.class, args);
+	}
+
+	/**
+	 * Only finds users. The manager itself would replace these passwords by hashes that
+	 * take a tenth of a second with each login.
+	 */
+	@Bean
+	UserDetailsService users() {
+		return new InMemoryUserDetailsManager(
+				User.withUsername("ada").password("{noop}secret").roles("USER").build())::loadUserByUsername;
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * An ordinary web application with several instances.
+ */
+@NullMarked
+package dev.sm.docs.carts;
+
+import org.jspecify.annotations.NullMarked;
