@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Does docs/tutorial.md in an empty folder, and fails where the answer is another one: run.sh [FOLDER].
-# Needs a JDK, Maven, curl and redis-server, the ports 8080 to 8083, 7401 to 7403, 6371 and 6372, and sm in the local Maven repository.
+# Needs a JDK, Maven, curl and redis-server, the ports 8080 to 8083, 9092, 6371 and 6372, and sm in the local Maven repository.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 folder=${1:-$(mktemp -d)}
@@ -80,7 +80,11 @@ curl -sS -f 127.0.0.1:8080/actuator/shards >shards.json
 grep -o '"state":"HELD"' shards.json | wc -l | sed 's/$/ shards are held/'
 end one TERM
 
-echo "3. three instances that are their own store"
+echo "3. three instances that share a database"
+cp target/visits-1.jar database.jar
+java -Dloader.main=org.h2.tools.Server -cp database.jar org.springframework.boot.loader.launch.PropertiesLauncher \
+  -tcp -ifNotExists >database.log 2>&1 &
+pids[database]=$!
 three three
 expect 1 8081 home
 first=$owner
@@ -99,6 +103,7 @@ for i in 1 2 3; do end "visits-$i" TERM; done
 echo "5. counts that outlive a kill"
 cp "$here/fenced/VisitShards.java" src/main/java/com/example/visits/
 cp "$here/fenced/application-redis.yml" src/main/resources/
+sed -i 's|^  <dependencies>|&<dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-redis</artifactId></dependency>|' pom.xml
 rm -r src/test
 mvn -B -ntp -q clean package
 for port in 6371 6372; do

@@ -1,11 +1,11 @@
-# one of three instances on this machine, which are each other's coordination store
+# one of three instances on this machine, which share a database
+spring:
+  datasource:
+    url: "jdbc:h2:tcp://127.0.0.1/./shared"
 sm:
   coordination:
-    type: raft
-    raft:
-      address: "localhost:740${instance}"
-      peers: ["localhost:7401", "localhost:7402", "localhost:7403"]
-      data-dir: "raft-${instance}"
+    jdbc:
+      initialize-schema: always
   participant:
     id: "visits-${instance}"
 server:
