@@ -329,6 +329,10 @@
             <runOrder>alphabetical</runOrder>
             <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <!-- after a wrong password, H2 would delay the next login of any other test by up to 4 s -->
+              <h2.delayWrongPasswordMin>0</h2.delayWrongPasswordMin>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>

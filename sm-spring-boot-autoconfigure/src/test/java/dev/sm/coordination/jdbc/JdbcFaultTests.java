@@ -40,10 +40,6 @@ class JdbcFaultTests {
 
 	private final JdbcCoordinationStore store = open(true);
 
-	/**
-	 * After a wrong password, H2 lets other connections of the same JVM wait for up to
-	 * four seconds.
-	 */
 	private JdbcCoordinationStore open(boolean initializeSchema) {
 		return new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(this.application, "APP_", initializeSchema,
 				Duration.ofSeconds(15), null));
