@@ -12,6 +12,9 @@ import dev.sm.storage.AnswerThread;
 import io.lettuce.core.metrics.CommandLatencyRecorder;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
+import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.channel.Channel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,7 @@ final class RedisResourcesDriver {
 		if (resources == null) {
 			resources = ClientResources.builder()
 				.threadFactoryProvider(AnswerThreads::new)
+				.nettyCustomizer(new BatchedWrites())
 				.commandLatencyRecorder(CommandLatencyRecorder.disabled())
 				.reconnectDelay(
 						Delay.exponential(Duration.ofMillis(50), Duration.ofSeconds(1), 2, TimeUnit.MILLISECONDS))
@@ -60,6 +64,18 @@ final class RedisResourcesDriver {
 			resources.shutdown(0, 2, TimeUnit.SECONDS);
 			resources = null;
 		}
+	}
+
+	/** Customizer that sends the commands of concurrent callers in one system call. */
+	private static final class BatchedWrites implements NettyCustomizer {
+
+		private static final int MAX_COMMANDS = 64;
+
+		@Override
+		public void afterChannelInitialized(Channel channel) {
+			channel.pipeline().addFirst(new FlushConsolidationHandler(MAX_COMMANDS, true));
+		}
+
 	}
 
 	/** Factory of Netty threads that are marked as {@link AnswerThread}. */
