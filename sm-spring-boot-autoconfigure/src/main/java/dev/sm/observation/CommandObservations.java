@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 import dev.sm.concurrent.Futures;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
-import dev.sm.storage.NodeStorage;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +36,11 @@ final class CommandObservations {
 		this.timeout = timeout.toNanos();
 	}
 
-	<R> CompletionStage<R> observe(NodeCommand<R> command, NodeStorage storage) {
+	<R> CompletionStage<R> observe(NodeCommand<R> command, Function<NodeCommand<R>, CompletionStage<R>> node) {
 		String verb = this.registry.isNoop() ? null : CommandVerbs.of(command);
 		Observation observation = (verb != null) ? Observation.createNotStarted(NAME, this.registry) : Observation.NOOP;
 		if (verb == null || observation.isNoop()) {
-			return storage.execute(command);
+			return node.apply(command);
 		}
 		observation.contextualName(verb + " " + this.node)
 			.lowCardinalityKeyValue("pool", this.pool)
@@ -49,14 +49,15 @@ final class CommandObservations {
 			// all meters of one name must have the same tags
 			.lowCardinalityKeyValue("outcome", "success")
 			.start();
-		return execute(command, storage, observation);
+		return execute(command, node, observation);
 	}
 
-	private <R> CompletionStage<R> execute(NodeCommand<R> command, NodeStorage storage, Observation observation) {
+	private <R> CompletionStage<R> execute(NodeCommand<R> command, Function<NodeCommand<R>, CompletionStage<R>> node,
+			Observation observation) {
 		CompletionStage<R> answer;
 		try {
 			// so that observations of the node's client become its children
-			answer = observation.scoped(() -> storage.execute(command));
+			answer = observation.scoped(() -> node.apply(command));
 		}
 		catch (RuntimeException | Error ex) {
 			end(observation, ex);

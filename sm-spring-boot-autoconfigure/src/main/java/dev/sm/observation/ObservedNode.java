@@ -24,7 +24,12 @@ class ObservedNode<S extends NodeStorage> implements NodeStorage {
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
-		return this.observations.observe(command, this.delegate);
+		return this.observations.observe(command, this.delegate::execute);
+	}
+
+	@Override
+	public <R> CompletionStage<R> executeBlocking(NodeCommand<R> command) {
+		return this.observations.observe(command, this.delegate::executeBlocking);
 	}
 
 	@Override

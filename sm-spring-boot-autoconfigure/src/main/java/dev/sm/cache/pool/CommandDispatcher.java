@@ -29,6 +29,7 @@ import dev.sm.cache.topology.OperationCounter;
 import dev.sm.cache.topology.Topology;
 import dev.sm.cache.topology.TopologyHistory;
 import dev.sm.concurrent.Futures;
+import dev.sm.storage.CallerReadFuture;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
@@ -121,8 +122,9 @@ public final class CommandDispatcher {
 	public <R, T> T await(Request<R, T> request) {
 		Failures.checkMayWait(request::describe);
 		long started = clock();
-		InFlightRequest<R> sent = send(request);
+		InFlightRequest<R> sent = send(request, true);
 		try {
+			sent.read();
 			return await(request, sent.node(), sent.future(), started);
 		}
 		finally {
@@ -132,7 +134,8 @@ public final class CommandDispatcher {
 
 	private <R, T> T await(Request<R, T> request, PoolNode node, CompletableFuture<R> sent, long started) {
 		try {
-			R answer = sent.get(this.timeout, TimeUnit.NANOSECONDS);
+			R answer = sent.get((sent instanceof CallerReadFuture) ? started + this.timeout - clock() : this.timeout,
+					TimeUnit.NANOSECONDS);
 			record(node, request.verb(), null, started);
 			return request.answer().apply(answer);
 		}
@@ -291,17 +294,21 @@ public final class CommandDispatcher {
 	}
 
 	public <R> InFlightRequest<R> send(Request<R, ?> request) {
+		return send(request, false);
+	}
+
+	private <R> InFlightRequest<R> send(Request<R, ?> request, boolean blocking) {
 		Topology topology = this.moving.topologies().acquire();
 		try {
 			PoolNode node = request.node(topology);
 			byte[] placed = request.placed();
 			if (placed == null) {
-				return direct(node, request.verb(), request.command(), request.fence(), topology.inFlight());
+				return direct(node, request.verb(), request.command(), request.fence(), topology.inFlight(), blocking);
 			}
 			boolean moves = this.replicas == null
 					&& this.moving.topologies().needsMigrationCheck(topology, placed, node);
 			return send(node, moves ? placed : null, request.verb(), request.command(), request.fence(),
-					topology.inFlight());
+					topology.inFlight(), blocking);
 		}
 		catch (RuntimeException ex) {
 			topology.inFlight().end();
@@ -313,9 +320,10 @@ public final class CommandDispatcher {
 	 * Sends a command to the node of its keys, or to all replicas.
 	 * @param moving the key, if it may be on two nodes, or {@code null}
 	 * @param inFlight counts the command until it can no longer have an effect
+	 * @param blocking whether the caller blocks until the response
 	 */
 	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] moving, String verb, NodeCommand<R> command,
-			@Nullable Fence fence, OperationCounter inFlight) {
+			@Nullable Fence fence, OperationCounter inFlight, boolean blocking) {
 		if (this.replicas != null && !this.closed) {
 			inFlight.end();
 			return new InFlightRequest<>(node, this.replicas.execute(verb, node, command, fence), null);
@@ -324,7 +332,7 @@ public final class CommandDispatcher {
 			inFlight.end();
 			return new InFlightRequest<>(node, moving(node, moving, command, fence), null);
 		}
-		return direct(node, verb, command, fence, inFlight);
+		return direct(node, verb, command, fence, inFlight, blocking);
 	}
 
 	private <R> CompletableFuture<R> moving(PoolNode node, byte[] placed, NodeCommand<R> command,
@@ -338,7 +346,7 @@ public final class CommandDispatcher {
 
 	/** Sends a command to a node, its read replicas or its failover pool. */
 	private <R> InFlightRequest<R> direct(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence,
-			OperationCounter inFlight) {
+			OperationCounter inFlight, boolean blocking) {
 		if (this.closed) {
 			inFlight.end();
 			return new InFlightRequest<>(node, CompletableFuture.failedFuture(this.failures.closed()), null);
@@ -357,13 +365,16 @@ public final class CommandDispatcher {
 			read.whenComplete((answer, failure) -> inFlight.end());
 			return new InFlightRequest<>(node, read, null);
 		}
-		if (node.health().tryAcquirePermission()) {
-			return new InFlightRequest<>(node, (standIn != null)
-					? standIn.direct(node, command, (direct) -> node.send(direct, fence)) : node.send(command, fence),
+		if (!node.health().tryAcquirePermission()) {
+			inFlight.end();
+			return new InFlightRequest<>(node, refused(node), null);
+		}
+		if (standIn != null) {
+			return new InFlightRequest<>(node, standIn.direct(node, command, (direct) -> node.send(direct, fence)),
 					inFlight);
 		}
-		inFlight.end();
-		return new InFlightRequest<>(node, refused(node), null);
+		return new InFlightRequest<>(node, blocking ? node.sendBlocking(command, fence) : node.send(command, fence),
+				inFlight);
 	}
 
 	private static <R> CompletableFuture<R> asked(PoolNode node, NodeCommand<R> command, @Nullable Fence fence) {

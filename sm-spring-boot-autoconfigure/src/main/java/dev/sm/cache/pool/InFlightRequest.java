@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.sm.cache.node.PoolNode;
 import dev.sm.cache.topology.OperationCounter;
+import dev.sm.storage.CallerReadFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,13 @@ public record InFlightRequest<R>(PoolNode node, CompletableFuture<R> future, @Nu
 		if (this.inFlight != null) {
 			this.node.health().releasePermission();
 			this.inFlight.end();
+		}
+	}
+
+	/** Reads the response, if the node leaves that to the caller's thread. */
+	void read() {
+		if (this.future instanceof CallerReadFuture<R> unread) {
+			unread.read();
 		}
 	}
 

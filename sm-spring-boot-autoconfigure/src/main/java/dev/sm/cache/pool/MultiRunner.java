@@ -40,11 +40,13 @@ public final class MultiRunner {
 	 * has sent the request
 	 */
 	public <R, T> Supplier<T> start(MultiRequest<R, T> request) {
+
 		Failures.checkMayWait(request::verb);
 		long started = this.runner.clock();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
-		List<MultiRequest.Part<R>> parts = send(request, sent);
+		List<MultiRequest.Part<R>> parts = send(request, sent, true);
 		return () -> {
+			sent.forEach(InFlightRequest::read);
 			List<NodeAnswer<R>> answers = new ArrayList<>(sent.size());
 			for (int i = 0; i < sent.size(); i++) {
 				answers.add(await(request, parts.get(i).group(), sent.get(i).future(), started));
@@ -77,7 +79,7 @@ public final class MultiRunner {
 	public <R, T> CompletableFuture<T> async(MultiRequest<R, T> request) {
 		long started = this.runner.clock();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
-		List<MultiRequest.Part<R>> parts = send(request, sent);
+		List<MultiRequest.Part<R>> parts = send(request, sent, false);
 		PendingMultiRequest<R, T> pending = new PendingMultiRequest<>(this, request, parts, started);
 		for (int i = 0; i < sent.size(); i++) {
 			int index = i;
@@ -112,7 +114,8 @@ public final class MultiRunner {
 		return this.runner.deadline(started);
 	}
 
-	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<InFlightRequest<R>> sent) {
+	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<InFlightRequest<R>> sent,
+			boolean blocking) {
 		TopologyHistory topologies = this.runner.topologies();
 		Topology topology = topologies.acquire();
 		try {
@@ -121,7 +124,7 @@ public final class MultiRunner {
 			for (MultiRequest.Part<R> part : parts) {
 				topology.inFlight().begin();
 				sent.add(this.runner.send(part.group().node(), part.group().placed(), request.verb(), part.command(),
-						request.fence(), topology.inFlight()));
+						request.fence(), topology.inFlight(), blocking));
 			}
 			return parts;
 		}

@@ -49,6 +49,11 @@ final class ConnectionNames {
 		this.guard = guard;
 	}
 
+	/** Returns the name of the shared connection, or {@code null} for none. */
+	@Nullable String ofShared() {
+		return (this.guard != null) ? this.guard.connectionName() : null;
+	}
+
 	/**
 	 * Returns the name of connections for native operations, or {@code null} for none. It
 	 * differs between nodes, which may be databases of one server.
@@ -84,10 +89,9 @@ final class ConnectionNames {
 	}
 
 	/**
-	 * Asks the guard for a connection for native operations, which its client has already
-	 * named.
+	 * Asks the guard for a connection that has its name already.
 	 */
-	CompletionStage<Void> admitNative(RedisClusterAsyncCommands<byte[], byte[]> commands) {
+	CompletionStage<Void> admitNamed(RedisClusterAsyncCommands<byte[], byte[]> commands) {
 		ConnectionGuard asked = this.guard;
 		return (asked != null) ? admitNamed(asked, commands) : CompletableFuture.completedFuture(null);
 	}

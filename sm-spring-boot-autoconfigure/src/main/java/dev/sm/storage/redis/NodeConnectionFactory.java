@@ -85,7 +85,7 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 		}
 
 		private <T extends StatefulConnection<?, ?>> CompletionStage<T> admit(T connection) {
-			return this.names.admitNative(new NodeConnection(connection).commands())
+			return this.names.admitNamed(new NodeConnection(connection).commands())
 				.toCompletableFuture()
 				.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
 				.handle((admitted, error) -> error)
