@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.ssl.SslBundles;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -23,27 +25,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ClientCertificateTests {
 
 	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void theCertificateOfAnInstanceIsNeverTheClients(boolean withoutValve, @TempDir Path directory) throws Exception {
+	@ValueSource(strings = { "tomcat", "without-valve", "webflux" })
+	void theCertificateOfAnInstanceIsNeverTheClients(String server, @TempDir Path directory) throws Exception {
 		SelfSignedCertificate certificate = SelfSignedCertificate.create(directory);
 		String bundle = "spring.ssl.bundle.pem.instances.";
 		String[] properties = { "server.ssl.bundle=instances", "server.ssl.client-auth=want",
 				"sm.routing.forward.ssl.bundle=instances", "server.servlet.session.tracking-modes=ssl",
-				"test.without-valve=" + withoutValve,
+				"test.without-valve=" + server.equals("without-valve"),
 				bundle + "keystore.certificate=file:" + certificate.certificateFile(),
 				bundle + "keystore.private-key=file:" + certificate.keyFile(),
 				bundle + "truststore.certificate=file:" + certificate.certificateFile() };
-		String prefix = "/certificates-" + withoutValve;
+		String prefix = "/certificates-" + server;
 		HttpClient client = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
-		try (RoutedApplication first = RoutedApplication.start(prefix, "p1", properties);
-				RoutedApplication second = RoutedApplication.start(prefix, "p2", properties)) {
+		try (RoutedApplication first = start(server, prefix, "p1", properties);
+				RoutedApplication second = start(server, prefix, "p2", properties)) {
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(30))
 				.until(() -> first.handler().added.size() == 4 && second.handler().added.size() == 4);
+			HttpClient certified = HttpClient.newBuilder()
+				.sslContext(first.bean(SslBundles.class).getBundle("instances").createSslContext())
+				.build();
 			for (String shard : second.handler().added) {
 				assertThat(get(client, first, "/certificate/" + shard)).isEqualTo("p2 none");
+				assertThat(get(certified, first, "/certificate/" + shard)).isEqualTo("p2 CN=127.0.0.1");
 			}
-			if (!withoutValve) {
+			if (server.equals("tomcat")) {
 				String shard = second.handler().added.iterator().next();
 				HttpClient stranger = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
 				assertThat(get(client, first, "/session/" + shard)).startsWith("p2 ")
@@ -56,6 +62,11 @@ class ClientCertificateTests {
 	private static String get(HttpClient client, RoutedApplication at, String path) throws Exception {
 		URI uri = URI.create(at.url().replace("http:", "https:") + path);
 		return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+	}
+
+	private static RoutedApplication start(String server, String prefix, String id, String... properties) {
+		return server.equals("webflux") ? WebFluxApplication.start(prefix, id, properties)
+				: RoutedApplication.start(prefix, id, properties);
 	}
 
 }

@@ -3,6 +3,7 @@ package dev.sm.routing.web;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
@@ -186,6 +187,13 @@ class WebFluxApplication {
 		@GetMapping("/cors/{id}")
 		String cors(@ShardKey(shardId = true) @PathVariable String id) {
 			return this.self;
+		}
+
+		@GetMapping("/certificate/{id}")
+		String certificate(@ShardKey(shardId = true) @PathVariable String id, ServerHttpRequest request) {
+			X509Certificate[] chain = (request.getSslInfo() != null) ? request.getSslInfo().getPeerCertificates()
+					: null;
+			return this.self + " " + ((chain != null) ? chain[0].getSubjectX500Principal() : "none");
 		}
 
 		@GetMapping("/go/{id}")
