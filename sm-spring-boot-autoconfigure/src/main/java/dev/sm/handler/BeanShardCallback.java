@@ -147,13 +147,28 @@ final class BeanShardCallback implements ShardCallback {
 		boolean added = end(shard);
 		StateSpool state = new StateSpool();
 		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
-		boolean left = added && (drop == null || !drop.leavesState()) && leave(HandlerEvent.SNAPSHOT, shard, state);
+		boolean left = added && (drop == null || !drop.leavesState()) && lastSnapshot(shard, state);
 		if ((leave(HandlerEvent.DROP, shard, state) || left) && added) {
 			return this.states.leave(shard, state);
 		}
 		state.delete();
 		this.states.passed(shard);
 		return null;
+	}
+
+	/**
+	 * Takes the snapshot before a drop. If that fails, the handler must still drop the
+	 * shard.
+	 */
+	private boolean lastSnapshot(Shard shard, StateSpool state) throws Exception {
+		try {
+			return leave(HandlerEvent.SNAPSHOT, shard, state);
+		}
+		catch (Exception ex) {
+			state.delete();
+			call(HandlerEvent.DROP, shard);
+			throw ex;
+		}
 	}
 
 	@Override

@@ -63,6 +63,14 @@ class ShardLifeTests {
 	}
 
 	@Test
+	void shardIsDroppedThoughItsLastSnapshotFails() throws Exception {
+		ShardCallback callback = callback(BrokenSnapshot.class, Duration.ofSeconds(5));
+		callback.add(SHARD);
+		assertThatIllegalStateException().isThrownBy(() -> callback.release(SHARD)).withMessage("not serializable");
+		assertThat(BrokenSnapshot.dropped).isTrue();
+	}
+
+	@Test
 	void runsNeverOverlapAndEndBeforeTheDrop() throws Exception {
 		Slow.reset();
 		ShardCallback callback = callback(Slow.class, Duration.ofSeconds(20));
@@ -262,6 +270,23 @@ class ShardLifeTests {
 
 		@Override
 		public void write(Shard shard, String task, Entry entry) {
+		}
+
+	}
+
+	@ShardHandler
+	static class BrokenSnapshot {
+
+		static volatile boolean dropped;
+
+		@OnShardSnapshot
+		String snapshot(Shard shard) {
+			throw new IllegalStateException("not serializable");
+		}
+
+		@OnShardDrop
+		void drop(Shard shard) {
+			dropped = true;
 		}
 
 	}

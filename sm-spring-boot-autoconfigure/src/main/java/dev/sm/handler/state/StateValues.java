@@ -1,5 +1,6 @@
 package dev.sm.handler.state;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,7 +30,7 @@ public record StateValues(Supplier<CacheCodec> codec) {
 		}
 		InputStream source = state.open(0);
 		if (type == InputStream.class) {
-			return source;
+			return new BufferedInputStream(source);
 		}
 		byte[] bytes = source.readAllBytes();
 		return (type == byte[].class) ? bytes : (type == String.class) ? new String(bytes, StandardCharsets.UTF_8)
