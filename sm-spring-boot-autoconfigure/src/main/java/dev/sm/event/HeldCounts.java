@@ -1,10 +1,11 @@
 package dev.sm.event;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,9 +24,11 @@ final class HeldCounts {
 		Count count = this.services.computeIfAbsent(event.service(), (any) -> new Count());
 		if (event.kind() == ShardEvent.Kind.ACQUIRED) {
 			count.taken++;
+			count.held.add(event.shard());
 		}
 		else {
 			count.dropped++;
+			count.held.remove(event.shard());
 		}
 		count.changedAt = now;
 	}
@@ -33,9 +36,8 @@ final class HeldCounts {
 	/**
 	 * Returns the messages to log now.
 	 * @param now the time in milliseconds
-	 * @param held returns the number of shards of a service that this instance owns
 	 */
-	synchronized List<String> news(long now, ToIntFunction<String> held) {
+	synchronized List<String> news(long now) {
 		List<String> news = new ArrayList<>();
 		this.services.forEach((service, count) -> {
 			if (count.isUntold() && now - count.changedAt >= QUIET) {
@@ -44,8 +46,8 @@ final class HeldCounts {
 							(count.dropped > 0) ? "handed over " + count.dropped : "")
 					.filter((change) -> !change.isEmpty())
 					.collect(Collectors.joining(", "));
-				news.add("Service '" + service + "': this instance holds " + Cause.shards(held.applyAsInt(service))
-						+ " (" + changes + ")");
+				news.add("Service '" + service + "': this instance holds " + Cause.shards(count.held.size()) + " ("
+						+ changes + ")");
 				count.taken = 0;
 				count.dropped = 0;
 			}
@@ -59,6 +61,8 @@ final class HeldCounts {
 
 	/** Counted changes of one service. */
 	private static final class Count {
+
+		private final Set<String> held = new HashSet<>();
 
 		private int taken;
 

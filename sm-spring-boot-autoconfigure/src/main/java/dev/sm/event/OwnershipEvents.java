@@ -97,7 +97,7 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 				this.listeners.forEach((listener) -> listener.lost(entry.service()));
 			}
 		});
-		this.held.news(this.clock.getAsLong(), this::held).forEach(logger::info);
+		this.held.news(this.clock.getAsLong()).forEach(logger::info);
 		if (this.timeline.isBusy() || this.held.isBusy()) {
 			settleLater();
 		}
@@ -110,11 +110,6 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 				settle();
 			}, PAUSE);
 		}
-	}
-
-	private int held(String service) {
-		ShardManager manager = this.services.get().get(service);
-		return (manager != null) ? manager.held().size() : 0;
 	}
 
 	/**
