@@ -12,6 +12,7 @@ import dev.sm.concurrent.DaemonThreads;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.StoreAccessException;
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -64,9 +65,18 @@ final class EtcdDriver {
 		this.client = EtcdClients.open(settings, false);
 		this.patience = deadline();
 		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-etcd"));
+		// the client needs about a second to load, which overlaps with the application's
+		// start
+		this.timer.execute(this::warmUp);
 		long tick = settings.requestTimeout().toMillis();
 		this.timer.scheduleWithFixedDelay(() -> this.watches.forEach(EtcdWatch::probe), tick, tick,
 				TimeUnit.MILLISECONDS);
+	}
+
+	private void warmUp() {
+		Context.current()
+			.withValue(EtcdCalls.DEADLINE, deadline())
+			.run(() -> this.client.getKVClient().get(ByteSequence.from(new byte[] { '/' })));
 	}
 
 	private Deadline deadline() {
