@@ -1,17 +1,22 @@
 package dev.sm.manager.runtime;
 
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.membership.EventLoopDriver;
 
 /**
  * Notifier of one listener to changes, on a thread for listeners. One call covers all
- * changes since the last one. A slow listener is called less often. Thread-safe.
+ * changes since the last one. A slow listener is called less often, but soon after the
+ * last change. Thread-safe.
  */
 final class ChangeNotifier {
 
 	private static final int PAUSE = 9;
+
+	/** The time without changes that ends a pause. */
+	private static final long QUIET = TimeUnit.SECONDS.toNanos(2);
 
 	private final EventLoopDriver loop;
 
@@ -23,20 +28,34 @@ final class ChangeNotifier {
 
 	private long notBefore;
 
+	private volatile long changedAt;
+
 	ChangeNotifier(EventLoopDriver loop, Runnable listener) {
 		this.loop = loop;
 		this.listener = listener;
-		this.next = loop.wakeUp(this::tell);
+		this.next = loop.wakeUp(this::notifyIfDue);
 		this.notBefore = loop.now();
 	}
 
 	void changed() {
+		this.changedAt = this.loop.now();
 		if (this.waiting.compareAndSet(false, true)) {
-			this.loop.execute(() -> this.next.set(OptionalLong.of(this.notBefore), 0));
+			this.loop.execute(this::notifyIfDue);
 		}
 	}
 
-	private void tell() {
+	private void notifyIfDue() {
+		long now = this.loop.now();
+		long left = Math.min(this.notBefore - now, this.changedAt + QUIET - now);
+		if (left > 0) {
+			this.next.set(OptionalLong.of(now + left), 0);
+		}
+		else {
+			notifyListener();
+		}
+	}
+
+	private void notifyListener() {
 		this.waiting.set(false);
 		long before = this.loop.now();
 		try {

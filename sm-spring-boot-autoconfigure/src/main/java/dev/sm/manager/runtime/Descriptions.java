@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.sm.coordination.Entry;
 import dev.sm.manager.ServiceDescription;
@@ -16,10 +18,8 @@ import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.controller.StandbyRegistry;
-import dev.sm.manager.document.AssignmentDocument;
 import dev.sm.manager.document.AssignmentDocument.Item;
 import dev.sm.manager.document.AssignmentDocument.Mark;
-import dev.sm.manager.document.PlacementIndex;
 import dev.sm.manager.document.Registration;
 import dev.sm.manager.document.ServiceKeys;
 import dev.sm.manager.document.ShardCount;
@@ -46,15 +46,10 @@ final class Descriptions {
 
 	private final DocumentSnapshot state;
 
-	private final PlacementIndex index = new PlacementIndex();
-
 	Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot state) {
 		this.settings = settings;
 		this.keys = keys;
 		this.state = state;
-		state.assignments()
-			.forEach((id,
-					document) -> document.value().entries().forEach((shard, item) -> this.index.set(id, shard, item)));
 	}
 
 	private static boolean isNumber(String id) {
@@ -68,33 +63,67 @@ final class Descriptions {
 
 	Assignment assignment() {
 		Map<String, Ownership> owners = new TreeMap<>();
-		for (String shard : this.index.shards()) {
-			Ownership owner = owner(shard);
-			if (owner != null) {
-				owners.put(shard, owner);
+		forEachEntry((participant, alive, shard, item) -> {
+			if (alive && item.owns()) {
+				owners.putIfAbsent(shard, new Ownership(participant, item.epoch()));
 			}
-		}
+		});
 		return new Assignment(this.state.generation(), owners);
 	}
 
-	private @Nullable Ownership owner(String shard) {
-		for (String participant : this.index.participants(shard)) {
-			Item item = this.index.item(participant, shard);
-			Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
-			if (item != null && item.owns() && document != null
-					&& document.value().incarnation().equals(this.state.incarnation(participant))) {
-				return new Ownership(participant, item.epoch());
+	/**
+	 * Visits the entries in the order of their documents, which is much faster than by
+	 * id.
+	 */
+	private void forEachEntry(EntryVisitor visitor) {
+		this.state.assignments().forEach((participant, document) -> {
+			boolean alive = document.value().incarnation().equals(this.state.incarnation(participant));
+			document.value().entries().forEach((shard, item) -> visitor.visit(participant, alive, shard, item));
+		});
+	}
+
+	/** The participants with a copy that can be read, by shard. */
+	private Map<String, List<String>> standbys() {
+		Map<String, List<String>> standbys = new HashMap<>();
+		forEachEntry((participant, alive, shard, item) -> {
+			if (item.mark() == Mark.STANDBY && StandbyRegistry.isReady(this.state, shard, participant)) {
+				standbys.computeIfAbsent(shard, (any) -> new ArrayList<>()).add(participant);
 			}
-		}
-		return null;
+		});
+		return standbys;
+	}
+
+	private List<ShardInfo> shards() {
+		ShardCount known = this.state.count();
+		int count = (known != null) ? known.count() : this.settings.count();
+		Map<String, List<String>> standbys = standbys();
+		Map<String, ShardInfo> owned = new HashMap<>(2 * count);
+		Map<String, String> failedOwners = new HashMap<>();
+		Set<String> added = new TreeSet<>(BY_NUMBER);
+		added.addAll(this.state.specified());
+		added.removeIf((shard) -> ShardCount.isFixed(shard, count));
+		forEachEntry((participant, alive, shard, item) -> {
+			if (!ShardCount.isFixed(shard, count)) {
+				added.add(shard);
+			}
+			if (item.owns() && alive) {
+				owned.putIfAbsent(shard, owned(shard, participant, item, standbys.getOrDefault(shard, List.of())));
+			}
+			else if (item.owns()) {
+				failedOwners.putIfAbsent(shard, participant);
+			}
+		});
+		return Stream.concat(IntStream.range(0, count).mapToObj(Integer::toString), added.stream()).map((shard) -> {
+			ShardInfo info = owned.get(shard);
+			return (info != null) ? info
+					: unowned(shard, failedOwners.get(shard), standbys.getOrDefault(shard, List.of()));
+		}).toList();
 	}
 
 	ServiceDescription describe() {
 		Map<String, Integer> counts = new HashMap<>();
-		List<ShardInfo> shards = new ArrayList<>();
-		for (String shard : shards()) {
-			ShardInfo info = describe(shard);
-			shards.add(info);
+		List<ShardInfo> shards = shards();
+		for (ShardInfo info : shards) {
 			if (info.owner() != null) {
 				counts.merge(info.owner(), 1, Integer::sum);
 			}
@@ -109,21 +138,6 @@ final class Descriptions {
 				(count != null)
 						? new FixedShards(count.count(), AskedCounts.waitsFor(count, this.state.registrations()))
 						: null);
-	}
-
-	private List<String> shards() {
-		ShardCount known = this.state.count();
-		int count = (known != null) ? known.count() : this.settings.count();
-		List<String> shards = new ArrayList<>(count);
-		for (int i = 0; i < count; i++) {
-			shards.add(Integer.toString(i));
-		}
-		Set<String> others = new TreeSet<>(BY_NUMBER);
-		others.addAll(this.state.specified());
-		others.addAll(this.index.shards().stream().filter((shard) -> !ShardCount.isFixed(shard, count)).toList());
-		others.removeIf((shard) -> ShardCount.isFixed(shard, count));
-		shards.addAll(others);
-		return shards;
 	}
 
 	private ParticipantInfo describe(String id, Registration registration, int shards) {
@@ -142,58 +156,42 @@ final class Descriptions {
 				draining ? "DRAINING" : "ACTIVE", load, shards);
 	}
 
-	private ShardInfo describe(String shard) {
-		String reason = this.state.report().reasons().getOrDefault(shard, "");
-		String unreadable = this.state.corrupt().isEmpty() ? null : this.state.corrupt().get(this.keys.spec(shard));
-		if (unreadable != null) {
-			reason = "its spec cannot be read: " + unreadable;
-		}
-		Ownership owner = owner(shard);
-		List<String> standbys = standbys(shard);
-		if (owner == null) {
-			reason = withoutOwner(shard, reason);
-			String failed = failure(shard);
-			return new ShardInfo(shard, null, 0, (failed != null) ? "QUARANTINED" : "UNPLACED", 0, standbys,
-					(failed != null) ? together(reason, failed) : reason);
-		}
-		Versioned<StatusDocument> status = this.state.statuses().get(owner.participantId());
+	private ShardInfo owned(String shard, String owner, Item item, List<String> standbys) {
+		Versioned<StatusDocument> status = this.state.statuses().get(owner);
 		StatusDocument.Held held = (status != null) ? status.value().held().get(shard) : null;
 		String quarantined = (status != null) ? status.value().quarantined().get(shard) : null;
-		Item item = this.index.item(owner.participantId(), shard);
-		String stage = stage(item, (held != null && held.epoch() == owner.epoch()) ? held.stage() : null);
+		String stage = stage(item, (held != null && held.epoch() == item.epoch()) ? held.stage() : null);
 		double load = (held == null || held.load().isEmpty()) ? 0 : held.load().value();
-		return new ShardInfo(shard, owner.participantId(), owner.epoch(), stage, load, standbys,
-				(quarantined != null) ? quarantined : reason);
+		return new ShardInfo(shard, owner, item.epoch(), stage, load, List.copyOf(standbys),
+				(quarantined != null) ? quarantined : reason(shard));
+	}
+
+	private ShardInfo unowned(String shard, @Nullable String failedOwner, List<String> standbys) {
+		String reason = (failedOwner != null) ? afterFailureOf(failedOwner) : reason(shard);
+		String failed = failure(shard);
+		return new ShardInfo(shard, null, 0, (failed != null) ? "QUARANTINED" : "UNPLACED", 0, List.copyOf(standbys),
+				(failed != null) ? together(reason, failed) : reason);
+	}
+
+	private String reason(String shard) {
+		String unreadable = this.state.corrupt().isEmpty() ? null : this.state.corrupt().get(this.keys.spec(shard));
+		return (unreadable != null) ? "its spec cannot be read: " + unreadable
+				: this.state.report().reasons().getOrDefault(shard, "");
 	}
 
 	/**
-	 * Explains why a shard has no owner. The controller's reason was true while the shard
-	 * had one. If the owner has failed, the shard is about to get another, unless the
-	 * store accepts no changes.
+	 * Explains why the shard of a failed owner has no other. It is about to get one,
+	 * unless the store accepts no changes.
 	 */
-	private String withoutOwner(String shard, String reason) {
-		for (String participant : this.index.participants(shard)) {
-			Item item = this.index.item(participant, shard);
-			if (item != null && item.owns()) {
-				return this.state.fault().isEmpty() ? "" : "its owner '" + participant
-						+ "' failed, and the coordination store accepts no changes: " + this.state.fault();
-			}
-		}
-		return reason;
+	private String afterFailureOf(String owner) {
+		return this.state.fault().isEmpty() ? "" : "its owner '" + owner
+				+ "' failed, and the coordination store accepts no changes: " + this.state.fault();
 	}
 
 	/** Joins the reason of the controller and the failure of the handler. */
 	private static String together(String reason, String failed) {
 		String said = failed.substring(failed.indexOf(": ") + 2);
 		return reason.isEmpty() ? failed : reason.contains(said) ? reason : reason + "; " + failed;
-	}
-
-	/** The participants with a copy that can be read. */
-	private List<String> standbys(String shard) {
-		return this.index.participants(shard)
-			.stream()
-			.filter((participant) -> StandbyRegistry.isReady(this.state, shard, participant))
-			.toList();
 	}
 
 	/** Why a live participant has quarantined a shard, or {@code null}. */
@@ -208,14 +206,21 @@ final class Descriptions {
 		return null;
 	}
 
-	private static String stage(@Nullable Item item, StatusDocument.@Nullable Stage stage) {
-		if (item != null && item.mark() == Mark.DROP || stage == StatusDocument.Stage.DROPPING) {
+	private static String stage(Item item, StatusDocument.@Nullable Stage stage) {
+		if (item.mark() == Mark.DROP || stage == StatusDocument.Stage.DROPPING) {
 			return "DROPPING";
 		}
 		if (stage == StatusDocument.Stage.FAILED) {
 			return "QUARANTINED";
 		}
 		return (stage == StatusDocument.Stage.HELD) ? "HELD" : "ADDING";
+	}
+
+	/** Visitor of the entries of assignment documents. */
+	private interface EntryVisitor {
+
+		void visit(String participant, boolean alive, String shard, Item item);
+
 	}
 
 }
