@@ -260,7 +260,8 @@ final class SimulatedWorld {
 	/** The most planned moves at once. */
 	int budget() {
 		Integer budget = this.settings.maxMovesInFlight();
-		return (budget != null) ? budget : Math.max(8, this.settings.count() / 8);
+		int count = this.settings.count();
+		return (budget != null) ? budget : (count > 2000) ? count / 2 : Math.max(8, count / 8);
 	}
 
 	/** The store forgets its history. */

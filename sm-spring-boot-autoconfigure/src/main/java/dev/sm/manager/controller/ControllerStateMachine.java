@@ -118,9 +118,8 @@ public final class ControllerStateMachine {
 		this.overwritten = new OrphanedRegistrations(state, rules);
 		this.aftermath = new StoreLossGuard(state, rules);
 		this.first = new FirstAssignment(state);
-		Integer maxMoves = service.maxMovesInFlight();
 		this.steps = new RebalanceExecutor(state, rules, service.handlerTimeout().toNanos(),
-				(maxMoves != null) ? maxMoves : Math.max(8, service.count() / 8));
+				service.maxMovesInFlight());
 	}
 
 	public void begin(Incarnation incarnation, long wallMillis, long now) {

@@ -16,7 +16,9 @@ final class FirstAssignment {
 	private static final int FEW = 5000;
 
 	/** How long to wait for another instance, for each shard. */
-	private static final long PER_SHARD = Duration.ofNanos(30_000).toNanos();
+	private static final long PER_SHARD = Duration.ofNanos(20_000).toNanos();
+
+	private static final long MIN_DELAY = Duration.ofSeconds(1).toNanos();
 
 	/** How many times that long to wait if others keep joining. */
 	private static final int MAX = 3;
@@ -50,8 +52,12 @@ final class FirstAssignment {
 			this.participants = this.state.registrations().size();
 			this.joinedAt = now;
 		}
-		long wait = PER_SHARD * shards;
+		long wait = delay(shards);
 		return now - this.joinedAt - wait < 0 && now - this.since - MAX * wait < 0;
+	}
+
+	private static long delay(int shards) {
+		return Math.max(MIN_DELAY, PER_SHARD * shards);
 	}
 
 	/** Whether a running instance has shards already. */
@@ -65,7 +71,7 @@ final class FirstAssignment {
 
 	void wake(NextDeadline wakeUp, int shards) {
 		if (this.joinedAt != null) {
-			wakeUp.at(this.joinedAt + PER_SHARD * shards);
+			wakeUp.at(this.joinedAt + delay(shards));
 		}
 	}
 

@@ -1,6 +1,7 @@
 package dev.sm.manager.controller;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,7 +35,7 @@ final class RebalanceExecutor {
 	private static final int MANY = 1000;
 
 	/** The time between steps for each handoff in progress, if there are many. */
-	private static final long PAUSE = Duration.ofNanos(30_000).toNanos();
+	private static final long PAUSE = Duration.ofNanos(10_000).toNanos();
 
 	private final ServiceState state;
 
@@ -42,7 +43,7 @@ final class RebalanceExecutor {
 
 	private final long prepareBound;
 
-	private final int maxMoves;
+	private final MoveBudget budget;
 
 	/** The shards that are not on their planned owner, except for planned moves. */
 	private final Set<String> pending = new LinkedHashSet<>();
@@ -65,14 +66,12 @@ final class RebalanceExecutor {
 
 	private StandbyRegistry standbys;
 
-	private int moving;
-
-	RebalanceExecutor(ServiceState state, SafetyInvariants rules, long prepareBound, int maxMoves) {
+	RebalanceExecutor(ServiceState state, SafetyInvariants rules, long prepareBound, @Nullable Integer maxMoves) {
 		this.state = state;
 		this.rules = rules;
 		this.changed = new ChangedEntries(state);
 		this.prepareBound = prepareBound;
-		this.maxMoves = maxMoves;
+		this.budget = new MoveBudget(state, rules, maxMoves, this::released);
 		this.successions = new PendingHandoffs(state);
 		this.standbys = new StandbyRegistry(state, Map.of());
 	}
@@ -131,7 +130,8 @@ final class RebalanceExecutor {
 	 * shards
 	 */
 	void catchUp(Set<String> awaited) {
-		for (String shard : this.changed.next()) {
+		Collection<String> shards = this.changed.next();
+		for (String shard : (shards.size() > MANY) ? ShardChunks.ordered(shards) : shards) {
 			consider(shard, awaited);
 			if (!this.pending.contains(shard)) {
 				this.preparedSince.remove(shard);
@@ -197,7 +197,7 @@ final class RebalanceExecutor {
 	void take(AssignmentTransaction change, long now) {
 		this.refused.clear();
 		this.successions.look(this.underWay, now);
-		this.moving = (int) this.underWay.stream().filter(this::isMoving).count();
+		this.budget.count(this.underWay, this.targets.size());
 		for (String shard : this.pending) {
 			if (change.isFull()) {
 				return;
@@ -205,23 +205,11 @@ final class RebalanceExecutor {
 			step(shard, change, now);
 		}
 		for (String shard : this.planned) {
-			if (change.isFull() || this.moving >= this.rules.budget(this.maxMoves)) {
+			if (change.isFull() || !this.budget.hasRoom()) {
 				return;
 			}
 			step(shard, change, now);
 		}
-	}
-
-	private boolean isMoving(String shard) {
-		boolean held = false;
-		boolean begun = false;
-		for (String participant : this.state.index().participants(shard)) {
-			Item item = this.state.item(participant, shard);
-			held |= item != null && item.owns() && !released(participant, shard);
-			begun |= item != null
-					&& (item.mark() == Mark.DROP || item.mark() == Mark.PREPARE && isAddressed(participant));
-		}
-		return held && begun;
 	}
 
 	private void step(String shard, AssignmentTransaction change, long now) {
@@ -293,18 +281,18 @@ final class RebalanceExecutor {
 			Item item = this.state.item(target, shard);
 			boolean begun = item != null && item.prepares() && incarnation.equals(addressee(target));
 			boolean counted = begun && item != null && item.mark() == Mark.PREPARE;
-			boolean room = counted || this.moving < this.rules.budget(this.maxMoves);
+			boolean room = counted || this.budget.hasRoom();
 			if (begun && room) {
 				long since = this.preparedSince.computeIfAbsent(shard, (any) -> now);
 				if ((isPrepared(shard, target, incarnation) || now - since - this.prepareBound >= 0
 						|| !this.rules.waitsForPrepare()) && change.take(shard, owner, target, incarnation)) {
 					this.preparedSince.remove(shard);
-					this.moving += counted ? 0 : 1;
+					this.budget.use(counted ? 0 : 1);
 				}
 			}
 			else if (!begun) {
 				this.preparedSince.remove(shard);
-				this.moving += (room && change.prepare(shard, target, incarnation)) ? 1 : 0;
+				this.budget.use((room && change.prepare(shard, target, incarnation)) ? 1 : 0);
 			}
 		}
 	}
@@ -326,12 +314,6 @@ final class RebalanceExecutor {
 		Versioned<StatusDocument> status = this.state.statuses().get(target);
 		return status != null && status.value().incarnation().equals(incarnation)
 				&& status.value().prepared().containsKey(shard);
-	}
-
-	/** Whether a participant's document is meant for its registered session. */
-	private boolean isAddressed(String participant) {
-		String addressee = addressee(participant);
-		return addressee != null && addressee.equals(this.state.incarnation(participant));
 	}
 
 	private @Nullable String addressee(String participant) {

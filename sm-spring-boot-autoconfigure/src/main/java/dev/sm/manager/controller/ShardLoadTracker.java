@@ -1,5 +1,6 @@
 package dev.sm.manager.controller;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ public final class ShardLoadTracker {
 		if (changed || this.known.values().stream().anyMatch(Known::fades)) {
 			Map<String, ShardLoad> current = new HashMap<>();
 			this.known.forEach((shard, load) -> current.put(shard, load.at(now, this.settings)));
-			this.loads = Map.copyOf(current);
+			this.loads = Collections.unmodifiableMap(new HashMap<>(current));
 		}
 		return this.loads;
 	}

@@ -1,7 +1,6 @@
 package dev.sm.manager.document;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -32,7 +31,7 @@ abstract sealed class ShardTree<V> {
 	/** Creates a tree of the entries of different shards. */
 	static <V> ShardTree<V> of(List<Line<V>> lines) {
 		List<Line<V>> ordered = new ArrayList<>(lines);
-		ordered.sort(Comparator.comparingInt(Line<V>::path).thenComparing(Line::shard));
+		ordered.sort(Line::order);
 		return split(ordered, 0);
 	}
 
@@ -166,8 +165,9 @@ abstract sealed class ShardTree<V> {
 			throw new UnsupportedOperationException();
 		}
 
-		private boolean isAfter(Line<V> other) {
-			return this.path > other.path || this.path == other.path && this.shard.compareTo(other.shard) > 0;
+		private int order(Line<V> other) {
+			return (this.path != other.path) ? Integer.compare(this.path, other.path)
+					: this.shard.compareTo(other.shard);
 		}
 
 	}
@@ -177,15 +177,23 @@ abstract sealed class ShardTree<V> {
 
 		private final List<Line<V>> lines;
 
+		/**
+		 * The positions of the lines, so that a search reads only the line that it finds.
+		 */
+		private final int[] paths;
+
 		private Leaf(List<Line<V>> lines, long bytes) {
 			super(lines.size(), bytes);
 			this.lines = lines;
+			this.paths = new int[lines.size()];
+			for (int i = 0; i < this.paths.length; i++) {
+				this.paths[i] = lines.get(i).path;
+			}
 		}
 
 		private int index(String shard, int path) {
-			for (int i = 0; i < this.lines.size(); i++) {
-				Line<V> line = this.lines.get(i);
-				if (line.path == path && line.shard.equals(shard)) {
+			for (int i = 0; i < this.paths.length; i++) {
+				if (this.paths[i] == path && this.lines.get(i).shard.equals(shard)) {
 					return i;
 				}
 			}
@@ -211,7 +219,7 @@ abstract sealed class ShardTree<V> {
 				return new Leaf<>(lines, this.bytes + line.bytes - before.bytes);
 			}
 			index = lines.size();
-			while (index > 0 && lines.get(index - 1).isAfter(line)) {
+			while (index > 0 && lines.get(index - 1).order(line) > 0) {
 				index--;
 			}
 			lines.add(index, line);

@@ -62,7 +62,7 @@ final class HandoffRetries {
 			.stream()
 			.filter((shard) -> shard.getValue() >= ATTEMPTS)
 			.map(Map.Entry::getKey)
-			.collect(Collectors.toUnmodifiableSet());
+			.collect(Collectors.toSet());
 	}
 
 	void wake(NextDeadline wakeUp) {

@@ -46,7 +46,7 @@ public final class LocalShards {
 
 	private static final long NEWS_PER_SHARD = Duration.ofNanos(40_000).toNanos();
 
-	private static final long URGENT_PER_SHARD = Duration.ofNanos(10_000).toNanos();
+	private static final long URGENT_PER_SHARD = Duration.ofNanos(5_000).toNanos();
 
 	private final HandlerRetrySettings settings;
 

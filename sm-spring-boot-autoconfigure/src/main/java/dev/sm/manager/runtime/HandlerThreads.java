@@ -70,7 +70,7 @@ final class HandlerThreads implements Executor {
 	 */
 	boolean grow() {
 		try {
-			boolean enough = this.returned.getAndSet(0) >= ENOUGH;
+			boolean enough = this.returned.getAndSet(0) >= Math.min(ENOUGH, this.threads.get());
 			int more = enough ? 0 : Math.min(this.threads.get(), MAX - this.threads.get());
 			for (int i = 0; i < more && isWaiting(); i++) {
 				begin();

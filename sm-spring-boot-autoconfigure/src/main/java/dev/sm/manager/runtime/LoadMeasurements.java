@@ -1,5 +1,6 @@
 package dev.sm.manager.runtime;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +115,7 @@ final class LoadMeasurements {
 				}
 			}
 			this.over = true;
-			LoadMeasurements.this.measured.accept(Map.copyOf(this.results));
+			LoadMeasurements.this.measured.accept(new HashMap<>(this.results));
 		}
 
 		/**
@@ -132,7 +133,7 @@ final class LoadMeasurements {
 			if (this.thread != null) {
 				this.thread.interrupt();
 			}
-			LoadMeasurements.this.measured.accept(Map.copyOf(this.results));
+			LoadMeasurements.this.measured.accept(new HashMap<>(this.results));
 			return true;
 		}
 

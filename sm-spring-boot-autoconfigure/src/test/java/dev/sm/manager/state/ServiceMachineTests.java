@@ -334,9 +334,9 @@ class ServiceMachineTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		this.cluster.pass(Duration.ofMillis(200));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		this.cluster.pass(Duration.ofMillis(200));
+		this.cluster.pass(Duration.ofMillis(900));
 		assertThat(p1.heldShards()).isEmpty();
-		this.cluster.pass(Duration.ofMillis(100));
+		this.cluster.pass(Duration.ofMillis(200));
 		assertThat(p1.heldShards()).hasSize(4000);
 		assertThat(p2.heldShards()).hasSize(4000);
 		assertThat(this.cluster.trace()).noneMatch((line) -> line.contains("DROP"));
