@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import dev.sm.concurrent.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,7 +174,7 @@ public final class SessionStateMachine {
 
 	private void retryOpen(String reason, long now) {
 		this.lastError = reason;
-		long backoff = Math.min(MAX_BACKOFF, this.ttl.toNanos() / RETRIES << Math.min(this.failures, 10));
+		long backoff = ExponentialBackoff.delay(this.ttl.toNanos() / RETRIES, MAX_BACKOFF, this.failures);
 		this.failures++;
 		this.openAt = now + backoff;
 	}

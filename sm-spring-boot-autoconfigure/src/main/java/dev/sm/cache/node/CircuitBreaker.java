@@ -1,6 +1,7 @@
 package dev.sm.cache.node;
 
 import dev.sm.cache.HealthSettings;
+import dev.sm.concurrent.ExponentialBackoff;
 
 /**
  * Circuit breaker of a node. After a number of consecutive failures it opens, so that no
@@ -122,7 +123,7 @@ final class CircuitBreaker {
 	}
 
 	private long longer() {
-		return Math.min(this.pause * 2, this.settings.maxProbeInterval().toNanos());
+		return ExponentialBackoff.delay(this.pause, this.settings.maxProbeInterval().toNanos(), 1);
 	}
 
 }

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 
 import dev.sm.cache.node.PoolNode;
 import dev.sm.cache.node.Scheduler;
+import dev.sm.concurrent.ExponentialBackoff;
 import dev.sm.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.MigrationCommand.Guard;
@@ -150,7 +151,7 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 			return;
 		}
 		this.context.topologies().hooks().refused();
-		this.context.later().run(Math.min(MAX_PAUSE, FIRST_PAUSE << Math.min(this.attempts++, 10)), this::attempt);
+		this.context.later().run(ExponentialBackoff.delay(FIRST_PAUSE, MAX_PAUSE, this.attempts++), this::attempt);
 	}
 
 	private boolean late() {

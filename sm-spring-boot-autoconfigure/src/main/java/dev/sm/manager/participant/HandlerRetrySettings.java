@@ -2,6 +2,7 @@ package dev.sm.manager.participant;
 
 import java.time.Duration;
 
+import dev.sm.concurrent.ExponentialBackoff;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.LoadTrackingSettings;
 import dev.sm.manager.ServiceSettings;
@@ -30,11 +31,11 @@ record HandlerRetrySettings(long timeout, DropTimeoutPolicy hungDrop, long retry
 	}
 
 	long quarantine(int strikes) {
-		return Math.min(this.maxQuarantine, this.quarantine << Math.min(20, Math.max(0, strikes - 1)));
+		return ExponentialBackoff.delay(this.quarantine, this.maxQuarantine, strikes - 1);
 	}
 
 	long retryDelay(int failures) {
-		return Math.min(this.maxRetryDelay, this.retryDelay << Math.min(20, Math.max(0, failures - 1)));
+		return ExponentialBackoff.delay(this.retryDelay, this.maxRetryDelay, failures - 1);
 	}
 
 }

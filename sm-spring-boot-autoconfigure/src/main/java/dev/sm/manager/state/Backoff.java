@@ -2,6 +2,8 @@ package dev.sm.manager.state;
 
 import java.time.Duration;
 
+import dev.sm.concurrent.ExponentialBackoff;
+
 /**
  * Exponential backoff for retries, with delays from 100 ms to 5 s.
  */
@@ -16,7 +18,7 @@ public final class Backoff {
 	private long until;
 
 	public void failed(long now) {
-		this.until = now + Math.min(CAP, BASE << Math.min(this.failures, 10));
+		this.until = now + ExponentialBackoff.delay(BASE, CAP, this.failures);
 		this.failures++;
 	}
 

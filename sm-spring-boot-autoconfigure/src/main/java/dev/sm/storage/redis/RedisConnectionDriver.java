@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import dev.sm.concurrent.ExponentialBackoff;
 import dev.sm.concurrent.Futures;
 import dev.sm.storage.NodeUnavailableException;
 import io.lettuce.core.RedisChannelHandler;
@@ -329,7 +330,7 @@ final class RedisConnectionDriver {
 	 * the same moment.
 	 */
 	private static long pause(int failures) {
-		long pause = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(failures, 10));
+		long pause = ExponentialBackoff.delay(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, failures);
 		return pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
 	}
 
