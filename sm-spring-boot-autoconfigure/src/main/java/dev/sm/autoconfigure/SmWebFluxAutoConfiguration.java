@@ -11,8 +11,8 @@ import dev.sm.routing.web.OpenStreams;
 import dev.sm.routing.web.Services;
 import dev.sm.routing.webflux.ForwardingHandler;
 import dev.sm.routing.webflux.HeaderLimit;
-import dev.sm.routing.webflux.KeyLookup;
 import dev.sm.routing.webflux.OwnerFilter;
+import dev.sm.routing.webflux.ReactiveKeyFinder;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpRequestDecoderSpec;
 
@@ -53,8 +53,9 @@ public final class SmWebFluxAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	KeyLookup keyLookup(SmProperties properties, ApplicationContext context, ObjectProvider<HandlerMapping> mappings) {
-		return new KeyLookup(context, mappings.orderedStream().toList(),
+	ReactiveKeyFinder keyLookup(SmProperties properties, ApplicationContext context,
+			ObjectProvider<HandlerMapping> mappings) {
+		return new ReactiveKeyFinder(context, mappings.orderedStream().toList(),
 				ForwardingConfiguration.routes(properties.routing().forward()));
 	}
 
@@ -66,7 +67,7 @@ public final class SmWebFluxAutoConfiguration {
 	/** Before the filters, and before forwarded headers change the request. */
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
-	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<KeyLookup> keys,
+	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
 			ObjectProvider<Forwarder> forwarder, HopReader reader, HeaderLimit limit, ServedShards served,
 			OpenStreams streams, ShutdownNotice notice) {
 		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
@@ -76,7 +77,7 @@ public final class SmWebFluxAutoConfiguration {
 	}
 
 	@Bean
-	OwnerFilter ownerFilter(ObjectProvider<KeyLookup> keys, Services services, ServedShards served,
+	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, Services services, ServedShards served,
 			ShutdownNotice notice) {
 		return new OwnerFilter(keys::getObject, services, served,
 				(exchange) -> exchange.getResponse().beforeCommit(() -> Mono.fromRunnable(() -> {

@@ -99,11 +99,11 @@ public final class ConsoleDriver implements AutoCloseable {
 		}
 		viewer.onCompletion(() -> this.viewers.remove(viewer));
 		viewer.onError((failure) -> this.viewers.remove(viewer));
-		this.writers.execute(() -> tell(viewer));
+		this.writers.execute(() -> push(viewer));
 		return viewer;
 	}
 
-	private void tell(SseEmitter viewer) {
+	private void push(SseEmitter viewer) {
 		try {
 			send(viewer, new Message("hello", this.hello));
 			Frame seen = Frame.NOTHING;

@@ -42,7 +42,7 @@ final class PollingDriver {
 	private static final long MAX_POLL_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
 	/** The poll interval while the server sends notifications. */
-	private static final long TOLD_POLL_INTERVAL = TimeUnit.SECONDS.toNanos(5);
+	private static final long NOTIFIED_POLL_INTERVAL = TimeUnit.SECONDS.toNanos(5);
 
 	/**
 	 * How long polls are more frequent after a change, because changes often come in
@@ -53,7 +53,7 @@ final class PollingDriver {
 	private static final int BUSY_FACTOR = 5;
 
 	/** How long reads must fail before a warning: 2 s. Most succeed when repeated. */
-	private static final long PATIENCE = TimeUnit.SECONDS.toNanos(2);
+	private static final long WARN_AFTER = TimeUnit.SECONDS.toNanos(2);
 
 	private final String name;
 
@@ -78,7 +78,7 @@ final class PollingDriver {
 	private final Semaphore wakeUps = new Semaphore(0);
 
 	/** Whether the server has sent a notification since the last poll. */
-	private final AtomicBoolean told = new AtomicBoolean();
+	private final AtomicBoolean notified = new AtomicBoolean();
 
 	/** Read and written by the poll only. */
 	private long changedAt = System.nanoTime() - BUSY;
@@ -96,7 +96,7 @@ final class PollingDriver {
 		this.feed = new ChangeFeed(name, this::deliver);
 		this.threads.execute(this::poll);
 		backend.listen(() -> {
-			this.told.set(true);
+			this.notified.set(true);
 			wake();
 		});
 	}
@@ -196,7 +196,7 @@ final class PollingDriver {
 			catch (RuntimeException ex) {
 				failingSince = reached ? System.nanoTime() : failingSince;
 				reached = false;
-				if (!warned && !this.closed && System.nanoTime() - failingSince >= PATIENCE) {
+				if (!warned && !this.closed && System.nanoTime() - failingSince >= WARN_AFTER) {
 					logger.warn("Cannot read {}. Failed instances are not detected until this works: {}", this.name,
 							ex.getMessage());
 					warned = true;
@@ -212,13 +212,13 @@ final class PollingDriver {
 	 * @return how long to wait before the next poll
 	 */
 	private long pollChanges(long before) {
-		boolean told = this.told.getAndSet(false);
+		boolean notified = this.notified.getAndSet(false);
 		boolean changed = this.feed.poll((revision) -> this.backend.changesAfter(revision, new RequestDeadline()));
 		if (changed) {
 			this.changedAt = System.nanoTime();
 		}
-		if (told || (before == TOLD_POLL_INTERVAL && !changed)) {
-			return TOLD_POLL_INTERVAL;
+		if (notified || (before == NOTIFIED_POLL_INTERVAL && !changed)) {
+			return NOTIFIED_POLL_INTERVAL;
 		}
 		long interval = (this.pollInterval != null) ? this.pollInterval.toNanos()
 				: Math.min(Math.max(POLL_INTERVAL * this.expiry.size(), MIN_POLL_INTERVAL), MAX_POLL_INTERVAL);

@@ -127,7 +127,7 @@ public class ShardsEndpoint {
 	 * @return the accepted request
 	 */
 	@WriteOperation
-	public WebEndpointResponse<OperationResponseBody> wish(SecurityContext security, @Selector String service,
+	public WebEndpointResponse<OperationResponseBody> userRequest(SecurityContext security, @Selector String service,
 			@Nullable String action, @Nullable String shard, @Nullable String participant, @Nullable String task,
 			@Nullable String weight, @Nullable String tags, @Nullable String pin, @Nullable String group) {
 		Map<String, @Nullable String> details = new LinkedHashMap<>();

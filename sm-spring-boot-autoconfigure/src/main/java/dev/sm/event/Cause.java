@@ -120,7 +120,7 @@ final class Cause {
 	}
 
 	/** Whether it is reported when it starts, and again when it ends. */
-	boolean tellsAtOnce() {
+	boolean isLoggedAtOnce() {
 		boolean tells = !this.told && (this.kind == Kind.NOT_SERVED);
 		this.told = this.told || tells;
 		return tells;

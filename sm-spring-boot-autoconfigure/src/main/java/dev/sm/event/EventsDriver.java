@@ -81,7 +81,7 @@ public final class EventsDriver implements AutoCloseable {
 	 */
 	public void publish(SmEvent event) {
 		try {
-			this.thread.execute(() -> tell(event));
+			this.thread.execute(() -> deliver(event));
 		}
 		catch (RejectedExecutionException ex) {
 			if (!this.thread.isShutdown() && this.lost.getAndIncrement() == 0) {
@@ -90,7 +90,7 @@ public final class EventsDriver implements AutoCloseable {
 		}
 	}
 
-	private void tell(SmEvent event) {
+	private void deliver(SmEvent event) {
 		for (Consumer<? super SmEvent> listener : this.listeners) {
 			try {
 				listener.accept(event);

@@ -40,7 +40,7 @@ final class HeldCounts {
 	synchronized List<String> news(long now) {
 		List<String> news = new ArrayList<>();
 		this.services.forEach((service, count) -> {
-			if (count.isUntold() && now - count.changedAt >= QUIET) {
+			if (count.isUnlogged() && now - count.changedAt >= QUIET) {
 				String changes = Stream
 					.of((count.taken > 0) ? "took " + count.taken : "",
 							(count.dropped > 0) ? "handed over " + count.dropped : "")
@@ -56,7 +56,7 @@ final class HeldCounts {
 	}
 
 	synchronized boolean isBusy() {
-		return this.services.values().stream().anyMatch(Count::isUntold);
+		return this.services.values().stream().anyMatch(Count::isUnlogged);
 	}
 
 	/** Counted changes of one service. */
@@ -70,7 +70,7 @@ final class HeldCounts {
 
 		private long changedAt;
 
-		private boolean isUntold() {
+		private boolean isUnlogged() {
 			return this.taken + this.dropped > 0;
 		}
 

@@ -91,7 +91,7 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 	}
 
 	private void settle() {
-		this.timeline.settle().stream().filter((entry) -> isToldHere(entry.service())).forEach((entry) -> {
+		this.timeline.settle().stream().filter((entry) -> isLoggedHere(entry.service())).forEach((entry) -> {
 			log(entry);
 			if (entry.isLoss()) {
 				this.listeners.forEach((listener) -> listener.lost(entry.service()));
@@ -116,7 +116,7 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 	 * Whether this instance logs the events of a whole service, which only its controller
 	 * does.
 	 */
-	private boolean isToldHere(String service) {
+	private boolean isLoggedHere(String service) {
 		ShardManager manager = this.services.get().get(service);
 		return manager != null && manager.controller().filter(this.participantId::equals).isPresent();
 	}

@@ -37,7 +37,7 @@ public class Timeline {
 
 	private final Map<String, Cause> running = new TreeMap<>();
 
-	private final List<Cause> untold = new ArrayList<>();
+	private final List<Cause> unlogged = new ArrayList<>();
 
 	private @Nullable OperatorAction asked;
 
@@ -76,7 +76,7 @@ public class Timeline {
 			cause.askedBy(action.who());
 		}
 		this.causes.addLast(cause);
-		this.untold.add(cause);
+		this.unlogged.add(cause);
 		if (this.causes.size() > MAX) {
 			this.causes.removeFirst();
 		}
@@ -184,8 +184,8 @@ public class Timeline {
 		long now = this.clock.getAsLong();
 		this.services.forEach((name, service) -> service.settle(name, now));
 		List<TimelineEntry> news = new ArrayList<>();
-		this.untold.removeIf((cause) -> {
-			if (cause.isOver() || cause.tellsAtOnce()) {
+		this.unlogged.removeIf((cause) -> {
+			if (cause.isOver() || cause.isLoggedAtOnce()) {
 				news.add(cause.entry());
 			}
 			return cause.isOver();

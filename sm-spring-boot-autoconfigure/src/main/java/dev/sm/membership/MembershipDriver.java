@@ -108,7 +108,7 @@ public final class MembershipDriver {
 			this.listeners.add(listener);
 			this.machine.incarnation()
 				.filter((life) -> life.validAt(this.loop.now()))
-				.ifPresent((life) -> this.loop.execute(() -> tell(listener, (each) -> each.began(life))));
+				.ifPresent((life) -> this.loop.execute(() -> notifySafely(listener, (each) -> each.began(life))));
 		});
 	}
 
@@ -232,19 +232,19 @@ public final class MembershipDriver {
 
 	private void began(Incarnation life) {
 		this.sessions.keySet().retainAll(Set.of(life.id()));
-		List<MembershipListener> told = List.copyOf(this.listeners);
+		List<MembershipListener> current = List.copyOf(this.listeners);
 		boolean again = this.ended;
 		this.loop.execute(() -> {
 			logger.atLevel(again ? Level.INFO : Level.DEBUG)
 				.log("Session '{}' began{}", life.id(), again ? ": the coordination store has recovered" : "");
-			told.forEach((listener) -> tell(listener, (each) -> each.began(life)));
+			current.forEach((listener) -> notifySafely(listener, (each) -> each.began(life)));
 		});
 	}
 
 	private void ended(Incarnation life, String reason) {
 		this.ended = true;
-		List<MembershipListener> told = List.copyOf(this.listeners);
-		told.forEach((listener) -> tell(listener, (each) -> each.expired(life)));
+		List<MembershipListener> current = List.copyOf(this.listeners);
+		current.forEach((listener) -> notifySafely(listener, (each) -> each.expired(life)));
 		Level level = this.stopping ? Level.DEBUG : Level.WARN;
 		Long answeredAt = this.answeredAt;
 		Object silence = (answeredAt != null) ? TimeUnit.NANOSECONDS.toMillis(this.loop.now() - answeredAt) : "?";
@@ -252,7 +252,7 @@ public final class MembershipDriver {
 			logger.atLevel(level)
 				.log("Session '{}' has ended: {}; the coordination store last responded {} ms ago", life.id(), reason,
 						silence);
-			told.forEach((listener) -> tell(listener, (each) -> each.ended(life, reason)));
+			current.forEach((listener) -> notifySafely(listener, (each) -> each.ended(life, reason)));
 		});
 	}
 
@@ -266,7 +266,7 @@ public final class MembershipDriver {
 			}
 			else {
 				if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
-					this.listeners.forEach((listener) -> tell(listener, (each) -> each.refused(refusal)));
+					this.listeners.forEach((listener) -> notifySafely(listener, (each) -> each.refused(refusal)));
 				}
 				post(new SessionEvent.OpenFailed(StoreFutures.reason(error)));
 			}
@@ -301,7 +301,7 @@ public final class MembershipDriver {
 		}
 	}
 
-	private void tell(MembershipListener listener, Consumer<MembershipListener> call) {
+	private void notifySafely(MembershipListener listener, Consumer<MembershipListener> call) {
 		try {
 			call.accept(listener);
 		}

@@ -34,13 +34,13 @@ public final class ServedShards implements ShardCallInterceptor {
 	 * @param changes notified when a shard is served or no longer served, and when its
 	 * last request ends
 	 * @param clock the monotonic time in nanoseconds
-	 * @param patience the drain timeout: how long a drop waits for requests in flight, in
-	 * nanoseconds
+	 * @param drainTimeout the drain timeout: how long a drop waits for requests in
+	 * flight, in nanoseconds
 	 */
-	public ServedShards(RoutingChanges changes, LongSupplier clock, long patience) {
+	public ServedShards(RoutingChanges changes, LongSupplier clock, long drainTimeout) {
 		this.changes = changes;
 		this.clock = clock;
-		this.drainTimeout = patience;
+		this.drainTimeout = drainTimeout;
 	}
 
 	/**

@@ -37,7 +37,7 @@ class ReplicaSimulationTests {
 	}
 
 	@AfterAll
-	static void tellAgain() {
+	static void reportAgain() {
 		LoggingSystem.get(ReplicaSimulationTests.class.getClassLoader()).setLogLevel("dev.sm.cache", null);
 	}
 

@@ -44,8 +44,8 @@ public class EndpointFuzzTests {
 			RecordingShardManager manager = new RecordingShardManager("orders");
 			ShardsEndpoint shards = new ShardsEndpoint(() -> Map.of("orders", manager));
 			String[] fields = fields(text, 9);
-			answered(shards.wish(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1], fields[2],
-					fields[3], fields[4], fields[5], fields[6], fields[7], fields[8]));
+			answered(shards.userRequest(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1],
+					fields[2], fields[3], fields[4], fields[5], fields[6], fields[7], fields[8]));
 			manager.wishes.stream().filter(ShardSpec.class::isInstance).forEach((wish) -> {
 				ShardSpec spec = (ShardSpec) wish;
 				assertThat(spec.toBuilder().build()).isEqualTo(spec);

@@ -116,19 +116,19 @@ final class DocumentChecks {
 		});
 	}
 
-	private void taken(String shard, String heir, String incarnation) {
-		Document document = this.documents.getOrDefault(heir, Document.NONE);
+	private void taken(String shard, String nextOwner, String incarnation) {
+		Document document = this.documents.getOrDefault(nextOwner, Document.NONE);
 		if (!document.incarnation.equals(incarnation) || this.world.stranger()) {
 			return;
 		}
 		String[] entry = document.entries.get(shard);
 		// an earlier status may arrive late and hide it again
-		boolean told = this.told.contains(heir + " " + incarnation + " P\t" + shard);
-		long since = this.preparingSince.getOrDefault(heir + " " + shard, Long.MAX_VALUE);
+		boolean told = this.told.contains(nextOwner + " " + incarnation + " P\t" + shard);
+		long since = this.preparingSince.getOrDefault(nextOwner + " " + shard, Long.MAX_VALUE);
 		boolean waited = this.world.time().now() - since >= this.world.settings().handlerTimeout().toNanos() * 98 / 100;
 		this.world.checks()
 			.that(entry != null && entry[0].equals("P") && (told || waited), "O5", () -> "shard " + shard
-					+ " is taken for " + heir + ", which has not prepared it: " + this.documents);
+					+ " is taken for " + nextOwner + ", which has not prepared it: " + this.documents);
 	}
 
 	/** The shards that are held, and those on their way to another participant. */

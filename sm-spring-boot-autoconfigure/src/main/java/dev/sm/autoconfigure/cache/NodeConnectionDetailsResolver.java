@@ -49,7 +49,7 @@ final class NodeConnectionDetailsResolver {
 			pools.put(DefaultPool.NAME, new Binder().bindOrCreate("", Bindable.of(CacheProperties.Pool.class)));
 		}
 		NodeConnectionDetailsResolver nodes = new NodeConnectionDetailsResolver(details, pools);
-		details.forEach(nodes::tellIfUnused);
+		details.forEach(nodes::logIfUnused);
 		return nodes;
 	}
 
@@ -121,7 +121,7 @@ final class NodeConnectionDetailsResolver {
 		return !StringUtils.hasText(url) || url.trim().regionMatches(true, 0, "redis", 0, "redis".length());
 	}
 
-	private void tellIfUnused(String bean, NodeConnectionDetails node) {
+	private void logIfUnused(String bean, NodeConnectionDetails node) {
 		String name = pool(node);
 		CacheProperties.Pool pool = (name != null) ? this.pools.get(name) : null;
 		if (pool == null) {

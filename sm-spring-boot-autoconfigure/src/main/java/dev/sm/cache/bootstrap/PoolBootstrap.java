@@ -64,7 +64,7 @@ final class PoolBootstrap {
 		}
 		PoolRegistry made = new PoolRegistry(pools, beside(pools, driver, store));
 		pools.values().forEach((pool) -> pool.near(this.near.of(pool.name())));
-		pools.values().forEach((pool) -> pool.standIns(pools));
+		pools.values().forEach((pool) -> pool.failoverPools(pools));
 		CompletableFuture<Void> ready = CompletableFuture
 			.allOf(pools.values().stream().map(Pool::warmUp).toArray(CompletableFuture<?>[]::new));
 		made.migrateToConfigured();

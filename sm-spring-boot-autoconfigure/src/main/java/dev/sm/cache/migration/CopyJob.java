@@ -67,7 +67,7 @@ final class CopyJob {
 	 */
 	CompletableFuture<Void> run() {
 		return sources(this::count).thenCompose((counted) -> {
-			tell(false);
+			report(false);
 			return pass(0);
 		});
 	}
@@ -81,7 +81,7 @@ final class CopyJob {
 		return sources(this::copy).thenCompose((done) -> {
 			this.counted = this.moved + ((this.problem != null) ? Math.max(this.found, 1) : 0);
 			boolean nothing = this.found == 0 && this.problem == null;
-			tell(nothing && clean == 1);
+			report(nothing && clean == 1);
 			if (nothing && clean == 1) {
 				return CompletableFuture.completedFuture(null);
 			}
@@ -139,7 +139,7 @@ final class CopyJob {
 		return (this.topology.owner(placed) == source) ? this.topology.destination(placed, source) : null;
 	}
 
-	private void tell(boolean clean) {
+	private void report(boolean clean) {
 		this.progress.accept(new Progress(this.m, this.moved, clean ? 0L : Math.max(this.counted - this.moved, 0),
 				clean, this.problem));
 	}
@@ -186,7 +186,7 @@ final class CopyJob {
 					if (result.reason() != null) {
 						job.problem = result.reason();
 					}
-					job.tell(false);
+					job.report(false);
 					return next();
 				}))
 				.thenApply((done) -> null);

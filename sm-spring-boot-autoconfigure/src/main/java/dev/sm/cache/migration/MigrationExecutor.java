@@ -47,9 +47,9 @@ final class MigrationExecutor {
 
 	private long wakeUpAt = Long.MAX_VALUE;
 
-	private long toldAt;
+	private long reportedAt;
 
-	private @Nullable Progress told;
+	private @Nullable Progress reported;
 
 	private boolean stopped;
 
@@ -155,7 +155,7 @@ final class MigrationExecutor {
 				.thenCompose((purged) -> raise(holding, m, Stage.PREP, phase.from()));
 			case OPEN -> cutOff(holding, job).thenCompose((cut) -> this.jobs.fences(topology));
 			case RUN -> {
-				tellAgain(m);
+				reportAgain(m);
 				yield raise(holding, m, Stage.RUN, phase.from());
 			}
 			case COPY -> copy(topology);
@@ -179,7 +179,7 @@ final class MigrationExecutor {
 	}
 
 	private CompletableFuture<?> copy(Topology topology) {
-		CopyJob job = new CopyJob(topology, this.tools, this::tell);
+		CopyJob job = new CopyJob(topology, this.tools, this::report);
 		this.copying = job;
 		return job.run();
 	}
@@ -217,13 +217,13 @@ final class MigrationExecutor {
 		}
 	}
 
-	private void tell(Progress progress) {
+	private void report(Progress progress) {
 		long now = this.tools.clock().getAsLong();
-		if (!progress.clean() && now - this.toldAt < TELL_EVERY && this.toldAt != 0) {
+		if (!progress.clean() && now - this.reportedAt < TELL_EVERY && this.reportedAt != 0) {
 			return;
 		}
-		this.toldAt = now;
-		this.told = progress;
+		this.reportedAt = now;
+		this.reported = progress;
 		commit(progress);
 	}
 
@@ -231,8 +231,8 @@ final class MigrationExecutor {
 	 * Writes the progress again: the message that nothing is left may have been lost or
 	 * overtaken, and without it the migration cannot end.
 	 */
-	private void tellAgain(long m) {
-		Progress last = this.told;
+	private void reportAgain(long m) {
+		Progress last = this.reported;
 		if (last != null && last.m() == m && last.clean()) {
 			commit(last);
 		}

@@ -54,7 +54,7 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private final FollowerStateMachine follower;
 
-	private final StoreCache mirror;
+	private final StoreCache storeCache;
 
 	private final MigrationExecutor controller;
 
@@ -90,7 +90,7 @@ public final class MigrationParticipant implements MigrationHooks {
 		this.tools = tools;
 		this.jobs = new MigrationJobs(tools);
 		this.follower = new FollowerStateMachine(first.view(), revision);
-		this.mirror = new StoreCache(parts.store(), parts.names().root(), tools.loop(),
+		this.storeCache = new StoreCache(parts.store(), parts.names().root(), tools.loop(),
 				(task) -> tools.later().run(RETRY, task), this::changed);
 		this.controller = new MigrationExecutor(parts, tools, this.jobs);
 		this.moves = new MoveQueue(tools);
@@ -101,16 +101,16 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	void start() {
 		this.parts.topologies().hooks(this);
-		this.tools.loop().execute(this.mirror::read);
+		this.tools.loop().execute(this.storeCache::read);
 	}
 
 	void began(String session) {
-		tell(new FollowerEvent.Began(session));
+		dispatch(new FollowerEvent.Began(session));
 		this.controller.on(new ControllerEvent.Began(session));
 	}
 
 	void ended() {
-		tell(new FollowerEvent.Ended());
+		dispatch(new FollowerEvent.Ended());
 		this.controller.on(new ControllerEvent.Ended());
 	}
 
@@ -119,7 +119,7 @@ public final class MigrationParticipant implements MigrationHooks {
 		CompletableFuture<Boolean> done = new CompletableFuture<>();
 		this.tools.loop().execute(() -> {
 			this.parts.topologies().adopt(this.parts.topology().apply(this.follower.adopted()));
-			changed(this.mirror);
+			changed(this.storeCache);
 			refresh();
 			done.complete(true);
 		});
@@ -129,7 +129,7 @@ public final class MigrationParticipant implements MigrationHooks {
 	/** Stops all activities of this participant; call it on the event loop. */
 	void stop() {
 		this.stopped = true;
-		this.mirror.stop();
+		this.storeCache.stop();
 		this.controller.stop();
 	}
 
@@ -155,32 +155,33 @@ public final class MigrationParticipant implements MigrationHooks {
 		return seen;
 	}
 
-	private void changed(StoreCache mirror) {
-		Entry entry = mirror.get(this.parts.names().phase());
+	private void changed(StoreCache storeCache) {
+		Entry entry = storeCache.get(this.parts.names().phase());
 		Phase read = (entry != null) ? this.phases.read(entry) : null;
 		Phase phase = (read != null && this.phases.obstacle(read) == null) ? read : null;
 		if (entry != null && phase != null) {
-			Entry progress = mirror.get(this.parts.names().progress());
+			Entry progress = storeCache.get(this.parts.names().progress());
 			Phase before = this.known.phase();
 			this.known = new Known(phase,
 					(progress != null) ? Progress.parse(progress.value()) : Progress.none(phase.migrationId()));
-			tell(new FollowerEvent.Seen(phase, entry.revision()));
+			dispatch(new FollowerEvent.Seen(phase, entry.revision()));
 			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
 				this.listener.onStep(this.parts.pool(), phase.migrationId(), phase.step().name(), phase.to().weights());
 			}
 			this.waiters.removeIf((waiter) -> waiter.condition().apply(phase) && waiter.seen().complete(true));
 		}
 		Map<String, Confirmation> confirmations = new HashMap<>();
-		for (Entry participant : mirror.below(this.parts.names().participants())) {
+		for (Entry participant : storeCache.below(this.parts.names().participants())) {
 			Confirmation confirmation = Confirmation.parse(participant.value());
 			confirmations.put(participant.key(),
 					(confirmation != null) ? confirmation : new Confirmation(-1, true, participant.key()));
 		}
-		this.controller.on(new ControllerEvent.Seen(mirror.revision(), phase, (entry != null) ? entry.revision() : 0,
-				mirror.get(this.parts.names().controller()), confirmations));
+		this.controller
+			.on(new ControllerEvent.Seen(storeCache.revision(), phase, (entry != null) ? entry.revision() : 0,
+					storeCache.get(this.parts.names().controller()), confirmations));
 	}
 
-	private void tell(FollowerEvent event) {
+	private void dispatch(FollowerEvent event) {
 		if (this.stopped) {
 			return;
 		}
@@ -191,7 +192,7 @@ public final class MigrationParticipant implements MigrationHooks {
 				this.wakeUpAt = at;
 				this.tools.later().run(Math.max(0, at - now), () -> {
 					this.wakeUpAt = Long.MAX_VALUE;
-					tell(new FollowerEvent.Tick());
+					dispatch(new FollowerEvent.Tick());
 				});
 			}
 		});
@@ -229,7 +230,8 @@ public final class MigrationParticipant implements MigrationHooks {
 		}
 		this.jobs.drain(MigrationJobs.holding(this.parts.topologies().current()))
 			.whenComplete((drained, failure) -> this.tools.loop()
-				.execute(() -> tell((failure == null) ? new FollowerEvent.Drained(view) : new FollowerEvent.Failed())));
+				.execute(() -> dispatch(
+						(failure == null) ? new FollowerEvent.Drained(view) : new FollowerEvent.Failed())));
 	}
 
 	private void confirm(FollowerAction.Confirm confirm) {
@@ -241,7 +243,7 @@ public final class MigrationParticipant implements MigrationHooks {
 			.build();
 		StoreFutures.send(() -> this.parts.store().commit(transaction))
 			.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
-				tell((failure == null) ? new FollowerEvent.Written(result.applied()) : new FollowerEvent.Failed());
+				dispatch((failure == null) ? new FollowerEvent.Written(result.applied()) : new FollowerEvent.Failed());
 				if (failure == null && !result.applied()) {
 					refresh();
 				}
@@ -272,7 +274,7 @@ public final class MigrationParticipant implements MigrationHooks {
 							"the coordination store has no migration phase of pool '" + this.parts.pool() + "'"));
 					return;
 				}
-				tell(new FollowerEvent.Seen(phase, entry.revision()));
+				dispatch(new FollowerEvent.Seen(phase, entry.revision()));
 				read.complete(phase);
 			}));
 		return read;

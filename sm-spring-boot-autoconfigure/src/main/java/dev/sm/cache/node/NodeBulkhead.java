@@ -157,7 +157,7 @@ public final class NodeBulkhead {
 	}
 
 	/** Records the error of the last probe. */
-	void said(String why) {
+	void onProbeError(String why) {
 		this.last = why;
 	}
 

@@ -52,7 +52,7 @@ public record NodeProbes(String pool, Scheduler later, LongSupplier clock, long 
 		this.later.unlessDone(probe, this.timeout, () -> probe.completeExceptionally(new TimeoutException()));
 		probe.whenComplete((answer, failure) -> {
 			if (failure != null) {
-				node.health().said(Failures.why(failure));
+				node.health().onProbeError(Failures.why(failure));
 			}
 			probed(node, Failures.answered(failure), sent);
 			tick(node);

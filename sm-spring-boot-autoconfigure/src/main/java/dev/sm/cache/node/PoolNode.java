@@ -167,8 +167,9 @@ public final class PoolNode {
 		if (fence == null) {
 			return send(this.storage, command);
 		}
-		CompletableFuture<Boolean> told = announceEpoch(fence);
-		return (told != null) ? told.thenCompose((answer) -> send(this.direct, command)) : send(this.direct, command);
+		CompletableFuture<Boolean> announced = announceEpoch(fence);
+		return (announced != null) ? announced.thenCompose((answer) -> send(this.direct, command))
+				: send(this.direct, command);
 	}
 
 	/**

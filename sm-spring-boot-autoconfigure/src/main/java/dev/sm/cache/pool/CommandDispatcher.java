@@ -158,10 +158,10 @@ public final class CommandDispatcher {
 		if (this.closed) {
 			throw this.failures.closed();
 		}
-		CompletableFuture<Boolean> told = (fence != null) ? node.announceEpoch(fence) : null;
-		if (fence != null && told != null) {
+		CompletableFuture<Boolean> announced = (fence != null) ? node.announceEpoch(fence) : null;
+		if (fence != null && announced != null) {
 			NodeCommand.RaiseFence command = new NodeCommand.RaiseFence(fence);
-			await(Request.to("execute", key, node, command, fence, (answer) -> answer), node, told, clock());
+			await(Request.to("execute", key, node, command, fence, (answer) -> answer), node, announced, clock());
 		}
 	}
 
@@ -246,8 +246,8 @@ public final class CommandDispatcher {
 	}
 
 	private boolean standsIn(PoolNode node) {
-		FailoverPool standIn = this.gutter;
-		return standIn != null && standIn.standsInFor(node);
+		FailoverPool failover = this.gutter;
+		return failover != null && failover.standsInFor(node);
 	}
 
 	/** Returns the replicas, if the pool is replicated. */
@@ -261,11 +261,11 @@ public final class CommandDispatcher {
 	CompletableFuture<Boolean> probe(PoolNode node) {
 		long started = clock();
 		return async(Request.to("ping", "", node, new NodeCommand.Ping(), null, (answer) -> answer))
-			.exceptionally((failure) -> saidNo(Futures.unwrap(failure).getCause()))
+			.exceptionally((failure) -> isErrorResponse(Futures.unwrap(failure).getCause()))
 			.whenComplete((answered, failure) -> this.probes.probed(node, answered, started));
 	}
 
-	private static boolean saidNo(@Nullable Throwable cause) {
+	private static boolean isErrorResponse(@Nullable Throwable cause) {
 		return cause != null && Failures.answered(cause);
 	}
 
@@ -355,10 +355,10 @@ public final class CommandDispatcher {
 			inFlight.end();
 			return new InFlightRequest<>(node, node.send(command, fence), null);
 		}
-		FailoverPool standIn = this.gutter;
-		if (standIn != null && standIn.standsInFor(node) && !(command instanceof NodeCommand.Scan)) {
+		FailoverPool failover = this.gutter;
+		if (failover != null && failover.standsInFor(node) && !(command instanceof NodeCommand.Scan)) {
 			inFlight.end();
-			return new InFlightRequest<>(node, standIn.execute(node, verb, command, fence), null);
+			return new InFlightRequest<>(node, failover.execute(node, verb, command, fence), null);
 		}
 		if (ReadReplicaRouter.concerns(node, verb)) {
 			CompletableFuture<R> read = this.copies.read(node, verb, command, fence, () -> asked(node, command, fence));
@@ -369,8 +369,8 @@ public final class CommandDispatcher {
 			inFlight.end();
 			return new InFlightRequest<>(node, refused(node), null);
 		}
-		if (standIn != null) {
-			return new InFlightRequest<>(node, standIn.direct(node, command, (direct) -> node.send(direct, fence)),
+		if (failover != null) {
+			return new InFlightRequest<>(node, failover.direct(node, command, (direct) -> node.send(direct, fence)),
 					inFlight);
 		}
 		return new InFlightRequest<>(node, blocking ? node.sendBlocking(command, fence) : node.send(command, fence),

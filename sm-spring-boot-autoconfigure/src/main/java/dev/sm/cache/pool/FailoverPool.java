@@ -73,8 +73,8 @@ public final class FailoverPool {
 	void start(List<PoolNode> all) {
 		all.stream()
 			.map(this::of)
-			.filter((standIn) -> standIn.replica.stage() != Replica.Stage.SERVING)
-			.forEach((standIn) -> this.catchUp.begin(standIn.replica));
+			.filter((failover) -> failover.replica.stage() != Replica.Stage.SERVING)
+			.forEach((failover) -> this.catchUp.begin(failover.replica));
 	}
 
 	/** Whether the failover pool serves a node's keys. */
@@ -99,27 +99,27 @@ public final class FailoverPool {
 		if (!FailoverCommands.can(verb, command)) {
 			return refused(node, "only the key's own node can execute " + verb);
 		}
-		StandIn standIn = of(node);
-		if (standIn.unsure(this.context.clock().getAsLong())) {
+		StandIn failover = of(node);
+		if (failover.unsure(this.context.clock().getAsLong())) {
 			return refused(node, "it may have old values, because it recovered a moment ago");
 		}
-		return FailoverCommands.reads(command) ? this.gutter.execute(verb, command) : write(standIn, verb, command);
+		return FailoverCommands.reads(command) ? this.gutter.execute(verb, command) : write(failover, verb, command);
 	}
 
-	private <R> CompletableFuture<R> write(StandIn standIn, String verb, NodeCommand<R> command) {
+	private <R> CompletableFuture<R> write(StandIn failover, String verb, NodeCommand<R> command) {
 		List<byte[]> keys = command.keys();
-		PendingWrites open = standIn.replica.writes();
+		PendingWrites open = failover.replica.writes();
 		long[] numbers = new long[keys.size()];
 		for (int i = 0; i < numbers.length; i++) {
 			numbers[i] = open.begun(keys.get(i));
 		}
 		return this.gutter.execute(verb, command).whenComplete((done, failure) -> {
-			standIn.lingers(this.context.clock().getAsLong() + this.gutter.ttl().toNanos());
+			failover.lingers(this.context.clock().getAsLong() + this.gutter.ttl().toNanos());
 			for (int i = 0; i < numbers.length; i++) {
 				open.ended(keys.get(i), numbers[i], false);
 			}
-			this.context.event(standIn.replica, Event.MISSED);
-			this.catchUp.begin(standIn.replica);
+			this.context.event(failover.replica, Event.MISSED);
+			this.catchUp.begin(failover.replica);
 		});
 	}
 
@@ -135,15 +135,15 @@ public final class FailoverPool {
 	 */
 	<R> CompletableFuture<R> direct(PoolNode node, NodeCommand<R> command,
 			Function<NodeCommand<R>, CompletableFuture<R>> send) {
-		StandIn standIn = of(node);
+		StandIn failover = of(node);
 		long now = this.context.clock().getAsLong();
-		if (!standIn.lingering(now) || FailoverCommands.reads(command)) {
+		if (!failover.lingering(now) || FailoverCommands.reads(command)) {
 			return send.apply(command);
 		}
 		List<byte[]> keys = command.keys();
 		return keys.isEmpty() ? send.apply(command) : this.gutter.delete("delete", keys).handle((done, failure) -> {
 			if (failure != null) {
-				standIn.unsureUntil = now + this.gutter.ttl().toNanos();
+				failover.unsureUntil = now + this.gutter.ttl().toNanos();
 			}
 			return true;
 		}).thenCompose((done) -> send.apply(command));

@@ -121,7 +121,7 @@ public final class Pool {
 	}
 
 	/** Finds the failover pool among all pools. */
-	public void standIns(Map<String, Pool> all) {
+	public void failoverPools(Map<String, Pool> all) {
 		GutterSettings gutter = this.settings.gutter();
 		Pool target = (gutter != null) ? all.get(gutter.pool()) : null;
 		if (gutter != null && target != null) {

@@ -43,7 +43,7 @@ final class EtcdDriver {
 
 	private final ScheduledThreadPoolExecutor timer;
 
-	private Deadline patience;
+	private Deadline replaceAfter;
 
 	private volatile Client client;
 
@@ -63,7 +63,7 @@ final class EtcdDriver {
 	EtcdDriver(EtcdCoordinationStore.Settings settings) {
 		this.settings = settings;
 		this.client = EtcdClients.open(settings, false);
-		this.patience = deadline();
+		this.replaceAfter = deadline();
 		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-etcd"));
 		// the client needs about a second to load, which overlaps with the application's
 		// start
@@ -167,15 +167,15 @@ final class EtcdDriver {
 			return;
 		}
 		synchronized (this) {
-			if (!this.patience.isExpired()) {
+			if (!this.replaceAfter.isExpired()) {
 				return;
 			}
 		}
-		tell(failure);
+		warnIfSilent(failure);
 		replace(unanswered);
 	}
 
-	private void tell(EtcdFailure failure) {
+	private void warnIfSilent(EtcdFailure failure) {
 		Deadline quiet = this.quiet;
 		if (quiet == null) {
 			this.quiet = Deadline.after(QUIET.toNanos(), TimeUnit.NANOSECONDS);
@@ -193,7 +193,7 @@ final class EtcdDriver {
 				return;
 			}
 			this.client = EtcdClients.open(this.settings, this.anonymous);
-			this.patience = deadline();
+			this.replaceAfter = deadline();
 		}
 		this.watches.forEach(EtcdWatch::restart);
 		if (!later(this.settings.requestTimeout(), left::close)) {

@@ -211,7 +211,7 @@ public final class ShardStates {
 
 	/** Saves a state in the state store, which may fail for a while. */
 	private void save(Shard shard, StateSpool state, Instant deadline) throws IOException, InterruptedException {
-		for (boolean told = false;; told = true) {
+		for (boolean logged = false;; logged = true) {
 			try {
 				this.kept.put(shard, state);
 				return;
@@ -220,7 +220,7 @@ public final class ShardStates {
 				if (state.isDeleted() || Instant.now().isAfter(deadline)) {
 					throw ex;
 				}
-				logger.atLevel(told ? Level.DEBUG : Level.WARN)
+				logger.atLevel(logged ? Level.DEBUG : Level.WARN)
 					.log("Could not save the state of shard '{}' in 'sm.shards.state-store'. Retrying: {}", shard.id(),
 							ex.toString());
 				Thread.sleep(PAUSE.toMillis());

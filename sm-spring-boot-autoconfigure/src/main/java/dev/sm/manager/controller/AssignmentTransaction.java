@@ -97,8 +97,8 @@ public final class AssignmentTransaction {
 		}
 		touched.add(participant);
 		Versioned<String> move = this.state.moves().get(shard);
-		boolean unwished = move != null && !move.value().equals(participant);
-		if (!fits(shard, touched, null, unwished ? 1 : 0)) {
+		boolean overruled = move != null && !move.value().equals(participant);
+		if (!fits(shard, touched, null, overruled ? 1 : 0)) {
 			return false;
 		}
 		long state = stateEpoch(shard);
@@ -106,7 +106,7 @@ public final class AssignmentTransaction {
 		AssignmentDocumentBuilder target = draft(participant);
 		target.address(incarnation);
 		target.put(shard, new Item(Mark.OWN, ++this.epoch, null, state));
-		if (unwished) {
+		if (overruled) {
 			this.moves.add(shard);
 		}
 		return true;
@@ -153,14 +153,14 @@ public final class AssignmentTransaction {
 	 * still be preparing it. The entry stays until the owner has dropped it.
 	 * @return whether it fitted
 	 */
-	boolean take(String shard, String participant, String heir, String incarnation) {
+	boolean take(String shard, String participant, String nextOwner, String incarnation) {
 		Item item = this.state.item(participant, shard);
-		if (item == null || !fits(shard, Set.of(participant), heir, 0)) {
+		if (item == null || !fits(shard, Set.of(participant), nextOwner, 0)) {
 			return false;
 		}
-		this.read.add(heir);
+		this.read.add(nextOwner);
 		AssignmentDocumentBuilder draft = draft(participant);
-		Item taken = this.rules.taken(item, new NextOwner(heir, incarnation, this.rules.reserved(this.epoch + 1)));
+		Item taken = this.rules.taken(item, new NextOwner(nextOwner, incarnation, this.rules.reserved(this.epoch + 1)));
 		if (taken == null || !draft.hasRoomFor(shard, taken)) {
 			draft.set(shard, this.rules.taken(item));
 			return true;

@@ -15,11 +15,11 @@ import dev.sm.manager.document.ReportDocument;
 import dev.sm.manager.document.ServiceKeys;
 import dev.sm.manager.document.ShardCount;
 import dev.sm.manager.state.ActionQueue;
-import dev.sm.manager.state.Backoff;
 import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.RetryTimer;
 import dev.sm.manager.state.SafetyInvariants;
+import dev.sm.manager.state.ServiceCache;
 import dev.sm.manager.state.ServiceState;
-import dev.sm.manager.state.StoreCache;
 import dev.sm.membership.Incarnation;
 import dev.sm.shard.planner.Plan;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public final class ControllerStateMachine {
 
 	private final ServiceState state;
 
-	private final StoreCache mirror;
+	private final ServiceCache cache;
 
 	private final ActionQueue out;
 
@@ -64,7 +64,7 @@ public final class ControllerStateMachine {
 
 	private final OrphanedRegistrations overwritten;
 
-	private final StoreLossGuard aftermath;
+	private final StoreLossGuard storeLoss;
 
 	private final FirstAssignment first;
 
@@ -72,7 +72,7 @@ public final class ControllerStateMachine {
 
 	private final Map<String, String> copied = new HashMap<>();
 
-	private final Backoff backoff = new Backoff();
+	private final RetryTimer backoff = new RetryTimer();
 
 	private boolean busy;
 
@@ -105,10 +105,10 @@ public final class ControllerStateMachine {
 	private OptionalLong dueAt = OptionalLong.empty();
 
 	public ControllerStateMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state,
-			StoreCache mirror, ActionQueue out, SafetyInvariants rules) {
+			ServiceCache cache, ActionQueue out, SafetyInvariants rules) {
 		this.id = settings.participantId();
 		this.state = state;
-		this.mirror = mirror;
+		this.cache = cache;
 		this.out = out;
 		this.rules = rules;
 		this.planning = new PlanRequestFactory(service, state);
@@ -116,7 +116,7 @@ public final class ControllerStateMachine {
 		this.awaited = new RecoveryGracePeriod(state, service.recoveryGrace().toNanos());
 		this.election = new Election(state.keys().controller());
 		this.overwritten = new OrphanedRegistrations(state, rules);
-		this.aftermath = new StoreLossGuard(state, rules);
+		this.storeLoss = new StoreLossGuard(state, rules);
 		this.first = new FirstAssignment(state);
 		this.steps = new RebalanceExecutor(state, rules, service.handlerTimeout().toNanos(),
 				service.maxMovesInFlight());
@@ -128,7 +128,7 @@ public final class ControllerStateMachine {
 		this.wallMillis = wallMillis;
 		this.wallAt = now;
 		long ttl = incarnation.ttl().toNanos();
-		this.aftermath.begin(ttl, incarnation.afterLoss());
+		this.storeLoss.begin(ttl, incarnation.afterLoss());
 		this.overwritten.begin(ttl * 5 / 2);
 	}
 
@@ -165,11 +165,11 @@ public final class ControllerStateMachine {
 		if (this.election.see(this.state.controller())) {
 			termChanged(was);
 		}
-		if (this.busy || !this.mirror.synced() || this.backoff.waiting(now) || overtaken(now)) {
+		if (this.busy || !this.cache.synced() || this.backoff.waiting(now) || overtaken(now)) {
 			return;
 		}
 		if (isController()) {
-			this.read |= this.election.isReadInTerm(this.mirror.listRevision());
+			this.read |= this.election.isReadInTerm(this.cache.listRevision());
 			boolean due = this.dueAt.isPresent() && now - this.dueAt.getAsLong() >= 0;
 			boolean changed = this.actedVersion != this.state.version() && now - this.actedAt - this.steps.pause() >= 0;
 			if (this.read && (due || changed)) {
@@ -193,7 +193,7 @@ public final class ControllerStateMachine {
 			this.out.detail("is controller, term " + term());
 			this.read = !this.rules.readsAgain();
 			if (!this.read) {
-				this.mirror.refresh();
+				this.cache.refresh();
 			}
 		}
 	}
@@ -211,11 +211,11 @@ public final class ControllerStateMachine {
 			commit(removal);
 			return;
 		}
-		if (this.aftermath.begins()) {
+		if (this.storeLoss.begins()) {
 			this.out
 				.warn("the store has lost its data; no shards are assigned until all earlier sessions have expired");
 		}
-		if (this.aftermath.lasts(now)) {
+		if (this.storeLoss.lasts(now)) {
 			return;
 		}
 		Transaction count = this.count.next(term());
@@ -249,7 +249,7 @@ public final class ControllerStateMachine {
 		this.steps.wake(due, now);
 		this.awaited.wake(due, now);
 		this.overwritten.wake(due);
-		this.aftermath.wake(due);
+		this.storeLoss.wake(due);
 		due.at(this.plannedAt + LOAD_INTERVAL);
 		return due.get();
 	}
@@ -359,7 +359,7 @@ public final class ControllerStateMachine {
 				return;
 			}
 			this.backoff.failed(now);
-			this.mirror.refresh();
+			this.cache.refresh();
 		});
 	}
 

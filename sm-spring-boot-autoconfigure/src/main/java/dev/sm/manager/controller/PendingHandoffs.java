@@ -54,12 +54,12 @@ final class PendingHandoffs {
 		for (String shard : shards) {
 			for (String participant : this.state.index().participants(shard)) {
 				AssignmentDocument.Item item = this.state.item(participant, shard);
-				NextOwner heir = (item != null) ? item.heir() : null;
-				if (heir != null) {
+				NextOwner nextOwner = (item != null) ? item.nextOwner() : null;
+				if (nextOwner != null) {
 					underWay.add(shard);
 					if (now - this.since.computeIfAbsent(shard, (any) -> now) - this.moment < 0) {
 						this.busy.add(participant);
-						this.busy.add(heir.participant());
+						this.busy.add(nextOwner.participant());
 					}
 				}
 			}

@@ -60,7 +60,7 @@ final class RebalanceExecutor {
 
 	private final Map<String, String> refused = new TreeMap<>();
 
-	private final PendingHandoffs successions;
+	private final PendingHandoffs handoffs;
 
 	private Map<String, String> targets = Map.of();
 
@@ -72,7 +72,7 @@ final class RebalanceExecutor {
 		this.changed = new ChangedEntries(state);
 		this.prepareBound = prepareBound;
 		this.budget = new MoveBudget(state, rules, maxMoves, this::released);
-		this.successions = new PendingHandoffs(state);
+		this.handoffs = new PendingHandoffs(state);
 		this.standbys = new StandbyRegistry(state, Map.of());
 	}
 
@@ -83,7 +83,7 @@ final class RebalanceExecutor {
 		this.planned.clear();
 		this.changed.reset();
 		this.preparedSince.clear();
-		this.successions.reset();
+		this.handoffs.reset();
 		this.targets = Map.of();
 	}
 
@@ -196,7 +196,7 @@ final class RebalanceExecutor {
 	 */
 	void take(AssignmentTransaction change, long now) {
 		this.refused.clear();
-		this.successions.look(this.underWay, now);
+		this.handoffs.look(this.underWay, now);
 		this.budget.count(this.underWay, this.targets.size());
 		for (String shard : this.pending) {
 			if (change.isFull()) {
@@ -231,7 +231,7 @@ final class RebalanceExecutor {
 			}
 			else {
 				waiting = true;
-				reconsider(shard, participant, item.heir(), target, change);
+				reconsider(shard, participant, item.nextOwner(), target, change);
 			}
 		}
 		if (owner == null && !waiting) {
@@ -241,10 +241,10 @@ final class RebalanceExecutor {
 			if (target != null && !owner.equals(target)) {
 				idle.remove(target);
 			}
-			if (!idle.isEmpty() && this.successions.leaves(idle)) {
+			if (!idle.isEmpty() && this.handoffs.leaves(idle)) {
 				change.forget(shard, idle, owner);
 			}
-			if (!owner.equals(target) && this.successions.leaves(owner, target)) {
+			if (!owner.equals(target) && this.handoffs.leaves(owner, target)) {
 				move(shard, owner, target, change, now);
 			}
 			else if (owner.equals(target)) {
@@ -254,10 +254,10 @@ final class RebalanceExecutor {
 	}
 
 	/** Cancels the order to hand a shard to its next owner if the plan has changed. */
-	private void reconsider(String shard, String owner, @Nullable NextOwner heir, @Nullable String target,
+	private void reconsider(String shard, String owner, @Nullable NextOwner nextOwner, @Nullable String target,
 			AssignmentTransaction change) {
-		if (heir != null && !(heir.participant().equals(target)
-				&& heir.incarnation().equals(this.state.incarnation(heir.participant())))) {
+		if (nextOwner != null && !(nextOwner.participant().equals(target)
+				&& nextOwner.incarnation().equals(this.state.incarnation(nextOwner.participant())))) {
 			change.take(shard, owner);
 		}
 	}
@@ -389,7 +389,7 @@ final class RebalanceExecutor {
 	}
 
 	void wake(NextDeadline wakeUp, long now) {
-		this.successions.wake(wakeUp);
+		this.handoffs.wake(wakeUp);
 		for (long since : this.preparedSince.values()) {
 			if (now - since - this.prepareBound < 0) {
 				wakeUp.at(since + this.prepareBound);

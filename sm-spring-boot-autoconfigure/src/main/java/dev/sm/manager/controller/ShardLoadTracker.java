@@ -141,8 +141,8 @@ public final class ShardLoadTracker {
 	 */
 	private record Known(String participant, long epoch, ShardLoad load, ShardLoad before, long since, long at) {
 
-		boolean isFrom(String teller, StatusDocument.Held held) {
-			return this.participant.equals(teller) && this.epoch == held.epoch() && !held.load().isEmpty();
+		boolean isFrom(String reporter, StatusDocument.Held held) {
+			return this.participant.equals(reporter) && this.epoch == held.epoch() && !held.load().isEmpty();
 		}
 
 		Known until(long now) {

@@ -51,9 +51,9 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 	}
 
 	static int bytes(String shardId, Item item) {
-		NextOwner heir = item.heir();
-		if (heir != null) {
-			return bytes(shardId) + Keys.bytes(heir.participant()) + Keys.bytes(heir.incarnation());
+		NextOwner nextOwner = item.nextOwner();
+		if (nextOwner != null) {
+			return bytes(shardId) + Keys.bytes(nextOwner.participant()) + Keys.bytes(nextOwner.incarnation());
 		}
 		return (item.stateEpoch() != 0) ? bytes(shardId) : Keys.bytes(shardId) + BYTES_OF_EPOCH;
 	}
@@ -132,12 +132,12 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 	 *
 	 * @param mark the order
 	 * @param epoch the epoch of its ownership; 0 to prepare it or to keep a copy
-	 * @param heir the next owner once this participant has dropped the shard, or
+	 * @param nextOwner the next owner once this participant has dropped the shard, or
 	 * {@code null} if the controller decides then
 	 * @param stateEpoch the epoch of the owner whose {@linkplain HandoffStateDocument
 	 * state} is handed to this one, or 0
 	 */
-	public record Item(Mark mark, long epoch, @Nullable NextOwner heir, long stateEpoch) {
+	public record Item(Mark mark, long epoch, @Nullable NextOwner nextOwner, long stateEpoch) {
 
 		public Item(Mark mark, long epoch) {
 			this(mark, epoch, null, 0);
@@ -155,9 +155,9 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 			if (this.mark == Mark.STANDBY) {
 				return TabSeparatedFormat.line(this.mark.letter, shard, 0, STANDBY);
 			}
-			if (this.heir != null) {
-				return TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.heir.participant(),
-						this.heir.incarnation(), this.heir.epoch());
+			if (this.nextOwner != null) {
+				return TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.nextOwner.participant(),
+						this.nextOwner.incarnation(), this.nextOwner.epoch());
 			}
 			return (this.stateEpoch != 0)
 					? TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.stateEpoch)
@@ -170,9 +170,9 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 			if (mark == Mark.PREPARE && line.size() > 3 && line.get(3).equals(STANDBY)) {
 				mark = Mark.STANDBY;
 			}
-			NextOwner heir = (mark == Mark.DROP && line.size() > 5)
+			NextOwner nextOwner = (mark == Mark.DROP && line.size() > 5)
 					? new NextOwner(line.get(3), line.get(4), epoch(line.get(5))) : null;
-			return new Item(mark, epoch, heir, (mark == Mark.OWN && line.size() > 3) ? epoch(line.get(3)) : 0);
+			return new Item(mark, epoch, nextOwner, (mark == Mark.OWN && line.size() > 3) ? epoch(line.get(3)) : 0);
 		}
 
 		private static long epoch(String text) {

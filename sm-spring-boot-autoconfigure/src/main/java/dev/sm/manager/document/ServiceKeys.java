@@ -22,12 +22,12 @@ public record ServiceKeys(String root) {
 	 * the assignment: its own documents, those of its shards' next owners, the
 	 * controller, the number of fixed shards, the specs, and requests to resume shards.
 	 */
-	public Set<String> of(String participantId, Set<String> heirs) {
+	public Set<String> of(String participantId, Set<String> nextOwners) {
 		Set<String> needed = new TreeSet<>(List.of(participant(participantId), status(participantId),
 				assignment(participantId), controller(), count(), specs(), resumes()));
-		for (String heir : heirs) {
-			needed.add(participant(heir));
-			needed.add(assignment(heir));
+		for (String nextOwner : nextOwners) {
+			needed.add(participant(nextOwner));
+			needed.add(assignment(nextOwner));
 		}
 		return needed;
 	}

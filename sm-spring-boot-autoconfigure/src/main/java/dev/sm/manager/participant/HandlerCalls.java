@@ -52,8 +52,8 @@ final class HandlerCalls {
 	}
 
 	/** Notes the start of a call. */
-	void began(long invocationId, LocalShard slot) {
-		this.invocations.put(invocationId, slot);
+	void began(long invocationId, LocalShard local) {
+		this.invocations.put(invocationId, local);
 	}
 
 	/**
@@ -61,19 +61,19 @@ final class HandlerCalls {
 	 * @return its shard, or {@code null} if it is not one of these calls
 	 */
 	@Nullable LocalShard ended(long invocationId) {
-		LocalShard slot = this.invocations.remove(invocationId);
-		if (slot != null) {
-			this.waiting.remove(slot);
+		LocalShard local = this.invocations.remove(invocationId);
+		if (local != null) {
+			this.waiting.remove(local);
 		}
-		return slot;
+		return local;
 	}
 
 	/** Adds a shard that waits for its call. */
-	void await(LocalShard slot, long now) {
-		this.waiting.add(slot);
+	void await(LocalShard local, long now) {
+		this.waiting.add(local);
 		NextDeadline late = new NextDeadline(now);
 		this.late.ifPresent(late::at);
-		slot.wake(late);
+		local.wake(late);
 		this.late = late.get();
 	}
 
@@ -96,10 +96,10 @@ final class HandlerCalls {
 		}
 		this.changed = false;
 		NextDeadline late = new NextDeadline(now);
-		for (LocalShard slot : this.waiting) {
-			slot.advance(now);
-			slot.wake(late);
-			seen.accept(slot.id());
+		for (LocalShard local : this.waiting) {
+			local.advance(now);
+			local.wake(late);
+			seen.accept(local.id());
 		}
 		this.late = late.get();
 	}

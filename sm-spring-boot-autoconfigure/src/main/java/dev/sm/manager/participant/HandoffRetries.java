@@ -44,7 +44,7 @@ final class HandoffRetries {
 	void ordered(AssignmentDocument document) {
 		this.refused.keySet().removeIf((shard) -> {
 			AssignmentDocument.Item item = document.entries().get(shard);
-			return item == null || item.heir() == null;
+			return item == null || item.nextOwner() == null;
 		});
 	}
 

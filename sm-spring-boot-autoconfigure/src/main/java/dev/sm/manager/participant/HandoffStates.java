@@ -53,7 +53,7 @@ final class HandoffStates {
 
 	private boolean closed;
 
-	private boolean toldNobody;
+	private boolean warnedOfLoss;
 
 	HandoffStates(ServiceState state, ActionQueue out, BiFunction<String, Long, OwnedShard> shards) {
 		this.state = state;
@@ -76,15 +76,15 @@ final class HandoffStates {
 	/**
 	 * Accepts the state of a shard that was dropped.
 	 * @param state the state for the next owner, or {@code null}
-	 * @param wish the current order in the assignment document
+	 * @param assign the current order in the assignment document
 	 * @param late whether the shard was handed over already
 	 */
-	void leave(String shard, long epoch, byte @Nullable [] state, AssignmentDocument.@Nullable Item wish,
+	void leave(String shard, long epoch, byte @Nullable [] state, AssignmentDocument.@Nullable Item assign,
 			boolean late) {
 		if (state == null) {
 			return;
 		}
-		boolean ordered = wish != null && wish.mark() == Mark.DROP && wish.epoch() == epoch;
+		boolean ordered = assign != null && assign.mark() == Mark.DROP && assign.epoch() == epoch;
 		if (late) {
 			lost(shard, epoch, "it was returned after the handoff");
 		}
@@ -117,8 +117,8 @@ final class HandoffStates {
 	 */
 	void kept(long invocationId, @Nullable String error) {
 		Orphan orphan = this.orphans.remove(invocationId);
-		if (orphan != null && error != null && !(this.toldNobody && orphan.reason().equals(NOBODY))) {
-			this.toldNobody |= orphan.reason().equals(NOBODY);
+		if (orphan != null && error != null && !(this.warnedOfLoss && orphan.reason().equals(NOBODY))) {
+			this.warnedOfLoss |= orphan.reason().equals(NOBODY);
 			lost(orphan.shard(), orphan.epoch(), orphan.reason() + " (" + error + ")");
 		}
 	}
@@ -171,15 +171,15 @@ final class HandoffStates {
 	/**
 	 * Returns shards whose state is still in the store although they were added here
 	 * since.
-	 * @param slots knows the shards that were added
+	 * @param localShards knows the shards that were added
 	 * @return some of these shards
 	 */
-	List<String> spent(LocalShards slots) {
+	List<String> spent(LocalShards localShards) {
 		Map<String, Long> present = new TreeMap<>(this.fetched);
 		this.state.states().forEach((shard, state) -> present.put(shard, state.value().epoch()));
 		List<String> spent = new ArrayList<>();
 		for (Map.Entry<String, Long> entry : present.entrySet()) {
-			Long epoch = slots.addedEpoch(entry.getKey());
+			Long epoch = localShards.addedEpoch(entry.getKey());
 			if (epoch != null && entry.getValue() < epoch && spent.size() < MAX_AT_ONCE) {
 				spent.add(entry.getKey());
 			}

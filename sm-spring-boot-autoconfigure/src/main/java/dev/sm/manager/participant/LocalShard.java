@@ -25,7 +25,7 @@ final class LocalShard {
 
 	private final String id;
 
-	private final LocalShards slots;
+	private final LocalShards localShards;
 
 	private AssignmentDocument.@Nullable Item desired;
 
@@ -55,10 +55,10 @@ final class LocalShard {
 
 	private SmoothedLoad load;
 
-	LocalShard(String id, LocalShards slots) {
+	LocalShard(String id, LocalShards localShards) {
 		this.id = id;
-		this.slots = slots;
-		this.load = new SmoothedLoad(slots.loads());
+		this.localShards = localShards;
+		this.load = new SmoothedLoad(localShards.loads());
 	}
 
 	/**
@@ -88,16 +88,16 @@ final class LocalShard {
 		else if (this.shard != null) {
 			tryAdd(this.shard, now);
 		}
-		else if (this.slots.legacies().isKeeping(this.id)) {
+		else if (this.localShards.handoffStates().isKeeping(this.id)) {
 			// the state is to be there for the next add
 			return;
 		}
-		else if (this.desired != null && this.slots.rules().owns(this.desired)) {
-			if (this.slots.wasDroppedAt(this.id, this.desired.epoch())) {
-				this.slots.quarantine(this.id, "its assignment is readable again", now);
+		else if (this.desired != null && this.localShards.rules().owns(this.desired)) {
+			if (this.localShards.wasDroppedAt(this.id, this.desired.epoch())) {
+				this.localShards.quarantine(this.id, "its assignment is readable again", now);
 				return;
 			}
-			this.shard = this.slots.own(this.id, this.desired.epoch());
+			this.shard = this.localShards.own(this.id, this.desired.epoch());
 			this.failures = 0;
 			this.failed = false;
 			this.added = false;
@@ -106,10 +106,10 @@ final class LocalShard {
 			tryAdd(this.shard, now);
 		}
 		else if (prepares() && !this.prepared) {
-			invoke(Call.PREPARE, this.slots.shard(this.id, 0), now);
+			invoke(Call.PREPARE, this.localShards.shard(this.id, 0), now);
 		}
 		else if (this.desired == null && this.prepared) {
-			invoke(Call.DISCARD, this.slots.shard(this.id, 0), now);
+			invoke(Call.DISCARD, this.localShards.shard(this.id, 0), now);
 		}
 	}
 
@@ -117,12 +117,12 @@ final class LocalShard {
 		return this.desired != null && this.desired.prepares();
 	}
 
-	private boolean wishes(AssignmentDocument.Mark mark) {
+	private boolean orders(AssignmentDocument.Mark mark) {
 		return this.desired != null && this.desired.mark() == mark;
 	}
 
 	private boolean stays(OwnedShard current) {
-		return this.desired != null && wishes(AssignmentDocument.Mark.OWN) && this.desired.epoch() == current.epoch()
+		return this.desired != null && orders(AssignmentDocument.Mark.OWN) && this.desired.epoch() == current.epoch()
 				&& (current.owned() || this.failed);
 	}
 
@@ -135,14 +135,14 @@ final class LocalShard {
 
 	/** Whether the handoff state of the last owner is known, or there is none. */
 	private boolean knowsState(long now) {
-		return this.inheritance.isKnown() || this.slots.legacies().fetch(this.id, this.inheritance, now);
+		return this.inheritance.isKnown() || this.localShards.handoffStates().fetch(this.id, this.inheritance, now);
 	}
 
 	private void leave(long now) {
 		if (this.addCalled && this.shard != null) {
 			invoke(Call.DROP, this.shard, now);
 		}
-		else if (!wishes(AssignmentDocument.Mark.DROP) || knowsState(now)) {
+		else if (!orders(AssignmentDocument.Mark.DROP) || knowsState(now)) {
 			left(null);
 			advance(now);
 		}
@@ -150,13 +150,13 @@ final class LocalShard {
 
 	/** Hands a state that was never added on to the next owner, unchanged. */
 	private void left(byte @Nullable [] state) {
-		this.slots.urgent();
+		this.localShards.urgent();
 		if (this.shard != null) {
 			this.shard.release();
-			this.slots.dropped(this.shard);
+			this.localShards.dropped(this.shard);
 			bequeath(state);
-			if (this.addCalled && !wishes(AssignmentDocument.Mark.DROP)) {
-				this.slots.markDropped(this.id, this.shard.epoch());
+			if (this.addCalled && !orders(AssignmentDocument.Mark.DROP)) {
+				this.localShards.markDropped(this.id, this.shard.epoch());
 			}
 		}
 		this.everAdded = false;
@@ -167,21 +167,22 @@ final class LocalShard {
 		this.dropAcknowledged = false;
 		this.prepared = false;
 		this.waitingSince = null;
-		this.load = new SmoothedLoad(this.slots.loads());
+		this.load = new SmoothedLoad(this.localShards.loads());
 	}
 
 	private void bequeath(byte @Nullable [] state) {
 		if (this.shard != null) {
 			byte[] last = (state == null && !this.everAdded) ? this.inheritance.state() : state;
-			this.slots.legacies().leave(this.id, this.shard.epoch(), last, this.desired, this.dropAcknowledged);
+			this.localShards.handoffStates()
+				.leave(this.id, this.shard.epoch(), last, this.desired, this.dropAcknowledged);
 			this.inheritance.begin(0);
 		}
 	}
 
 	private void invoke(Call call, OwnedShard shard, long now) {
 		byte[] state = (call == Call.ADD) ? this.inheritance.state() : null;
-		this.running = new RunningCall(this.slots.invoke(this, call, shard, state), call,
-				now + this.slots.settings().timeout());
+		this.running = new RunningCall(this.localShards.invoke(this, call, shard, state), call,
+				now + this.localShards.settings().timeout());
 	}
 
 	/**
@@ -197,7 +198,7 @@ final class LocalShard {
 		this.running = null;
 		this.waitingSince = null;
 		if (done.call != Call.ADD) {
-			this.slots.urgent();
+			this.localShards.urgent();
 		}
 		switch (done.call) {
 			case PREPARE -> this.prepared = true;
@@ -206,8 +207,8 @@ final class LocalShard {
 			case DROP -> left(state);
 		}
 		if (error != null && done.call != Call.ADD) {
-			this.slots.warn("the handler failed to " + done.call.name().toLowerCase(java.util.Locale.ROOT) + " shard '"
-					+ this.id + "': " + error);
+			this.localShards.warn("the handler failed to " + done.call.name().toLowerCase(java.util.Locale.ROOT)
+					+ " shard '" + this.id + "': " + error);
 		}
 	}
 
@@ -216,21 +217,21 @@ final class LocalShard {
 			this.added = true;
 			this.everAdded = true;
 			this.failures = 0;
-			this.slots.succeeded(this.id);
+			this.localShards.succeeded(this.id);
 			return;
 		}
 		if (this.shard == null || !stays(this.shard)) {
 			return;
 		}
 		this.failures++;
-		if (this.failures >= this.slots.settings().attempts()) {
+		if (this.failures >= this.localShards.settings().attempts()) {
 			// the reason is shown to many; the text of an exception stays in the log
-			this.slots.warn("the handler failed to add shard '" + this.id + "': " + error);
+			this.localShards.warn("the handler failed to add shard '" + this.id + "': " + error);
 			quarantine("adding failed " + this.failures + " times: " + error.split(":", 2)[0], now);
 			return;
 		}
-		this.retryAt = now + this.slots.settings().retryDelay(this.failures);
-		this.slots.warn("the handler failed to add shard '" + this.id + "'. Retrying: " + error);
+		this.retryAt = now + this.localShards.settings().retryDelay(this.failures);
+		this.localShards.warn("the handler failed to add shard '" + this.id + "'. Retrying: " + error);
 	}
 
 	private void quarantine(String reason, long now) {
@@ -241,26 +242,26 @@ final class LocalShard {
 		if (this.shard != null) {
 			this.shard.release();
 		}
-		this.slots.quarantine(this.id, reason, now);
+		this.localShards.quarantine(this.id, reason, now);
 	}
 
 	private void watchOver(RunningCall invocation, long now) {
 		if (!invocation.interrupted && now - invocation.deadline >= 0) {
 			invocation.interrupted = true;
-			this.slots.interrupt(invocation.id);
-			this.slots.warn("the handler timed out in call " + invocation.call + " of shard '" + this.id
+			this.localShards.interrupt(invocation.id);
+			this.localShards.warn("the handler timed out in call " + invocation.call + " of shard '" + this.id
 					+ "' and was interrupted");
 			if (invocation.call == Call.DROP) {
 				hung();
 			}
 		}
-		if (invocation.call != Call.DROP && now - invocation.deadline - this.slots.settings().timeout() >= 0) {
+		if (invocation.call != Call.DROP && now - invocation.deadline - this.localShards.settings().timeout() >= 0) {
 			hungOtherwise(invocation, now);
 		}
-		if (this.desired != null && wishes(AssignmentDocument.Mark.OWN) && blocked(invocation)) {
+		if (this.desired != null && orders(AssignmentDocument.Mark.OWN) && blocked(invocation)) {
 			this.waitingSince = (this.waitingSince != null) ? this.waitingSince : (Long) now;
-			if (now - this.waitingSince - this.slots.settings().timeout() >= 0) {
-				this.slots.quarantine(this.id, "an earlier call of its handler has not returned", now);
+			if (now - this.waitingSince - this.localShards.settings().timeout() >= 0) {
+				this.localShards.quarantine(this.id, "an earlier call of its handler has not returned", now);
 			}
 		}
 	}
@@ -273,7 +274,7 @@ final class LocalShard {
 	private void hungOtherwise(RunningCall invocation, long now) {
 		if (invocation.call == Call.PREPARE || invocation.call == Call.DISCARD) {
 			this.prepared = invocation.call == Call.PREPARE;
-			this.slots.urgent();
+			this.localShards.urgent();
 		}
 		else if (this.shard != null && !stays(this.shard)) {
 			hung();
@@ -287,19 +288,19 @@ final class LocalShard {
 		if (this.dropAcknowledged) {
 			return;
 		}
-		switch (this.slots.settings().hungDrop()) {
+		switch (this.localShards.settings().hungDrop()) {
 			case FENCE -> {
 				bequeath(null);
 				this.dropAcknowledged = true;
-				this.slots.urgent();
-				if (this.shard != null && this.slots.rules().releasesHung()) {
+				this.localShards.urgent();
+				if (this.shard != null && this.localShards.rules().releasesHung()) {
 					this.shard.release();
 				}
-				this.slots.warn("shard '" + this.id + "' is handed over, although its handler has not returned");
+				this.localShards.warn("shard '" + this.id + "' is handed over, although its handler has not returned");
 			}
 			case EXIT -> {
 				this.dropAcknowledged = true;
-				this.slots.exit("the handler of shard '" + this.id + "' has not returned from drop");
+				this.localShards.exit("the handler of shard '" + this.id + "' has not returned from drop");
 			}
 			case WAIT -> {
 				// held until it returns
@@ -315,12 +316,12 @@ final class LocalShard {
 	StatusDocument.@Nullable Held status() {
 		OwnedShard current = this.shard;
 		boolean leaving = current != null && !stays(current);
-		if (current == null
-				|| leaving && this.dropAcknowledged && this.slots.settings().hungDrop() == DropTimeoutPolicy.FENCE) {
-			return (this.desired != null && wishes(AssignmentDocument.Mark.OWN))
+		if (current == null || leaving && this.dropAcknowledged
+				&& this.localShards.settings().hungDrop() == DropTimeoutPolicy.FENCE) {
+			return (this.desired != null && orders(AssignmentDocument.Mark.OWN))
 					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), ShardLoad.none()) : null;
 		}
-		if (leaving && !this.slots.rules().tellsDropping()) {
+		if (leaving && !this.localShards.rules().reportsDropping()) {
 			return null;
 		}
 		Stage stage = leaving ? Stage.DROPPING : this.failed ? Stage.FAILED : this.added ? Stage.HELD : Stage.ADDING;
@@ -349,7 +350,7 @@ final class LocalShard {
 		if (this.shard != null) {
 			return stays(this.shard) && (this.added || this.failed);
 		}
-		return !wishes(AssignmentDocument.Mark.OWN)
+		return !orders(AssignmentDocument.Mark.OWN)
 				&& (prepares() == this.prepared || this.desired != null && !prepares());
 	}
 
@@ -389,9 +390,9 @@ final class LocalShard {
 	void wake(NextDeadline wakeUp) {
 		if (this.running != null) {
 			long deadline = this.running.deadline;
-			wakeUp.at(this.running.interrupted ? deadline + this.slots.settings().timeout() : deadline);
+			wakeUp.at(this.running.interrupted ? deadline + this.localShards.settings().timeout() : deadline);
 			if (this.waitingSince != null) {
-				wakeUp.at(this.waitingSince + this.slots.settings().timeout());
+				wakeUp.at(this.waitingSince + this.localShards.settings().timeout());
 			}
 		}
 		else if (this.shard != null && this.addCalled && !this.added && !this.failed) {

@@ -56,7 +56,7 @@ public final class LocalShards {
 
 	private final BiFunction<String, Long, OwnedShard> shards;
 
-	private final Map<String, LocalShard> slots = new LinkedHashMap<>();
+	private final Map<String, LocalShard> localShards = new LinkedHashMap<>();
 
 	/**
 	 * The shards that have something to do, in order; some wait while the maximum number
@@ -70,7 +70,7 @@ public final class LocalShards {
 	private final HandlerCalls calls = new HandlerCalls();
 
 	/** The entries of the last assignment document. */
-	private ShardMap<Item> wished = AssignmentDocument.NOTHING;
+	private ShardMap<Item> assigned = AssignmentDocument.NOTHING;
 
 	/** Those of them that name a next owner. */
 	private ShardMap<Item> leaving = AssignmentDocument.NOTHING;
@@ -78,7 +78,7 @@ public final class LocalShards {
 	/** The shards that were not dropped yet, which other threads read too. */
 	private final Map<String, OwnedShard> owned = new ConcurrentHashMap<>();
 
-	private final ReportedShards reported = new ReportedShards(this.slots);
+	private final ReportedShards reported = new ReportedShards(this.localShards);
 
 	private final Quarantines quarantines;
 
@@ -88,7 +88,7 @@ public final class LocalShards {
 	/** The epochs of shards that were dropped without an order to drop. */
 	private final Map<String, Long> markDropped = new HashMap<>();
 
-	private final HandoffStates legacies;
+	private final HandoffStates handoffStates;
 
 	private long changes;
 
@@ -101,7 +101,7 @@ public final class LocalShards {
 		this.rules = rules;
 		this.out = out;
 		this.shards = shards;
-		this.legacies = new HandoffStates(state, out, shards);
+		this.handoffStates = new HandoffStates(state, out, shards);
 		this.quarantines = new Quarantines(settings, out);
 	}
 
@@ -109,9 +109,9 @@ public final class LocalShards {
 	 * Updates the desired state of all shards.
 	 * @param entries the entries of the assignment document
 	 */
-	void wish(ShardMap<Item> entries) {
-		ShardMap<Item> before = this.wished;
-		this.wished = entries;
+	void assign(ShardMap<Item> entries) {
+		ShardMap<Item> before = this.assigned;
+		this.assigned = entries;
 		this.changes++;
 		List<String> next = new ArrayList<>();
 		entries.differences(before, (id, was, item) -> next.add(id));
@@ -119,18 +119,18 @@ public final class LocalShards {
 			// otherwise those that are written to the same chunks come together
 			Collections.sort(next);
 		}
-		next.forEach((id) -> wish(id, entries.get(id)));
-		this.legacies.ordered(entries);
+		next.forEach((id) -> assign(id, entries.get(id)));
+		this.handoffStates.ordered(entries);
 	}
 
-	private void wish(String id, @Nullable Item item) {
+	private void assign(String id, @Nullable Item item) {
 		if (item == null || item.mark() != AssignmentDocument.Mark.OWN) {
 			urgent();
 		}
-		this.leaving = this.leaving.set(id, (item != null && item.heir() != null) ? item : null);
-		LocalShard slot = this.slots.computeIfAbsent(id, (name) -> new LocalShard(name, this));
-		if (slot.desired(item)) {
-			activate(slot);
+		this.leaving = this.leaving.set(id, (item != null && item.nextOwner() != null) ? item : null);
+		LocalShard local = this.localShards.computeIfAbsent(id, (name) -> new LocalShard(name, this));
+		if (local.desired(item)) {
+			activate(local);
 		}
 	}
 
@@ -147,28 +147,28 @@ public final class LocalShards {
 				drops = drops.with(shard.id(), new Item(AssignmentDocument.Mark.DROP, shard.epoch()));
 			}
 		}
-		wish(drops);
+		assign(drops);
 	}
 
 	public void done(ServiceEvent.InvocationDone done, long now) {
-		LocalShard slot = this.calls.ended(done.invocationId());
-		if (slot != null) {
+		LocalShard local = this.calls.ended(done.invocationId());
+		if (local != null) {
 			this.changes++;
-			slot.done(done.error(), done.state(), now);
-			activate(slot);
+			local.done(done.error(), done.state(), now);
+			activate(local);
 		}
 		else {
-			this.legacies.kept(done.invocationId(), done.error());
+			this.handoffStates.kept(done.invocationId(), done.error());
 		}
 	}
 
-	private void activate(LocalShard slot) {
-		this.reported.changed(slot.id());
-		if (slot.isCalling()) {
+	private void activate(LocalShard local) {
+		this.reported.changed(local.id());
+		if (local.isCalling()) {
 			this.calls.changed();
 		}
 		else {
-			this.active.add(slot);
+			this.active.add(local);
 		}
 	}
 
@@ -188,21 +188,21 @@ public final class LocalShards {
 		NextDeadline next = new NextDeadline(now);
 		Iterator<LocalShard> turns = this.active.iterator();
 		while (turns.hasNext() && this.calls.isPossible()) {
-			LocalShard slot = turns.next();
-			slot.advance(now);
-			this.reported.changed(slot.id());
-			if (slot.isSettled()) {
+			LocalShard local = turns.next();
+			local.advance(now);
+			this.reported.changed(local.id());
+			if (local.isSettled()) {
 				turns.remove();
 			}
-			else if (slot.isCalling()) {
+			else if (local.isCalling()) {
 				turns.remove();
-				this.calls.await(slot, now);
+				this.calls.await(local, now);
 			}
 			else {
-				slot.wake(next);
+				local.wake(next);
 			}
-			if (slot.isIdle()) {
-				this.slots.remove(slot.id());
+			if (local.isIdle()) {
+				this.localShards.remove(local.id());
 			}
 		}
 		this.due = next.get();
@@ -214,9 +214,9 @@ public final class LocalShards {
 
 	private void endQuarantines(long now) {
 		for (String id : this.quarantines.end(this::isGivenUp, now)) {
-			LocalShard slot = this.slots.get(id);
-			if (slot != null && slot.isCalling()) {
-				activate(slot);
+			LocalShard local = this.localShards.get(id);
+			if (local != null && local.isCalling()) {
+				activate(local);
 			}
 			urgent();
 		}
@@ -240,7 +240,7 @@ public final class LocalShards {
 	 * @return the status
 	 */
 	StatusDocument status(String incarnation, long docRevision, Set<String> written, @Nullable StatusDocument known) {
-		Map<String, HandoffStateDocument> left = new TreeMap<>(this.legacies.all());
+		Map<String, HandoffStateDocument> left = new TreeMap<>(this.handoffStates.all());
 		left.keySet().removeAll(written);
 		return this.reported.status(incarnation, docRevision, left, this.quarantines.reasons(), known);
 	}
@@ -268,11 +268,11 @@ public final class LocalShards {
 	 * The time for which urgent status changes may be batched. Writing the status costs
 	 * time in proportion to the number of shards, most of all the controller's, and
 	 * should not take all of it.
-	 * @param told the urgent changes that were written already
+	 * @param written the urgent changes that were written already
 	 */
-	long patience(long told) {
-		int shards = Math.max(this.count, this.slots.size());
-		if (this.urgentChanges == told) {
+	long statusDelay(long written) {
+		int shards = Math.max(this.count, this.localShards.size());
+		if (this.urgentChanges == written) {
 			return Math.max(NEWS, NEWS_PER_SHARD * shards);
 		}
 		return isAtWork() ? URGENT_PER_SHARD * shards : 0;
@@ -280,7 +280,7 @@ public final class LocalShards {
 
 	/** Whether no shard is held and no handler call is running. */
 	public boolean isEmpty() {
-		return this.legacies.all().isEmpty() && !this.legacies.isKeeping() && this.reported.isEmpty();
+		return this.handoffStates.all().isEmpty() && !this.handoffStates.isKeeping() && this.reported.isEmpty();
 	}
 
 	/**
@@ -293,9 +293,9 @@ public final class LocalShards {
 
 	List<Shard> added() {
 		List<Shard> added = new ArrayList<>();
-		for (LocalShard slot : this.slots.values()) {
-			OwnedShard shard = slot.shard();
-			if (shard != null && shard.owned() && slot.isAdded()) {
+		for (LocalShard local : this.localShards.values()) {
+			OwnedShard shard = local.shard();
+			if (shard != null && shard.owned() && local.isAdded()) {
 				added.add(shard);
 			}
 		}
@@ -303,8 +303,8 @@ public final class LocalShards {
 	}
 
 	public void loads(Map<String, ShardLoad> loads, long now) {
-		this.slots.forEach((id, slot) -> {
-			if (slot.load(loads.getOrDefault(id, ShardLoad.none()), now)) {
+		this.localShards.forEach((id, local) -> {
+			if (local.load(loads.getOrDefault(id, ShardLoad.none()), now)) {
 				this.changes++;
 				this.reported.changed(id);
 			}
@@ -316,8 +316,8 @@ public final class LocalShards {
 	}
 
 	void task(String id, @Nullable String task) {
-		LocalShard slot = this.slots.get(id);
-		OwnedShard shard = (slot != null) ? slot.shard() : null;
+		LocalShard local = this.localShards.get(id);
+		OwnedShard shard = (local != null) ? local.shard() : null;
 		if (shard != null) {
 			shard.task(task);
 		}
@@ -338,9 +338,9 @@ public final class LocalShards {
 		this.owned.remove(shard.id());
 	}
 
-	long invoke(LocalShard slot, Call call, OwnedShard shard, byte @Nullable [] state) {
+	long invoke(LocalShard local, Call call, OwnedShard shard, byte @Nullable [] state) {
 		long id = this.out.nextId();
-		this.calls.began(id, slot);
+		this.calls.began(id, local);
 		this.out.add(new ServiceAction.Invoke(id, call, shard, state));
 		return id;
 	}
@@ -363,15 +363,15 @@ public final class LocalShards {
 	}
 
 	/** The handoff states of this participant. */
-	HandoffStates legacies() {
-		return this.legacies;
+	HandoffStates handoffStates() {
+		return this.handoffStates;
 	}
 
 	/** The epoch at which the handler has added a held shard, or {@code null}. */
 	@Nullable Long addedEpoch(String id) {
-		LocalShard slot = this.slots.get(id);
-		OwnedShard shard = (slot != null) ? slot.shard() : null;
-		return (slot != null && shard != null && slot.isAdded()) ? (Long) shard.epoch() : null;
+		LocalShard local = this.localShards.get(id);
+		OwnedShard shard = (local != null) ? local.shard() : null;
+		return (local != null && shard != null && local.isAdded()) ? (Long) shard.epoch() : null;
 	}
 
 	void interrupt(long invocationId) {
@@ -394,8 +394,8 @@ public final class LocalShards {
 	}
 
 	private boolean isGivenUp(String id) {
-		LocalShard slot = this.slots.get(id);
-		return slot != null && slot.isGivenUp();
+		LocalShard local = this.localShards.get(id);
+		return local != null && local.isGivenUp();
 	}
 
 	SafetyInvariants rules() {

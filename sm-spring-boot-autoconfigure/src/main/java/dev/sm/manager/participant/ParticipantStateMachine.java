@@ -18,12 +18,12 @@ import dev.sm.manager.document.ShardMap;
 import dev.sm.manager.document.StatusDocument;
 import dev.sm.manager.document.Versioned;
 import dev.sm.manager.state.ActionQueue;
-import dev.sm.manager.state.Backoff;
 import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.RetryTimer;
 import dev.sm.manager.state.SafetyInvariants;
 import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceCache;
 import dev.sm.manager.state.ServiceState;
-import dev.sm.manager.state.StoreCache;
 import dev.sm.membership.Incarnation;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
@@ -43,7 +43,7 @@ public final class ParticipantStateMachine {
 
 	private final ServiceState state;
 
-	private final StoreCache mirror;
+	private final ServiceCache cache;
 
 	private final ActionQueue out;
 
@@ -51,11 +51,11 @@ public final class ParticipantStateMachine {
 
 	private final Registrar registrar;
 
-	private final LocalShards slots;
+	private final LocalShards localShards;
 
 	private final LongSupplier clock;
 
-	private final Backoff statusBackoff = new Backoff();
+	private final RetryTimer statusBackoff = new RetryTimer();
 
 	private final HandoffRetries refusals;
 
@@ -69,27 +69,28 @@ public final class ParticipantStateMachine {
 
 	private @Nullable Versioned<AssignmentDocument> taken;
 
-	private Set<String> heirs = Set.of();
+	private Set<String> nextOwners = Set.of();
 
 	private boolean asked;
 
 	private boolean released;
 
-	private @Nullable Told told;
+	private @Nullable WrittenStatus written;
 
 	private @Nullable Long measuredAt;
 
 	public ParticipantStateMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state,
-			StoreCache mirror, ActionQueue out, SafetyInvariants rules, LongSupplier clock) {
+			ServiceCache cache, ActionQueue out, SafetyInvariants rules, LongSupplier clock) {
 		this.id = settings.participantId();
 		this.service = service;
 		this.state = state;
-		this.mirror = mirror;
+		this.cache = cache;
 		this.out = out;
 		this.rules = rules;
 		this.clock = clock;
-		this.registrar = new Registrar(settings, service.count(), state, mirror, out, rules);
-		this.slots = new LocalShards(HandlerRetrySettings.of(service), service.count(), rules, state, out, this::shard);
+		this.registrar = new Registrar(settings, service.count(), state, cache, out, rules);
+		this.localShards = new LocalShards(HandlerRetrySettings.of(service), service.count(), rules, state, out,
+				this::shard);
 		this.refusals = new HandoffRetries(state);
 	}
 
@@ -118,8 +119,8 @@ public final class ParticipantStateMachine {
 		this.incarnation = null;
 		this.taken = null;
 		if (this.service.ownership() == OwnershipMode.EXCLUSIVE) {
-			this.slots.legacies().keepAll(HandoffStates.SESSION_OVER);
-			this.slots.wish(AssignmentDocument.NOTHING);
+			this.localShards.handoffStates().keepAll(HandoffStates.SESSION_OVER);
+			this.localShards.assign(AssignmentDocument.NOTHING);
 		}
 	}
 
@@ -130,8 +131,8 @@ public final class ParticipantStateMachine {
 	public void release() {
 		if (!this.released) {
 			this.released = true;
-			this.slots.legacies().close();
-			this.slots.dropAll();
+			this.localShards.handoffStates().close();
+			this.localShards.dropAll();
 		}
 	}
 
@@ -139,14 +140,14 @@ public final class ParticipantStateMachine {
 		this.registrar.advance(this.released ? null : this.incarnation, draining, now);
 		takeDocument();
 		this.state.resumes().forEach((shard, revision) -> resume(shard, revision, now));
-		this.slots.advance(now);
-		tell(now);
+		this.localShards.advance(now);
+		writeStatus(now);
 		measure(now);
 	}
 
 	private void takeDocument() {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
-		if (this.incarnation == null || this.released || !this.mirror.synced() && !this.asked
+		if (this.incarnation == null || this.released || !this.cache.synced() && !this.asked
 				|| this.asked && Objects.equals(this.taken, document)) {
 			return;
 		}
@@ -156,29 +157,29 @@ public final class ParticipantStateMachine {
 			this.refusals.ordered(document.value());
 		}
 		if (document == null) {
-			this.slots.wish(AssignmentDocument.NOTHING);
+			this.localShards.assign(AssignmentDocument.NOTHING);
 		}
 		else if (this.rules.addressed(document.value(), this.incarnation.id())) {
-			this.slots.wish(document.value().entries());
+			this.localShards.assign(document.value().entries());
 		}
 		else {
-			this.slots.wish(kept(document.value()));
+			this.localShards.assign(kept(document.value()));
 		}
-		Set<String> heirs = new TreeSet<>();
-		this.slots.leaving().forEach((shard, item) -> {
-			NextOwner heir = item.heir();
-			if (heir != null) {
-				heirs.add(heir.participant());
+		Set<String> nextOwners = new TreeSet<>();
+		this.localShards.leaving().forEach((shard, item) -> {
+			NextOwner nextOwner = item.nextOwner();
+			if (nextOwner != null) {
+				nextOwners.add(nextOwner.participant());
 			}
 		});
-		this.heirs = heirs;
+		this.nextOwners = nextOwners;
 	}
 
 	/** Resumes a shard; each request is processed once. */
 	private void resume(String shard, long revision, long now) {
 		Long before = this.resumed.put(shard, revision);
 		if (before == null || before != revision) {
-			this.slots.resume(shard, now);
+			this.localShards.resume(shard, now);
 		}
 	}
 
@@ -189,7 +190,7 @@ public final class ParticipantStateMachine {
 	private ShardMap<AssignmentDocument.Item> kept(AssignmentDocument document) {
 		ShardMap<AssignmentDocument.Item> kept = AssignmentDocument.NOTHING;
 		if (this.service.ownership() == OwnershipMode.AFFINITY && document.incarnation().equals(this.earlier)) {
-			for (Shard shard : this.slots.owned().values()) {
+			for (Shard shard : this.localShards.owned().values()) {
 				AssignmentDocument.Item item = document.entries().get(shard.id());
 				if (item != null && item.epoch() == shard.epoch() && shard.held()) {
 					kept = kept.with(shard.id(), item);
@@ -199,23 +200,25 @@ public final class ParticipantStateMachine {
 		return kept;
 	}
 
-	private void tell(long now) {
+	private void writeStatus(long now) {
 		if (this.incarnation == null || this.statusBusy || this.released || !this.registrar.registered(this.incarnation)
-				|| this.statusBackoff.waiting(now) || this.refusals.waiting(now) || readsHeirs()) {
+				|| this.statusBackoff.waiting(now) || this.refusals.waiting(now) || readsNextOwners()) {
 			return;
 		}
 		Versioned<StatusDocument> known = this.state.statuses().get(this.id);
 		long revision = (this.taken != null) ? this.taken.revision() : 0;
-		if (this.told != null && known != null && known.value().docRevision() == revision
-				&& known.value().incarnation().equals(this.incarnation.id()) && !this.told.outdated(this.slots, now)
-				&& known.value().equals(this.told.status()) && this.slots.legacies().spent(this.slots).isEmpty()) {
-			this.told = this.told.as(known.value());
+		if (this.written != null && known != null && known.value().docRevision() == revision
+				&& known.value().incarnation().equals(this.incarnation.id())
+				&& !this.written.outdated(this.localShards, now) && known.value().equals(this.written.status())
+				&& this.localShards.handoffStates().spent(this.localShards).isEmpty()) {
+			this.written = this.written.as(known.value());
 			return;
 		}
-		StatusWrite write = new StatusWrite(this.state, this.rules, this.id, this.incarnation.id(), this.slots,
+		StatusWrite write = new StatusWrite(this.state, this.rules, this.id, this.incarnation.id(), this.localShards,
 				revision, order(this.incarnation.id()));
 		write.passOn(this.refusals.declined());
-		this.told = new Told(write.status(), this.slots.changes(), this.slots.urgentChanges(), now);
+		this.written = new WrittenStatus(write.status(), this.localShards.changes(), this.localShards.urgentChanges(),
+				now);
 		if (known != null && known.value().equals(write.status()) && !write.hasMore()) {
 			return;
 		}
@@ -228,26 +231,26 @@ public final class ParticipantStateMachine {
 			this.statusBusy = false;
 			if (outcome == ActionQueue.Outcome.APPLIED) {
 				this.statusBackoff.succeeded();
-				this.slots.legacies().written(write.states(), write.spent());
+				this.localShards.handoffStates().written(write.states(), write.spent());
 				StatusWrite rest = write.rest();
 				if (rest != null && this.incarnation != null && !this.released) {
 					commit(rest);
 				}
 			}
 			else if (outcome == ActionQueue.Outcome.REFUSED && !write.passedOn().isEmpty()) {
-				this.told = null;
+				this.written = null;
 				this.refusals.refused(write.passedOn(), at);
 			}
 			else {
 				this.statusBackoff.failed(at);
-				this.mirror.refresh();
+				this.cache.refresh();
 			}
 		});
 	}
 
 	/** Whether documents that a handoff has to compare are still unknown. */
-	private boolean readsHeirs() {
-		return !this.heirs.isEmpty() && !this.mirror.synced();
+	private boolean readsNextOwners() {
+		return !this.nextOwners.isEmpty() && !this.cache.synced();
 	}
 
 	private @Nullable Versioned<AssignmentDocument> order(String incarnation) {
@@ -257,8 +260,8 @@ public final class ParticipantStateMachine {
 	}
 
 	/** The participants that get shards as soon as this one has dropped them. */
-	public Set<String> heirs() {
-		return this.heirs;
+	public Set<String> nextOwners() {
+		return this.nextOwners;
 	}
 
 	private void measure(long now) {
@@ -267,7 +270,7 @@ public final class ParticipantStateMachine {
 		}
 		if (now - this.measuredAt - LOAD_INTERVAL >= 0) {
 			this.measuredAt = now;
-			List<Shard> added = this.slots.added();
+			List<Shard> added = this.localShards.added();
 			if (!added.isEmpty()) {
 				this.out.add(new ServiceAction.MeasureLoads(added));
 			}
@@ -276,24 +279,24 @@ public final class ParticipantStateMachine {
 
 	public void specChanged(String shard) {
 		ShardSpec spec = this.state.specs().get(shard);
-		this.slots.task(shard, (spec != null) ? spec.task() : null);
+		this.localShards.task(shard, (spec != null) ? spec.task() : null);
 	}
 
 	public boolean registered() {
 		return this.registrar.registered(this.incarnation);
 	}
 
-	public LocalShards slots() {
-		return this.slots;
+	public LocalShards localShards() {
+		return this.localShards;
 	}
 
 	public void wake(NextDeadline wakeUp, long now) {
 		this.registrar.wake(wakeUp, now);
-		this.slots.wake(wakeUp);
+		this.localShards.wake(wakeUp);
 		this.statusBackoff.wake(wakeUp, now);
 		this.refusals.wake(wakeUp);
-		if (this.told != null && this.told.changes() != this.slots.changes()) {
-			wakeUp.at(this.told.at() + this.slots.patience(this.told.urgentChanges()));
+		if (this.written != null && this.written.changes() != this.localShards.changes()) {
+			wakeUp.at(this.written.at() + this.localShards.statusDelay(this.written.urgentChanges()));
 		}
 		if (this.measuredAt != null) {
 			wakeUp.at(this.measuredAt + LOAD_INTERVAL);
@@ -308,18 +311,19 @@ public final class ParticipantStateMachine {
 	 * @param urgentChanges those that other participants waited for
 	 * @param at when it was written
 	 */
-	private record Told(StatusDocument status, long changes, long urgentChanges, long at) {
+	private record WrittenStatus(StatusDocument status, long changes, long urgentChanges, long at) {
 
 		/**
 		 * Returns the same with the status object that was read back, so that a
 		 * comparison is fast.
 		 */
-		private Told as(StatusDocument known) {
-			return (known != this.status) ? new Told(known, this.changes, this.urgentChanges, this.at) : this;
+		private WrittenStatus as(StatusDocument known) {
+			return (known != this.status) ? new WrittenStatus(known, this.changes, this.urgentChanges, this.at) : this;
 		}
 
-		boolean outdated(LocalShards slots, long now) {
-			return slots.changes() != this.changes && now - this.at - slots.patience(this.urgentChanges) >= 0;
+		boolean outdated(LocalShards localShards, long now) {
+			return localShards.changes() != this.changes
+					&& now - this.at - localShards.statusDelay(this.urgentChanges) >= 0;
 		}
 
 	}

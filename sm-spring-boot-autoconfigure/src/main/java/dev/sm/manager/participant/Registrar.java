@@ -5,12 +5,12 @@ import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.document.Registration;
 import dev.sm.manager.document.Versioned;
 import dev.sm.manager.state.ActionQueue;
-import dev.sm.manager.state.Backoff;
 import dev.sm.manager.state.NextDeadline;
+import dev.sm.manager.state.RetryTimer;
 import dev.sm.manager.state.SafetyInvariants;
 import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceCache;
 import dev.sm.manager.state.ServiceState;
-import dev.sm.manager.state.StoreCache;
 import dev.sm.membership.Incarnation;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +27,13 @@ final class Registrar {
 
 	private final ServiceState state;
 
-	private final StoreCache mirror;
+	private final ServiceCache cache;
 
 	private final ActionQueue out;
 
 	private final SafetyInvariants rules;
 
-	private final Backoff backoff = new Backoff();
+	private final RetryTimer backoff = new RetryTimer();
 
 	private boolean busy;
 
@@ -47,14 +47,14 @@ final class Registrar {
 
 	private long otherSince;
 
-	private boolean told;
+	private boolean logged;
 
-	Registrar(OwnershipSettings settings, int count, ServiceState state, StoreCache mirror, ActionQueue out,
+	Registrar(OwnershipSettings settings, int count, ServiceState state, ServiceCache cache, ActionQueue out,
 			SafetyInvariants rules) {
 		this.settings = settings;
 		this.count = count;
 		this.state = state;
-		this.mirror = mirror;
+		this.cache = cache;
 		this.out = out;
 		this.rules = rules;
 	}
@@ -64,7 +64,7 @@ final class Registrar {
 	}
 
 	void advance(@Nullable Incarnation incarnation, boolean draining, long now) {
-		if (incarnation == null || !this.mirror.synced()) {
+		if (incarnation == null || !this.cache.synced()) {
 			this.other = null;
 			return;
 		}
@@ -119,7 +119,7 @@ final class Registrar {
 				return;
 			}
 			this.backoff.failed(now);
-			this.mirror.refresh();
+			this.cache.refresh();
 		});
 	}
 
@@ -129,8 +129,8 @@ final class Registrar {
 			this.otherSince = now;
 			this.out.notice("waiting until session '" + incarnation + "' expires, which uses the same participant id");
 		}
-		if (!this.told && now - this.otherSince - patience() >= 0) {
-			this.told = true;
+		if (!this.logged && now - this.otherSince - patience() >= 0) {
+			this.logged = true;
 			this.out.warn("another running instance uses the same participant id");
 			this.out.add(new ServiceAction.Duplicate());
 		}
@@ -143,7 +143,7 @@ final class Registrar {
 
 	void wake(NextDeadline wakeUp, long now) {
 		this.backoff.wake(wakeUp, now);
-		if (this.other != null && !this.told) {
+		if (this.other != null && !this.logged) {
 			wakeUp.at(this.otherSince + patience());
 		}
 	}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReportedShards {
 
-	private final Map<String, LocalShard> slots;
+	private final Map<String, LocalShard> localShards;
 
 	private final Set<String> changed = new LinkedHashSet<>();
 
@@ -26,10 +26,10 @@ final class ReportedShards {
 
 	/**
 	 * Creates a report.
-	 * @param slots the shards that have something to do or to say, by id
+	 * @param localShards the shards that have something to do or to say, by id
 	 */
-	ReportedShards(Map<String, LocalShard> slots) {
-		this.slots = slots;
+	ReportedShards(Map<String, LocalShard> localShards) {
+		this.localShards = localShards;
 	}
 
 	/** Notes that a shard may have changed. */
@@ -39,9 +39,9 @@ final class ReportedShards {
 
 	private void look() {
 		for (String id : this.changed) {
-			LocalShard slot = this.slots.get(id);
-			this.held = this.held.set(id, (slot != null) ? slot.status() : null);
-			this.prepared = this.prepared.set(id, (slot != null && slot.isPrepared()) ? true : null);
+			LocalShard local = this.localShards.get(id);
+			this.held = this.held.set(id, (local != null) ? local.status() : null);
+			this.prepared = this.prepared.set(id, (local != null && local.isPrepared()) ? true : null);
 		}
 		this.changed.clear();
 	}

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class StatusWrite {
 
 	/** Compares for a next owner's document and registration. */
-	private static final int PER_HEIR = 2;
+	private static final int PER_NEXT_OWNER = 2;
 
 	private final ServiceState state;
 
@@ -50,7 +50,7 @@ final class StatusWrite {
 
 	private final Set<String> passedOn = new TreeSet<>();
 
-	private final Map<String, AssignmentDocumentBuilder> heirs = new TreeMap<>();
+	private final Map<String, AssignmentDocumentBuilder> nextOwners = new TreeMap<>();
 
 	private final @Nullable Versioned<AssignmentDocument> order;
 
@@ -66,18 +66,18 @@ final class StatusWrite {
 	 * @param order the assignment document that the status reflects, if there is one for
 	 * this session
 	 */
-	StatusWrite(ServiceState state, SafetyInvariants rules, String participant, String incarnation, LocalShards slots,
-			long docRevision, @Nullable Versioned<AssignmentDocument> order) {
+	StatusWrite(ServiceState state, SafetyInvariants rules, String participant, String incarnation,
+			LocalShards localShards, long docRevision, @Nullable Versioned<AssignmentDocument> order) {
 		this.state = state;
 		this.rules = rules;
 		this.participant = participant;
 		this.order = order;
-		this.states = slots.legacies().next();
-		this.spent = slots.legacies().spent(slots);
+		this.states = localShards.handoffStates().next();
+		this.spent = localShards.handoffStates().spent(localShards);
 		Versioned<StatusDocument> known = state.statuses().get(participant);
-		this.status = slots.status(incarnation, docRevision, this.states.keySet(),
+		this.status = localShards.status(incarnation, docRevision, this.states.keySet(),
 				(known != null) ? known.value() : null);
-		this.leaving = slots.leaving();
+		this.leaving = localShards.leaving();
 		this.text = new StatusText(state, rules, participant, this.status);
 	}
 
@@ -124,31 +124,31 @@ final class StatusWrite {
 		for (Map.Entry<String, Item> entry : this.leaving.entrySet()) {
 			String shard = entry.getKey();
 			Item item = entry.getValue();
-			NextOwner heir = item.heir();
-			if (item.mark() != Mark.DROP || heir == null || declined.contains(shard)
-					|| !this.rules.passesOn(shard, this.status) || !takes(heir)) {
+			NextOwner nextOwner = item.nextOwner();
+			if (item.mark() != Mark.DROP || nextOwner == null || declined.contains(shard)
+					|| !this.rules.passesOn(shard, this.status) || !takes(nextOwner)) {
 				continue;
 			}
-			AssignmentDocumentBuilder draft = known.computeIfAbsent(heir.participant(), this.state::draft);
-			if (draft.hasRoomFor(shard, heir.incarnation()) && fits(shard, draft)) {
-				this.heirs.put(heir.participant(), draft);
-				draft.address(heir.incarnation());
+			AssignmentDocumentBuilder draft = known.computeIfAbsent(nextOwner.participant(), this.state::draft);
+			if (draft.hasRoomFor(shard, nextOwner.incarnation()) && fits(shard, draft)) {
+				this.nextOwners.put(nextOwner.participant(), draft);
+				draft.address(nextOwner.incarnation());
 				draft.put(shard,
-						new Item(Mark.OWN, heir.epoch(), null, this.states.containsKey(shard) ? item.epoch() : 0));
+						new Item(Mark.OWN, nextOwner.epoch(), null, this.states.containsKey(shard) ? item.epoch() : 0));
 				own().remove(shard);
 				this.passedOn.add(shard);
 			}
 		}
 	}
 
-	private boolean fits(String shard, AssignmentDocumentBuilder heir) {
-		int size = this.text.size() + this.states.size() + this.spent.size() + 1 + own().putsWith(shard) + PER_HEIR
-				+ heir.putsWith(shard);
-		long bytes = this.text.bytes() + own().bytesWith(shard) + heir.bytesWith(shard)
+	private boolean fits(String shard, AssignmentDocumentBuilder nextOwner) {
+		int size = this.text.size() + this.states.size() + this.spent.size() + 1 + own().putsWith(shard)
+				+ PER_NEXT_OWNER + nextOwner.putsWith(shard);
+		long bytes = this.text.bytes() + own().bytesWith(shard) + nextOwner.bytesWith(shard)
 				+ this.states.values().stream().mapToLong((left) -> HandoffStateDocument.bytes(left.state())).sum();
-		for (AssignmentDocumentBuilder other : this.heirs.values()) {
-			size += (other != heir) ? PER_HEIR + other.puts() : 0;
-			bytes += (other != heir) ? other.bytes() : 0;
+		for (AssignmentDocumentBuilder other : this.nextOwners.values()) {
+			size += (other != nextOwner) ? PER_NEXT_OWNER + other.puts() : 0;
+			bytes += (other != nextOwner) ? other.bytes() : 0;
 		}
 		return size <= Transaction.MAX_SIZE && bytes + (long) size * Keys.MAX_KEY_BYTES <= Transaction.MAX_BYTES;
 	}
@@ -157,10 +157,10 @@ final class StatusWrite {
 	 * Whether the next owner is still registered, as far as is known, and its document
 	 * can be written.
 	 */
-	private boolean takes(NextOwner heir) {
-		Versioned<AssignmentDocument> document = this.state.assignments().get(heir.participant());
-		return !heir.participant().equals(this.participant)
-				&& heir.incarnation().equals(this.state.incarnation(heir.participant()))
+	private boolean takes(NextOwner nextOwner) {
+		Versioned<AssignmentDocument> document = this.state.assignments().get(nextOwner.participant());
+		return !nextOwner.participant().equals(this.participant)
+				&& nextOwner.incarnation().equals(this.state.incarnation(nextOwner.participant()))
 				&& (document == null || document.value().readable());
 	}
 
@@ -198,10 +198,11 @@ final class StatusWrite {
 			this.rules.compareOrder(transaction, keys.assignment(this.participant), own().revision());
 			own().write(transaction, keys.assignment(this.participant));
 		}
-		this.heirs.forEach((heir, draft) -> {
-			this.rules.compareDocument(transaction, keys.assignment(heir), draft.revision());
-			this.rules.compareRegistration(transaction, keys.participant(heir), this.state.registrationRevision(heir));
-			draft.write(transaction, keys.assignment(heir));
+		this.nextOwners.forEach((nextOwner, draft) -> {
+			this.rules.compareDocument(transaction, keys.assignment(nextOwner), draft.revision());
+			this.rules.compareRegistration(transaction, keys.participant(nextOwner),
+					this.state.registrationRevision(nextOwner));
+			draft.write(transaction, keys.assignment(nextOwner));
 		});
 		return transaction.build();
 	}

@@ -24,7 +24,7 @@ final class DefaultShardManager implements ShardManager {
 
 	private final RunningService source;
 
-	private final UserRequestWriter wishes;
+	private final UserRequestWriter userRequests;
 
 	private final ShardRefresh refresh;
 
@@ -32,10 +32,10 @@ final class DefaultShardManager implements ShardManager {
 
 	private final Function<String, ShardManager> managers;
 
-	DefaultShardManager(RunningService source, UserRequestWriter wishes, ShardRefresh refresh, Runnable participate,
-			Function<String, ShardManager> managers) {
+	DefaultShardManager(RunningService source, UserRequestWriter userRequests, ShardRefresh refresh,
+			Runnable participate, Function<String, ShardManager> managers) {
 		this.source = source;
-		this.wishes = wishes;
+		this.userRequests = userRequests;
 		this.refresh = refresh;
 		this.participate = participate;
 		this.managers = managers;
@@ -91,12 +91,12 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public void add(ShardSpec spec) {
-		this.wishes.add(spec);
+		this.userRequests.add(spec);
 	}
 
 	@Override
 	public void ensure(Collection<ShardSpec> specs) {
-		this.wishes.batch().write(specs, Set.of());
+		this.userRequests.batch().write(specs, Set.of());
 	}
 
 	@Override
@@ -111,32 +111,32 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public void update(ShardSpec spec) {
-		this.wishes.update(spec);
+		this.userRequests.update(spec);
 	}
 
 	@Override
 	public void remove(String shardId) {
-		this.wishes.remove(EncodedId.encode(shardId));
+		this.userRequests.remove(EncodedId.encode(shardId));
 	}
 
 	@Override
 	public void move(String shardId, String participantId) {
-		this.wishes.move(EncodedId.encode(shardId), participantId);
+		this.userRequests.move(EncodedId.encode(shardId), participantId);
 	}
 
 	@Override
 	public void drain(String participantId) {
-		this.wishes.drain(participantId);
+		this.userRequests.drain(participantId);
 	}
 
 	@Override
 	public void resume(String participantId) {
-		this.wishes.resume(participantId);
+		this.userRequests.resume(participantId);
 	}
 
 	@Override
 	public void resumeShard(String shardId) {
-		this.wishes.resumeShard(shardId);
+		this.userRequests.resumeShard(shardId);
 	}
 
 	@Override

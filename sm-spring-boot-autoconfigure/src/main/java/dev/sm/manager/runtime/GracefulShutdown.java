@@ -61,7 +61,7 @@ final class GracefulShutdown {
 			if (participant != null) {
 				participant.release();
 			}
-			if (now - this.deadline >= 0 || participant == null || participant.slots().isEmpty()) {
+			if (now - this.deadline >= 0 || participant == null || participant.localShards().isEmpty()) {
 				finish();
 			}
 			return;
@@ -71,9 +71,9 @@ final class GracefulShutdown {
 			return;
 		}
 		boolean nothingGiven = !owns();
-		if (!participant.registered() || nothingGiven && participant.slots().isEmpty() || !somebodyElse()) {
+		if (!participant.registered() || nothingGiven && participant.localShards().isEmpty() || !somebodyElse()) {
 			participant.release();
-			if (participant.slots().isEmpty() && !this.signedOff && !controller.isBusy()) {
+			if (participant.localShards().isEmpty() && !this.signedOff && !controller.isBusy()) {
 				signOff(participant.registered(), controller.term());
 			}
 		}

@@ -109,12 +109,12 @@ public final class OwnershipDriver implements AutoCloseable {
 		if (this.services.put(name, service) != null) {
 			throw new IllegalArgumentException("service '" + name + "' must be named only once");
 		}
-		UserRequestWriter wishes = new UserRequestWriter(this.store, this.settings, service, this.loop::now);
-		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), wishes.batch(), () -> manager(name).known(),
-				service.maxRemoval());
+		UserRequestWriter userRequests = new UserRequestWriter(this.store, this.settings, service, this.loop::now);
+		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), userRequests.batch(),
+				() -> manager(name).known(), service.maxRemoval());
 		RunningService running = new RunningService(name, () -> this.running.get(name), () -> this.looked.add(name));
 		this.managers.put(name,
-				new DefaultShardManager(running, wishes, refresh, () -> participate(name), this::manager));
+				new DefaultShardManager(running, userRequests, refresh, () -> participate(name), this::manager));
 	}
 
 	/**

@@ -19,9 +19,9 @@ import dev.sm.manager.state.DocumentSnapshot;
 import dev.sm.manager.state.NextDeadline;
 import dev.sm.manager.state.SafetyInvariants;
 import dev.sm.manager.state.ServiceAction;
+import dev.sm.manager.state.ServiceCache;
 import dev.sm.manager.state.ServiceEvent;
 import dev.sm.manager.state.ServiceState;
-import dev.sm.manager.state.StoreCache;
 import dev.sm.membership.Incarnation;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Shard;
@@ -42,11 +42,11 @@ public final class OwnershipStateMachine {
 
 	private final ActionQueue out = new ActionQueue();
 
-	private final StoreCache mirror;
+	private final ServiceCache cache;
 
 	private final ServiceSettings service;
 
-	private final GracefulShutdown departure;
+	private final GracefulShutdown shutdown;
 
 	private final @Nullable ParticipantStateMachine participant;
 
@@ -92,16 +92,15 @@ public final class OwnershipStateMachine {
 		this.rules = rules;
 		ServiceKeys keys = ServiceKeys.of(settings.prefix(), service.service());
 		this.state = new ServiceState(keys, rules, service.documentBytes());
-		this.mirror = new StoreCache(this::changed);
+		this.cache = new ServiceCache(this::changed);
 		this.participantId = settings.participantId();
 		this.service = service;
-		this.departure = new GracefulShutdown(settings.participantId(), this.state, this.out);
+		this.shutdown = new GracefulShutdown(settings.participantId(), this.state, this.out);
 		boolean active = participates && settings.participates();
 		this.participant = active
-				? new ParticipantStateMachine(settings, service, this.state, this.mirror, this.out, rules, clock)
-				: null;
+				? new ParticipantStateMachine(settings, service, this.state, this.cache, this.out, rules, clock) : null;
 		this.controller = active
-				? new ControllerStateMachine(settings, service, this.state, this.mirror, this.out, rules) : null;
+				? new ControllerStateMachine(settings, service, this.state, this.cache, this.out, rules) : null;
 	}
 
 	/**
@@ -132,7 +131,7 @@ public final class OwnershipStateMachine {
 			}
 		}
 		settle();
-		if (this.started && !this.departure.finished()) {
+		if (this.started && !this.shutdown.finished()) {
 			advance(now);
 		}
 		this.wakeUpAt = wake(now);
@@ -143,8 +142,8 @@ public final class OwnershipStateMachine {
 	}
 
 	private void receive(ServiceEvent event, long now) {
-		boolean told = event instanceof ServiceEvent.SessionEnded;
-		if (this.incarnation != null && !told && !this.incarnation.validAt(now)) {
+		boolean endsSession = event instanceof ServiceEvent.SessionEnded;
+		if (this.incarnation != null && !endsSession && !this.incarnation.validAt(now)) {
 			boolean expired = now - this.incarnation.validUntil() >= 0;
 			end(this.incarnation.id(), expired ? "it was not renewed in time" : "it was ended");
 		}
@@ -162,24 +161,24 @@ public final class OwnershipStateMachine {
 			end(ended.sessionId(), ended.reason());
 		}
 		else if (event instanceof ServiceEvent.Watched watched) {
-			this.mirror.watched(watched.watchId(), watched.events(), watched.revision());
+			this.cache.watched(watched.watchId(), watched.events(), watched.revision());
 		}
 		else if (event instanceof ServiceEvent.Gap gap) {
 			if (this.rules.readsAfterGap()) {
-				this.mirror.gap(this.out, gap.watchId(), gap.reason(), now);
+				this.cache.gap(this.out, gap.watchId(), gap.reason(), now);
 			}
 		}
 		else if (event instanceof ServiceEvent.InvocationDone done && this.participant != null) {
-			this.participant.slots().done(done, now);
+			this.participant.localShards().done(done, now);
 		}
 		else if (event instanceof ServiceEvent.LoadsMeasured measured && this.participant != null) {
-			this.participant.slots().loads(measured.loads(), now);
+			this.participant.localShards().loads(measured.loads(), now);
 		}
 		else if (event instanceof ServiceEvent.Look) {
 			this.looking = true;
 		}
 		else if (event instanceof ServiceEvent.StopRequested stop) {
-			this.departure.begin(now + stop.budget().toNanos());
+			this.shutdown.begin(now + stop.budget().toNanos());
 			this.started = true;
 		}
 		else {
@@ -204,7 +203,7 @@ public final class OwnershipStateMachine {
 			this.fault = "";
 			ActionQueue.Pending pending = this.out.takeCommit(committed.requestId());
 			if (pending != null && committed.result().applied()) {
-				this.mirror.applied(pending.transaction(), committed.result().revision());
+				this.cache.applied(pending.transaction(), committed.result().revision());
 				pending.handler().done(ActionQueue.Outcome.APPLIED, "", now);
 			}
 			else if (pending != null) {
@@ -223,7 +222,7 @@ public final class OwnershipStateMachine {
 	private void begin(ServiceEvent.SessionBegan began, long now) {
 		if (this.lived) {
 			// the store may have lost more than the session
-			this.mirror.refresh();
+			this.cache.refresh();
 		}
 		this.lived = true;
 		this.incarnation = began.incarnation();
@@ -239,7 +238,7 @@ public final class OwnershipStateMachine {
 		if (this.incarnation == null || !this.incarnation.id().equals(sessionId)) {
 			return;
 		}
-		if (!this.departure.begun()) {
+		if (!this.shutdown.begun()) {
 			this.out.detail("session '" + sessionId + "' has ended: " + reason);
 		}
 		this.incarnation = null;
@@ -254,16 +253,16 @@ public final class OwnershipStateMachine {
 	private void advance(long now) {
 		look(now);
 		if (this.participant != null && this.controller != null) {
-			boolean draining = this.departure.begun();
+			boolean draining = this.shutdown.begun();
 			this.participant.advance(draining, now);
 			this.controller.advance(this.participant.registered() && !draining, now);
 		}
-		this.departure.advance(this.participant, this.controller, this.incarnation, isFullySynced(), now);
-		if (this.departure.begun() && this.participant != null) {
-			this.participant.slots().advance(now);
+		this.shutdown.advance(this.participant, this.controller, this.incarnation, isFullySynced(), now);
+		if (this.shutdown.begun() && this.participant != null) {
+			this.participant.localShards().advance(now);
 		}
 		look(now);
-		tellReady();
+		reportReady();
 		if (this.published != this.state.version() || this.publishedSynced != isFullySynced()
 				|| !this.publishedFault.equals(this.fault)) {
 			this.published = this.state.version();
@@ -279,12 +278,12 @@ public final class OwnershipStateMachine {
 	 * shards to.
 	 */
 	private void look(long now) {
-		boolean whole = this.looking || this.participant == null || this.departure.begun()
+		boolean whole = this.looking || this.participant == null || this.shutdown.begun()
 				|| this.controller != null && this.controller.isController();
 		ServiceKeys keys = this.state.keys();
-		this.mirror.cover(whole ? Set.of(keys.root()) : keys.of(this.participantId, heirs()), this.out);
+		this.cache.cover(whole ? Set.of(keys.root()) : keys.of(this.participantId, nextOwners()), this.out);
 		settle();
-		this.mirror.advance(this.out, now);
+		this.cache.advance(this.out, now);
 	}
 
 	/**
@@ -292,19 +291,19 @@ public final class OwnershipStateMachine {
 	 * were processed.
 	 */
 	private void settle() {
-		if (this.state.settle(this.mirror.synced(), this::tellUnreadable)) {
+		if (this.state.settle(this.cache.synced(), this::warnIfUnreadable)) {
 			this.out.detail("reading keys again: some are inconsistent");
-			this.mirror.refresh();
+			this.cache.refresh();
 		}
 	}
 
-	private Set<String> heirs() {
-		return (this.participant != null) ? this.participant.heirs() : Set.of();
+	private Set<String> nextOwners() {
+		return (this.participant != null) ? this.participant.nextOwners() : Set.of();
 	}
 
-	private void tellReady() {
+	private void reportReady() {
 		boolean there = (this.participant != null)
-				? this.participant.registered() && (!this.looking || this.mirror.seen()) : this.mirror.seen();
+				? this.participant.registered() && (!this.looking || this.cache.seen()) : this.cache.seen();
 		if (!this.ready && there) {
 			this.ready = true;
 			this.out.add(new ServiceAction.Ready());
@@ -318,14 +317,14 @@ public final class OwnershipStateMachine {
 			AskedCounts.news(before, this.state.count(), (this.participant != null) ? this.service.count() : null)
 				.forEach(this.out::notice);
 		}
-		tellUnreadable(key);
+		warnIfUnreadable(key);
 		ServiceKeys.Path path = this.state.keys().path(key);
 		if (this.participant != null && path.kind().equals("specs")) {
 			this.participant.specChanged(path.name());
 		}
 	}
 
-	private void tellUnreadable(String key) {
+	private void warnIfUnreadable(String key) {
 		String unreadable = this.state.corrupt().get(key);
 		if (unreadable != null) {
 			this.out.warn("key '" + key + "' is ignored: " + unreadable);
@@ -334,11 +333,11 @@ public final class OwnershipStateMachine {
 
 	private OptionalLong wake(long now) {
 		NextDeadline wakeUp = new NextDeadline(now);
-		if (!this.started || this.departure.finished()) {
+		if (!this.started || this.shutdown.finished()) {
 			return wakeUp.get();
 		}
-		this.mirror.wake(wakeUp, now);
-		this.departure.wake(wakeUp);
+		this.cache.wake(wakeUp, now);
+		this.shutdown.wake(wakeUp);
 		if (this.incarnation != null) {
 			wakeUp.at(this.incarnation.validUntil());
 		}
@@ -387,7 +386,7 @@ public final class OwnershipStateMachine {
 	 * @return whether {@link #assignment()} and {@link #describe()} are complete
 	 */
 	public boolean isFullySynced() {
-		return this.mirror.seen(this.state.keys().root());
+		return this.cache.seen(this.state.keys().root());
 	}
 
 	/**
@@ -396,7 +395,7 @@ public final class OwnershipStateMachine {
 	 * @return the shards by id, which any thread may read, and which follow all changes
 	 */
 	public Map<String, Shard> owned() {
-		return (this.participant != null) ? this.participant.slots().owned() : Map.of();
+		return (this.participant != null) ? this.participant.localShards().owned() : Map.of();
 	}
 
 	/**

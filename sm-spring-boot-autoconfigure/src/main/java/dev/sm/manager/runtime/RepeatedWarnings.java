@@ -17,7 +17,7 @@ final class RepeatedWarnings {
 
 	private static final Pattern NAMES = Pattern.compile("'[^']*'|\\d+");
 
-	private final Map<String, Long> told = new HashMap<>();
+	private final Map<String, Long> logged = new HashMap<>();
 
 	/**
 	 * Whether a warning is the first of its kind for a while.
@@ -26,8 +26,8 @@ final class RepeatedWarnings {
 	 */
 	boolean isFirst(String message, long now) {
 		String kind = NAMES.matcher(message).replaceAll("");
-		this.told.values().removeIf((at) -> now - at >= PAUSE);
-		return this.told.size() < MAX_KINDS && this.told.putIfAbsent(kind, now) == null;
+		this.logged.values().removeIf((at) -> now - at >= PAUSE);
+		return this.logged.size() < MAX_KINDS && this.logged.putIfAbsent(kind, now) == null;
 	}
 
 }

@@ -25,13 +25,13 @@ final class StoreRequestDeadline {
 
 	private final long deadline;
 
-	private final String wish;
+	private final String userRequest;
 
-	StoreRequestDeadline(LongSupplier clock, Duration timeout, String wish) {
+	StoreRequestDeadline(LongSupplier clock, Duration timeout, String userRequest) {
 		this.clock = clock;
 		this.timeout = timeout;
 		this.deadline = clock.getAsLong() + timeout.toNanos();
-		this.wish = wish;
+		this.userRequest = userRequest;
 	}
 
 	<T extends @Nullable Object> T await(Supplier<CompletionStage<T>> request) {
@@ -54,12 +54,12 @@ final class StoreRequestDeadline {
 
 	ShardManagerException changedMeanwhile() {
 		return new ShardManagerException(Kind.CONFLICT,
-				"could not " + this.wish + ": the data kept changing. Try again");
+				"could not " + this.userRequest + ": the data kept changing. Try again");
 	}
 
 	private ShardManagerException unavailable(String reason, Throwable cause) {
 		return new ShardManagerException(Kind.UNAVAILABLE,
-				"could not " + this.wish + ". It may have happened anyway: " + reason, cause);
+				"could not " + this.userRequest + ". It may have happened anyway: " + reason, cause);
 	}
 
 }

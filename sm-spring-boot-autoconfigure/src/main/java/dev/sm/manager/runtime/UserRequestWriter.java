@@ -134,9 +134,9 @@ final class UserRequestWriter {
 		});
 	}
 
-	private void write(String wish, Function<StoreRequestDeadline, Transaction.@Nullable Builder> attempt) {
+	private void write(String userRequest, Function<StoreRequestDeadline, Transaction.@Nullable Builder> attempt) {
 		StoreRequestDeadline calls = new StoreRequestDeadline(this.clock, this.timeout,
-				wish + " of service '" + this.service + "'");
+				userRequest + " of service '" + this.service + "'");
 		try {
 			for (int i = 0; i < ATTEMPTS; i++) {
 				Transaction.Builder transaction = attempt.apply(calls);
@@ -147,7 +147,7 @@ final class UserRequestWriter {
 		}
 		catch (CorruptDocumentException ex) {
 			throw new ShardManagerException(Kind.CONFLICT,
-					"could not " + wish + ": cannot read the stored data: " + ex.getMessage(), ex);
+					"could not " + userRequest + ": cannot read the stored data: " + ex.getMessage(), ex);
 		}
 		throw calls.changedMeanwhile();
 	}

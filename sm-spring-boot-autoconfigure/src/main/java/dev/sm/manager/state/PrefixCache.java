@@ -31,7 +31,7 @@ final class PrefixCache {
 
 	private final Set<String> known = new HashSet<>();
 
-	private final Backoff backoff = new Backoff();
+	private final RetryTimer backoff = new RetryTimer();
 
 	private boolean listing;
 

@@ -97,7 +97,7 @@ public class SafetyInvariants {
 	}
 
 	/** Whether the status shows a shard as held until its handler has dropped it. */
-	public boolean tellsDropping() {
+	public boolean reportsDropping() {
 		return true;
 	}
 
@@ -117,8 +117,8 @@ public class SafetyInvariants {
 	 * The entry that replaces an owner's entry when a shard is taken away for a known
 	 * next owner.
 	 */
-	public @Nullable Item taken(Item item, NextOwner heir) {
-		return new Item(Mark.DROP, item.epoch(), heir, 0);
+	public @Nullable Item taken(Item item, NextOwner nextOwner) {
+		return new Item(Mark.DROP, item.epoch(), nextOwner, 0);
 	}
 
 	/** The epoch of a next owner, which is reserved when that owner is chosen. */

@@ -73,10 +73,10 @@ public final class ShardExchangeFilter implements ExchangeFilterFunction {
 		List<URI> others = targets.subList(1, targets.size());
 		ClientRequest directed = ClientRequest.from(request)
 			.url(ShardRequest.at(target, request.url()))
-			.headers((headers) -> Told.ask(headers, standby))
+			.headers((headers) -> OwnerHeaders.ask(headers, standby))
 			.build();
 		return observed(next.exchange(directed), request.method().name(), target)
-			.doOnNext((response) -> Told.learn(response.headers().asHttpHeaders(), target, this.owners))
+			.doOnNext((response) -> OwnerHeaders.learn(response.headers().asHttpHeaders(), target, this.owners))
 			.map((response) -> new Answer(response, null))
 			.onErrorResume(ShardExchangeFilter::isFailure, (ex) -> Mono.just(new Answer(null, ex)))
 			.flatMap((answer) -> {

@@ -74,7 +74,7 @@ public final class ShardRequestInterceptor implements ClientHttpRequestIntercept
 			URI target = targets.next();
 			try {
 				ClientHttpResponse response = execute(new Directed(request, target, standby), target, body, execution);
-				Told.learn(response.getHeaders(), target, this.owners);
+				OwnerHeaders.learn(response.getHeaders(), target, this.owners);
 				if (!standby || response.getStatusCode().value() != UNAVAILABLE || !targets.hasNext()) {
 					return response;
 				}
@@ -111,7 +111,7 @@ public final class ShardRequestInterceptor implements ClientHttpRequestIntercept
 			this.uri = ShardRequest.at(target, request.getURI());
 			this.headers = new HttpHeaders();
 			this.headers.putAll(request.getHeaders());
-			Told.ask(this.headers, standby);
+			OwnerHeaders.ask(this.headers, standby);
 		}
 
 		@Override

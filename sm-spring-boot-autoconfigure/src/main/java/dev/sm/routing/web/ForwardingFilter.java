@@ -148,7 +148,7 @@ public final class ForwardingFilter implements Filter {
 			chain.doFilter(request, response);
 			return true;
 		}
-		tell(request, response, target);
+		addOwnerHeaders(request, response, target);
 		boolean upgrades = request.getHeader("Upgrade") != null;
 		try {
 			chain.doFilter(upgrades ? new SocketRequest(request, visit.shard(), this.streams) : request, response);
@@ -164,7 +164,7 @@ public final class ForwardingFilter implements Filter {
 		return true;
 	}
 
-	private void tell(HttpServletRequest request, HttpServletResponse response, Services.Target target) {
+	private void addOwnerHeaders(HttpServletRequest request, HttpServletResponse response, Services.Target target) {
 		this.forwarder.get().ownerHeaders(target, request.getHeader(Answers.CLIENT)).forEach(response::setHeader);
 	}
 
@@ -172,7 +172,7 @@ public final class ForwardingFilter implements Filter {
 			byte @Nullable [] form) throws IOException, ServletException {
 		Forwarder forwarder = this.forwarder.get();
 		if (!forwarder.settings().enabled()) {
-			tell(request, response, target);
+			addOwnerHeaders(request, response, target);
 			Refusal.send(response, Answers.MISDIRECTED,
 					"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled");
 			return;

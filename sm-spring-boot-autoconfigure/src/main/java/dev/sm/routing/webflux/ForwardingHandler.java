@@ -39,7 +39,7 @@ public final class ForwardingHandler implements HttpHandler {
 
 	private final HttpHandler next;
 
-	private final Supplier<KeyLookup> keys;
+	private final Supplier<ReactiveKeyFinder> keys;
 
 	private final Supplier<Forwarder> forwarder;
 
@@ -64,7 +64,7 @@ public final class ForwardingHandler implements HttpHandler {
 	 * @param streams ends streams when their shard leaves
 	 * @param beforeForward may add headers to the response of a forwarded request
 	 */
-	public ForwardingHandler(HttpHandler next, Supplier<KeyLookup> keys, Supplier<Forwarder> forwarder,
+	public ForwardingHandler(HttpHandler next, Supplier<ReactiveKeyFinder> keys, Supplier<Forwarder> forwarder,
 			HopReader reader, HeaderLimit limit, ServedShards served, OpenStreams streams,
 			BiConsumer<ServerHttpRequest, ServerHttpResponse> beforeForward) {
 		this.next = next;
@@ -90,7 +90,7 @@ public final class ForwardingHandler implements HttpHandler {
 				return routeClient(request.mutate().headers((headers) -> headers.remove(Hop.HEADER)).build(), response);
 			}
 			Arrival arrival = new Arrival(hop, () -> NettyExpectation.meet(request));
-			return new Call(new HopRequest(request, hop.client()), response, arrival).route();
+			return new Call(new ReactiveHopRequest(request, hop.client()), response, arrival).route();
 		}
 		catch (HopReader.UnsureException ex) {
 			return FluxInbound.refuse(response, UNAVAILABLE, "this instance cannot verify yet who sent the request");
@@ -163,7 +163,7 @@ public final class ForwardingHandler implements HttpHandler {
 				}
 			};
 			ForwardingHandler.this.streams.add(visit.shard(), leave);
-			tell(target);
+			addOwnerHeaders(target);
 			return serve(target, () -> {
 				visit.close();
 				return again(target);
@@ -188,7 +188,7 @@ public final class ForwardingHandler implements HttpHandler {
 				.contextWrite((context) -> context.put(Local.class, new Local(this.sent, target, again)));
 		}
 
-		private void tell(Services.Target target) {
+		private void addOwnerHeaders(Services.Target target) {
 			ForwardingHandler.this.forwarder.get()
 				.ownerHeaders(target, this.request.getHeaders().getFirst(Answers.CLIENT))
 				.forEach(this.response.getHeaders()::set);
@@ -197,7 +197,7 @@ public final class ForwardingHandler implements HttpHandler {
 		private Mono<Void> forward(Services.Target target) {
 			Forwarder forwarder = ForwardingHandler.this.forwarder.get();
 			if (!forwarder.settings().enabled()) {
-				tell(target);
+				addOwnerHeaders(target);
 				return FluxInbound.refuse(this.response, Answers.MISDIRECTED,
 						"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled");
 			}

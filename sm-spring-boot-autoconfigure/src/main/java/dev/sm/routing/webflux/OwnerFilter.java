@@ -23,7 +23,7 @@ import org.springframework.web.server.WebFilterChain;
  */
 public final class OwnerFilter implements WebFilter, Ordered {
 
-	private final Supplier<KeyLookup> keys;
+	private final Supplier<ReactiveKeyFinder> keys;
 
 	private final Services services;
 
@@ -38,7 +38,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 	 * @param served the shards that this instance serves
 	 * @param before called with each request
 	 */
-	public OwnerFilter(Supplier<KeyLookup> keys, Services services, ServedShards served,
+	public OwnerFilter(Supplier<ReactiveKeyFinder> keys, Services services, ServedShards served,
 			Consumer<ServerWebExchange> before) {
 		this.keys = keys;
 		this.services = services;

@@ -35,7 +35,7 @@ final class Cohorts {
 		boolean special = !this.model.request.preferred().isEmpty() || !this.model.request.excluded().isEmpty()
 				|| !this.model.promoted.isEmpty();
 		countPlaced();
-		for (Layout.Kind kind : this.model.layout.kinds) {
+		for (ShardLayout.Kind kind : this.model.layout.kinds) {
 			if (special) {
 				split(kind);
 			}
@@ -59,7 +59,7 @@ final class Cohorts {
 	}
 
 	/** Puts shards that failed on a participant into a cohort of their own. */
-	private void split(Layout.Kind kind) {
+	private void split(ShardLayout.Kind kind) {
 		Map<String, Set<String>> failed = new TreeMap<>();
 		Map<String, IntStream.Builder> members = new TreeMap<>();
 		for (int shard : kind.shards()) {
@@ -78,7 +78,7 @@ final class Cohorts {
 		});
 	}
 
-	private void add(Layout.Kind kind, Set<String> excluded, int[] shards) {
+	private void add(ShardLayout.Kind kind, Set<String> excluded, int[] shards) {
 		GroupState group = this.groups[kind.group()];
 		Cohort cohort = new Cohort(group, this.model.layout.counted[kind.group()], shards,
 				this.eligible.computeIfAbsent(new Requirement(kind.tags(), excluded), this::eligible));

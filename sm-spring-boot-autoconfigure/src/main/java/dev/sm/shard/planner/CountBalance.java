@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * Balancing by count, for a cohort of shards with the same weight. Every participant gets
  * its even share, rounded down or up, and only surplus shards move. If loads were
- * measured, {@link Exchange} follows, which does not change the counts.
+ * measured, {@link ShardSwap} follows, which does not change the counts.
  */
 final class CountBalance {
 

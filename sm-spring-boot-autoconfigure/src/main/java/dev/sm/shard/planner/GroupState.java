@@ -125,8 +125,8 @@ final class GroupState {
 			return new MetricRelief(model, cohort, takers, new AssignedShards(model, cohort, takers)).run() || welcomed;
 		}
 		if (cohort.counted()) {
-			return Exchange.needed(takers)
-					&& new Exchange(model, takers, new AssignedShards(model, cohort, takers)).run();
+			return ShardSwap.needed(takers)
+					&& new ShardSwap(model, takers, new AssignedShards(model, cohort, takers)).run();
 		}
 		return OverloadRebalancer.needed(takers)
 				&& new OverloadRebalancer(takers, new AssignedShards(model, cohort, takers)).run();

@@ -25,7 +25,7 @@ final class Model {
 
 	final PlanRequest request;
 
-	final Layout layout;
+	final ShardLayout layout;
 
 	final ShardSpec[] shards;
 
@@ -66,7 +66,7 @@ final class Model {
 	Model(PlanRequest request) {
 		this.request = request;
 		this.participants = distinctParticipants(request);
-		this.layout = Layout.of(request);
+		this.layout = ShardLayout.of(request);
 		this.shards = this.layout.shards;
 		this.index = new HashMap<>(this.participants.length * 2);
 		for (int p = 0; p < this.participants.length; p++) {

@@ -29,7 +29,7 @@ record Sizes(double[] mean, double[][] metrics, String[] names) {
 	 * @param request the request
 	 * @return the sizes, each more than 0
 	 */
-	static Sizes of(Layout layout, PlanRequest request) {
+	static Sizes of(ShardLayout layout, PlanRequest request) {
 		Set<String> names = new TreeSet<>();
 		if (!request.loads().isEmpty()) {
 			for (ShardSpec shard : layout.shards) {
@@ -45,7 +45,7 @@ record Sizes(double[] mean, double[][] metrics, String[] names) {
 		return new Sizes((all.length == 1) ? metrics[0] : mean(metrics), metrics, all);
 	}
 
-	private static double[] scaled(Layout layout, PlanRequest request, String metric) {
+	private static double[] scaled(ShardLayout layout, PlanRequest request, String metric) {
 		double[] sizes = layout.weights.clone();
 		double weight = 0;
 		double total = 0;

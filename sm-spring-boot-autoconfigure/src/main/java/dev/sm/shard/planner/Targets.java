@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Targets extends AbstractMap<String, String> {
 
-	private final Layout layout;
+	private final ShardLayout layout;
 
 	private final String[] names;
 
@@ -28,7 +28,7 @@ final class Targets extends AbstractMap<String, String> {
 
 	private final int size;
 
-	Targets(Layout layout, String[] names, int[] target) {
+	Targets(ShardLayout layout, String[] names, int[] target) {
 		this.layout = layout;
 		this.names = names;
 		this.target = target;
@@ -39,7 +39,7 @@ final class Targets extends AbstractMap<String, String> {
 		this.size = count;
 	}
 
-	Layout layout() {
+	ShardLayout layout() {
 		return this.layout;
 	}
 

@@ -29,7 +29,7 @@ final class RedisClientSettings {
 	 * @param timeout the node's timeout
 	 * @return the options
 	 */
-	static ClientOptions mortal(ClientOptions base, Duration timeout) {
+	static ClientOptions withoutReconnect(ClientOptions base, Duration timeout) {
 		return common(base.mutate(), base, timeout).autoReconnect(false).build();
 	}
 

@@ -51,7 +51,7 @@ final class RedisClients {
 		if (this.commands == null) {
 			ClientOptions base = this.settings.options();
 			this.commands = start(this.settings.cluster() ? RedisClientSettings.cluster(base, this.timeout)
-					: RedisClientSettings.mortal(base, this.timeout), null);
+					: RedisClientSettings.withoutReconnect(base, this.timeout), null);
 		}
 		return this.commands;
 	}
@@ -86,7 +86,7 @@ final class RedisClients {
 		if (this.names.ofNative() == null) {
 			return start(RedisClientSettings.reconnecting(base, this.timeout), null);
 		}
-		NodeConnectionFactory factory = start(RedisClientSettings.mortal(base, this.timeout), this.names);
+		NodeConnectionFactory factory = start(RedisClientSettings.withoutReconnect(base, this.timeout), this.names);
 		this.names.nativeUsed(() -> factory.getConnection().close());
 		return factory;
 	}

@@ -37,7 +37,7 @@ final class RedisConnectionDriver {
 
 	private static final long FIRST_PAUSE_MILLIS = 50;
 
-	private static final long CLOSE_PATIENCE_MILLIS = 100;
+	private static final long CLOSE_TIMEOUT_MILLIS = 100;
 
 	private static final long MAX_PAUSE_MILLIS = 1000;
 
@@ -49,7 +49,7 @@ final class RedisConnectionDriver {
 
 	private final ConnectionNames names;
 
-	private final StaleConnectionKiller succession;
+	private final StaleConnectionKiller staleConnections;
 
 	private final RedisTracking tracking;
 
@@ -80,7 +80,7 @@ final class RedisConnectionDriver {
 		this.executor = executor;
 		this.names = names;
 		this.tracking = tracking;
-		this.succession = new StaleConnectionKiller(node);
+		this.staleConnections = new StaleConnectionKiller(node);
 	}
 
 	String node() {
@@ -166,7 +166,7 @@ final class RedisConnectionDriver {
 		this.tracking.ended();
 		abandoned.forEach((waiter) -> waiter.completeExceptionally(closedException()));
 		underWay.copy()
-			.completeOnTimeout(null, CLOSE_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+			.completeOnTimeout(null, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
 			.handle((link, ex) -> true)
 			.join();
 	}
@@ -189,7 +189,7 @@ final class RedisConnectionDriver {
 		});
 		try {
 			this.connector.get()
-				.thenCompose(this.succession::begin)
+				.thenCompose(this.staleConnections::begin)
 				.thenCompose(this.names::admit)
 				.thenCompose(this.tracking::begin)
 				.whenComplete((connected, error) -> {

@@ -106,7 +106,7 @@ final class RedisNode implements TrackingStorage {
 
 	@Override
 	public void track(KeyTracking tracking) {
-		this.tracking.tell(tracking);
+		this.tracking.setListener(tracking);
 	}
 
 	@Override

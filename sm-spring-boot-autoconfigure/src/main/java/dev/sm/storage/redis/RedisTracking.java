@@ -33,7 +33,7 @@ final class RedisTracking {
 		this.node = node;
 	}
 
-	void tell(KeyTracking tracking) {
+	void setListener(KeyTracking tracking) {
 		this.told = tracking;
 	}
 

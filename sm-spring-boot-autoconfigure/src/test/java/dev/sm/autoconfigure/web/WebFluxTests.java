@@ -5,8 +5,8 @@ import dev.sm.autoconfigure.SmWebFluxAutoConfiguration;
 import dev.sm.autoconfigure.SmWebRoutingAutoConfiguration;
 import dev.sm.routing.web.Forwarder;
 import dev.sm.routing.web.ShardKey;
-import dev.sm.routing.webflux.KeyLookup;
 import dev.sm.routing.webflux.OwnerFilter;
+import dev.sm.routing.webflux.ReactiveKeyFinder;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -50,7 +50,7 @@ class WebFluxTests {
 				assertThat(context).hasSingleBean(OwnerFilter.class);
 				assertThat(context.getBean(HttpHandler.class).getClass().getName()).contains("ForwardingHandler");
 				// created with the first request
-				assertThat(context.getBean(KeyLookup.class)).isNotNull();
+				assertThat(context.getBean(ReactiveKeyFinder.class)).isNotNull();
 				assertThat(context.getBean(Forwarder.class)).isNotNull();
 			});
 	}

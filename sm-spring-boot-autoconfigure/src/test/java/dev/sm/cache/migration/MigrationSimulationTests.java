@@ -38,7 +38,7 @@ class MigrationSimulationTests {
 	}
 
 	@AfterAll
-	static void tellAgain() {
+	static void reportAgain() {
 		LoggingSystem.get(MigrationSimulationTests.class.getClassLoader()).setLogLevel("dev.sm.cache", null);
 	}
 

@@ -131,7 +131,7 @@ final class PlantedRules {
 	static SafetyInvariants droppingNotTold() {
 		return new SafetyInvariants() {
 			@Override
-			public boolean tellsDropping() {
+			public boolean reportsDropping() {
 				return false;
 			}
 		};

@@ -10,6 +10,7 @@ import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.document.UserRequests;
 import dev.sm.membership.Incarnation;
 import dev.sm.shard.Shard;
+import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -340,6 +341,19 @@ class ServiceMachineTests {
 		assertThat(p1.heldShards()).hasSize(4000);
 		assertThat(p2.heldShards()).hasSize(4000);
 		assertThat(this.cluster.trace()).noneMatch((line) -> line.contains("DROP"));
+	}
+
+	@Test
+	void moveBudgetGrowsWithAddedShards() {
+		this.cluster = new ScriptedCluster(ServiceSettings.of("orders", 0));
+		ScriptedCluster.Member p1 = this.cluster.start("p1");
+		for (int i = 0; i < 160; i++) {
+			this.cluster.write("specs/s" + i, UserRequests.spec(ShardSpec.of("s" + i)));
+			p1.holdBack("DROP s" + i);
+		}
+		this.cluster.start("p2");
+		this.cluster.pass(Duration.ofSeconds(1));
+		assertThat(this.cluster.read("assignments/p1").lines().filter((line) -> line.startsWith("D"))).hasSize(20);
 	}
 
 	@Test

@@ -25,7 +25,7 @@ class ToldTests {
 		headers.set("Sm-Shard", "7");
 		headers.set("Sm-Owner", told);
 		headers.set("Sm-Epoch", "3");
-		Told.learn(headers, URI.create(asked), owners);
+		OwnerHeaders.learn(headers, URI.create(asked), owners);
 		assertThat(owners.targets("7", false).get(0).toString()).isEqualTo(taken ? told : "http://seed:1");
 	}
 

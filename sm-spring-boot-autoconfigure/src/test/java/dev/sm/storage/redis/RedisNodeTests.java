@@ -179,12 +179,12 @@ class RedisNodeTests {
 
 	@Test
 	void nodeComesBackWithItsServer() {
-		try (RedisServerFixture mortal = RedisServerFixture.start()) {
-			NodeStorage node = node(mortal.url());
+		try (RedisServerFixture withoutReconnect = RedisServerFixture.start()) {
+			NodeStorage node = node(withoutReconnect.url());
 			put(node, "k", "v");
-			mortal.kill();
+			withoutReconnect.kill();
 			assertFails(node, NodeUnavailableException.class, NodeCommand.Get.of(bytes("k")), "node 'n1'");
-			mortal.restart();
+			withoutReconnect.restart();
 			await().atMost(Duration.ofSeconds(10))
 				.until(() -> node.execute(new NodeCommand.Ping())
 					.toCompletableFuture()

@@ -20,7 +20,7 @@ import org.springframework.util.StringUtils;
 /**
  * Forwarded request that shows the original client.
  */
-final class HopRequest extends ServerHttpRequestDecorator {
+final class ReactiveHopRequest extends ServerHttpRequestDecorator {
 
 	private final URI uri;
 
@@ -30,7 +30,7 @@ final class HopRequest extends ServerHttpRequestDecorator {
 
 	private final @Nullable SslInfo tls;
 
-	HopRequest(ServerHttpRequest request, ClientView client) throws GeneralSecurityException {
+	ReactiveHopRequest(ServerHttpRequest request, ClientView client) throws GeneralSecurityException {
 		super(request);
 		int usual = client.scheme().equals("https") ? 443 : 80;
 		String port = (client.port() != usual && client.port() > 0) ? ":" + client.port() : "";

@@ -30,7 +30,7 @@ import org.springframework.web.server.i18n.AcceptHeaderLocaleContextResolver;
  * handler mappings of Spring WebFlux, in their order, for the method that will serve the
  * request. It neither creates controllers nor changes request or response. Thread-safe.
  */
-public final class KeyLookup {
+public final class ReactiveKeyFinder {
 
 	private final List<HandlerMapping> mappings;
 
@@ -46,10 +46,10 @@ public final class KeyLookup {
 	 * @param mappings the mappings of Spring WebFlux in their order
 	 * @param configured the paths with configured keys
 	 */
-	public KeyLookup(ApplicationContext context, List<HandlerMapping> mappings, List<PathRoute> configured) {
+	public ReactiveKeyFinder(ApplicationContext context, List<HandlerMapping> mappings, List<PathRoute> configured) {
 		this.annotated = new KeyRoutes(new BeanFactoryResolver(context.getAutowireCapableBeanFactory()));
 		this.configured = List.copyOf(configured);
-		this.mappings = KeyRoutes.needed(mappings, KeyLookup::methods)
+		this.mappings = KeyRoutes.needed(mappings, ReactiveKeyFinder::methods)
 			.stream()
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
 					? new MethodLookup(methods, context) : mapping)

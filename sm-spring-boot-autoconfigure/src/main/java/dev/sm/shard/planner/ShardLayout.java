@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * requirements. A plan's targets keep the layout, so the next plan for the same list
  * needs no sorting. Immutable.
  */
-final class Layout {
+final class ShardLayout {
 
 	private final List<ShardSpec> source;
 
@@ -43,7 +43,7 @@ final class Layout {
 	/** The shards that are not pinned, by their requirements. */
 	final List<Kind> kinds;
 
-	private Layout(List<ShardSpec> source) {
+	private ShardLayout(List<ShardSpec> source) {
 		this.source = source;
 		this.shards = distinct(source);
 		this.weights = Arrays.stream(this.shards).mapToDouble(ShardSpec::weight).toArray();
@@ -59,11 +59,11 @@ final class Layout {
 	 * @param request the request
 	 * @return the layout of the last plan if the list is the same, else a new one
 	 */
-	static Layout of(PlanRequest request) {
+	static ShardLayout of(PlanRequest request) {
 		if (request.owners() instanceof Targets targets && targets.layout().source == request.shards()) {
 			return targets.layout();
 		}
-		return new Layout(request.shards());
+		return new ShardLayout(request.shards());
 	}
 
 	private static ShardSpec[] distinct(List<ShardSpec> source) {

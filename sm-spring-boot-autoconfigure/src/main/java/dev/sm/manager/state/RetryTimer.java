@@ -7,7 +7,7 @@ import dev.sm.concurrent.ExponentialBackoff;
 /**
  * Exponential backoff for retries, with delays from 100 ms to 5 s.
  */
-public final class Backoff {
+public final class RetryTimer {
 
 	private static final long BASE = Duration.ofMillis(100).toNanos();
 

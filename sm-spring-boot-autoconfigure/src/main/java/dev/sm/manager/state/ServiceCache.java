@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Cache of a service's keys: all of them, or only those below the prefixes that this
  * instance needs. Prefixes may be cached at different revisions.
  */
-public final class StoreCache {
+public final class ServiceCache {
 
 	private final BiConsumer<String, @Nullable Entry> listener;
 
 	private final Map<String, PrefixCache> prefixes = new TreeMap<>();
 
-	public StoreCache(BiConsumer<String, @Nullable Entry> listener) {
+	public ServiceCache(BiConsumer<String, @Nullable Entry> listener) {
 		this.listener = listener;
 	}
 

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Wishes about shards, with two participants of which one has the tag {@code ssd}.
  */
 @Timeout(60)
-class WishTests {
+class UserRequestTests {
 
 	private final Instances instances = new Instances().with(ServiceSettings.of(Instances.SERVICE, 4));
 

@@ -11,7 +11,7 @@ import org.springframework.http.HttpHeaders;
 /**
  * Utility for the headers with which instances inform clients about owners.
  */
-final class Told {
+final class OwnerHeaders {
 
 	/** Request header with which a client asks for the owner. */
 	static final String CLIENT = "Sm-Client";
@@ -24,7 +24,7 @@ final class Told {
 
 	private static final int MAX_LENGTH = 300;
 
-	private Told() {
+	private OwnerHeaders() {
 	}
 
 	static void ask(HttpHeaders headers, boolean standby) {
@@ -64,9 +64,9 @@ final class Told {
 	 * Requests may contain passwords: a TLS server never redirects to an address without
 	 * TLS.
 	 */
-	private static boolean isAsSafe(URI asked, URI told) {
-		return "https".equals(told.getScheme())
-				|| ("http".equals(told.getScheme()) && !"https".equals(asked.getScheme()));
+	private static boolean isAsSafe(URI asked, URI named) {
+		return "https".equals(named.getScheme())
+				|| ("http".equals(named.getScheme()) && !"https".equals(asked.getScheme()));
 	}
 
 	private static long number(@Nullable String text) {

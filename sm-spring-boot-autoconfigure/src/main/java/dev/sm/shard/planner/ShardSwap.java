@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
  * Exchange of heavy shards on overloaded participants for lighter ones on others. Each
  * exchange is two moves, so the counts stay the same.
  */
-final class Exchange {
+final class ShardSwap {
 
 	/** The number of least loaded participants that are considered for an exchange. */
 	private static final int OTHERS = 4;
@@ -19,7 +19,7 @@ final class Exchange {
 
 	private final AssignedShards holdings;
 
-	Exchange(Model model, EligibleParticipants takers, AssignedShards holdings) {
+	ShardSwap(Model model, EligibleParticipants takers, AssignedShards holdings) {
 		this.model = model;
 		this.takers = takers;
 		this.holdings = holdings;
