@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventsDriver implements AutoCloseable {
 
-	/** The maximum number of queued events; further ones are dropped. */
-	static final int MAX_WAITING = 10_000;
+	/** The maximum number of queued events, enough to move the most shards at once. */
+	static final int MAX_WAITING = 200_000;
 
 	private static final Logger logger = LoggerFactory.getLogger(EventsDriver.class);
 
