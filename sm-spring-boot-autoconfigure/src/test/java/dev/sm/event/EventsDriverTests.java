@@ -1,10 +1,13 @@
 package dev.sm.event;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,7 +20,7 @@ class EventsDriverTests {
 	void aListenerThatHangsHoldsUpNobodyAndItsEventsAreBounded() throws Exception {
 		CountDownLatch entered = new CountDownLatch(1);
 		CountDownLatch released = new CountDownLatch(1);
-		List<SmEvent> told = new CopyOnWriteArrayList<>();
+		List<SmEvent> told = Collections.synchronizedList(new ArrayList<>());
 		EventsDriver events = new EventsDriver(List.of((event) -> {
 			entered.countDown();
 			await(released);
@@ -30,6 +33,7 @@ class EventsDriverTests {
 			events.publish(event(number));
 		}
 		released.countDown();
+		Awaitility.await().until(() -> told.size() > EventsDriver.MAX_WAITING);
 		events.close();
 		assertThat(told).hasSize(EventsDriver.MAX_WAITING + 1).startsWith(event(0), event(1), event(2));
 		events.publish(event(-1));
