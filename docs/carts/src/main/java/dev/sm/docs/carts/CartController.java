@@ -11,6 +11,7 @@ import dev.sm.routing.web.ShardKey;
 
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.security.web.csrf.CsrfToken;
+import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -24,6 +25,7 @@ import org.springframework.web.servlet.view.RedirectView;
  * Pages, forms, uploads and events of carts. The owner of a cart knows all who watch it.
  */
 @RestController
+@CrossOrigin("https://partner.example")
 @ShardHandler
 class CartController {
 
@@ -51,7 +53,7 @@ class CartController {
 	RedirectView add(@ShardKey @PathVariable String cart, @RequestParam String item) {
 		this.jdbc.sql("insert into cart_items(cart, item) values (?, ?)").params(cart, item).update();
 		watchers(cart).forEach((watcher) -> send(watcher, item));
-		return new RedirectView("/carts/" + cart);
+		return new RedirectView("/carts/" + cart, true);
 	}
 
 	@PostMapping("/carts/{cart}/photo")

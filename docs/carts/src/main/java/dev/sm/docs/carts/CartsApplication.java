@@ -3,12 +3,16 @@ package dev.sm.docs.carts;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
+import org.springframework.security.web.SecurityFilterChain;
+
+import static org.springframework.security.config.Customizer.withDefaults;
 
 /**
- * Web application with carts. Users log in with a form, as Spring Boot configures it.
+ * Web application with carts. Users log in with a form.
  */
 @SpringBootApplication
 public class CartsApplication {
@@ -29,6 +33,16 @@ public class CartsApplication {
 	UserDetailsService users() {
 		return new InMemoryUserDetailsManager(
 				User.withUsername("ada").password("{noop}secret").roles("USER").build())::loadUserByUsername;
+	}
+
+	@Bean
+	SecurityFilterChain security(HttpSecurity http) {
+		return http.authorizeHttpRequests((requests) -> requests.anyRequest().authenticated())
+			.formLogin(withDefaults())
+			.httpBasic(withDefaults())
+			.cors(withDefaults())
+			.rememberMe((remember) -> remember.key("only-an-example"))
+			.build();
 	}
 
 }
