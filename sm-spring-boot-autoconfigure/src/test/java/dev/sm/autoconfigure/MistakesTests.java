@@ -194,7 +194,13 @@ class MistakesTests {
 	private static String use(String mistake, ShardedTemplate template, String... replaced) {
 		Throwable thrown = catchThrowable(() -> template.get("key", String.class));
 		assertThat(thrown).as(mistake).isNotNull();
-		return section(mistake, "`" + thrown.getClass().getSimpleName() + "`: " + cell(thrown.getMessage(), replaced));
+		// with a silent server, either the operation or the attempt to connect times out
+		// first
+		String type = thrown.getClass().getSimpleName();
+		if (thrown.getMessage().contains("did not respond in time")) {
+			type = type.replace("DataAccessResourceFailureException", "QueryTimeoutException");
+		}
+		return section(mistake, "`" + type + "`: " + cell(thrown.getMessage(), replaced));
 	}
 
 	private static ConfigurableApplicationContext start(String... arguments) {
