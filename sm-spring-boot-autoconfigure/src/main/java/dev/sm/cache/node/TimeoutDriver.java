@@ -5,26 +5,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-import dev.sm.concurrent.DaemonThreads;
+import dev.sm.concurrent.DeadlineDriver;
+import dev.sm.concurrent.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Driver that ends operations when they time out. It uses one daemon thread for all
- * pools, which starts with the first operation and parks while there is none.
+ * Driver with the clock, the timeouts and the delayed tasks of all pools.
  */
 public final class TimeoutDriver implements AutoCloseable {
 
-	/** How often deadlines are checked, in nanoseconds. */
-	public static final long TICK = 20_000_000;
-
-	private static final Logger logger = LoggerFactory.getLogger(TimeoutDriver.class);
-
-	private final TimeoutQueue deadlines = new TimeoutQueue();
+	private final DeadlineDriver deadlines;
 
 	private final LongSupplier clock;
 
@@ -34,12 +26,6 @@ public final class TimeoutDriver implements AutoCloseable {
 
 	private final AtomicLong names = new AtomicLong();
 
-	private volatile @Nullable Thread thread;
-
-	private volatile boolean idle;
-
-	private volatile boolean closed;
-
 	public TimeoutDriver(@Nullable LongSupplier clock) {
 		this(clock, new Timer());
 	}
@@ -47,6 +33,7 @@ public final class TimeoutDriver implements AutoCloseable {
 	public TimeoutDriver(@Nullable LongSupplier clock, Scheduler later) {
 		this.clock = (clock != null) ? clock : System::nanoTime;
 		this.later = later;
+		this.deadlines = new DeadlineDriver("sm-cache-deadlines", this.clock);
 	}
 
 	public LongSupplier clock() {
@@ -65,15 +52,6 @@ public final class TimeoutDriver implements AutoCloseable {
 
 	public void add(TimeoutQueue.Expiring expiring) {
 		this.deadlines.add(expiring);
-		if (this.closed) {
-			this.deadlines.expireAll();
-		}
-		else if (this.thread == null) {
-			start();
-		}
-		else if (this.idle) {
-			LockSupport.unpark(this.thread);
-		}
 	}
 
 	/** Runs a short task after a delay, on a thread that only runs such tasks. */
@@ -86,38 +64,10 @@ public final class TimeoutDriver implements AutoCloseable {
 		return this.later;
 	}
 
-	private synchronized void start() {
-		if (this.thread == null && !this.closed) {
-			Thread started = DaemonThreads.create("sm-cache-deadlines", this::run);
-			this.thread = started;
-			started.start();
-		}
-	}
-
-	private void run() {
-		while (!this.closed) {
-			this.idle = true;
-			if (this.deadlines.isEmpty() && !this.closed) {
-				LockSupport.park(this);
-			}
-			this.idle = false;
-			LockSupport.parkNanos(this, TICK);
-			try {
-				this.deadlines.expire(this.clock.getAsLong());
-			}
-			catch (RuntimeException ex) {
-				logger.warn("A callback of a timed-out operation failed", ex);
-			}
-		}
-		this.deadlines.expireAll();
-	}
-
 	/** Ends everything in progress, and stops the thread. */
 	@Override
 	public void close() {
-		this.closed = true;
-		LockSupport.unpark(this.thread);
-		this.deadlines.expireAll();
+		this.deadlines.close();
 	}
 
 	/** Scheduler on the JVM's own timer, which removes completed tasks at once. */

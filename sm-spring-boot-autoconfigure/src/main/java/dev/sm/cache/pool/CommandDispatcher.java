@@ -20,7 +20,6 @@ import dev.sm.cache.node.NodeCircuitOpenException;
 import dev.sm.cache.node.NodeProbes;
 import dev.sm.cache.node.PoolNode;
 import dev.sm.cache.node.TimeoutDriver;
-import dev.sm.cache.node.TimeoutQueue;
 import dev.sm.cache.replication.ReadReplicaRouter;
 import dev.sm.cache.replication.ReplicaFactory;
 import dev.sm.cache.replication.Replicas;
@@ -28,7 +27,9 @@ import dev.sm.cache.topology.MigratingRequest;
 import dev.sm.cache.topology.OperationCounter;
 import dev.sm.cache.topology.Topology;
 import dev.sm.cache.topology.TopologyHistory;
+import dev.sm.concurrent.DeadlineDriver;
 import dev.sm.concurrent.Futures;
+import dev.sm.concurrent.TimeoutQueue;
 import dev.sm.storage.CallerReadFuture;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
@@ -180,7 +181,7 @@ public final class CommandDispatcher {
 	 * check of deadlines.
 	 */
 	long deadline(long started) {
-		return started + Math.max(this.timeout - TimeoutDriver.TICK, this.timeout / 2);
+		return started + Math.max(this.timeout - DeadlineDriver.TICK, this.timeout / 2);
 	}
 
 	/** Returns the time in nanoseconds. */

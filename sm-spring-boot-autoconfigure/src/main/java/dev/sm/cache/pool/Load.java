@@ -2,7 +2,7 @@ package dev.sm.cache.pool;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.cache.node.TimeoutQueue;
+import dev.sm.concurrent.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
 
 /**

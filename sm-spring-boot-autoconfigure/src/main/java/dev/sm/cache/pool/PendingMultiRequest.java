@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import dev.sm.cache.command.KeyGroup;
 import dev.sm.cache.command.MultiRequest;
 import dev.sm.cache.command.NodeAnswer;
-import dev.sm.cache.node.TimeoutQueue;
+import dev.sm.concurrent.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
 
 /**

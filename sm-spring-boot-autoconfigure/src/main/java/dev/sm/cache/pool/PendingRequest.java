@@ -6,7 +6,7 @@ import java.util.function.BiConsumer;
 
 import dev.sm.cache.command.Request;
 import dev.sm.cache.node.PoolNode;
-import dev.sm.cache.node.TimeoutQueue;
+import dev.sm.concurrent.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import dev.sm.concurrent.TimeoutQueue;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.output.CommandOutput;
@@ -16,15 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lettuce command that is also the future of its response, used for the most frequent
- * commands. One object replaces a command, a stage and a timer.
- * {@link CommandTimeoutDriver} implements the timeout. It only works with connections to
- * single servers, because a cluster's connection wraps its commands.
+ * commands. One object replaces a command, a stage and a timer. It only works with
+ * connections to single servers, because a cluster's connection wraps its commands.
  *
  * @param <T> the type of the response from Redis
  * @param <R> the type of the command's result
  */
 final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture<R>
-		implements RedisCommand<byte[], byte[], T> {
+		implements RedisCommand<byte[], byte[], T>, TimeoutQueue.Expiring {
 
 	private final Command<byte[], byte[], T> command;
 
@@ -36,21 +36,26 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 
 	private final long answersBefore;
 
-	/**
-	 * When the command was sent, and the previous one; {@link CommandTimeoutDriver} owns
-	 * both.
-	 */
-	long sentAt;
-
-	@Nullable ReadCommand<?, ?> previous;
+	private final long deadline;
 
 	ReadCommand(RedisConnectionDriver driver, NodeConnection link, Command<byte[], byte[], T> command,
-			Function<T, R> mapper) {
+			Function<T, R> mapper, long deadline) {
+		this.deadline = deadline;
 		this.driver = driver;
 		this.link = link;
 		this.command = command;
 		this.mapper = mapper;
 		this.answersBefore = link.answers();
+	}
+
+	@Override
+	public long deadline() {
+		return this.deadline;
+	}
+
+	@Override
+	public void expire() {
+		completeExceptionally(new TimeoutException("no response in time"));
 	}
 
 	/** Called when the response is complete. */

@@ -63,8 +63,8 @@ final class RedisClientSettings {
 	}
 
 	/**
-	 * Source of timeouts for all commands except those that {@link CommandTimeoutDriver}
-	 * handles.
+	 * Source of timeouts for all commands except a {@link ReadCommand}, which has its
+	 * own.
 	 */
 	private static final class Limit extends TimeoutOptions.TimeoutSource {
 

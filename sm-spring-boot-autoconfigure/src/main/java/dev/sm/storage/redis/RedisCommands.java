@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
+import dev.sm.concurrent.DeadlineDriver;
 import dev.sm.concurrent.Futures;
 import dev.sm.storage.DecimalNumbers;
 import dev.sm.storage.Fence;
@@ -55,8 +56,6 @@ final class RedisCommands {
 
 	private final RedisMigration migration;
 
-	private final CommandTimeoutDriver overdue;
-
 	private final Function<Throwable, NodeException> failure = this::failure;
 
 	RedisCommands(String node, Duration timeout, RedisConnectionDriver driver, ConnectionNames names) {
@@ -64,7 +63,7 @@ final class RedisCommands {
 		this.timeout = timeout;
 		this.driver = driver;
 		this.migration = new RedisMigration(node, names, this::guarded);
-		this.overdue = new CommandTimeoutDriver(timeout, RedisResourcesDriver.connecting());
+
 	}
 
 	/** Lettuce throws an exception if it rejects a command before it is sent. */
@@ -214,8 +213,10 @@ final class RedisCommands {
 
 	private <T extends @Nullable Object, R> CompletionStage<R> call(NodeConnection link, CommandType type,
 			CommandOutput<byte[], byte[], T> output, CommandArgs<byte[], byte[]> arguments, Function<T, R> mapper) {
-		ReadCommand<T, R> call = new ReadCommand<>(this.driver, link, new Command<>(type, output, arguments), mapper);
-		this.overdue.add(call);
+		DeadlineDriver deadlines = RedisResourcesDriver.deadlines();
+		ReadCommand<T, R> call = new ReadCommand<>(this.driver, link, new Command<>(type, output, arguments), mapper,
+				deadlines.now() + this.timeout.toNanos());
+		deadlines.add(call);
 		link.connection().dispatch(call);
 		return call;
 	}

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.concurrent.DaemonThreads;
+import dev.sm.concurrent.DeadlineDriver;
 import dev.sm.storage.AnswerThread;
 import io.lettuce.core.metrics.CommandLatencyRecorder;
 import io.lettuce.core.resource.ClientResources;
@@ -35,6 +36,8 @@ final class RedisResourcesDriver {
 
 	private static @Nullable ClientResources resources;
 
+	private static volatile DeadlineDriver deadlines = newDeadlines();
+
 	private static int users;
 
 	private RedisResourcesDriver() {
@@ -42,6 +45,14 @@ final class RedisResourcesDriver {
 
 	static Executor connecting() {
 		return connecting;
+	}
+
+	static DeadlineDriver deadlines() {
+		return deadlines;
+	}
+
+	private static DeadlineDriver newDeadlines() {
+		return new DeadlineDriver("sm-redis-deadlines", System::nanoTime);
 	}
 
 	static synchronized ClientResources acquire() {
@@ -63,6 +74,8 @@ final class RedisResourcesDriver {
 		if (users == 0 && resources != null) {
 			resources.shutdown(0, 2, TimeUnit.SECONDS);
 			resources = null;
+			deadlines.close();
+			deadlines = newDeadlines();
 		}
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.cache.node;
+package dev.sm.concurrent;
 
 import org.junit.jupiter.api.Test;
 

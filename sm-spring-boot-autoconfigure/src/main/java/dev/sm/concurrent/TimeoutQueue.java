@@ -1,4 +1,4 @@
-package dev.sm.cache.node;
+package dev.sm.concurrent;
 
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentLinkedQueue;
