@@ -76,11 +76,11 @@ class PoolRefreshTests {
 		fill(pools.get("p"), 300);
 		assertThat(refresh(pools, settings((pool) -> pool.onChange(OnChange.MIGRATE), 100, 100, 100)).result())
 			.isEqualTo(Result.MIGRATING);
-		await().until(() -> stable(pools) && weights(pools).get("n3") == 100);
+		await().until(() -> weights(pools).get("n3") == 100 && stable(pools));
 		assertFilled(pools.get("p"), 300);
 		// away from one, which may be taken out afterwards
 		refresh(pools, settings((pool) -> pool.onChange(OnChange.MIGRATE), 0, 100, 100));
-		await().until(() -> stable(pools) && weights(pools).get("n1") == 0);
+		await().until(() -> weights(pools).get("n1") == 0 && stable(pools));
 		assertFilled(pools.get("p"), 300);
 		assertThat(refresh(pools, without("n1", settings(0, 100, 100)))).isEqualTo(new Outcome(Result.UNCHANGED, null));
 		assertFilled(pools.get("p"), 300);
@@ -126,8 +126,8 @@ class PoolRefreshTests {
 		assertThat(first.get("p").get("key0", String.class)).isEqualTo("changed");
 		assertThat(stable(first)).isFalse();
 		refresh(second, settings((pool) -> pool.onChange(OnChange.MIGRATE), 100, 100, 100));
-		await().until(() -> stable(first) && weights(first).get("n3") == 100);
-		await().until(() -> stable(second) && weights(second).get("n3") == 100);
+		await().until(() -> weights(first).get("n3") == 100 && stable(first));
+		await().until(() -> weights(second).get("n3") == 100 && stable(second));
 		second.get("p").set("key0", "value0");
 		assertFilled(first.get("p"), 300);
 		assertFilled(second.get("p"), 300);

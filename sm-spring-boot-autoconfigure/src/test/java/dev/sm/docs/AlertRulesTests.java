@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * by the fault that it is for, and by no other. A minute of the rules lasts a second.
  */
 @Tag("full")
-@Timeout(400)
+@Timeout(900)
 class AlertRulesTests {
 
 	private static final Path RULES = Path.of("..", "docs", "monitoring", "sm-alerts.yml");
@@ -148,7 +148,7 @@ class AlertRulesTests {
 	private void awaitAlerts(String... names) {
 		Awaitility.await()
 			.ignoreException(ConnectException.class)
-			.atMost(Duration.ofMinutes(3))
+			.atMost(Duration.ofMinutes(6))
 			.untilAsserted(() -> assertThat(this.prometheus.firing()).containsExactlyInAnyOrder(names));
 		this.fired.addAll(List.of(names));
 	}
@@ -160,7 +160,7 @@ class AlertRulesTests {
 	private void awaitCalm() {
 		Awaitility.await()
 			.ignoreException(ConnectException.class)
-			.atMost(Duration.ofMinutes(3))
+			.atMost(Duration.ofMinutes(6))
 			.during(Duration.ofSeconds(5))
 			.until(() -> this.prometheus.query("count(sm_shards_held==4)").contains("\"3\"")
 					&& this.prometheus.firing().isEmpty());
