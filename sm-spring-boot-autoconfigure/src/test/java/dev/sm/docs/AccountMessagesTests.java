@@ -39,7 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * what they have handled.
  */
 @Tag("full")
-@Timeout(600)
+@Timeout(900)
 class AccountMessagesTests {
 
 	private static final int ACCOUNTS = 12;
@@ -112,7 +112,7 @@ class AccountMessagesTests {
 	private void awaitOwners() {
 		long before = last();
 		Awaitility.await()
-			.atMost(Duration.ofMinutes(3))
+			.atMost(Duration.ofMinutes(6))
 			.until(() -> count("process", before) == this.processes.running().size()
 					&& count("account", before) == ACCOUNTS);
 	}

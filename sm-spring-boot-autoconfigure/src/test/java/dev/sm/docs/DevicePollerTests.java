@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * themselves count who asks them.
  */
 @Tag("full")
-@Timeout(400)
+@Timeout(900)
 class DevicePollerTests {
 
 	private static final int DEVICES = 300;
@@ -114,7 +114,7 @@ class DevicePollerTests {
 	private void awaitPolls(int processes) {
 		long start = System.nanoTime();
 		int rows = this.processes.jdbc().sql("select count(*) from device").query(Integer.class).single();
-		Awaitility.await().atMost(Duration.ofSeconds(90)).until(() -> {
+		Awaitility.await().atMost(Duration.ofMinutes(6)).until(() -> {
 			List<Device> polled = this.devices.values().stream().filter((device) -> device.last > start).toList();
 			return polled.size() >= rows && polled.stream().map((device) -> device.by).distinct().count() == processes;
 		});

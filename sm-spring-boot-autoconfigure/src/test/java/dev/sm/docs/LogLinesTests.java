@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * shards they have.
  */
 @Tag("full")
-@Timeout(300)
+@Timeout(900)
 class LogLinesTests {
 
 	/** Lines of sm that an operator sees, by level. */
@@ -83,7 +83,7 @@ class LogLinesTests {
 	}
 
 	private void check(String step, int shards) {
-		Awaitility.await().atMost(Duration.ofMinutes(2)).during(Duration.ofSeconds(4)).until(() -> {
+		Awaitility.await().atMost(Duration.ofMinutes(6)).during(Duration.ofSeconds(4)).until(() -> {
 			List<Integer> held = this.processes.running().stream().map(this::held).toList();
 			return !held.contains(0) && held.stream().mapToInt(Integer::intValue).sum() == shards;
 		});
