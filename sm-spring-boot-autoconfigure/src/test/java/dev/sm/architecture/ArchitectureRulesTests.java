@@ -5,6 +5,7 @@ import java.util.Map;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Shows that each rule catches what it is there for: every plant is a small wrong tree.
  */
+@Tag("full")
 class ArchitectureRulesTests {
 
 	private static final String PLANTS = "dev.sm.architecture.plants";

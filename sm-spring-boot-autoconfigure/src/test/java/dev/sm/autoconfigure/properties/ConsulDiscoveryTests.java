@@ -38,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * LoadBalancer would remember them for an hour.
  */
 @Timeout(90)
+@Tag("full")
 class ConsulDiscoveryTests {
 
 	private final HttpClient http = HttpClient.newHttpClient();
@@ -58,7 +59,6 @@ class ConsulDiscoveryTests {
 
 	/** Of five times the median is bounded, since others use the machine as well. */
 	@ParameterizedTest
-	@Tag("full")
 	@ValueSource(booleans = { false, true })
 	void aDeadInstanceIsOffTheContinuumWithinASecond(boolean queryPassing) throws Exception {
 		List<Duration> times = new ArrayList<>();

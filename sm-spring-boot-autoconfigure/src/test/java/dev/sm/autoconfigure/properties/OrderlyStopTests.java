@@ -19,6 +19,7 @@ import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * goes down, shards are handed off, and the web server closes last.
  */
 @Timeout(60)
+@Tag("full")
 class OrderlyStopTests {
 
 	private static final int SHARDS = 4;

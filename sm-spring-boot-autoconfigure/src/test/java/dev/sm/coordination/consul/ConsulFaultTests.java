@@ -26,6 +26,7 @@ import dev.sm.testkit.consul.TestConsul;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * What the store does while Consul is away, slow or unwilling, and after.
  */
 @Timeout(60)
+@Tag("full")
 class ConsulFaultTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);

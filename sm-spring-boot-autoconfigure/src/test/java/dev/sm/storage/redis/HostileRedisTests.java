@@ -21,6 +21,7 @@ import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeStorage;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A server that answers whatever comes to its mind.
  */
 @Timeout(60)
+@Tag("full")
 class HostileRedisTests {
 
 	private static final long SEED = Long.getLong("test.fuzz.seed", 1);
