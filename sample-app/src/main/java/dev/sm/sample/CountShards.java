@@ -30,7 +30,11 @@ class CountShards {
 
 	private final ObjectProvider<ShardEvents> events;
 
-	CountShards(ShardManager manager, ShardedTemplate cache, ObjectProvider<ShardEvents> events) {
+	private final boolean preload;
+
+	CountShards(ShardManager manager, ShardedTemplate cache, ObjectProvider<ShardEvents> events,
+			SampleProperties properties) {
+		this.preload = properties.preload();
 		this.manager = manager;
 		this.cache = cache;
 		this.events = events;
@@ -39,7 +43,11 @@ class CountShards {
 	@OnShardAdd
 	void add(Shard shard) {
 		this.events.ifAvailable((events) -> events.added(shard));
-		this.owned.put(shard.id(), ShardCounts.load(shard, this.cache.fencedBy(shard)));
+		ShardCounts counts = new ShardCounts(shard, this.cache.fencedBy(shard));
+		if (this.preload) {
+			counts.load();
+		}
+		this.owned.put(shard.id(), counts);
 	}
 
 	@OnShardDrop
@@ -74,7 +82,9 @@ class CountShards {
 	}
 
 	Collection<ShardCounts> all() {
-		return List.copyOf(this.owned.values());
+		List<ShardCounts> all = List.copyOf(this.owned.values());
+		all.forEach(ShardCounts::load);
+		return all;
 	}
 
 }

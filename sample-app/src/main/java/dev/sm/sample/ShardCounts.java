@@ -33,28 +33,32 @@ class ShardCounts {
 
 	private final Map<String, Cell> cells = new ConcurrentHashMap<>();
 
-	private ShardCounts(Shard shard, ShardedOperations cache) {
+	/**
+	 * Whether all stored counts have a cell. Until then, each is read when it is used.
+	 */
+	private volatile boolean loaded;
+
+	ShardCounts(Shard shard, ShardedOperations cache) {
 		this.shard = shard;
 		this.cache = cache;
 	}
 
 	/**
 	 * Reads what is stored. Under the fence: from here on no earlier owner can write.
-	 * @param shard the shard
-	 * @param fenced the cache, fenced by the shard
-	 * @return its counts
 	 */
-	static ShardCounts load(Shard shard, ShardedOperations fenced) {
-		ShardCounts counts = new ShardCounts(shard, fenced);
-		try (Stream<String> keys = fenced.scan(counts.key(""))) {
+	synchronized void load() {
+		if (this.loaded) {
+			return;
+		}
+		try (Stream<String> keys = this.cache.scan(key(""))) {
 			List<String> all = keys.distinct().toList();
 			for (int from = 0; from < all.size(); from += PAGE) {
 				List<String> page = all.subList(from, Math.min(from + PAGE, all.size()));
-				fenced.multiGet(page, Count.class)
-					.forEach((key, count) -> counts.cells.put(key.substring(counts.key("").length()), new Cell(count)));
+				this.cache.multiGet(page, Count.class)
+					.forEach((key, count) -> this.cells.putIfAbsent(key.substring(key("").length()), new Cell(count)));
 			}
 		}
-		return counts;
+		this.loaded = true;
 	}
 
 	String id() {
@@ -66,7 +70,7 @@ class ShardCounts {
 	}
 
 	int size() {
-		return this.cells.size();
+		return this.loaded ? this.cells.size() : 0;
 	}
 
 	long total() {
@@ -82,7 +86,7 @@ class ShardCounts {
 	}
 
 	long get(String name) {
-		if (!this.cells.containsKey(name)) {
+		if (!this.cells.containsKey(name) && (this.loaded || this.cache.get(key(name), Count.class) == null)) {
 			return 0;
 		}
 		return change(name, UnaryOperator.identity()).value();
@@ -167,7 +171,7 @@ class ShardCounts {
 	}
 
 	private Cell cell(String name) {
-		return this.cells.computeIfAbsent(name, (absent) -> new Cell(Count.ZERO));
+		return this.cells.computeIfAbsent(name, (absent) -> new Cell(this.loaded ? Count.ZERO : null));
 	}
 
 	private Count known(String name, Cell cell) {
@@ -190,7 +194,7 @@ class ShardCounts {
 
 		private volatile @Nullable Count count;
 
-		Cell(Count count) {
+		Cell(@Nullable Count count) {
 			this.count = count;
 		}
 

@@ -77,6 +77,7 @@ final class Participant implements AutoCloseable {
 						"-jar", this.jar.toAbsolutePath().toString()));
 		command.addAll(this.arguments);
 		command.add("--sample.events=" + next.events());
+		command.add("--sample.preload=" + (this.bed.options.shards() <= 1000));
 		if (this.bed.options.raft()) {
 			command.addAll(this.bed.raft.arguments(this));
 		}

@@ -19,6 +19,16 @@ final class Recorder {
 
 	private static final int RECENT = 40;
 
+	/**
+	 * The number of shards of one life above which not every probe is compared at once.
+	 */
+	private static final int MANY = 1000;
+
+	/**
+	 * The probes since the last comparison, by life. The last one includes the others.
+	 */
+	private final Map<Life, List<Event>> uncompared = new HashMap<>();
+
 	private final Report report;
 
 	private final int shards;
@@ -58,6 +68,7 @@ final class Recorder {
 	/** Takes a last look at a life that is over. */
 	synchronized void ended(Life life) {
 		life.read().forEach((line) -> take(Event.parse(life, line)));
+		compareProbes(life);
 		this.lives.remove(life);
 		this.present.remove(life);
 	}
@@ -69,6 +80,9 @@ final class Recorder {
 	}
 
 	private void take(Event event) {
+		if (!event.kind().equals("PROBE")) {
+			compareProbes(event.life());
+		}
 		switch (event.kind()) {
 			case "PROBE" -> probe(event);
 			case "ADD" -> add(event);
@@ -82,8 +96,18 @@ final class Recorder {
 	private void probe(Event event) {
 		event.life().lastProbe = event.before();
 		this.probes++;
-		for (Holding holding : present(event.life()).values()) {
-			extend(holding, event.before());
+		List<Event> probes = this.uncompared.computeIfAbsent(event.life(), (life) -> new ArrayList<>());
+		probes.add(event);
+		if (present(event.life()).size() <= MANY || probes.size() >= RECENT) {
+			compareProbes(event.life());
+		}
+	}
+
+	private void compareProbes(Life life) {
+		List<Event> probes = this.uncompared.remove(life);
+		if (probes != null) {
+			long until = probes.get(probes.size() - 1).before();
+			present(life).values().forEach((holding) -> extend(holding, until));
 		}
 	}
 
@@ -233,9 +257,9 @@ final class Recorder {
 		List<Long> gaps = new ArrayList<>();
 		for (Event drop : this.calls) {
 			if (drop.kind().equals("DROP") && drop.life() == life && drop.before() > from) {
-				this.calls.stream()
-					.filter((add) -> add.kind().equals("ADD") && add.shard().equals(drop.shard())
-							&& add.epoch() > drop.epoch())
+				this.adds.getOrDefault(drop.shard(), List.of())
+					.stream()
+					.filter((add) -> add.epoch() > drop.epoch())
 					.mapToLong((add) -> add.before() - drop.after())
 					.min()
 					.ifPresent(gaps::add);
@@ -261,6 +285,7 @@ final class Recorder {
 	}
 
 	synchronized String summary() {
+		this.lives.forEach(this::compareProbes);
 		return this.probes + " probes, " + this.calls.size() + " calls of handlers, " + this.held
 				+ " times a shard was held, " + this.unexpected
 				+ " times lost by a participant that no fault was meant for";
