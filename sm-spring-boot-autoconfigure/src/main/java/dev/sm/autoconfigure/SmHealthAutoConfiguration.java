@@ -44,7 +44,7 @@ public final class SmHealthAutoConfiguration {
 	SmHealthIndicator smHealthIndicator(OwnershipDriver driver, OwnershipSettings settings, CoordinationStore store,
 			ShardStates states, ApplicationContext context) {
 		return new SmHealthIndicator(CoordinationChoice.describe(store, context), settings.participantId(),
-				driver::status, () -> Managers.of(driver), states.kept()::describe);
+				driver::status, () -> Managers.of(driver), states::details);
 	}
 
 	@Bean

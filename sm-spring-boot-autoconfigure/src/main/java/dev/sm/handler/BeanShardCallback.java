@@ -1,6 +1,5 @@
 package dev.sm.handler;
 
-import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.function.Supplier;
 
 import dev.sm.handler.state.ShardStates;
 import dev.sm.handler.state.StateSpool;
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.ShardCallback;
 import dev.sm.shard.EncodedId;
 import dev.sm.shard.Shard;
@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class BeanShardCallback implements ShardCallback {
 
+	private final String service;
+
 	private final String description;
+
+	private final StateMethods stateMethods;
 
 	private final Map<HandlerEvent, HandlerMethod> methods;
 
@@ -35,12 +39,29 @@ final class BeanShardCallback implements ShardCallback {
 
 	private final Map<String, Life> lives = new ConcurrentHashMap<>();
 
-	BeanShardCallback(String description, HandlerMethods methods, Supplier<Scheduling> scheduling, ShardStates states) {
+	BeanShardCallback(String service, String description, HandlerMethods methods, Supplier<Scheduling> scheduling,
+			ShardStates states) {
 		this.description = description;
 		this.methods = methods.byEvent();
 		this.scheduled = methods.scheduled();
 		this.scheduling = scheduling;
 		this.states = states;
+		this.service = service;
+		this.stateMethods = new StateMethods(methods, states);
+	}
+
+	/** Opens no port for a handler whose state may never need one. */
+	@Override
+	public HandoffSupport handoffSupport() {
+		boolean offers = hasSnapshots() || this.stateMethods.leavesState() && this.states.offers().isListening();
+		return new HandoffSupport(this.stateMethods.takesState() || this.methods.containsKey(HandlerEvent.PREPARE),
+				offers ? this.states.offers().open(this.service, this::offer) : null);
+	}
+
+	private byte[] offer(String shardId, boolean download) throws Exception {
+		Life life = this.lives.get(shardId);
+		ShardSnapshots snapshots = (life != null) ? life.snapshots() : null;
+		return (snapshots != null) ? snapshots.offer(download && this.stateMethods.isIncremental()) : new byte[0];
 	}
 
 	@Override
@@ -65,7 +86,7 @@ final class BeanShardCallback implements ShardCallback {
 
 	@Override
 	public void prepare(Shard shard) throws Exception {
-		call(HandlerEvent.PREPARE, shard);
+		this.stateMethods.prepare(shard);
 	}
 
 	@Override
@@ -79,38 +100,15 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	private void addWith(Shard shard, byte @Nullable [] handed) throws Exception {
-		HandlerMethod add = this.methods.get(HandlerEvent.ADD);
-		Type type = (add != null) ? add.stateType() : null;
-		StateSpool state = (type != null) ? this.states.take(shard, handed) : null;
-		try {
-			Object value = (type != null) ? this.states.values().read(state, type) : null;
-			begin(shard, (add != null) ? add.invoke(EncodedId.decode(shard), value) : null);
-		}
-		finally {
-			if (state != null && handed == null) {
-				// a copy of what the state store has
-				state.delete();
-			}
-		}
+		begin(shard, this.stateMethods.add(shard, handed));
 		this.states.taken(shard, handed);
-		if (type != null && !takesSnapshots()) {
+		if (this.stateMethods.takesState() && (!hasSnapshots() || this.states.kept().snapshotInterval().isZero())) {
 			this.states.kept().outdate(shard);
 		}
 	}
 
-	private boolean takesSnapshots() {
-		return this.methods.containsKey(HandlerEvent.SNAPSHOT) && !this.states.kept().snapshotInterval().isZero();
-	}
-
-	private void snapshot(Shard shard) throws Exception {
-		StateSpool state = new StateSpool();
-		try {
-			leave(HandlerEvent.SNAPSHOT, shard, state);
-			this.states.kept().put(shard, state);
-		}
-		finally {
-			state.delete();
-		}
+	private boolean hasSnapshots() {
+		return this.methods.containsKey(HandlerEvent.SNAPSHOT);
 	}
 
 	private void begin(Shard shard, @Nullable Object returned) throws Exception {
@@ -119,10 +117,13 @@ final class BeanShardCallback implements ShardCallback {
 		try {
 			ShardTasks tasks = this.scheduled.isEmpty() ? ShardTasks.NONE
 					: ShardTasks.start(this.scheduled, EncodedId.decode(shard), this.scheduling.get());
-			ShardSnapshots snapshots = new ShardSnapshots(shard, this::snapshot);
+			ShardSnapshots snapshots = hasSnapshots()
+					? new ShardSnapshots(shard,
+							(target) -> this.stateMethods.write(HandlerEvent.SNAPSHOT, shard, target), this.states)
+					: null;
 			this.lives.put(shard.id(), new Life(companions, tasks, snapshots));
-			if (takesSnapshots()) {
-				snapshots.start(this.scheduling.get().scheduler(), this.states.kept().snapshotInterval());
+			if (snapshots != null) {
+				snapshots.start(this.scheduling.get().scheduler());
 			}
 		}
 		catch (RuntimeException ex) {
@@ -131,44 +132,14 @@ final class BeanShardCallback implements ShardCallback {
 		}
 	}
 
-	/** Whether the shard was added here. */
-	private boolean end(Shard shard) {
-		Life life = this.lives.remove(shard.id());
-		if (life != null) {
-			life.snapshots().stop();
-			life.tasks().stop();
-			life.companions().stop();
-		}
-		return life != null;
-	}
-
 	@Override
 	public byte @Nullable [] release(Shard shard) throws Exception {
-		boolean added = end(shard);
-		StateSpool state = new StateSpool();
-		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
-		boolean left = added && (drop == null || !drop.leavesState()) && lastSnapshot(shard, state);
-		if ((leave(HandlerEvent.DROP, shard, state) || left) && added) {
-			return this.states.leave(shard, state);
+		Life life = this.lives.remove(shard.id());
+		if (life == null) {
+			this.stateMethods.drop(shard);
+			return null;
 		}
-		state.delete();
-		this.states.passed(shard);
-		return null;
-	}
-
-	/**
-	 * Takes the snapshot before a drop. If that fails, the handler must still drop the
-	 * shard.
-	 */
-	private boolean lastSnapshot(Shard shard, StateSpool state) throws Exception {
-		try {
-			return leave(HandlerEvent.SNAPSHOT, shard, state);
-		}
-		catch (Exception ex) {
-			state.delete();
-			call(HandlerEvent.DROP, shard);
-			throw ex;
-		}
+		return this.stateMethods.release(shard, life.end());
 	}
 
 	@Override
@@ -178,26 +149,21 @@ final class BeanShardCallback implements ShardCallback {
 
 	@Override
 	public void drop(Shard shard) throws Exception {
-		end(shard);
-		leave(HandlerEvent.DROP, shard, new StateSpool());
-	}
-
-	/** Whether the handler has returned or written a state. */
-	private boolean leave(HandlerEvent event, Shard shard, StateSpool state) throws Exception {
-		HandlerMethod method = this.methods.get(event);
-		Object returned = (method != null) ? method.invoke(EncodedId.decode(shard), state) : null;
-		if (returned != null) {
-			this.states.values().write(returned, state);
+		Life life = this.lives.remove(shard.id());
+		StateSpool offered = (life != null) ? life.end() : null;
+		if (offered != null) {
+			this.states.withdraw(offered);
 		}
-		return returned != null || state.length() > 0;
+		this.stateMethods.drop(shard);
 	}
 
-	/** Discards a prepared shard, only if the handler has a method for preparing. */
+	/** Calls the handler only if it was called to prepare the shard. */
 	@Override
 	public void discard(Shard shard) throws Exception {
-		if (this.methods.containsKey(HandlerEvent.PREPARE)) {
+		if (this.stateMethods.isPrepared(shard)) {
 			drop(shard);
 		}
+		this.states.passed(shard);
 	}
 
 	@Override
@@ -220,7 +186,15 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	/** Resources that exist as long as a shard is owned. */
-	private record Life(Companions companions, ShardTasks tasks, ShardSnapshots snapshots) {
+	private record Life(Companions companions, ShardTasks tasks, @Nullable ShardSnapshots snapshots) {
+
+		/** Stops everything, and returns the snapshot that a next owner may have. */
+		@Nullable StateSpool end() {
+			StateSpool offered = (this.snapshots != null) ? this.snapshots.stop() : null;
+			this.tasks.stop();
+			this.companions.stop();
+			return offered;
+		}
 
 	}
 

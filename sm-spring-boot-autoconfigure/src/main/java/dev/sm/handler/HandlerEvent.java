@@ -60,7 +60,7 @@ enum HandlerEvent {
 		if (this == IDS) {
 			return "nothing";
 		}
-		return "a dev.sm.shard.Shard, its id as a String, or nothing" + ((this == ADD)
+		return "a dev.sm.shard.Shard, its id as a String, or nothing" + ((this == ADD || this == PREPARE)
 				? "; after the shard, the last owner's state as an InputStream, a byte[], a String or a value"
 				: (this == DROP || this == SNAPSHOT) ? "; after the shard, an OutputStream for its state" : "");
 	}
@@ -91,7 +91,7 @@ enum HandlerEvent {
 	}
 
 	private boolean takesState(Class<?> type) {
-		return this == ADD && type != OutputStream.class && !type.isPrimitive()
+		return (this == ADD || this == PREPARE) && type != OutputStream.class && !type.isPrimitive()
 				|| (this == DROP || this == SNAPSHOT) && type == OutputStream.class;
 	}
 

@@ -53,8 +53,7 @@ record HandlerMethod(Object bean, Method method) {
 
 	/** The type of the state parameter, or {@code null} if there is none. */
 	@Nullable Type stateType() {
-		Type[] types = this.method.getGenericParameterTypes();
-		return (types.length > 1) ? types[1] : null;
+		return (this.method.getParameterCount() > 1) ? this.method.getGenericParameterTypes()[1] : null;
 	}
 
 	/** Whether the method returns or writes a state. */

@@ -44,6 +44,20 @@ final class HandlerMethods {
 		this.bean = bean;
 		this.byEvent = findByEvent();
 		this.scheduled = findScheduled(resolver);
+		checkIncremental();
+	}
+
+	/** A handler that takes a snapshot and misses the changes since would lose them. */
+	private void checkIncremental() {
+		HandlerMethod prepare = this.byEvent.get(HandlerEvent.PREPARE);
+		HandlerMethod add = this.byEvent.get(HandlerEvent.ADD);
+		HandlerMethod drop = this.byEvent.get(HandlerEvent.DROP);
+		boolean complete = this.byEvent.containsKey(HandlerEvent.SNAPSHOT) && drop != null && drop.leavesState()
+				&& add != null && add.stateType() != null;
+		if (prepare != null && prepare.stateType() != null && !complete) {
+			throw invalid(prepare.method(), "takes a snapshot, so the handler must have @OnShardSnapshot, "
+					+ "@OnShardDrop must leave the changes since, and @OnShardAdd must take them");
+		}
 	}
 
 	Map<HandlerEvent, HandlerMethod> byEvent() {

@@ -10,8 +10,10 @@ import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Annotation for the method of a {@link ShardHandler} that returns the state of a shard
- * while this instance owns it. sm calls it every {@code sm.shards.snapshot-interval} and
- * before {@link OnShardDrop}, so that a drop need not return a state.
+ * while this instance owns it. sm calls it every {@code sm.shards.snapshot-interval}
+ * (without one, every minute to check the state), and for a handoff, so that
+ * {@link OnShardDrop} need not return a state. Requests for the shard may run at the same
+ * time. While it fails, planned handoffs of the shard wait.
  * <p>
  * It takes a {@link dev.sm.shard.Shard} or its id as a {@code String}, and returns the
  * state as a {@code byte[]}, a {@code String} or a value; or it takes an

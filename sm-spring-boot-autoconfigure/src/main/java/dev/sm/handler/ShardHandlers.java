@@ -68,8 +68,8 @@ public final class ShardHandlers {
 			String description = "bean '" + name + "' of class " + type.getName();
 			String service = beans.service(name, type, defaultService);
 			HandlerMethods methods = new HandlerMethods(type, bean, beans::resolve);
-			ShardCallback callback = new BeanShardCallback(description, methods, () -> scheduling.apply(service),
-					states);
+			ShardCallback callback = new BeanShardCallback(service, description, methods,
+					() -> scheduling.apply(service), states);
 			ShardCallback other = callbacks.put(service, callback);
 			if (other != null) {
 				throw new DuplicateShardHandlerException(service, List.of(other.toString(), description));

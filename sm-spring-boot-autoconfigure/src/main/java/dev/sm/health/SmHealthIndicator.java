@@ -11,7 +11,6 @@ import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.membership.MembershipStatus;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -34,7 +33,7 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 
 	private final Supplier<Map<String, ShardManager>> services;
 
-	private final Supplier<@Nullable String> states;
+	private final Supplier<Map<String, Object>> states;
 
 	/**
 	 * Creates the indicator.
@@ -42,11 +41,10 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 	 * @param participantId identifies this instance
 	 * @param membership supplies the status of its session
 	 * @param services supplies the managers of its services by name
-	 * @param states describes what happens to the states of shards when all instances
-	 * stop, or returns {@code null}
+	 * @param states supplies the details about the state of shards
 	 */
 	public SmHealthIndicator(String coordination, String participantId, Supplier<MembershipStatus> membership,
-			Supplier<Map<String, ShardManager>> services, Supplier<@Nullable String> states) {
+			Supplier<Map<String, ShardManager>> services, Supplier<Map<String, Object>> states) {
 		super("Could not read the state of ownership");
 		this.coordination = coordination;
 		this.participantId = participantId;
@@ -72,10 +70,7 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 		if (!status.valid() && status.silence() != null) {
 			builder.withDetail("storeAnswered", status.silence().toSeconds() + " s ago");
 		}
-		String states = this.states.get();
-		if (states != null) {
-			builder.withDetail("states", states);
-		}
+		builder.withDetails(this.states.get());
 		Map<String, Object> details = new LinkedHashMap<>();
 		new TreeMap<>(this.services.get())
 			.forEach((name, manager) -> details.put(name, details(manager, status.valid())));

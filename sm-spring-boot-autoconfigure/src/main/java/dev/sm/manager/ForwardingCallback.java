@@ -69,6 +69,11 @@ public abstract class ForwardingCallback implements ShardCallback {
 	}
 
 	@Override
+	public HandoffSupport handoffSupport() {
+		return this.delegate.handoffSupport();
+	}
+
+	@Override
 	public String toString() {
 		return this.delegate.toString();
 	}

@@ -33,6 +33,7 @@ public interface ShardCallback {
 	 * Prepares a shard that this participant will own soon, or keeps a copy of: loads its
 	 * data, without acting on it.
 	 * @param shard the shard, not held, with epoch 0
+	 * @throws HandoffBlockedException if the shard should stay with its owner for now
 	 * @throws Exception if it cannot be prepared; it is added all the same
 	 */
 	default void prepare(Shard shard) throws Exception {
@@ -108,6 +109,14 @@ public interface ShardCallback {
 	 */
 	default ShardLoad load(Shard shard) throws Exception {
 		return ShardLoad.none();
+	}
+
+	/**
+	 * Describes how this participant hands shards over. Called once, at the start.
+	 * @return the description
+	 */
+	default HandoffSupport handoffSupport() {
+		return HandoffSupport.DEFAULT;
 	}
 
 }

@@ -88,6 +88,12 @@ class HandedOverStateTests {
 			.withMessageContaining("@OnShardDrop must return nothing, or the state for the next owner as a byte[]");
 	}
 
+	@Test
+	void snapshotWithoutChangesIsRefused() {
+		assertThatExceptionOfType(InvalidShardHandlerException.class).isThrownBy(() -> callback(new OnlyPrepares()))
+			.withMessageContaining("@OnShardDrop must leave the changes since");
+	}
+
 	private static ShardCallback callback(Object handler) {
 		try (GenericApplicationContext context = new GenericApplicationContext()) {
 			context.getBeanFactory().registerSingleton("handler", handler);
@@ -188,6 +194,15 @@ class HandedOverStateTests {
 		@OnShardDrop
 		CompletableFuture<String> drop() {
 			return CompletableFuture.completedFuture("late");
+		}
+
+	}
+
+	@ShardHandler
+	record OnlyPrepares() {
+
+		@OnShardPrepare
+		void prepare(Shard shard, String snapshot) {
 		}
 
 	}

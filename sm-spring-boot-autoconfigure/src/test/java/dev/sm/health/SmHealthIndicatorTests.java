@@ -61,13 +61,13 @@ class SmHealthIndicatorTests {
 	void neverThrows() {
 		Health health = new SmHealthIndicator("etcd", "p1", () -> {
 			throw new IllegalStateException("broken");
-		}, Map::of, () -> null).health();
+		}, Map::of, Map::of).health();
 		assertThat(health.getStatus()).isEqualTo(Status.DOWN);
 	}
 
 	private Health health() {
 		return new SmHealthIndicator(this.coordination, "p1", () -> this.status, () -> Map.of("orders", this.orders),
-				() -> "kept")
+				() -> Map.of("states", "kept"))
 			.health();
 	}
 

@@ -29,7 +29,7 @@ class OwnershipSimulationTests {
 	@Test
 	void guaranteesHoldForEverySeed() {
 		long begun = System.nanoTime();
-		long steps = LongStream.range(FIRST, FIRST + SEEDS).map(OwnershipSimulationTests::run).sum();
+		long steps = LongStream.range(FIRST, FIRST + SEEDS).map((seed) -> run(seed, machines(seed))).sum();
 		logger.info("{} seeds, {} steps, {} seeds a minute", SEEDS, steps,
 				SEEDS * 60_000_000_000L / (System.nanoTime() - begun));
 		assertThat(steps).isGreaterThan(SEEDS * 1000);
@@ -48,7 +48,7 @@ class OwnershipSimulationTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 201656, 201820, 202682, 207135, 400720, 502658, 600104, 701486 })
 	void guaranteesHoldWhereTheyDidNot(long seed) {
-		assertThat(run(seed)).isPositive();
+		assertThat(run(seed, SimulatedMachines.PRODUCTION)).isPositive();
 	}
 
 	@Test
@@ -58,8 +58,13 @@ class OwnershipSimulationTests {
 			.isEqualTo(OwnershipSimulation.trace(FIRST, SimulatedMachines.PRODUCTION));
 	}
 
-	private static long run(long seed) {
-		OwnershipSimulation.Result result = OwnershipSimulation.run(seed, SimulatedMachines.PRODUCTION);
+	private static SimulatedMachines machines(long seed) {
+		return (seed % 7 == 5) ? SimulatedMachines.UNPREPARED
+				: (seed % 7 == 6) ? SimulatedMachines.BLOCKING : SimulatedMachines.PRODUCTION;
+	}
+
+	private static long run(long seed, SimulatedMachines machines) {
+		OwnershipSimulation.Result result = OwnershipSimulation.run(seed, machines);
 		assertThat(result.violation()).as(() -> result.report(Integer.getInteger("sm.simulation.trace", 120))).isNull();
 		return result.steps();
 	}

@@ -111,7 +111,12 @@ final class DocumentChecks {
 				this.begun.add(shard);
 			}
 			if (entry[0].equals("D") && entry.length > 5 && was != null && was[0].equals("O")) {
-				taken(shard, entry[3], entry[4]);
+				if (this.world.machines() == SimulatedMachines.UNPREPARED) {
+					this.begun.add(shard);
+				}
+				else {
+					taken(shard, entry[3], entry[4]);
+				}
 			}
 		});
 	}
@@ -125,7 +130,8 @@ final class DocumentChecks {
 		// an earlier status may arrive late and hide it again
 		boolean told = this.told.contains(nextOwner + " " + incarnation + " P\t" + shard);
 		long since = this.preparingSince.getOrDefault(nextOwner + " " + shard, Long.MAX_VALUE);
-		boolean waited = this.world.time().now() - since >= this.world.settings().handlerTimeout().toNanos() * 98 / 100;
+		long timeout = this.world.settings().handlerTimeout().toNanos() / (wasBlocked(nextOwner, shard) ? 2 : 1);
+		boolean waited = this.world.time().now() - since >= timeout * 98 / 100;
 		this.world.checks()
 			.that(entry != null && entry[0].equals("P") && (told || waited), "O5", () -> "shard " + shard
 					+ " is taken for " + nextOwner + ", which has not prepared it: " + this.documents);
@@ -140,12 +146,17 @@ final class DocumentChecks {
 			if (!entry[0].equals("P") && alive && !dropped(id, shard, entry)) {
 				held.add(shard);
 			}
-			if (entry[0].equals("P") && entry.length == 3 || entry[0].equals("D") && entry.length > 5) {
+			if (entry[0].equals("P") && entry.length == 3 && !wasBlocked(id, shard)
+					|| entry[0].equals("D") && entry.length > 5) {
 				leaving.add(shard);
 			}
 		}));
 		leaving.retainAll(held);
 		return leaving;
+	}
+
+	private boolean wasBlocked(String id, String shard) {
+		return this.told.contains(id + " " + this.documents.get(id).incarnation + " P\t" + shard + "\tblocked");
 	}
 
 	private boolean dropped(String id, String shard, String[] entry) {

@@ -142,7 +142,8 @@ final class SimulatedHandlers {
 		else if (invoke.call() != Call.ADD) {
 			this.copies.remove(shard);
 		}
-		this.instance.deliver(new ServiceEvent.InvocationDone(invoke.invocationId(), error, left(invoke, error)));
+		this.instance.deliver(new ServiceEvent.InvocationDone(invoke.invocationId(), error, left(invoke, error),
+				invoke.call() == Call.PREPARE && error != null && this.world.machines() == SimulatedMachines.BLOCKING));
 	}
 
 	private byte[] left(Invoke invoke, String error) {

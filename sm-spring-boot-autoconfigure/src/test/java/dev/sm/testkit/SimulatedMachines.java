@@ -3,9 +3,11 @@ package dev.sm.testkit;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.runtime.OwnershipStateMachine;
+import dev.sm.manager.state.SafetyInvariants;
 import dev.sm.membership.SessionStateMachine;
 
 /**
@@ -16,6 +18,28 @@ public interface SimulatedMachines {
 
 	/** What production runs. */
 	SimulatedMachines PRODUCTION = new SimulatedMachines() {
+	};
+
+	/** Handlers with nothing to prepare, whose shards move as if there were many. */
+	SimulatedMachines UNPREPARED = new SimulatedMachines() {
+
+		@Override
+		public OwnershipStateMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
+			OwnershipStateMachine machine = new OwnershipStateMachine(settings, service, true, clock,
+					new SafetyInvariants() {
+						@Override
+						public boolean skipsEmptyPrepare(int shards) {
+							return true;
+						}
+					});
+			machine.announce(new HandoffSupport(false, null));
+			return machine;
+		}
+
+	};
+
+	/** Handlers that block a handoff whenever they fail to prepare. */
+	SimulatedMachines BLOCKING = new SimulatedMachines() {
 	};
 
 	default SessionStateMachine session(Duration ttl) {

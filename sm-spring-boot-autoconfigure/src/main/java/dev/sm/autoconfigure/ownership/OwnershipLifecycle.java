@@ -84,6 +84,8 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 		URI address = ParticipantAddress.of(this.properties.participant().address(), this.context.getEnvironment());
 		this.states.kept().possible(); // reports an invalid state store during the start
 		this.states.serveAt(StatesConfiguration.source(address, this.context));
+		this.states.offers()
+			.connect(this.driver::stateSource, StatesConfiguration.usesWebServer(address, this.context));
 		this.driver.start(address);
 		this.driver.exited().thenAccept(this::exit);
 		awaitReady(this.properties.coordination().startTimeout());

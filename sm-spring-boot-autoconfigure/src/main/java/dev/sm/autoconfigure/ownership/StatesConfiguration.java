@@ -86,13 +86,17 @@ class StatesConfiguration {
 		return new StateServer(states, () -> ParticipantAddress.host(properties.participant().address(), environment));
 	}
 
+	static boolean usesWebServer(@Nullable URI address, ApplicationContext context) {
+		return address != null && context.containsBean(FILTER);
+	}
+
 	/** The URL at which this instance serves states, once it has an address. */
 	static Supplier<@Nullable URI> source(@Nullable URI address, ApplicationContext context) {
-		if (address == null || !context.containsBean(FILTER)) {
+		if (!usesWebServer(address, context)) {
 			return context.getBean(StateServer.class)::get;
 		}
 		String path = context.getEnvironment().getProperty("server.servlet.context-path", "");
-		return () -> URI.create(address.toString().replaceAll("/$", "") + path + StateFilter.PATH);
+		return () -> URI.create(String.valueOf(address).replaceAll("/$", "") + path + StateFilter.PATH);
 	}
 
 	/** Creates the HTTP client, with the same TLS settings as for forwarded requests. */

@@ -69,7 +69,7 @@ public final class KeptStates {
 	 * Describes what happens to states when all instances stop, or returns {@code null}
 	 * if no handler uses states.
 	 */
-	public @Nullable String describe() {
+	@Nullable String describe() {
 		return !this.used ? null : possible() ? "kept in 'sm.shards.state-store' when all instances stop"
 				: "lost when all instances stop: 'sm.shards.state-store' is not set";
 	}
@@ -77,6 +77,18 @@ public final class KeptStates {
 	/** Whether there is a state store. */
 	public boolean possible() {
 		return this.store.get() != null;
+	}
+
+	/** Whether the state store is available, and has exactly this state. */
+	boolean has(Shard shard, String checksum) {
+		StateStore store = this.store.get();
+		try (InputStream source = (store != null) ? store.get(shard) : null) {
+			return source != null
+					&& checksum.equals(new String(source.readNBytes(CHECKSUM), StandardCharsets.US_ASCII));
+		}
+		catch (IOException ex) {
+			return false;
+		}
 	}
 
 	@Nullable StateSpool get(Shard shard) throws IOException {

@@ -1,11 +1,11 @@
 package dev.sm.handler.state;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -27,24 +27,13 @@ public final class ShardStates {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardStates.class);
 
-	private static final Duration PAUSE = Duration.ofMillis(300);
-
-	/**
-	 * The number of refused connections after which the last owner counts as stopped: an
-	 * instance closes its port last.
-	 */
-	private static final int REFUSALS = 10;
+	static final Duration PAUSE = Duration.ofMillis(300);
 
 	/**
 	 * The time without a request after which no instance is expected to read a state. A
 	 * busy machine may need seconds for one request.
 	 */
 	private static final Duration QUIET = Duration.ofSeconds(5);
-
-	/**
-	 * The time for which an instance may be unreachable before its states count as lost.
-	 */
-	private static final Duration PATIENCE = Duration.ofMinutes(2);
 
 	/** The time for which the state store may fail before a state counts as lost. */
 	private static final Duration STORE_PATIENCE = Duration.ofSeconds(10);
@@ -61,10 +50,11 @@ public final class ShardStates {
 	 */
 	private final Map<String, Left> left = new ConcurrentHashMap<>();
 
-	/**
-	 * The states that this instance has received, by the same names, complete or in part.
-	 */
-	private final Map<String, Left> arrived = new ConcurrentHashMap<>();
+	private final StateDownloads downloads;
+
+	private final StateOffers offers;
+
+	private final StateReport report = new StateReport();
 
 	private volatile Supplier<@Nullable URI> source = () -> null;
 
@@ -78,6 +68,8 @@ public final class ShardStates {
 		this.client = new StateClient(client);
 		this.values = values;
 		this.kept = kept;
+		this.downloads = new StateDownloads(this.client, kept, this.report);
+		this.offers = new StateOffers(this, this.client);
 	}
 
 	/**
@@ -109,6 +101,45 @@ public final class ShardStates {
 		this.source = source;
 	}
 
+	@Nullable URI source() {
+		return this.source.get();
+	}
+
+	/** The exchange with other instances before a handoff. */
+	public StateOffers offers() {
+		return this.offers;
+	}
+
+	/** The report for the log and the health endpoint. */
+	public StateReport report() {
+		return this.report;
+	}
+
+	/** The details for the health endpoint; none if no handler uses states. */
+	public Map<String, Object> details() {
+		Map<String, Object> details = new LinkedHashMap<>();
+		String survival = this.kept.describe();
+		if (survival != null) {
+			details.put("states", survival);
+			details.putAll(this.report.details());
+		}
+		return details;
+	}
+
+	/**
+	 * Lets the next owner download a snapshot while this instance still owns the shard.
+	 * @return the reference to it
+	 */
+	public byte[] offer(Shard shard, StateSpool snapshot) {
+		return publish(shard, snapshot, false);
+	}
+
+	/** Deletes a snapshot that may have been offered. */
+	public void withdraw(StateSpool snapshot) {
+		this.left.values().removeIf((each) -> each.state() == snapshot);
+		snapshot.delete();
+	}
+
 	/**
 	 * Keeps a state for the next owner.
 	 * @param shard the shard, which was dropped here
@@ -119,13 +150,24 @@ public final class ShardStates {
 		if (state.length() <= ShardCallback.MAX_STATE_BYTES) {
 			byte[] small = state.open(0).readAllBytes();
 			if (!StateReference.isOne(small)) {
+				withdraw(state);
 				return small;
 			}
 		}
-		StateSecret secret = StateSecret.random();
+		return publish(shard, state, true);
+	}
+
+	/** A state that was offered keeps its secret, so that its download can resume. */
+	private byte[] publish(Shard shard, StateSpool state, boolean awaited) {
+		StateSecret secret = this.left.values()
+			.stream()
+			.filter((each) -> each.state() == state)
+			.map(Left::secret)
+			.findAny()
+			.orElseGet(StateSecret::random);
 		StateReference reference = new StateReference(this.source.get(), secret, state.length(), state.checksum(),
 				Instant.now());
-		this.left.put(secret.name(), new Left(shard, secret, state, true));
+		this.left.put(secret.name(), new Left(shard, secret, state, awaited));
 		return reference.encode();
 	}
 
@@ -138,7 +180,7 @@ public final class ShardStates {
 	 */
 	public @Nullable StateSpool take(Shard shard, byte @Nullable [] handed) throws IOException, InterruptedException {
 		if (handed == null) {
-			return this.kept.get(shard);
+			return this.downloads.load(shard);
 		}
 		if (!StateReference.isOne(handed)) {
 			StateSpool small = new StateSpool();
@@ -147,46 +189,20 @@ public final class ShardStates {
 		}
 		StateReference reference = StateReference.decode(handed);
 		Left own = this.left.get(reference.secret().name());
-		StateSpool state = (own != null) ? own.state() : fetch(shard, reference);
+		StateSpool state = (own != null) ? own.state() : download(shard, reference);
 		if (state == null) {
-			state = this.kept.get(shard);
-			logger.atLevel((state != null) ? Level.WARN : Level.ERROR)
-				.log("The previous owner of shard '{}' of service '{}' stopped with its state of {}. The shard starts {}",
-						shard.id(), shard.service(), reference,
-						(state != null) ? "with the last state in 'sm.shards.state-store'" : "without a state");
+			state = this.downloads.load(shard);
+			if (state == null || !state.checksum().equals(reference.checksum())) {
+				this.report
+					.lost(shard, "the previous owner stopped with its state of " + reference + ". The shard starts "
+							+ ((state != null) ? "with the last state in 'sm.shards.state-store'" : "without a state"));
+			}
 		}
 		return state;
 	}
 
-	private @Nullable StateSpool fetch(Shard shard, StateReference reference) throws IOException, InterruptedException {
-		StateSpool state = this.arrived
-			.computeIfAbsent(reference.secret().name(),
-					(name) -> new Left(shard, reference.secret(), new StateSpool(), true))
-			.state();
-		int refused = 0;
-		while (state.length() < reference.length()) {
-			long before = state.length();
-			try {
-				if (reference.source() == null || !this.client.read(reference, state)) {
-					return null;
-				}
-			}
-			catch (IOException ex) {
-				refused = (ex instanceof ConnectException) ? refused + 1 : 0;
-				boolean late = reference.since().plus(PATIENCE).isBefore(Instant.now());
-				if (state.length() == before && (refused == REFUSALS || late)) {
-					return null;
-				}
-				logger.info("The state of shard '{}' is incomplete ({} of {}). Retrying: {}", shard.id(),
-						state.length(), reference, ex.toString());
-				Thread.sleep(PAUSE.toMillis());
-			}
-		}
-		if (!state.checksum().equals(reference.checksum())) {
-			forget(this.arrived, reference.secret().name());
-			throw new IOException("the state of shard '" + shard.id() + "' has a wrong checksum");
-		}
-		return state;
+	@Nullable StateSpool download(Shard shard, StateReference reference) throws IOException, InterruptedException {
+		return this.downloads.fetch(shard, reference);
 	}
 
 	/**
@@ -236,29 +252,29 @@ public final class ShardStates {
 	public void taken(Shard shard, byte @Nullable [] handed) {
 		if (handed != null && StateReference.isOne(handed)) {
 			StateReference reference = StateReference.decode(handed);
-			forget(this.arrived, reference.secret().name());
-			if (!forget(this.left, reference.secret().name()) && reference.source() != null) {
+			if (!forget(reference.secret().name()) && reference.source() != null) {
 				this.client.taken(reference);
 			}
 		}
-		forgetAll(this.left, shard);
-	}
-
-	/** Handles a shard that was dropped but never added here. */
-	public void passed(Shard shard) {
-		forgetAll(this.arrived, shard);
-	}
-
-	private static void forgetAll(Map<String, Left> states, Shard shard) {
-		states.forEach((name, state) -> {
+		this.downloads.forget(shard);
+		this.left.forEach((name, state) -> {
 			if (state.shard().id().equals(shard.id()) && state.shard().service().equals(shard.service())) {
-				forget(states, name);
+				forget(name);
 			}
 		});
 	}
 
-	private static boolean forget(Map<String, Left> states, String name) {
-		Left forgotten = states.remove(name);
+	/** Deletes what was downloaded for a shard that is no longer here. */
+	public void passed(Shard shard) {
+		this.downloads.forget(shard);
+		this.report.clear(shard);
+	}
+
+	/**
+	 * Deletes a state that the next owner has received, and returns whether it was here.
+	 */
+	boolean forget(String name) {
+		Left forgotten = this.left.remove(name);
 		if (forgotten != null) {
 			forgotten.state().delete();
 		}
@@ -268,11 +284,6 @@ public final class ShardStates {
 	/** Returns the state with a name. */
 	@Nullable Left find(String name) {
 		return this.left.get(name);
-	}
-
-	/** Deletes a state that the next owner has received. */
-	void forget(String name) {
-		forget(this.left, name);
 	}
 
 	/**

@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -51,8 +52,23 @@ final class StateClient {
 			throw new IOException(reference.source() + " answered " + response.statusCode() + " with "
 					+ response.body().length + " bytes");
 		}
-		target.write(reference.secret().crypt(response.body(), from));
+		// the owner may have appended changes to a snapshot since
+		int wanted = (int) Math.min(response.body().length, reference.length() - from);
+		target.write(reference.secret().crypt(response.body(), from), 0, wanted);
 		return true;
+	}
+
+	/** Sends a sealed message to another instance, and returns its response. */
+	String exchange(URI source, StateSecret secret, String message) throws IOException, InterruptedException {
+		HttpResponse<byte[]> response = send(HttpRequest.newBuilder(source)
+			.header("Authorization", StateRequests.SCHEME + secret.seal(message))
+			.POST(HttpRequest.BodyPublishers.noBody())
+			.build());
+		String answer = secret.unseal(new String(response.body(), StandardCharsets.US_ASCII));
+		if (answer == null) {
+			throw new IOException("another server responded, with status " + response.statusCode());
+		}
+		return answer;
 	}
 
 	/** Sends a request and waits for the whole response, with a timeout. */

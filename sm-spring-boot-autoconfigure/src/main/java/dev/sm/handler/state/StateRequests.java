@@ -2,6 +2,7 @@ package dev.sm.handler.state;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,8 @@ record StateRequests(ShardStates states) {
 
 	/**
 	 * Handles a request.
-	 * @param method its method: {@code GET} reads, {@code DELETE} confirms that
-	 * everything was read
+	 * @param method its method: {@code POST} prepares a handoff, {@code GET} reads,
+	 * {@code DELETE} confirms that everything was read
 	 * @param authorization has the name of a state, followed by a dot and a proof to
 	 * delete it
 	 * @param query has the number of bytes to skip
@@ -29,6 +30,11 @@ record StateRequests(ShardStates states) {
 	Answer answer(String method, @Nullable String authorization, @Nullable String query) throws IOException {
 		String[] said = (authorization != null && authorization.startsWith(SCHEME))
 				? authorization.substring(SCHEME.length()).split("\\.", 2) : new String[] { "" };
+		if (method.equals("POST")) {
+			String answer = this.states.offers().answer(said[0]);
+			return (answer != null) ? new Answer(200, answer.getBytes(StandardCharsets.US_ASCII))
+					: new Answer(404, new byte[0]);
+		}
 		ShardStates.Left left = this.states.find(said[0]);
 		if (left == null) {
 			return new Answer(404, new byte[0]);

@@ -9,8 +9,11 @@ import java.util.HexFormat;
 
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
+import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Random secret that the two instances of a state transfer share, and that is never sent.
@@ -27,6 +30,8 @@ record StateSecret(String text) {
 	private static final int BYTES = 32;
 
 	private static final int BLOCK = 16;
+
+	private static final int NONCE = 12;
 
 	static StateSecret random() {
 		byte[] random = new byte[BYTES];
@@ -64,6 +69,39 @@ record StateSecret(String text) {
 		catch (GeneralSecurityException ex) {
 			throw new IllegalStateException("every JVM must have AES", ex);
 		}
+	}
+
+	/** Encrypts and signs a short message. The result can be part of an HTTP header. */
+	String seal(String message) {
+		byte[] nonce = new byte[NONCE];
+		RANDOM.nextBytes(nonce);
+		try {
+			byte[] sealed = gcm(Cipher.ENCRYPT_MODE, nonce).doFinal(message.getBytes(StandardCharsets.UTF_8));
+			return HexFormat.of().formatHex(nonce) + HexFormat.of().formatHex(sealed);
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException("every JVM must have AES", ex);
+		}
+	}
+
+	/** Returns a message, or {@code null} if it was not sealed with this secret. */
+	@Nullable String unseal(String sealed) {
+		try {
+			byte[] bytes = HexFormat.of().parseHex(sealed);
+			return (bytes.length < NONCE + BLOCK) ? null
+					: new String(gcm(Cipher.DECRYPT_MODE, bytes).doFinal(bytes, NONCE, bytes.length - NONCE),
+							StandardCharsets.UTF_8);
+		}
+		catch (GeneralSecurityException | IllegalArgumentException ex) {
+			return null;
+		}
+	}
+
+	private Cipher gcm(int mode, byte[] nonce) throws GeneralSecurityException {
+		Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+		cipher.init(mode, new SecretKeySpec(derive("seal"), "AES"),
+				new GCMParameterSpec(BLOCK * Byte.SIZE, nonce, 0, NONCE));
+		return cipher;
 	}
 
 	private byte[] derive(String purpose) {

@@ -6,8 +6,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
+import dev.sm.concurrent.DaemonThreads;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
@@ -52,6 +55,9 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 
 	private int port;
 
+	/** Runs the requests that call a handler, so that they delay no download. */
+	private final ExecutorService offers = Executors.newSingleThreadExecutor(DaemonThreads.named("sm-state-offers"));
+
 	/**
 	 * Creates a server without opening a port.
 	 * @param states the states to serve
@@ -76,7 +82,7 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 		HttpAsyncServer server = AsyncServerBootstrap.bootstrap()
 			.setIOReactorConfig(IOReactorConfig.custom().setSoTimeout(SILENCE).setIoThreadCount(1).build())
 			.setHttp1Config(Http1Config.custom().setMaxLineLength(MAX_LINE).setMaxHeaderCount(MAX_HEADERS).build())
-			.setRequestRouter((request, context) -> () -> new Answering(this.requests))
+			.setRequestRouter((request, context) -> () -> new Answering(this.requests, this.offers))
 			.create();
 		try {
 			server.start();
@@ -100,6 +106,7 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 
 	@Override
 	public synchronized void close() {
+		this.offers.shutdownNow();
 		if (this.server != null) {
 			this.server.close(CloseMode.IMMEDIATE);
 		}
@@ -110,7 +117,10 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 
 		private final StateRequests requests;
 
-		private Answering(StateRequests requests) {
+		private final ExecutorService offers;
+
+		private Answering(StateRequests requests, ExecutorService offers) {
+			this.offers = offers;
 			this.requests = requests;
 		}
 
@@ -124,6 +134,19 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 		protected void handle(Message<HttpRequest, Void> message, AsyncServerRequestHandler.ResponseTrigger response,
 				HttpContext context) throws HttpException, IOException {
 			HttpRequest request = message.getHead();
+			if (request.getMethod().equals("POST")) {
+				this.offers.submit(() -> {
+					respond(request, response, context);
+					return true;
+				});
+			}
+			else {
+				respond(request, response, context);
+			}
+		}
+
+		private void respond(HttpRequest request, AsyncServerRequestHandler.ResponseTrigger response,
+				HttpContext context) throws HttpException, IOException {
 			Header authorization = request.getFirstHeader("Authorization");
 			String[] path = request.getPath().split("\\?", 2);
 			StateRequests.Answer answer = this.requests.answer(request.getMethod(),

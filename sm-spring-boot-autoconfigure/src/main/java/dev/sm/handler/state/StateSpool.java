@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Buffer for the bytes of one state, which keeps small states in memory and larger ones
  * in a temporary file. If the disk is full, the rest stays in memory. Written by one
- * thread at a time, and read once it is complete.
+ * thread at a time, and read by any.
  */
 public final class StateSpool extends OutputStream {
 
@@ -44,8 +44,6 @@ public final class StateSpool extends OutputStream {
 	private long filed;
 
 	private boolean deleted;
-
-	private @Nullable String checksum;
 
 	private volatile Instant lastRead = Instant.now();
 
@@ -111,12 +109,14 @@ public final class StateSpool extends OutputStream {
 		return this.filed + (long) this.pieces.size() * PIECE + this.rest.size();
 	}
 
-	/** The SHA-256 of the bytes, once all are written. */
-	synchronized String checksum() {
-		if (this.checksum == null) {
-			this.checksum = HexFormat.of().formatHex(this.digest.digest());
+	/** The SHA-256 of the bytes so far. */
+	public synchronized String checksum() {
+		try {
+			return HexFormat.of().formatHex(((MessageDigest) this.digest.clone()).digest());
 		}
-		return this.checksum;
+		catch (CloneNotSupportedException ex) {
+			throw new IllegalStateException("the SHA-256 of this JVM must be cloneable", ex);
+		}
 	}
 
 	/**
@@ -125,6 +125,11 @@ public final class StateSpool extends OutputStream {
 	 * @return the remaining bytes
 	 */
 	public InputStream open(long from) {
+		return open(from, Long.MAX_VALUE);
+	}
+
+	/** Reads the bytes between two positions. */
+	InputStream open(long from, long to) {
 		return new InputStream() {
 
 			private long at = from;
@@ -137,7 +142,10 @@ public final class StateSpool extends OutputStream {
 
 			@Override
 			public int read(byte[] target, int offset, int count) throws IOException {
-				int read = StateSpool.this.read(this.at, target, offset, count);
+				if (this.at >= to && count > 0) {
+					return -1;
+				}
+				int read = StateSpool.this.read(this.at, target, offset, (int) Math.min(count, to - this.at));
 				this.at += Math.max(read, 0);
 				return read;
 			}
@@ -178,7 +186,7 @@ public final class StateSpool extends OutputStream {
 	}
 
 	/** Whether the next owner has the bytes, so that they are no longer here. */
-	synchronized boolean isDeleted() {
+	public synchronized boolean isDeleted() {
 		return this.deleted;
 	}
 

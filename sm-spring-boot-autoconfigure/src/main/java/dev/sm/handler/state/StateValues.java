@@ -24,11 +24,10 @@ public record StateValues(Supplier<CacheCodec> codec) {
 				? text.getBytes(StandardCharsets.UTF_8) : this.codec.get().encode(value));
 	}
 
-	public @Nullable Object read(@Nullable StateSpool state, Type type) throws IOException {
-		if (state == null) {
+	public @Nullable Object read(@Nullable InputStream source, Type type) throws IOException {
+		if (source == null) {
 			return null;
 		}
-		InputStream source = state.open(0);
 		if (type == InputStream.class) {
 			return new BufferedInputStream(source);
 		}

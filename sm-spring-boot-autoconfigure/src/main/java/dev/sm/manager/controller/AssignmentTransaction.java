@@ -149,8 +149,8 @@ public final class AssignmentTransaction {
 	}
 
 	/**
-	 * Orders an owner to drop a shard and hand it to another participant, which must
-	 * still be preparing it. The entry stays until the owner has dropped it.
+	 * Orders an owner to drop a shard and hand it to another participant, whose document
+	 * must not have changed. The entry stays until the owner has dropped it.
 	 * @return whether it fitted
 	 */
 	boolean take(String shard, String participant, String nextOwner, String incarnation) {

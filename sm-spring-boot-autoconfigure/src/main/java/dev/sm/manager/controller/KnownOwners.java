@@ -6,10 +6,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-import dev.sm.manager.document.AssignmentDocument;
 import dev.sm.manager.document.AssignmentDocument.Item;
 import dev.sm.manager.document.AssignmentDocument.Mark;
-import dev.sm.manager.document.Versioned;
+import dev.sm.manager.document.NextOwner;
 import dev.sm.manager.state.ServiceState;
 import dev.sm.shard.planner.Participant;
 import dev.sm.shard.planner.Plan;
@@ -67,16 +66,15 @@ public final class KnownOwners {
 		Set<String> changed = new HashSet<>(taking);
 		changed.addAll(this.takers);
 		changed.removeIf((id) -> taking.contains(id) && this.takers.contains(id));
-		changed.forEach((id) -> {
-			Versioned<AssignmentDocument> document = this.state.assignments().get(id);
-			if (document != null) {
-				document.value().entries().forEach((shard, item) -> {
-					if (item.mark() == Mark.PREPARE) {
+		if (!changed.isEmpty()) {
+			this.state.assignments()
+				.values()
+				.forEach((document) -> document.value().entries().forEach((shard, item) -> {
+					if (item.mark() == Mark.PREPARE || item.nextOwner() != null) {
 						touched.add(shard);
 					}
-				});
-			}
-		});
+				}));
+		}
 		this.takers = taking;
 	}
 
@@ -103,7 +101,9 @@ public final class KnownOwners {
 				next = participant;
 			}
 			else if (owner == null && item != null && item.owns()) {
-				owner = participant;
+				NextOwner named = item.nextOwner();
+				owner = (named != null && this.takers.contains(named.participant())) ? named.participant()
+						: participant;
 			}
 		}
 		return (next != null) ? next : owner;

@@ -1,7 +1,7 @@
 package dev.sm.manager.controller;
 
-import java.util.Collection;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 import dev.sm.manager.document.AssignmentDocument;
 import dev.sm.manager.document.AssignmentDocument.Item;
@@ -55,10 +55,10 @@ final class MoveBudget {
 	 * @param started the shards whose handoff has started
 	 * @param shards the number of all shards, fixed and added
 	 */
-	void count(Collection<String> started, int shards) {
+	void count(Stream<String> started, int shards) {
 		int byDefault = (shards > MANY) ? Math.min(MAX, shards / 2) : Math.max(MIN, shards / MIN);
 		this.left = this.rules.budget((this.configured != null) ? this.configured : byDefault);
-		use((int) started.stream().filter(this::isMoving).count());
+		use((int) started.filter(this::isMoving).count());
 	}
 
 	boolean hasRoom() {

@@ -2,7 +2,6 @@ package dev.sm.manager.controller;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -41,7 +40,7 @@ final class RebalanceExecutor {
 
 	private final SafetyInvariants rules;
 
-	private final long prepareBound;
+	private final Preparations preparations;
 
 	private final MoveBudget budget;
 
@@ -56,8 +55,6 @@ final class RebalanceExecutor {
 
 	private final ChangedEntries changed;
 
-	private final Map<String, Long> preparedSince = new HashMap<>();
-
 	private final Map<String, String> refused = new TreeMap<>();
 
 	private final PendingHandoffs handoffs;
@@ -70,7 +67,7 @@ final class RebalanceExecutor {
 		this.state = state;
 		this.rules = rules;
 		this.changed = new ChangedEntries(state);
-		this.prepareBound = prepareBound;
+		this.preparations = new Preparations(state, prepareBound);
 		this.budget = new MoveBudget(state, rules, maxMoves, this::released);
 		this.handoffs = new PendingHandoffs(state);
 		this.standbys = new StandbyRegistry(state, Map.of());
@@ -82,7 +79,7 @@ final class RebalanceExecutor {
 		this.underWay.clear();
 		this.planned.clear();
 		this.changed.reset();
-		this.preparedSince.clear();
+		this.preparations.retain(Set.of());
 		this.handoffs.reset();
 		this.targets = Map.of();
 	}
@@ -110,7 +107,7 @@ final class RebalanceExecutor {
 			.stream()
 			.filter((shard) -> !this.targets.containsKey(shard))
 			.forEach((shard) -> consider(shard, awaited));
-		this.preparedSince.keySet().retainAll(this.pending);
+		this.preparations.retain(this.pending);
 		order(this.pending);
 		order(this.planned);
 	}
@@ -134,7 +131,7 @@ final class RebalanceExecutor {
 		for (String shard : (shards.size() > MANY) ? ShardChunks.ordered(shards) : shards) {
 			consider(shard, awaited);
 			if (!this.pending.contains(shard)) {
-				this.preparedSince.remove(shard);
+				this.preparations.remove(shard);
 			}
 		}
 	}
@@ -197,7 +194,8 @@ final class RebalanceExecutor {
 	void take(AssignmentTransaction change, long now) {
 		this.refused.clear();
 		this.handoffs.look(this.underWay, now);
-		this.budget.count(this.underWay, this.targets.size());
+		this.budget.count(this.underWay.stream().filter((shard) -> !this.preparations.isParked(shard)),
+				this.targets.size());
 		for (String shard : this.pending) {
 			if (change.isFull()) {
 				return;
@@ -279,21 +277,39 @@ final class RebalanceExecutor {
 		}
 		else if (incarnation != null && fits(shard, target, incarnation, change)) {
 			Item item = this.state.item(target, shard);
-			boolean begun = item != null && item.prepares() && incarnation.equals(addressee(target));
-			boolean counted = begun && item != null && item.mark() == Mark.PREPARE;
-			boolean room = counted || this.budget.hasRoom();
-			if (begun && room) {
-				long since = this.preparedSince.computeIfAbsent(shard, (any) -> now);
-				if ((isPrepared(shard, target, incarnation) || now - since - this.prepareBound >= 0
-						|| !this.rules.waitsForPrepare()) && change.take(shard, owner, target, incarnation)) {
-					this.preparedSince.remove(shard);
-					this.budget.use(counted ? 0 : 1);
+			if (item != null && item.prepares() && incarnation.equals(addressee(target))) {
+				boolean counted = item.mark() == Mark.PREPARE && !this.preparations.isParked(shard);
+				proceed(shard, owner, new NextOwner(target, incarnation, 0), counted, change, now);
+			}
+			else {
+				this.preparations.remove(shard);
+				boolean direct = item == null && this.rules.skipsEmptyPrepare(this.targets.size())
+						&& !this.preparations.areNeededBy(target);
+				if (this.budget.hasRoom() && (direct ? change.take(shard, owner, target, incarnation)
+						: change.prepare(shard, target, incarnation))) {
+					this.budget.use(1);
 				}
 			}
-			else if (!begun) {
-				this.preparedSince.remove(shard);
-				this.budget.use((room && change.prepare(shard, target, incarnation)) ? 1 : 0);
-			}
+		}
+	}
+
+	/**
+	 * Orders the drop of a shard once its next owner has prepared it.
+	 * @param counted whether the handoff is part of the move budget already
+	 */
+	private void proceed(String shard, String owner, NextOwner next, boolean counted, AssignmentTransaction change,
+			long now) {
+		String target = next.participant();
+		boolean blocked = this.preparations.parkIfBlocked(shard, target);
+		if ((counted || this.budget.hasRoom())
+				&& (this.preparations.mayProceed(shard, owner, target, now) || !this.rules.waitsForPrepare())
+				&& change.take(shard, owner, target, next.incarnation())) {
+			this.preparations.remove(shard);
+			this.budget.use(counted ? 0 : 1);
+		}
+		else if (blocked) {
+			this.refused.put(shard, "its state cannot be handed over; see the log of participant '" + target + "'");
+			this.budget.use(counted ? -1 : 0);
 		}
 	}
 
@@ -308,12 +324,6 @@ final class RebalanceExecutor {
 		this.refused.put(shard, "the assignment document of participant '" + target
 				+ "' is full, and its version does not read larger ones");
 		return false;
-	}
-
-	private boolean isPrepared(String shard, String target, String incarnation) {
-		Versioned<StatusDocument> status = this.state.statuses().get(target);
-		return status != null && status.value().incarnation().equals(incarnation)
-				&& status.value().prepared().containsKey(shard);
 	}
 
 	private @Nullable String addressee(String participant) {
@@ -390,11 +400,7 @@ final class RebalanceExecutor {
 
 	void wake(NextDeadline wakeUp, long now) {
 		this.handoffs.wake(wakeUp);
-		for (long since : this.preparedSince.values()) {
-			if (now - since - this.prepareBound < 0) {
-				wakeUp.at(since + this.prepareBound);
-			}
-		}
+		this.preparations.wake(wakeUp, now);
 	}
 
 }

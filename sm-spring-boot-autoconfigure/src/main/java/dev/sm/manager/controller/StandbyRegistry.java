@@ -86,7 +86,7 @@ public final class StandbyRegistry {
 		@Nullable Versioned<StatusDocument> status = state.statuses().get(participant);
 		return isStandby(state, shard, participant) && status != null
 				&& status.value().incarnation().equals(state.incarnation(participant))
-				&& status.value().prepared().containsKey(shard);
+				&& Boolean.TRUE.equals(status.value().prepared().get(shard));
 	}
 
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.shard.planner.Participant;
 import org.jspecify.annotations.Nullable;
@@ -13,12 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Document {@code participants/{id}}: the registration of a running participant. It has
  * the session, the highest epoch that the participant has seen (a store that was cleared
  * or restored may not know it), whether the participant can read documents in
- * {@linkplain ChunkHead chunks}, and the number of fixed shards that it is configured
- * with.
+ * {@linkplain ChunkHead chunks}, how it hands shards over, and the number of fixed shards
+ * that it is configured with.
  */
 public record Registration(String incarnation, @Nullable String address, String zone, double weight,
 		@Nullable Integer maxShards, Set<String> tags, boolean draining, long seenEpoch, boolean readsChunks,
-		@Nullable Integer count) {
+		@Nullable Integer count, HandoffSupport handoff) {
+
+	private static final String HANDOFF = "handoff";
 
 	private static final String SEEN_EPOCH = "seen-epoch";
 
@@ -30,10 +33,10 @@ public record Registration(String incarnation, @Nullable String address, String 
 	public static final String UNKNOWN = "";
 
 	public static Registration of(OwnershipSettings settings, String incarnation, boolean draining, long seenEpoch,
-			boolean readsChunks, int count) {
+			boolean readsChunks, int count, HandoffSupport handoff) {
 		return new Registration(incarnation, (settings.address() != null) ? settings.address().toString() : null,
 				settings.zone(), settings.weight(), settings.maxShards(), settings.tags(), draining, seenEpoch,
-				readsChunks, count);
+				readsChunks, count, handoff);
 	}
 
 	/**
@@ -41,7 +44,7 @@ public record Registration(String incarnation, @Nullable String address, String 
 	 * gets no shards.
 	 */
 	public static Registration unreadable(String incarnation) {
-		return new Registration(incarnation, null, "", 0, null, Set.of(), true, 0, false, null);
+		return new Registration(incarnation, null, "", 0, null, Set.of(), true, 0, false, null, HandoffSupport.DEFAULT);
 	}
 
 	public Participant participant(String id, boolean drained) {
@@ -55,7 +58,9 @@ public record Registration(String incarnation, @Nullable String address, String 
 		fields.addAll(this.tags);
 		return TabSeparatedFormat.line(fields.toArray()) + "\n" + TabSeparatedFormat.line(SEEN_EPOCH, this.seenEpoch)
 				+ (this.readsChunks ? "\n" + TabSeparatedFormat.line(READS, ChunkHead.VERSION) : "")
-				+ ((this.count != null) ? "\n" + TabSeparatedFormat.line(COUNT, this.count) : "");
+				+ ((this.count != null) ? "\n" + TabSeparatedFormat.line(COUNT, this.count) : "")
+				+ (this.handoff.equals(HandoffSupport.DEFAULT) ? "" : "\n" + TabSeparatedFormat.line(HANDOFF,
+						this.handoff.prepares(), TabSeparatedFormat.optional(this.handoff.stateSource())));
 	}
 
 	public static Registration decode(String text) {
@@ -67,10 +72,19 @@ public record Registration(String incarnation, @Nullable String address, String 
 					(maxShards != null) ? Integer.valueOf(maxShards) : null,
 					new TreeSet<>(fields.subList(7, fields.size())), Boolean.parseBoolean(fields.get(6)),
 					seenEpoch(lines.subList(1, lines.size())), lines.contains(List.of(READS, ChunkHead.VERSION)),
-					count(lines.subList(1, lines.size())));
+					count(lines.subList(1, lines.size())), handoff(lines));
 			read.participant("-", false);
 			return read;
 		});
+	}
+
+	private static HandoffSupport handoff(List<List<String>> lines) {
+		for (List<String> line : lines) {
+			if (line.get(0).equals(HANDOFF)) {
+				return new HandoffSupport(!line.get(1).equals("false"), TabSeparatedFormat.present(line.get(2)));
+			}
+		}
+		return HandoffSupport.DEFAULT;
 	}
 
 	private static @Nullable Integer count(List<List<String>> lines) {

@@ -16,7 +16,8 @@ import dev.sm.shard.ShardLoad;
  * @param incarnation the session that wrote it
  * @param docRevision the revision of the assignment document that it reflects
  * @param held the shards that it holds, or whose handler may still act on them
- * @param prepared the prepared shards
+ * @param prepared the prepared shards; {@code false} for those whose state cannot be
+ * handed over, which earlier versions read as prepared
  * @param quarantined the shards whose handler failed here and that should go to another
  * participant, with the reason
  */
@@ -28,11 +29,14 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 
 	private static final int NO_LOAD = 3;
 
+	private static final String BLOCKED = "blocked";
+
 	/** No held shard. */
 	public static final ShardMap<Held> NONE_HELD = ShardMap.empty(StatusDocument::bytes);
 
 	/** No prepared shard. */
-	public static final ShardMap<Boolean> NONE_PREPARED = ShardMap.empty((shard, yes) -> shard.length() + 3);
+	public static final ShardMap<Boolean> NONE_PREPARED = ShardMap
+		.empty((shard, ready) -> shard.length() + (ready ? 3 : 4 + BLOCKED.length()));
 
 	/** No quarantined shard. */
 	public static final ShardMap<String> NONE_QUARANTINED = ShardMap
@@ -61,7 +65,8 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 		Map<String, String> lines = new TreeMap<>();
 		this.held.part(bits).forEach((entry) -> lines.put(entry.getKey(), line(entry.getKey(), entry.getValue())));
 		this.prepared.part(bits)
-			.forEach((entry) -> lines.merge(entry.getKey(), TabSeparatedFormat.line("P", entry.getKey()),
+			.forEach((entry) -> lines.merge(entry.getKey(),
+					TabSeparatedFormat.line("P", entry.getKey()) + (entry.getValue() ? "" : "\t" + BLOCKED),
 					StatusDocument::join));
 		this.quarantined.part(bits)
 			.forEach((entry) -> lines.merge(entry.getKey(),
@@ -113,7 +118,7 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 		for (List<String> line : lines.subList(1, lines.size())) {
 			String shard = line.get(1);
 			switch (line.get(0)) {
-				case "P" -> prepared.put(shard, true);
+				case "P" -> prepared.put(shard, line.size() < 3 || !line.get(2).equals(BLOCKED));
 				case "Q" -> quarantined.put(shard, line.get(2));
 				default -> held.put(shard, new Held(Stage.of(line.get(0)),
 						DocumentCodec.checkEpoch(Long.parseLong(line.get(2))), DocumentCodec.readLoad(line.get(3))));

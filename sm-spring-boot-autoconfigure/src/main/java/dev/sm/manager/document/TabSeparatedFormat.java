@@ -17,7 +17,7 @@ final class TabSeparatedFormat {
 	}
 
 	static String line(Object... fields) {
-		StringBuilder line = new StringBuilder();
+		StringBuilder line = new StringBuilder(64);
 		for (int i = 0; i < fields.length; i++) {
 			line.append((i == 0) ? "" : "\t").append(escape(String.valueOf(fields[i])));
 		}
@@ -35,11 +35,7 @@ final class TabSeparatedFormat {
 	static List<List<String>> read(String text) {
 		List<List<String>> lines = new ArrayList<>();
 		for (String line : text.split("\n", -1)) {
-			List<String> fields = new ArrayList<>();
-			for (String field : line.split("\t", -1)) {
-				fields.add(unescape(field));
-			}
-			lines.add(fields);
+			lines.add(fields(line));
 		}
 		String version = lines.get(0).get(0);
 		if (!version.equals(VERSION)) {
@@ -47,6 +43,20 @@ final class TabSeparatedFormat {
 					+ version.substring(0, Math.min(20, version.length())) + "')");
 		}
 		return lines;
+	}
+
+	private static List<String> fields(String line) {
+		List<String> fields = new ArrayList<>(6);
+		int start = 0;
+		for (int tab = line.indexOf('\t'); tab >= 0; tab = line.indexOf('\t', start)) {
+			fields.add(line.substring(start, tab));
+			start = tab + 1;
+		}
+		fields.add(line.substring(start));
+		if (line.indexOf('\\') >= 0) {
+			fields.replaceAll(TabSeparatedFormat::unescape);
+		}
+		return fields;
 	}
 
 	private static String escape(String field) {

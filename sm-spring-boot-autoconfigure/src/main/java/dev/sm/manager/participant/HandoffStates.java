@@ -134,7 +134,14 @@ final class HandoffStates {
 	}
 
 	private void lost(String shard, long epoch, String reason) {
-		this.out.warn("the state of shard '" + shard + "' at epoch " + epoch + " is lost: " + reason);
+		String message = "the state of shard '" + shard + "' at epoch " + epoch + " is lost: " + reason;
+		if (reason.startsWith(NOBODY)) {
+			// the start and the health endpoint have announced this
+			this.out.warn(message);
+		}
+		else {
+			this.out.error(message);
+		}
 	}
 
 	/** Forgets obsolete states, whose order to drop is gone. */
@@ -223,8 +230,7 @@ final class HandoffStates {
 				return;
 			}
 		}
-		this.out.warn("the state of shard '" + shard + "' at epoch " + inheritance.epoch()
-				+ " is lost: it is not in the store, or cannot be read");
+		lost(shard, inheritance.epoch(), "it is not in the store, or cannot be read");
 		inheritance.nothing();
 	}
 

@@ -8,6 +8,7 @@ import dev.sm.manager.document.StatusDocument;
 import dev.sm.manager.document.StatusDocument.Stage;
 import dev.sm.manager.state.NextDeadline;
 import dev.sm.manager.state.ServiceAction.Call;
+import dev.sm.manager.state.ServiceEvent;
 import dev.sm.shard.ShardLoad;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class LocalShard {
 
 	private @Nullable RunningCall running;
 
-	private boolean prepared;
+	private Preparation preparation = Preparation.NONE;
 
 	private boolean added;
 
@@ -105,10 +106,10 @@ final class LocalShard {
 			this.inheritance.begin(this.desired.stateEpoch());
 			tryAdd(this.shard, now);
 		}
-		else if (prepares() && !this.prepared) {
+		else if (prepares() && this.preparation.isDue(now)) {
 			invoke(Call.PREPARE, this.localShards.shard(this.id, 0), now);
 		}
-		else if (this.desired == null && this.prepared) {
+		else if (this.desired == null && this.preparation.called()) {
 			invoke(Call.DISCARD, this.localShards.shard(this.id, 0), now);
 		}
 	}
@@ -165,7 +166,7 @@ final class LocalShard {
 		this.addCalled = false;
 		this.failed = false;
 		this.dropAcknowledged = false;
-		this.prepared = false;
+		this.preparation = Preparation.NONE;
 		this.waitingSince = null;
 		this.load = new SmoothedLoad(this.localShards.loads());
 	}
@@ -185,12 +186,9 @@ final class LocalShard {
 				now + this.localShards.settings().timeout());
 	}
 
-	/**
-	 * Processes the end of a handler call.
-	 * @param error the exception, or {@code null}
-	 * @param state the state that a drop returned for the next owner, or {@code null}
-	 */
-	void done(@Nullable String error, byte @Nullable [] state, long now) {
+	/** Processes the end of a handler call. */
+	void done(ServiceEvent.InvocationDone result, long now) {
+		String error = result.error();
 		RunningCall done = this.running;
 		if (done == null) {
 			return;
@@ -201,12 +199,12 @@ final class LocalShard {
 			this.localShards.urgent();
 		}
 		switch (done.call) {
-			case PREPARE -> this.prepared = true;
-			case DISCARD -> this.prepared = false;
+			case PREPARE -> this.preparation = result.blocked() ? Preparation.blockedAt(now) : Preparation.DONE;
+			case DISCARD -> this.preparation = Preparation.NONE;
 			case ADD -> addDone((error == null && done.interrupted) ? "it did not return in time" : error, now);
-			case DROP -> left(state);
+			case DROP -> left(result.state());
 		}
-		if (error != null && done.call != Call.ADD) {
+		if (error != null && done.call != Call.ADD && !result.blocked()) {
 			this.localShards.warn("the handler failed to " + done.call.name().toLowerCase(java.util.Locale.ROOT)
 					+ " shard '" + this.id + "': " + error);
 		}
@@ -273,7 +271,7 @@ final class LocalShard {
 
 	private void hungOtherwise(RunningCall invocation, long now) {
 		if (invocation.call == Call.PREPARE || invocation.call == Call.DISCARD) {
-			this.prepared = invocation.call == Call.PREPARE;
+			this.preparation = (invocation.call == Call.PREPARE) ? Preparation.DONE : Preparation.NONE;
 			this.localShards.urgent();
 		}
 		else if (this.shard != null && !stays(this.shard)) {
@@ -328,9 +326,11 @@ final class LocalShard {
 		return new StatusDocument.Held(stage, current.epoch(), this.load.load());
 	}
 
-	boolean isPrepared() {
+	/** True if it is prepared, false if its handoff is blocked, or {@code null}. */
+	@Nullable Boolean prepared() {
 		boolean discarding = this.running != null && this.running.call == Call.DISCARD;
-		return this.prepared && this.shard == null && !discarding && prepares();
+		boolean reported = this.preparation.called() && this.shard == null && !discarding && prepares();
+		return reported ? this.preparation.isDone() : null;
 	}
 
 	String id() {
@@ -339,7 +339,7 @@ final class LocalShard {
 
 	/** Whether the shard needs no more calls and can be forgotten. */
 	boolean isIdle() {
-		return this.shard == null && this.running == null && this.desired == null && !this.prepared;
+		return this.shard == null && this.running == null && this.desired == null && !this.preparation.called();
 	}
 
 	/** Whether there is nothing to do until the next event. */
@@ -351,7 +351,7 @@ final class LocalShard {
 			return stays(this.shard) && (this.added || this.failed);
 		}
 		return !orders(AssignmentDocument.Mark.OWN)
-				&& (prepares() == this.prepared || this.desired != null && !prepares());
+				&& (prepares() ? this.preparation.isDone() : this.desired != null || !this.preparation.called());
 	}
 
 	/** Whether there is nothing to do until a handler call returns or times out. */
@@ -375,10 +375,7 @@ final class LocalShard {
 		return this.added;
 	}
 
-	/**
-	 * Processes a measurement.
-	 * @return whether the load may have changed
-	 */
+	/** Processes a measurement, and returns whether the load may have changed. */
 	boolean load(ShardLoad measured, long now) {
 		if (measured.isEmpty() && this.load.load().isEmpty()) {
 			return false;
@@ -397,6 +394,9 @@ final class LocalShard {
 		}
 		else if (this.shard != null && this.addCalled && !this.added && !this.failed) {
 			wakeUp.at(this.retryAt);
+		}
+		else if (prepares()) {
+			this.preparation.wake(wakeUp);
 		}
 		this.inheritance.wake(wakeUp);
 	}

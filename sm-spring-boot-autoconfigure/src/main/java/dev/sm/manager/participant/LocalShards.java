@@ -154,7 +154,7 @@ public final class LocalShards {
 		LocalShard local = this.calls.ended(done.invocationId());
 		if (local != null) {
 			this.changes++;
-			local.done(done.error(), done.state(), now);
+			local.done(done, now);
 			activate(local);
 		}
 		else {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ServiceSettings;
@@ -99,6 +100,10 @@ public final class ParticipantStateMachine {
 		boolean bounded = this.service.ownership() == OwnershipMode.EXCLUSIVE && this.rules.endsWithSession();
 		return new OwnedShard(this.service.service(), shard, (spec != null) ? spec.task() : null, epoch, this.clock,
 				bounded ? this.incarnation : null);
+	}
+
+	public void announce(HandoffSupport handoff) {
+		this.registrar.announce(handoff);
 	}
 
 	public void begin(Incarnation incarnation) {

@@ -1,6 +1,7 @@
 package dev.sm.manager.participant;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.document.Registration;
 import dev.sm.manager.document.Versioned;
@@ -35,6 +36,8 @@ final class Registrar {
 
 	private final RetryTimer backoff = new RetryTimer();
 
+	private HandoffSupport handoff = HandoffSupport.DEFAULT;
+
 	private boolean busy;
 
 	private @Nullable String registered;
@@ -57,6 +60,10 @@ final class Registrar {
 		this.cache = cache;
 		this.out = out;
 		this.rules = rules;
+	}
+
+	void announce(HandoffSupport handoff) {
+		this.handoff = handoff;
 	}
 
 	boolean registered(@Nullable Incarnation incarnation) {
@@ -84,7 +91,7 @@ final class Registrar {
 			this.seenEpoch = this.state.highestEpoch();
 		}
 		Registration wanted = Registration.of(this.settings, incarnation.id(), draining, this.seenEpoch,
-				this.rules.knowsChunks(), this.count);
+				this.rules.knowsChunks(), this.count, this.handoff);
 		if (present != null && present.value().equals(wanted) || this.busy || this.backoff.waiting(now)) {
 			return;
 		}

@@ -41,7 +41,7 @@ final class ReportedShards {
 		for (String id : this.changed) {
 			LocalShard local = this.localShards.get(id);
 			this.held = this.held.set(id, (local != null) ? local.status() : null);
-			this.prepared = this.prepared.set(id, (local != null && local.isPrepared()) ? true : null);
+			this.prepared = this.prepared.set(id, (local != null) ? local.prepared() : null);
 		}
 		this.changed.clear();
 	}

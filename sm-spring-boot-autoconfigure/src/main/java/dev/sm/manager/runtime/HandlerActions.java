@@ -125,13 +125,14 @@ final class HandlerActions {
 	}
 
 	private void done(ServiceAction.Invoke action, @Nullable String error, byte @Nullable [] state) {
-		this.running.remove(action.invocationId());
-		if (error == null && action.shard().epoch() > 0) {
+		Invocation invocation = this.running.remove(action.invocationId());
+		if (error == null && action.shard().epoch() > 0 && logger.isDebugEnabled()) {
 			logger.debug("Service '{}', participant '{}': {} shard '{}' at epoch {}", action.shard().service(),
 					this.participantId, (action.call() == ServiceAction.Call.ADD) ? "added" : "dropped",
 					action.shard().id(), action.shard().epoch());
 		}
-		this.post.accept(new ServiceEvent.InvocationDone(action.invocationId(), error, state));
+		this.post.accept(new ServiceEvent.InvocationDone(action.invocationId(), error, state,
+				invocation != null && invocation.isBlocked()));
 	}
 
 	/**

@@ -2,6 +2,7 @@ package dev.sm.manager.runtime;
 
 import java.util.function.Consumer;
 
+import dev.sm.manager.HandoffBlockedException;
 import dev.sm.manager.ShardCallback;
 import dev.sm.manager.state.ServiceAction;
 import dev.sm.membership.StoreFutures;
@@ -28,6 +29,8 @@ final class Invocation implements Runnable {
 
 	private boolean givenUp;
 
+	private boolean blocked;
+
 	/**
 	 * Creates an invocation.
 	 * @param action the call
@@ -46,6 +49,11 @@ final class Invocation implements Runnable {
 	public void run() {
 		String error = begin() ? call() : "cancelled before it started";
 		this.done.returned(error, (error == null) ? this.left : null);
+	}
+
+	/** Whether the call has ended with a {@link HandoffBlockedException}. */
+	boolean isBlocked() {
+		return this.blocked;
 	}
 
 	synchronized void interrupt() {
@@ -74,6 +82,10 @@ final class Invocation implements Runnable {
 	private @Nullable String call() {
 		try {
 			return dispatch(this.action.shard());
+		}
+		catch (HandoffBlockedException ex) {
+			this.blocked = true;
+			return String.valueOf(ex.getMessage());
 		}
 		catch (Throwable ex) {
 			this.failed.accept(ex);

@@ -36,6 +36,7 @@ import dev.sm.membership.EventLoopDriver;
 import dev.sm.membership.MembershipDriver;
 import dev.sm.membership.MembershipStatus;
 import dev.sm.membership.StoreFutures;
+import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -367,6 +368,16 @@ public final class OwnershipDriver implements AutoCloseable {
 	public long lateDrops(String service) {
 		ServiceDriver driver = this.running.get(service);
 		return (driver != null) ? driver.lateDrops() : 0;
+	}
+
+	/**
+	 * Returns where the current owner of a shard offers its state.
+	 * @param shard the shard
+	 * @return its {@link dev.sm.manager.HandoffSupport#stateSource()}, or {@code null}
+	 */
+	public @Nullable String stateSource(Shard shard) {
+		ServiceDriver driver = this.running.get(shard.service());
+		return (driver != null) ? driver.published().stateSource(shard.id()) : null;
 	}
 
 	private synchronized boolean markStopped() {

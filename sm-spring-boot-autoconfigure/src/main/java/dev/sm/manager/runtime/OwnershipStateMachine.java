@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 import dev.sm.coordination.Entry;
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceSettings;
@@ -101,6 +102,13 @@ public final class OwnershipStateMachine {
 				? new ParticipantStateMachine(settings, service, this.state, this.cache, this.out, rules, clock) : null;
 		this.controller = active
 				? new ControllerStateMachine(settings, service, this.state, this.cache, this.out, rules) : null;
+	}
+
+	/** Sets what the registration says about handoffs. Call it before the start. */
+	public void announce(HandoffSupport handoff) {
+		if (this.participant != null) {
+			this.participant.announce(handoff);
+		}
 	}
 
 	/**

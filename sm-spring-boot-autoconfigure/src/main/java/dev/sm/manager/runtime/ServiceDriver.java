@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.StoreAccessException;
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.ShardCallback;
@@ -61,6 +62,8 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	private final EventLoopDriver loop;
 
 	private final OwnershipStateMachine machine;
+
+	private final HandoffSupport handoff;
 
 	private final StoreActions storeActions;
 
@@ -113,9 +116,15 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 		this.wakeUp = loop.wakeUp(() -> take(new ServiceEvent.Tick()));
 		this.handlers = loop.wakeUp(this::grow);
 		this.published = ServiceSnapshot.nothing(this.service);
+		this.handoff = (callback != null) ? callback.handoffSupport() : HandoffSupport.DEFAULT;
+		this.machine.announce(this.handoff);
 	}
 
 	void start() {
+		if (this.handoff.stateSource() != null) {
+			// to know whom to ask for a state
+			look();
+		}
 		post(new ServiceEvent.Start());
 	}
 
@@ -307,7 +316,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	}
 
 	private void log(ServiceAction.Notify notify) {
-		boolean repeated = notify.warning() && !this.warnings.isFirst(notify.message(), this.loop.now());
+		boolean repeated = notify.level() == Level.WARN && !this.warnings.isFirst(notify.message(), this.loop.now());
 		logger.atLevel(repeated ? Level.DEBUG : notify.level())
 			.log("Service '{}', participant '{}': {}", this.service, this.settings.participantId(), notify.message());
 	}

@@ -70,6 +70,11 @@ final class ServiceSnapshot {
 		return (count != null) ? OptionalInt.of(count.count()) : OptionalInt.empty();
 	}
 
+	/** Where the running owner of a shard offers its state, or {@code null}. */
+	@Nullable String stateSource(String shard) {
+		return (this.documents != null) ? this.documents.stateSource(shard) : null;
+	}
+
 	/** The last known assignment. */
 	synchronized Assignment assignment() {
 		Assignment made = this.assignment;

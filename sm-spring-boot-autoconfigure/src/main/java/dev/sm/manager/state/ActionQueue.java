@@ -45,6 +45,10 @@ public final class ActionQueue {
 		add(new ServiceAction.Notify(message, Level.WARN));
 	}
 
+	public void error(String message) {
+		add(new ServiceAction.Notify(message, Level.ERROR));
+	}
+
 	public void commit(Transaction transaction, CommitHandler handler) {
 		long id = nextId();
 		this.commits.put(id, new Pending(transaction, handler));

@@ -49,6 +49,17 @@ public record DocumentSnapshot(long generation, Map<String, Versioned<Registrati
 		}
 	}
 
+	/** Where the running owner of a shard offers its state, or {@code null}. */
+	public @Nullable String stateSource(String shard) {
+		for (Map.Entry<String, Versioned<Registration>> participant : this.registrations.entrySet()) {
+			AssignmentDocument.Item item = item(participant.getKey(), shard);
+			if (item != null && item.owns()) {
+				return participant.getValue().value().handoff().stateSource();
+			}
+		}
+		return null;
+	}
+
 	public static DocumentSnapshot of(ServiceState state, String fault) {
 		return new DocumentSnapshot(state.generation(), new TreeMap<>(state.registrations()),
 				new TreeMap<>(state.statuses()), new TreeMap<>(state.assignments()), state.specified(),

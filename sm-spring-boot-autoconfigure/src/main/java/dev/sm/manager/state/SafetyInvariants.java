@@ -211,4 +211,14 @@ public class SafetyInvariants {
 		return state.epoch();
 	}
 
+	/**
+	 * Whether a next owner with nothing to prepare gets a shard without that step. The
+	 * step also shows that the next owner responds, which is worth its cost unless there
+	 * are many shards.
+	 * @param shards the number of all shards
+	 */
+	public boolean skipsEmptyPrepare(int shards) {
+		return shards > 2000;
+	}
+
 }

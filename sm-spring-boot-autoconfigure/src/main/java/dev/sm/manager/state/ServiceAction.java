@@ -137,10 +137,10 @@ public sealed interface ServiceAction {
 
 		/**
 		 * Whether an operator should see the message.
-		 * @return whether it is a warning
+		 * @return whether it is a warning or an error
 		 */
 		public boolean warning() {
-			return this.level == Level.WARN;
+			return this.level == Level.WARN || this.level == Level.ERROR;
 		}
 
 	}

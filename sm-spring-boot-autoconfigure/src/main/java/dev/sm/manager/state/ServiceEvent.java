@@ -109,8 +109,15 @@ public sealed interface ServiceEvent {
 	 * @param invocationId the call
 	 * @param error the exception, for messages, or {@code null}
 	 * @param state the state that a drop returned for the next owner, or {@code null}
+	 * @param blocked whether the error should keep the shard with its owner
 	 */
-	record InvocationDone(long invocationId, @Nullable String error, byte @Nullable [] state) implements ServiceEvent {
+	record InvocationDone(long invocationId, @Nullable String error, byte @Nullable [] state,
+			boolean blocked) implements ServiceEvent {
+
+		/** Creates a response that blocks no handoff. */
+		public InvocationDone(long invocationId, @Nullable String error, byte @Nullable [] state) {
+			this(invocationId, error, state, false);
+		}
 
 		/**
 		 * Creates a response without state.

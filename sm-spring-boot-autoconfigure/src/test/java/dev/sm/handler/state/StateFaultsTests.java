@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -106,6 +107,41 @@ class StateFaultsTests {
 		byte[] handed = last.leave(SHARD, ShardStatesTests.spool(STATE));
 		assertThat(read(states(this.store).take(SHARD, handed))).isEqualTo(snapshot);
 		assertThat(requests).hasValue(3);
+	}
+
+	@Test
+	void onlyTheChangesAreDownloadedAfterTheDrop() throws Exception {
+		ShardStates owner = states(this.store);
+		ShardStates next = states(this.store);
+		try (StateServer server = new StateServer(owner, () -> "127.0.0.1")) {
+			owner.serveAt(server::get);
+			StateSpool state = ShardStatesTests.spool(STATE);
+			StateReference offer = StateReference.decode(owner.offer(SHARD, state));
+			StateParts parts = StateParts.whole(state);
+			state.write(new byte[] { 1, 2, 3 });
+			parts.finish();
+			StateSpool snapshot = next.download(SHARD, offer);
+			assertThat(read(snapshot)).isEqualTo(STATE);
+			byte[] handed = owner.leave(SHARD, state);
+			assertThat(next.take(SHARD, handed)).isSameAs(snapshot);
+			for (ShardStates any : List.of(next, states(this.store))) {
+				StateParts taken = StateParts.of(any.take(SHARD, handed));
+				assertThat(taken.snapshot().readAllBytes()).isEqualTo(STATE);
+				assertThat(taken.changes().readAllBytes()).containsExactly(1, 2, 3);
+			}
+		}
+	}
+
+	@Test
+	void stateThatEndsLikeChangesStaysWhole() throws Exception {
+		StateSpool state = ShardStatesTests.spool(STATE);
+		StateParts parts = StateParts.whole(state);
+		state.write(1);
+		parts.finish();
+		byte[] tricky = read(state);
+		StateParts.whole(state).finish();
+		assertThat(StateParts.of(state).snapshot().readAllBytes()).isEqualTo(tricky);
+		assertThat(StateParts.of(state).changes()).isNull();
 	}
 
 	@Test

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
+import dev.sm.manager.HandoffSupport;
 import dev.sm.shard.ShardLoad;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
@@ -37,8 +38,8 @@ class DocumentTests {
 
 	@Test
 	void registrationIsReadAsItWasWritten() {
-		Registration registration = new Registration("s7", "http://h:1", "z\t1", 1.5, 3, Set.of("a"), true, 5, true,
-				64);
+		Registration registration = new Registration("s7", "http://h:1", "z\t1", 1.5, 3, Set.of("a"), true, 5, true, 64,
+				new HandoffSupport(false, "a\tb"));
 		assertThat(Registration.decode(registration.encode())).isEqualTo(registration);
 	}
 

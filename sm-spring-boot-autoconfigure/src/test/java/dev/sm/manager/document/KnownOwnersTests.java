@@ -8,6 +8,7 @@ import java.util.TreeMap;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.controller.KnownOwners;
 import dev.sm.manager.document.AssignmentDocument.Item;
 import dev.sm.manager.document.AssignmentDocument.Mark;
@@ -43,7 +44,7 @@ class KnownOwnersTests {
 		List.of("p1", "p2").forEach((id) -> {
 			this.participants.put(id, new Participant(id, "", 1, null, Set.of(), false));
 			Registration registration = new Registration("session-" + id, null, "", 1, null, Set.of(), false, 0, false,
-					null);
+					null, HandoffSupport.DEFAULT);
 			put(this.state.keys().participant(id), registration.encode());
 		});
 	}

@@ -3,6 +3,7 @@ package dev.sm.manager.document;
 import java.time.Duration;
 import java.util.Set;
 
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.ServiceSettings;
 import dev.sm.manager.state.ScriptedCluster;
 import dev.sm.shard.ShardSpec;
@@ -134,7 +135,8 @@ class StrangerTests {
 	void participantTellsTheControllerWhatTheStoreHasLost() {
 		this.cluster.wipe();
 		this.cluster.write("participants/p0",
-				new Registration("s77", null, "", 1, null, Set.of(), true, HIGH, false, 64).encode());
+				new Registration("s77", null, "", 1, null, Set.of(), true, HIGH, false, 64, HandoffSupport.DEFAULT)
+					.encode());
 		this.p1.openSession();
 		this.cluster.pass(Duration.ofSeconds(3));
 		assertThat(this.p1.machine().assignment().owners().get("0").epoch()).isGreaterThan(HIGH);

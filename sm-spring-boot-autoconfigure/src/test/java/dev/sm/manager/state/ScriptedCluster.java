@@ -264,6 +264,8 @@ public final class ScriptedCluster {
 
 		private boolean leaving;
 
+		private boolean blocking;
+
 		private int commits;
 
 		Member(String id, ServiceSettings settings) {
@@ -367,7 +369,13 @@ public final class ScriptedCluster {
 			this.failing.add(call);
 		}
 
-		void succeed(String call) {
+		/** Lets a failing call block its handoff. */
+		public void block(String call) {
+			fail(call);
+			this.blocking = true;
+		}
+
+		public void succeed(String call) {
 			this.failing.remove(call);
 		}
 
@@ -462,7 +470,8 @@ public final class ScriptedCluster {
 			}
 			else {
 				tell(new ServiceEvent.InvocationDone(invoke.invocationId(),
-						this.failing.contains(call) ? "IllegalStateException: planted" : null, left(invoke.call())));
+						this.failing.contains(call) ? "IllegalStateException: planted" : null, left(invoke.call()),
+						this.blocking && this.failing.contains(call)));
 			}
 		}
 

@@ -51,8 +51,8 @@ final class Instance implements AutoCloseable {
 				"--sm.routing.forward.owner-wait=60s", "--sm.routing.forward.timeout=90s",
 				"--management.endpoint.health.probes.enabled=true", "--sm.participant.id=" + id,
 				"--sm.coordination.type=etcd", "--sm.coordination.etcd.endpoints[0]=" + etcd,
-				"--sm.shards.count=" + options.shards(), "--sm.shards.state-store=" + store,
-				"--sm.shards.snapshot-interval=" + options.snapshots() + "s"));
+				"--records.handoff=" + options.handoff(), "--sm.shards.count=" + options.shards(),
+				"--sm.shards.state-store=" + store, "--sm.shards.snapshot-interval=" + options.snapshots() + "s"));
 	}
 
 	void start() {

@@ -35,7 +35,7 @@ class RecordController {
 	@PutMapping("/shards/{shard}/{record}")
 	void put(@ShardKey(shardId = true) @PathVariable String shard, @PathVariable int record,
 			@RequestBody byte[] content) {
-		this.records.of(shard).put(record, content);
+		this.records.put(shard, Map.of(record, content));
 	}
 
 	@GetMapping("/shards/{shard}")
@@ -45,8 +45,7 @@ class RecordController {
 
 	@PutMapping("/shards/{shard}")
 	void putAll(@ShardKey(shardId = true) @PathVariable String shard, InputStream body) throws IOException {
-		Map<Integer, byte[]> records = this.records.of(shard);
-		records.putAll(Records.read(body));
+		this.records.put(shard, Records.read(body));
 	}
 
 	@GetMapping("/shards")
