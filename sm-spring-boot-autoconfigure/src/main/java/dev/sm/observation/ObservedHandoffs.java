@@ -18,6 +18,9 @@ public final class ObservedHandoffs implements Consumer<SmEvent> {
 
 	static final String NAME = "sm.handoff";
 
+	/** Thousands of concurrent handoffs would flood the tracer. */
+	private static final int MAX_RUNNING = 500;
+
 	private final ObservationRegistry registry;
 
 	private final Map<String, Observation> running = new ConcurrentHashMap<>();
@@ -37,7 +40,9 @@ public final class ObservedHandoffs implements Consumer<SmEvent> {
 		}
 		String key = handoff.service() + "\n" + handoff.shard();
 		if (handoff.kind() == HandoffEvent.Kind.STARTED) {
-			this.running.computeIfAbsent(key, (any) -> start(handoff));
+			if (this.running.size() < MAX_RUNNING) {
+				this.running.computeIfAbsent(key, (any) -> start(handoff));
+			}
 			return;
 		}
 		Observation observation = this.running.remove(key);

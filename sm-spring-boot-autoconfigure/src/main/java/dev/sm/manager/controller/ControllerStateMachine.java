@@ -245,7 +245,7 @@ public final class ControllerStateMachine {
 
 	private OptionalLong dueAt(long now) {
 		NextDeadline due = new NextDeadline(now);
-		this.first.wake(due, fixedShards());
+		this.first.wake(due);
 		this.steps.wake(due, now);
 		this.awaited.wake(due, now);
 		this.overwritten.wake(due);

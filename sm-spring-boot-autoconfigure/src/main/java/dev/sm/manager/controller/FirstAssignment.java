@@ -15,13 +15,16 @@ final class FirstAssignment {
 	/** The number of shards that move so quickly that nobody has to wait. */
 	private static final int FEW = 5000;
 
-	/** How long to wait for another instance, for each shard. */
-	private static final long PER_SHARD = Duration.ofNanos(20_000).toNanos();
+	/** How long to wait for a second instance. */
+	private static final long ALONE = Duration.ofSeconds(3).toNanos();
 
-	private static final long MIN_DELAY = Duration.ofSeconds(1).toNanos();
+	/**
+	 * How long to wait for each further one, whose late start would move fewer shards.
+	 */
+	private static final long TOGETHER = Duration.ofMillis(250).toNanos();
 
-	/** How many times that long to wait if others keep joining. */
-	private static final int MAX = 3;
+	/** How long to wait at most if others keep joining. */
+	private static final long MAX = 2 * ALONE;
 
 	private final ServiceState state;
 
@@ -52,12 +55,11 @@ final class FirstAssignment {
 			this.participants = this.state.registrations().size();
 			this.joinedAt = now;
 		}
-		long wait = delay(shards);
-		return now - this.joinedAt - wait < 0 && now - this.since - MAX * wait < 0;
+		return now - this.joinedAt - delay() < 0 && now - this.since - MAX < 0;
 	}
 
-	private static long delay(int shards) {
-		return Math.max(MIN_DELAY, PER_SHARD * shards);
+	private long delay() {
+		return (this.participants > 1) ? TOGETHER : ALONE;
 	}
 
 	/** Whether a running instance has shards already. */
@@ -69,9 +71,9 @@ final class FirstAssignment {
 					&& document.getValue().value().incarnation().equals(this.state.incarnation(document.getKey())));
 	}
 
-	void wake(NextDeadline wakeUp, int shards) {
+	void wake(NextDeadline wakeUp) {
 		if (this.joinedAt != null) {
-			wakeUp.at(this.joinedAt + delay(shards));
+			wakeUp.at(this.joinedAt + delay());
 		}
 	}
 

@@ -72,6 +72,11 @@ final class PendingHandoffs {
 		return participants.stream().noneMatch(this.busy::contains);
 	}
 
+	/** Whether the documents of all participants are about to be written. */
+	boolean leavesNone() {
+		return !this.busy.isEmpty() && this.busy.containsAll(this.state.registrations().keySet());
+	}
+
 	boolean leaves(String owner, @Nullable String target) {
 		return !this.busy.contains(owner) && !this.busy.contains(target);
 	}

@@ -34,7 +34,7 @@ final class RebalanceExecutor {
 	private static final int MANY = 1000;
 
 	/** The time between steps for each handoff in progress, if there are many. */
-	private static final long PAUSE = Duration.ofNanos(10_000).toNanos();
+	private static final long PAUSE = Duration.ofNanos(30_000).toNanos();
 
 	private final ServiceState state;
 
@@ -201,6 +201,9 @@ final class RebalanceExecutor {
 				return;
 			}
 			step(shard, change, now);
+		}
+		if (this.handoffs.leavesNone()) {
+			return;
 		}
 		for (String shard : this.planned) {
 			if (change.isFull() || !this.budget.hasRoom()) {

@@ -84,6 +84,14 @@ public final class ShardChunks {
 		change(chunk(shard));
 	}
 
+	/** Notes a difference in a document that does not change any further. */
+	public void differs(String shard) {
+		Chunk chunk = chunk(shard);
+		if (!chunk.changed) {
+			change(chunk);
+		}
+	}
+
 	/** Notes that everything may have changed. */
 	public void changeAll() {
 		List.copyOf(this.chunks.values()).forEach(this::change);

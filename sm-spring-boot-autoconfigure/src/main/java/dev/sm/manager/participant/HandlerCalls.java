@@ -77,6 +77,10 @@ final class HandlerCalls {
 		this.late = late.get();
 	}
 
+	int size() {
+		return this.waiting.size();
+	}
+
 	boolean isEmpty() {
 		return this.waiting.isEmpty();
 	}

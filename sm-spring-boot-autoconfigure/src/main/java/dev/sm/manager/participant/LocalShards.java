@@ -208,6 +208,11 @@ public final class LocalShards {
 		this.due = next.get();
 	}
 
+	/** Whether so many shards wait for a call that a status would be outdated at once. */
+	boolean isBusyWithMany() {
+		return this.active.size() + this.calls.size() > MANY;
+	}
+
 	private boolean isAtWork() {
 		return !this.active.isEmpty() || !this.calls.isEmpty();
 	}
@@ -273,7 +278,7 @@ public final class LocalShards {
 	long statusDelay(long written) {
 		int shards = Math.max(this.count, this.localShards.size());
 		if (this.urgentChanges == written) {
-			return Math.max(NEWS, NEWS_PER_SHARD * shards);
+			return Math.max(isBusyWithMany() ? 20 * NEWS : NEWS, NEWS_PER_SHARD * shards);
 		}
 		return isAtWork() ? URGENT_PER_SHARD * shards : 0;
 	}

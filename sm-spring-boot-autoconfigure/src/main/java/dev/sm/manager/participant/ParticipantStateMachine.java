@@ -212,7 +212,8 @@ public final class ParticipantStateMachine {
 		}
 		Versioned<StatusDocument> known = this.state.statuses().get(this.id);
 		long revision = (this.taken != null) ? this.taken.revision() : 0;
-		if (this.written != null && known != null && known.value().docRevision() == revision
+		if (this.written != null && known != null
+				&& (known.value().docRevision() == revision || this.localShards.isBusyWithMany())
 				&& known.value().incarnation().equals(this.incarnation.id())
 				&& !this.written.outdated(this.localShards, now) && known.value().equals(this.written.status())
 				&& this.localShards.handoffStates().spent(this.localShards).isEmpty()) {

@@ -15,6 +15,9 @@ final class ChangeNotifier {
 
 	private static final int PAUSE = 9;
 
+	/** The duration of a call beyond which the pause grows three times as fast. */
+	private static final long SLOW = TimeUnit.MILLISECONDS.toNanos(100);
+
 	/** The time without changes that ends a pause. */
 	private static final long QUIET = TimeUnit.SECONDS.toNanos(2);
 
@@ -63,7 +66,7 @@ final class ChangeNotifier {
 		}
 		finally {
 			long after = this.loop.now();
-			this.notBefore = after + PAUSE * (after - before);
+			this.notBefore = after + PAUSE * (after - before + 2 * Math.max(0, after - before - SLOW));
 		}
 	}
 
