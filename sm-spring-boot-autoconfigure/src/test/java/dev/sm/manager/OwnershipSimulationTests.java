@@ -51,6 +51,17 @@ class OwnershipSimulationTests {
 		assertThat(run(seed, SimulatedMachines.PRODUCTION)).isPositive();
 	}
 
+	/**
+	 * A cleared store, and a controller that had never seen an epoch (three seeds). A
+	 * late response that took a cached document back (two). A state that was written
+	 * again after a write without a response.
+	 */
+	@ParameterizedTest
+	@ValueSource(longs = { 1004764, 1014575, 1018883, 1007929, 1014137, 1010881 })
+	void guaranteesHoldAfterLateResponsesAndLostData(long seed) {
+		assertThat(run(seed, machines(seed))).isPositive();
+	}
+
 	@Test
 	void aSeedReplaysExactly() {
 		List<String> trace = OwnershipSimulation.trace(FIRST, SimulatedMachines.PRODUCTION);

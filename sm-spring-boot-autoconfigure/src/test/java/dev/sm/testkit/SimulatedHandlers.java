@@ -75,7 +75,10 @@ final class SimulatedHandlers {
 				.that(before == null || before == shard.epoch(), "order", () -> this.instance.name() + " adds shard "
 						+ shard.id() + " at " + shard.epoch() + " before it dropped it at " + before);
 			this.added.put(shard.id(), shard.epoch());
-			this.world.checks().added(this.instance, shard);
+			// the driver skips an add whose shard was lost before its turn (AddedShards)
+			if (shard.held()) {
+				this.world.checks().added(this.instance, shard);
+			}
 		}
 		else if (call == Call.DROP) {
 			this.world.checks()

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A loss shows in the counter of epochs: it is absent, or lower than an epoch that this
  * instance or any instance registered since has seen. An instance that has seen none
- * knows the loss from that of its session. On the first start no epoch is known, so there
- * is no delay.
+ * knows the loss from that of its session, or from a store that it has used before and
+ * that lacks the number of shards. On the first start no epoch is known, so there is no
+ * delay.
  */
 final class StoreLossGuard {
 
@@ -25,6 +26,8 @@ final class StoreLossGuard {
 	private long ttl;
 
 	private boolean afterLoss;
+
+	private int sessions;
 
 	private @Nullable Long since;
 
@@ -41,6 +44,7 @@ final class StoreLossGuard {
 	void begin(long ttl, boolean afterLoss) {
 		this.ttl = ttl;
 		this.afterLoss = afterLoss;
+		this.sessions++;
 		this.since = null;
 	}
 
@@ -50,7 +54,7 @@ final class StoreLossGuard {
 	 * @return whether to assign no shards yet
 	 */
 	boolean lasts(long now) {
-		if (!this.rules.lost(this.state, this.afterLoss)) {
+		if (!isLost()) {
 			this.since = null;
 			return false;
 		}
@@ -61,7 +65,12 @@ final class StoreLossGuard {
 	}
 
 	boolean begins() {
-		return this.since == null && this.rules.lost(this.state, this.afterLoss);
+		return this.since == null && isLost();
+	}
+
+	private boolean isLost() {
+		boolean emptied = !this.state.isCountStored() && (this.state.count() != null || this.sessions > 1);
+		return this.rules.lost(this.state, this.afterLoss || emptied);
 	}
 
 	void wake(NextDeadline wakeUp) {

@@ -198,6 +198,10 @@ final class StatusWrite {
 			this.rules.compareOrder(transaction, keys.assignment(this.participant), own().revision());
 			own().write(transaction, keys.assignment(this.participant));
 		}
+		else if (!this.states.isEmpty() && this.order != null) {
+			// a write without a response may have handed these states over already
+			this.rules.compareOrder(transaction, keys.assignment(this.participant), this.order.revision());
+		}
 		this.nextOwners.forEach((nextOwner, draft) -> {
 			this.rules.compareDocument(transaction, keys.assignment(nextOwner), draft.revision());
 			this.rules.compareRegistration(transaction, keys.participant(nextOwner),

@@ -45,13 +45,21 @@ final class PrefixCache {
 
 	private long seenRevision;
 
+	/** The highest revision that the listener may know, also from own writes. */
+	private long knownRevision;
+
+	/** The revision that the list in progress has at least. */
+	private long expectedRevision;
+
 	private long watchId;
 
 	/**
 	 * Creates a cache with known keys.
 	 * @param known keys below the prefix that the listener knows already
+	 * @param knownRevision the highest revision that it may know of them
 	 */
-	PrefixCache(String prefix, Set<String> known, BiConsumer<String, @Nullable Entry> listener) {
+	PrefixCache(String prefix, Set<String> known, long knownRevision, BiConsumer<String, @Nullable Entry> listener) {
+		this.knownRevision = knownRevision;
 		this.prefix = prefix;
 		this.listener = listener;
 		known.stream().filter((key) -> Keys.covers(prefix, key)).forEach(this.known::add);
@@ -64,6 +72,10 @@ final class PrefixCache {
 
 	long listRevision() {
 		return this.listRevision;
+	}
+
+	long knownRevision() {
+		return Math.max(this.knownRevision, this.seenRevision);
 	}
 
 	long watchId() {
@@ -85,6 +97,7 @@ final class PrefixCache {
 		}
 		unwatch(out);
 		this.written.clear();
+		this.expectedRevision = knownRevision();
 		this.listing = true;
 		this.synced = false;
 		this.stale = false;
@@ -109,6 +122,8 @@ final class PrefixCache {
 		replace(snapshot);
 		this.listRevision = snapshot.revision();
 		this.seenRevision = snapshot.revision();
+		this.knownRevision = this.written.values().stream().reduce(0L, Math::max);
+		this.expectedRevision = 0;
 		this.synced = true;
 		this.watchId = out.nextId();
 		out.add(new ServiceAction.Watch(this.watchId, this.prefix, snapshot.revision()));
@@ -141,9 +156,11 @@ final class PrefixCache {
 	 * @param revision its revision
 	 */
 	void applied(Transaction transaction, long revision) {
-		if (revision <= this.seenRevision) {
+		// a late response must not replace what a later write has changed
+		if (revision <= Math.max(this.seenRevision, this.expectedRevision)) {
 			return;
 		}
+		this.knownRevision = Math.max(this.knownRevision, revision);
 		for (Operation operation : transaction.operations()) {
 			if (Keys.covers(this.prefix, operation.key())) {
 				Entry entry = (operation instanceof Operation.Put put)

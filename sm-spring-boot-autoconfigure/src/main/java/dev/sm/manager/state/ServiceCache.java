@@ -36,6 +36,7 @@ public final class ServiceCache {
 			return;
 		}
 		Set<String> known = new HashSet<>();
+		long revision = this.prefixes.values().stream().mapToLong(PrefixCache::knownRevision).max().orElse(0);
 		this.prefixes.entrySet().removeIf((part) -> {
 			if (wanted.contains(part.getKey())) {
 				return false;
@@ -52,7 +53,7 @@ public final class ServiceCache {
 			return forgotten;
 		});
 		for (String prefix : wanted) {
-			this.prefixes.computeIfAbsent(prefix, (name) -> new PrefixCache(name, known, this.listener));
+			this.prefixes.computeIfAbsent(prefix, (name) -> new PrefixCache(name, known, revision, this.listener));
 		}
 	}
 
