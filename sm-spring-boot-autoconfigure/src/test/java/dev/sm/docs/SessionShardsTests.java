@@ -91,6 +91,7 @@ class SessionShardsTests {
 	}
 
 	@Test
+	@Tag("full")
 	void laterSnapshotReplacesThePreparedOne(@TempDir Path store) {
 		Watched first = owner("--sm.shards.state-store=" + store, "--sm.shards.snapshot-interval=1s");
 		Watched next = start("b");
@@ -117,6 +118,7 @@ class SessionShardsTests {
 	}
 
 	@Test
+	@Tag("full")
 	void failingSnapshotKeepsTheShardUntilItWorks(CapturedOutput output) {
 		Watched first = owner();
 		first.broken = true;

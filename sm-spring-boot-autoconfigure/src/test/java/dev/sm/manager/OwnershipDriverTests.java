@@ -17,6 +17,7 @@ import dev.sm.membership.DuplicateParticipantException;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -130,6 +131,7 @@ class OwnershipDriverTests {
 	}
 
 	@Test
+	@Tag("full")
 	void liveDuplicateIdFailsTheStart() {
 		this.instances.withTtl(Duration.ofSeconds(2));
 		Instance one = this.instances.start("p1");

@@ -12,6 +12,7 @@ import dev.sm.testkit.consul.TestConsul;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -84,6 +85,7 @@ public class ConsulCoordinationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void startWithoutConsulWaitsAndFailsWithTheReason(CapturedOutput output) {
 		assertThat(FailedStart.of(output, "--sm.coordination.type=consul", "--spring.cloud.consul.port=1",
 				"--sm.coordination.start-timeout=1s"))
@@ -91,6 +93,7 @@ public class ConsulCoordinationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void discoveryWithoutCoordinationIsLeftAlone() {
 		try (ConfigurableApplicationContext context = run("--spring.cloud.consul.host=127.0.0.1",
 				"--spring.cloud.consul.port=" + consul.port(), "--spring.application.name=beside")) {

@@ -81,6 +81,7 @@ class MigrationSimulationTests {
 
 	/** With {@code migration.fence: script}, where late commands are refused by nodes. */
 	@Test
+	@Tag("full")
 	void numberInEveryCommandMakesTheFenceOfConnectionsNeedless() {
 		long operations = 0;
 		for (long seed = FIRST; seed < FIRST + Math.max(SEEDS / 4, 1); seed++) {

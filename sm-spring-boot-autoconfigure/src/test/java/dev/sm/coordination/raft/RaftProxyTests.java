@@ -4,6 +4,7 @@ import java.nio.file.Path;
 
 import dev.sm.coordination.Transaction;
 import dev.sm.proxy.PlantedProxy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ class RaftProxyTests {
 	private Path folder;
 
 	@Test
+	@Tag("full")
 	void aProxyOfTheJvmIsNotAsked() {
 		try (PlantedProxy proxy = PlantedProxy.plant();
 				RaftMembers members = new RaftMembers(this.folder, 2).startAll().await()) {

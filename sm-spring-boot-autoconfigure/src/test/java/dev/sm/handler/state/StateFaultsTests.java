@@ -52,6 +52,7 @@ class StateFaultsTests {
 	}
 
 	@Test
+	@Tag("full")
 	void stoppingInstanceTriesAgainToo() throws Exception {
 		ShardStates last = states(this.store);
 		last.leave(SHARD, ShardStatesTests.spool(STATE));
@@ -62,6 +63,7 @@ class StateFaultsTests {
 
 	/** Once the time is over, the port closes, and the others look in the store. */
 	@Test
+	@Tag("full")
 	void statesThatOthersReadSlowlyAreSavedInTime() throws Exception {
 		ShardStates last = states(this.store);
 		StateSpool state = ShardStatesTests.spool(STATE);

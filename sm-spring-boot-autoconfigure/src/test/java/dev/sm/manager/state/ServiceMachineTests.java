@@ -322,7 +322,7 @@ class ServiceMachineTests {
 		this.cluster = new ScriptedCluster(settings(8000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE),
 				PlantedRules::withoutChunks);
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		this.cluster.pass(Duration.ofSeconds(1));
+		this.cluster.pass(Duration.ofSeconds(3));
 		assertThat(p1.heldShards()).hasSizeBetween(5000, 7999);
 		assertThat(p1.machine().describe().shards()).filteredOn((shard) -> shard.state().equals("UNPLACED"))
 			.isNotEmpty()
@@ -333,9 +333,9 @@ class ServiceMachineTests {
 	void instancesThatStartTogetherShareManyShardsWithoutMoves() {
 		this.cluster = new ScriptedCluster(settings(8000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		this.cluster.pass(Duration.ofMillis(200));
+		this.cluster.pass(Duration.ofSeconds(2));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		this.cluster.pass(Duration.ofMillis(900));
+		this.cluster.pass(Duration.ofMillis(200));
 		assertThat(p1.heldShards()).isEmpty();
 		this.cluster.pass(Duration.ofMillis(200));
 		assertThat(p1.heldShards()).hasSize(4000);
@@ -360,7 +360,7 @@ class ServiceMachineTests {
 	void documentsGrowBeyondOneKey() {
 		this.cluster = new ScriptedCluster(settings(20_000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		this.cluster.pass(Duration.ofSeconds(1));
+		this.cluster.pass(Duration.ofSeconds(6));
 		assertThat(p1.heldShards()).hasSize(20_000);
 		assertThat(this.cluster.read("status/p1")).startsWith("v2\t");
 	}

@@ -28,6 +28,7 @@ import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -126,6 +127,7 @@ class BrokenOwnerTests {
 	}
 
 	@Test
+	@Tag("full")
 	void anUploadMayLastLongerThanTheTimeoutWhileItMoves() throws Exception {
 		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=1s");
 		serve((socket) -> {
