@@ -33,6 +33,9 @@ record StateSecret(String text) {
 
 	private static final int NONCE = 12;
 
+	/** Small, because the JVM uses the AES of the processor only after many calls. */
+	private static final int SLICE = 512;
+
 	static StateSecret random() {
 		byte[] random = new byte[BYTES];
 		RANDOM.nextBytes(random);
@@ -64,7 +67,13 @@ record StateSecret(String text) {
 			byte[] counter = ByteBuffer.allocate(BLOCK).putLong(Long.BYTES, from / BLOCK).array();
 			cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(derive("key"), "AES"), new IvParameterSpec(counter));
 			cipher.update(new byte[(int) (from % BLOCK)]);
-			return cipher.doFinal(bytes);
+			byte[] result = new byte[bytes.length];
+			int done = 0;
+			for (int at = 0; at < bytes.length; at += SLICE) {
+				done += cipher.update(bytes, at, Math.min(SLICE, bytes.length - at), result, done);
+			}
+			cipher.doFinal(result, done);
+			return result;
 		}
 		catch (GeneralSecurityException ex) {
 			throw new IllegalStateException("every JVM must have AES", ex);
