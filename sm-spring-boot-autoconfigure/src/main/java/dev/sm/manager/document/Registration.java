@@ -51,6 +51,11 @@ public record Registration(String incarnation, @Nullable String address, String 
 		return new Participant(id, this.zone, this.weight, this.maxShards, this.tags, this.draining || drained);
 	}
 
+	/** Where next owners can ask for the state of its shards, or {@code null}. */
+	public @Nullable String stateSource() {
+		return this.handoff.stateSource();
+	}
+
 	public String encode() {
 		List<Object> fields = new ArrayList<>(
 				List.of(TabSeparatedFormat.VERSION, this.incarnation, TabSeparatedFormat.optional(this.address),

@@ -54,7 +54,7 @@ public record DocumentSnapshot(long generation, Map<String, Versioned<Registrati
 		for (Map.Entry<String, Versioned<Registration>> participant : this.registrations.entrySet()) {
 			AssignmentDocument.Item item = item(participant.getKey(), shard);
 			if (item != null && item.owns()) {
-				return participant.getValue().value().handoff().stateSource();
+				return participant.getValue().value().stateSource();
 			}
 		}
 		return null;
