@@ -36,6 +36,9 @@ final class HandlerThreads implements Executor {
 
 	private final AtomicInteger threads = new AtomicInteger();
 
+	/** The threads that the executor has not started yet. More would only queue up. */
+	private final AtomicInteger starting = new AtomicInteger();
+
 	private final AtomicInteger idle = new AtomicInteger();
 
 	private final AtomicInteger returned = new AtomicInteger();
@@ -71,7 +74,7 @@ final class HandlerThreads implements Executor {
 	boolean grow() {
 		try {
 			boolean enough = this.returned.getAndSet(0) >= Math.min(ENOUGH, this.threads.get());
-			int more = enough ? 0 : Math.min(this.threads.get(), MAX - this.threads.get());
+			int more = (enough || this.starting.get() > 0) ? 0 : Math.min(this.threads.get(), MAX - this.threads.get());
 			for (int i = 0; i < more && isWaiting(); i++) {
 				begin();
 			}
@@ -88,16 +91,19 @@ final class HandlerThreads implements Executor {
 
 	private void begin() {
 		this.threads.incrementAndGet();
+		this.starting.incrementAndGet();
 		try {
 			this.executor.execute(this::work);
 		}
 		catch (RejectedExecutionException ex) {
 			this.threads.decrementAndGet();
+			this.starting.decrementAndGet();
 			throw ex;
 		}
 	}
 
 	private void work() {
+		this.starting.decrementAndGet();
 		do {
 			for (Runnable call = next(); call != null; call = next()) {
 				call.run();

@@ -1,10 +1,13 @@
 package dev.sm.manager.runtime;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,11 +31,28 @@ class HandlerThreadsTests {
 
 	@Test
 	void callsThatWaitGetMoreThreads() {
+		Semaphore end = new Semaphore(0);
+		HandlerThreads real = new HandlerThreads((work) -> new Thread(work).start());
+		for (int i = 0; i < 2 * HandlerThreads.MAX; i++) {
+			real.execute(end::acquireUninterruptibly);
+		}
+		try {
+			Awaitility.await()
+				.atMost(Duration.ofSeconds(60))
+				.until(() -> real.grow() && end.getQueueLength() == HandlerThreads.MAX);
+		}
+		finally {
+			end.release(2 * HandlerThreads.MAX);
+		}
+	}
+
+	@Test
+	void executorThatHasNoFreeThreadIsNotAskedForMore() {
 		call(10_000);
 		for (int i = 0; i < 10; i++) {
 			assertThat(this.threads.grow()).isTrue();
 		}
-		assertThat(this.begun).hasSize(HandlerThreads.MAX);
+		assertThat(this.begun).hasSizeLessThan(20);
 	}
 
 	@Test
