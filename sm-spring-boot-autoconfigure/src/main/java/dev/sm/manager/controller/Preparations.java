@@ -28,6 +28,9 @@ final class Preparations {
 	/** The handoffs that were blocked. They leave the move budget to others. */
 	private final Set<String> parked = new HashSet<>();
 
+	/** Since when owners with state are known to shut down, by session. */
+	private final Map<String, Long> shutdowns = new HashMap<>();
+
 	Preparations(ServiceState state, long timeout) {
 		this.state = state;
 		this.timeout = timeout;
@@ -42,11 +45,25 @@ final class Preparations {
 	/** Whether the owner may drop a shard that its next owner was told to prepare. */
 	boolean mayProceed(String shard, String owner, String target, long now) {
 		long waited = now - this.since.computeIfAbsent(shard, (any) -> now);
+		if (isRunningOutOfTime(owner, now)) {
+			return true;
+		}
 		Boolean prepared = reported(shard, target);
 		if (prepared == null) {
 			return waited >= this.timeout;
 		}
 		return prepared || isShuttingDown(owner) && waited >= this.timeout / 2;
+	}
+
+	/**
+	 * Whether an owner with state has spent half of the timeout on its shutdown. It needs
+	 * the remaining time to write its states, and perhaps to save them.
+	 */
+	private boolean isRunningOutOfTime(String owner, long now) {
+		Versioned<Registration> registration = this.state.registrations().get(owner);
+		return registration != null && registration.value().draining() && registration.value().stateSource() != null
+				&& now - this.shutdowns.computeIfAbsent(registration.value().incarnation(),
+						(any) -> now) >= this.timeout / 2;
 	}
 
 	/** Parks a handoff if it is blocked, and returns whether it is. */
@@ -81,9 +98,12 @@ final class Preparations {
 	void retain(Set<String> shards) {
 		this.since.keySet().retainAll(shards);
 		this.parked.retainAll(shards);
+		this.shutdowns.keySet()
+			.retainAll(this.state.registrations().keySet().stream().map(this.state::incarnation).toList());
 	}
 
 	void wake(NextDeadline wakeUp, long now) {
+		this.shutdowns.values().forEach((from) -> wakeUp.at(from + this.timeout / 2));
 		this.since.forEach((shard, from) -> {
 			long deadline = from
 					+ ((isParked(shard) && now - from < this.timeout / 2) ? this.timeout / 2 : this.timeout);

@@ -3,6 +3,7 @@ package dev.sm.manager.state;
 import java.time.Duration;
 
 import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.HandoffSupport;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ServiceSettings;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +59,19 @@ class BlockedHandoffTests {
 	void failoverDoesNotWait() {
 		this.cluster.endSession(this.owner.crash());
 		assertThat(this.next.heldShards()).containsExactly("0", "1", "2");
+	}
+
+	@Test
+	void ownerWithStateWaitsForSlowPreparesOnlyOnceWhenItShutsDown() {
+		this.next.machine().announce(new HandoffSupport(true, "source"));
+		this.owner.holdBack("PREPARE 1");
+		this.owner.holdBack("PREPARE 2");
+		this.cluster.delete("drains/p1");
+		this.next.stop(Duration.ofSeconds(30));
+		this.cluster.pass(Duration.ofMillis(1500));
+		assertThat(this.next.heldShards()).containsExactly("1", "2");
+		this.cluster.pass(Duration.ofSeconds(1));
+		assertThat(this.next.heldShards()).isEmpty();
 	}
 
 }
