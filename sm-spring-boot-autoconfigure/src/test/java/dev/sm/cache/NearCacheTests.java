@@ -184,6 +184,8 @@ class NearCacheTests {
 
 	@Test
 	void aServerThatDoesNotTellIsAskedAlways() {
+		// earlier versions cannot deny a subcommand
+		RedisServerFixture.assumeVersion(7);
 		this.server.execute("ACL", "SETUSER", "limited", "on", ">secret", "~*", "+@all", "-client|tracking");
 		this.template = open("redis://limited:secret@127.0.0.1:" + this.server.port(), (pool) -> pool.near(NEAR));
 		this.template.set("k", "1");
