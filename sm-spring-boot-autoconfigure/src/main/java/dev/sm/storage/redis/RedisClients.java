@@ -87,7 +87,11 @@ final class RedisClients {
 			return start(RedisClientSettings.reconnecting(base, this.timeout), null);
 		}
 		NodeConnectionFactory factory = start(RedisClientSettings.withoutReconnect(base, this.timeout), this.names);
-		this.names.nativeUsed(() -> factory.getConnection().close());
+		this.names.nativeUsed(() -> {
+			// a PING on the connection that was just closed may wait for the timeout
+			factory.resetConnection();
+			factory.getConnection().close();
+		});
 		return factory;
 	}
 
