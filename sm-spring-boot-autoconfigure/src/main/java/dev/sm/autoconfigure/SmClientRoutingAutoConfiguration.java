@@ -24,14 +24,13 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
-import org.springframework.web.util.UriComponentsBuilder;
 
 /**
  * Auto-configuration of HTTP clients that send requests directly to the owners of keys.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class)
-@ConditionalOnClass(UriComponentsBuilder.class)
+@ConditionalOnClass(RestClient.class)
 @ConditionalOnSm
 public final class SmClientRoutingAutoConfiguration {
 
@@ -40,6 +39,13 @@ public final class SmClientRoutingAutoConfiguration {
 	@ConditionalOnMissingBean
 	Owners shardOwners(ShardRouter router, ShardManager manager) {
 		return Owners.of(router, () -> participants(manager));
+	}
+
+	@Bean
+	@Lazy
+	@ConditionalOnMissingBean
+	ShardRequestInterceptor shardRequestInterceptor(Owners owners, ObjectProvider<ObservationRegistry> observations) {
+		return new ShardRequestInterceptor(owners, observations.getIfUnique(() -> ObservationRegistry.NOOP));
 	}
 
 	private static List<URI> participants(ShardManager manager) {
@@ -60,21 +66,6 @@ public final class SmClientRoutingAutoConfiguration {
 		catch (IllegalArgumentException ex) {
 			return null;
 		}
-	}
-
-	/** Configuration for {@code RestClient}. */
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(RestClient.class)
-	static class RestClientConfiguration {
-
-		@Bean
-		@Lazy
-		@ConditionalOnMissingBean
-		ShardRequestInterceptor shardRequestInterceptor(Owners owners,
-				ObjectProvider<ObservationRegistry> observations) {
-			return new ShardRequestInterceptor(owners, observations.getIfUnique(() -> ObservationRegistry.NOOP));
-		}
-
 	}
 
 	/** Configuration for {@code WebClient}. */

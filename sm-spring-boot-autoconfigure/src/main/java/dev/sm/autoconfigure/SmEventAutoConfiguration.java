@@ -17,17 +17,17 @@ import dev.sm.event.Timeline;
 import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.observation.ObservedHandoffs;
+
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.LazyInitializationExcludeFilter;
-import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
+import org.springframework.util.ClassUtils;
 
 /**
  * Auto-configuration of application events about shards, participants, pools, nodes, and
@@ -38,8 +38,9 @@ import org.springframework.core.Ordered;
 @ConditionalOnSm
 public final class SmEventAutoConfiguration {
 
+	private static final String AUDIT = "org.springframework.boot.actuate.audit.AuditEvent";
+
 	@Bean(destroyMethod = "close")
-	@ConditionalOnMissingBean
 	EventsDriver smEvents(ApplicationEventPublisher publisher, ObjectProvider<ObservedHandoffs> handoffs) {
 		List<Consumer<? super SmEvent>> listeners = new ArrayList<>();
 		listeners.add(publisher::publishEvent);
@@ -48,13 +49,12 @@ public final class SmEventAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	Timeline smTimeline() {
 		return new Timeline(System::currentTimeMillis);
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
+	@Lazy(false)
 	OwnershipEvents ownershipEvents(OwnershipDriver driver, OwnershipSettings settings, EventsDriver events,
 			Timeline timeline, ObjectProvider<HandoffListener> listeners) {
 		OwnershipEvents ownership = new OwnershipEvents(settings.participantId(), () -> Managers.of(driver), events,
@@ -64,35 +64,16 @@ public final class SmEventAutoConfiguration {
 	}
 
 	@Bean
-	static LazyInitializationExcludeFilter eagerOwnershipEvents() {
-		return LazyInitializationExcludeFilter.forBeanTypes(OwnershipEvents.class);
-	}
-
-	@Bean
-	@ConditionalOnMissingBean
 	PoolEvents poolEvents(EventsDriver events) {
 		return new PoolEvents(events::publish);
 	}
 
 	@Bean
+	@Lazy
 	@ConditionalOnMissingBean
-	OperatorLog operatorLog(ApplicationEventPublisher publisher) {
-		return new PublishedOperatorLog(publisher);
-	}
-
-	/**
-	 * Configuration that publishes actions of operators as the actuator's audit events.
-	 */
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(AuditApplicationEvent.class)
-	static class AuditConfiguration {
-
-		@Bean
-		@ConditionalOnMissingBean
-		OperatorAudit operatorAudit(ApplicationEventPublisher publisher) {
-			return new OperatorAudit(publisher);
-		}
-
+	OperatorLog operatorLog(ApplicationContext context) {
+		OperatorLog log = new PublishedOperatorLog(context);
+		return ClassUtils.isPresent(AUDIT, context.getClassLoader()) ? new OperatorAudit(log, context) : log;
 	}
 
 }

@@ -1,14 +1,9 @@
 package dev.sm.autoconfigure;
 
-import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.web.BootEndpoints;
 import dev.sm.autoconfigure.web.ShutdownNotice;
-import dev.sm.routing.ServedShards;
-import dev.sm.routing.web.Forwarder;
 import dev.sm.routing.web.Hop;
 import dev.sm.routing.web.HopReader;
-import dev.sm.routing.web.OpenStreams;
-import dev.sm.routing.web.Services;
 import dev.sm.routing.webflux.ForwardingHandler;
 import dev.sm.routing.webflux.HeaderLimit;
 import dev.sm.routing.webflux.OwnerFilter;
@@ -53,10 +48,9 @@ public final class SmWebFluxAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	ReactiveKeyFinder keyLookup(SmProperties properties, ApplicationContext context,
+	ReactiveKeyFinder keyLookup(Forwarding forwarding, ApplicationContext context,
 			ObjectProvider<HandlerMapping> mappings) {
-		return new ReactiveKeyFinder(context, mappings.orderedStream().toList(),
-				ForwardingConfiguration.routes(properties.routing().forward()));
+		return new ReactiveKeyFinder(context, mappings.orderedStream().toList(), forwarding.routes());
 	}
 
 	@Bean
@@ -68,18 +62,16 @@ public final class SmWebFluxAutoConfiguration {
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
-			ObjectProvider<Forwarder> forwarder, HopReader reader, HeaderLimit limit, ServedShards served,
-			OpenStreams streams, ShutdownNotice notice) {
+			Forwarding forwarding, HopReader reader, HeaderLimit limit, ShutdownNotice notice) {
 		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
 				// the port for management has a context of its own
-				? next : new ForwardingHandler(next, keys::getObject, forwarder::getObject, reader, limit, served,
-						streams, (request, response) -> note(notice, request, response));
+				? next : new ForwardingHandler(next, keys::getObject, forwarding::forwarder, reader, limit,
+						forwarding.served, forwarding.streams, (request, response) -> note(notice, request, response));
 	}
 
 	@Bean
-	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, Services services, ServedShards served,
-			ShutdownNotice notice) {
-		return new OwnerFilter(keys::getObject, services, served,
+	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, Forwarding forwarding, ShutdownNotice notice) {
+		return new OwnerFilter(keys::getObject, forwarding.services, forwarding.served,
 				(exchange) -> exchange.getResponse().beforeCommit(() -> Mono.fromRunnable(() -> {
 					if (!isEndpoint(exchange)) {
 						note(notice, exchange.getRequest(), exchange.getResponse());

@@ -3,19 +3,14 @@ package dev.sm.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.web.OwnerRoutingStep;
 import dev.sm.autoconfigure.web.ShutdownNotice;
-import dev.sm.routing.ServedShards;
-import dev.sm.routing.web.Forwarder;
 import dev.sm.routing.web.ForwardingFilter;
 import dev.sm.routing.web.Hop;
 import dev.sm.routing.web.HopReader;
 import dev.sm.routing.web.HopValve;
 import dev.sm.routing.web.KeyFinder;
-import dev.sm.routing.web.OpenStreams;
 import dev.sm.routing.web.OwnerInterceptor;
-import dev.sm.routing.web.Services;
 import jakarta.servlet.DispatcherType;
 import org.apache.catalina.Valve;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
@@ -54,24 +49,23 @@ public final class SmWebRoutingAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	KeyFinder keyFinder(SmProperties properties, ApplicationContext context, ObjectProvider<HandlerMapping> mappings,
+	KeyFinder keyFinder(Forwarding forwarding, ApplicationContext context, ObjectProvider<HandlerMapping> mappings,
 			ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
-		return new KeyFinder(context, mappings.orderedStream().toList(),
-				ForwardingConfiguration.routes(properties.routing().forward()),
+		return new KeyFinder(context, mappings.orderedStream().toList(), forwarding.routes(),
 				hiddenMethods.stream().findAny().isPresent());
 	}
 
 	@Bean
-	ForwardingRegistration forwardingFilter(ObjectProvider<KeyFinder> keys, ObjectProvider<Forwarder> forwarder,
-			HopReader reader, ServedShards served, OpenStreams streams, OwnerRoutingStep step) {
-		return new ForwardingRegistration(
-				new ForwardingFilter(keys::getObject, forwarder::getObject, reader, served, streams, step::requested));
+	ForwardingRegistration forwardingFilter(ObjectProvider<KeyFinder> keys, Forwarding forwarding, HopReader reader,
+			OwnerRoutingStep step) {
+		return new ForwardingRegistration(new ForwardingFilter(keys::getObject, forwarding::forwarder, reader,
+				forwarding.served, forwarding.streams, step::requested));
 	}
 
 	@Bean
-	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, Services services, ServedShards served,
-			ShutdownNotice notice) {
-		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, services, served), notice);
+	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, Forwarding forwarding, ShutdownNotice notice) {
+		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, forwarding.services, forwarding.served),
+				notice);
 	}
 
 	/**

@@ -6,28 +6,33 @@ import java.util.Map;
 import org.springframework.boot.actuate.audit.AuditEvent;
 import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.event.EventListener;
 
 /**
- * Converter from operators' actions to audit events of type {@value #TYPE}. Thread-safe.
+ * Operator log that also publishes the actuator's audit events, of type {@value #TYPE}.
+ * Thread-safe.
  */
-public final class OperatorAudit {
+public final class OperatorAudit implements OperatorLog {
 
 	/** The type of the audit events. */
 	public static final String TYPE = "SM_OPERATION";
 
+	private final OperatorLog delegate;
+
 	private final ApplicationEventPublisher publisher;
 
 	/**
-	 * Creates a converter.
+	 * Creates a log.
+	 * @param delegate records each action first
 	 * @param publisher publishes the audit events
 	 */
-	public OperatorAudit(ApplicationEventPublisher publisher) {
+	public OperatorAudit(OperatorLog delegate, ApplicationEventPublisher publisher) {
+		this.delegate = delegate;
 		this.publisher = publisher;
 	}
 
-	@EventListener
-	void audit(OperatorAction action) {
+	@Override
+	public void record(OperatorAction action) {
+		this.delegate.record(action);
 		Map<String, Object> data = new LinkedHashMap<>(action.details());
 		data.put("where", action.where());
 		data.put("action", action.action());

@@ -32,7 +32,8 @@ public final class DefaultShardRouter implements ShardRouter {
 
 	private final Map<String, ShardRouter> routers;
 
-	private volatile FixedShards fixedShards;
+	/** Replaced when the first key is mapped. */
+	private volatile FixedShards fixedShards = FixedShards.of(0);
 
 	private volatile Directory directory;
 
@@ -52,7 +53,6 @@ public final class DefaultShardRouter implements ShardRouter {
 		this.counts = counts;
 		this.routers = routers;
 		this.configured = this.counts.getOrDefault(manager.service(), 0);
-		this.fixedShards = FixedShards.of(this.configured);
 		this.directory = new Directory(manager.describe());
 	}
 

@@ -4,17 +4,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.SmEventAutoConfiguration;
 import dev.sm.event.OperatorAction;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorAudit;
-import dev.sm.event.PublishedOperatorLog;
+import dev.sm.event.OperatorLog;
 import dev.sm.manager.RecordingShardManager;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.actuate.audit.AuditEvent;
 import org.springframework.boot.actuate.audit.InMemoryAuditEventRepository;
 import org.springframework.boot.actuate.audit.listener.AuditListener;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,13 +50,12 @@ class OperatorLogTests {
 	@Test
 	void actionsAreAuditEventsOfTheActuator() {
 		InMemoryAuditEventRepository repository = new InMemoryAuditEventRepository();
-		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
-			context.registerBean(AuditListener.class, () -> new AuditListener(repository));
-			context.registerBean(OperatorAudit.class, () -> new OperatorAudit(context));
-			context.refresh();
-			new PublishedOperatorLog(context).record(new OperatorAction("ann", "migration", "begin",
-					Map.of("pool", "default"), Outcome.REFUSED, "one runs already"));
-		}
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmEventAutoConfiguration.class))
+			.withBean(AuditListener.class, () -> new AuditListener(repository))
+			.run((context) -> context.getBean(OperatorLog.class)
+				.record(new OperatorAction("ann", "migration", "begin", Map.of("pool", "default"), Outcome.REFUSED,
+						"one runs already")));
 		List<AuditEvent> events = repository.find("ann", null, OperatorAudit.TYPE);
 		assertThat(events).hasSize(1);
 		assertThat(events.get(0).getData()).isEqualTo(Map.of("pool", "default", "where", "migration", "action", "begin",

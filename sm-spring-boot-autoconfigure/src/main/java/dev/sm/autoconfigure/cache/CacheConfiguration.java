@@ -35,26 +35,12 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.Order;
 
 /** Configuration of the pools of the sharded cache. */
 @Configuration(proxyBeanMethods = false)
 @Import({ JsonCodecConfiguration.class, NearCacheConfiguration.class, RedisNodesConfiguration.class,
 		JdbcNodesConfiguration.class, ShardedTemplateRegistrar.class })
 public class CacheConfiguration {
-
-	@Bean
-	@Order(Ordered.LOWEST_PRECEDENCE)
-	MemoryNodeFactory memoryNodeFactory() {
-		return new MemoryNodeFactory();
-	}
-
-	@Bean
-	@Order(Ordered.LOWEST_PRECEDENCE)
-	MissingClientNodeFactory missingClientNodeFactory(ApplicationContext context) {
-		return new MissingClientNodeFactory(context.getClassLoader());
-	}
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean(ShardedTemplates.class)
@@ -84,6 +70,7 @@ public class CacheConfiguration {
 			.lazy(unasked && rules == null)
 			.rules(rules)
 			.nodeFactories(factories.orderedStream().toList())
+			.nodeFactories(List.of(new MemoryNodeFactory(), new MissingClientNodeFactory(context.getClassLoader())))
 			.algorithms(algorithms.orderedStream().toList())
 			.codec(codec.getIfAvailable())
 			.listener(listener(listeners.orderedStream().toList()))

@@ -25,6 +25,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
@@ -38,6 +39,7 @@ public class PoolRefreshConfiguration {
 	private static final Logger logger = LoggerFactory.getLogger(PoolRefresh.class);
 
 	@Bean
+	@Lazy
 	@ConditionalOnMissingBean
 	PoolRefresh poolRefresh(Pools pools, ApplicationContext context, CoordinationStore store,
 			ObjectProvider<SslBundles> sslBundles) {

@@ -18,7 +18,6 @@ import dev.sm.routing.ShardRouter;
 import io.micrometer.observation.ObservationRegistry;
 
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.task.SimpleAsyncTaskSchedulerBuilder;
@@ -38,7 +37,6 @@ public class OwnershipConfiguration {
 	private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
 	@Bean
-	@ConditionalOnMissingBean
 	OwnershipSettings ownershipSettings(SmProperties properties, Environment environment) {
 		ParticipantProperties participant = properties.participant();
 		return new OwnershipSettings(properties.coordination().prefix(),
@@ -53,7 +51,6 @@ public class OwnershipConfiguration {
 	}
 
 	@Bean(destroyMethod = "close")
-	@ConditionalOnMissingBean
 	OwnershipDriver ownershipDriver(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
 			ObjectProvider<StoreDecorator> decorators, Environment environment) {
 		CoordinationStore decorated = decorators.stream()
@@ -74,6 +71,7 @@ public class OwnershipConfiguration {
 	}
 
 	@Bean
+	@Lazy(false)
 	OwnershipLifecycle ownershipLifecycle(OwnershipDriver driver, SmProperties properties,
 			ObjectProvider<ShardCallInterceptor> interceptors, ShardScheduling scheduling, ShardStates states,
 			ConfigurableApplicationContext context) {
@@ -84,14 +82,10 @@ public class OwnershipConfiguration {
 	}
 
 	@Bean
+	@Lazy(false)
 	PreStopDelay stopDelay(SmProperties properties, ConfigurableApplicationContext context,
 			ObjectProvider<ApplicationAvailability> availability) {
 		return new PreStopDelay(properties.participant().stopDelay(), context, availability);
-	}
-
-	@Bean
-	static LazyInitializationExcludeFilter eagerOwnership() {
-		return LazyInitializationExcludeFilter.forBeanTypes(OwnershipLifecycle.class, PreStopDelay.class);
 	}
 
 	@Bean

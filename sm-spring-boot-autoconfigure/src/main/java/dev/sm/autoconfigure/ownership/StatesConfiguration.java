@@ -35,6 +35,7 @@ import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
@@ -46,6 +47,8 @@ import org.springframework.util.function.SingletonSupplier;
 class StatesConfiguration {
 
 	private static final String STORE = "sm.shards.state-store";
+
+	private static final String SERVER = "shardStateServer";
 
 	private static final String FILTER = "shardStateFilter";
 
@@ -81,8 +84,12 @@ class StatesConfiguration {
 		return new PoolStates(() -> pools.get(place));
 	}
 
-	@Bean
-	StateServer shardStateServer(ShardStates states, SmProperties properties, Environment environment) {
+	/**
+	 * Lazy and of a general type, so that its HTTP library loads only when it is used.
+	 */
+	@Bean(SERVER)
+	@Lazy
+	AutoCloseable shardStateServer(ShardStates states, SmProperties properties, Environment environment) {
 		return new StateServer(states, () -> ParticipantAddress.host(properties.participant().address(), environment));
 	}
 
@@ -93,7 +100,7 @@ class StatesConfiguration {
 	/** The URL at which this instance serves states, once it has an address. */
 	static Supplier<@Nullable URI> source(@Nullable URI address, ApplicationContext context) {
 		if (!usesWebServer(address, context)) {
-			return context.getBean(StateServer.class)::get;
+			return context.getBean(SERVER, StateServer.class)::get;
 		}
 		String path = context.getEnvironment().getProperty("server.servlet.context-path", "");
 		return () -> URI.create(String.valueOf(address).replaceAll("/$", "") + path + StateFilter.PATH);

@@ -1,9 +1,5 @@
-package dev.sm.autoconfigure.web;
+package dev.sm.autoconfigure;
 
-import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.SmWebFluxAutoConfiguration;
-import dev.sm.autoconfigure.SmWebRoutingAutoConfiguration;
-import dev.sm.routing.web.Forwarder;
 import dev.sm.routing.web.ShardKey;
 import dev.sm.routing.webflux.OwnerFilter;
 import dev.sm.routing.webflux.ReactiveKeyFinder;
@@ -51,7 +47,7 @@ class WebFluxTests {
 				assertThat(context.getBean(HttpHandler.class).getClass().getName()).contains("ForwardingHandler");
 				// created with the first request
 				assertThat(context.getBean(ReactiveKeyFinder.class)).isNotNull();
-				assertThat(context.getBean(Forwarder.class)).isNotNull();
+				assertThat(context.getBean(Forwarding.class).forwarder()).isNotNull();
 			});
 	}
 
@@ -62,7 +58,7 @@ class WebFluxTests {
 			.withClassLoader(new FilteredClassLoader("reactor", "org.springframework.web.reactive", "io.netty"))
 			.run((context) -> assertThat(context).hasNotFailed()
 				.doesNotHaveBean(OwnerFilter.class)
-				.hasSingleBean(Forwarder.class));
+				.hasSingleBean(Forwarding.class));
 	}
 
 	@Test

@@ -1,0 +1,154 @@
+package dev.sm.autoconfigure;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.SSLContext;
+
+import dev.sm.autoconfigure.properties.InvalidPropertyException;
+import dev.sm.autoconfigure.properties.RoutingProperties;
+import dev.sm.autoconfigure.properties.RoutingPropertyChecks;
+import dev.sm.autoconfigure.properties.SslBundleCheck;
+import dev.sm.manager.ShardCallInterceptor;
+import dev.sm.manager.runtime.OwnershipDriver;
+import dev.sm.membership.SharedSecretDriver;
+import dev.sm.routing.RoutingChanges;
+import dev.sm.routing.ServedShards;
+import dev.sm.routing.key.RequestKey;
+import dev.sm.routing.web.ForwardSettings;
+import dev.sm.routing.web.Forwarder;
+import dev.sm.routing.web.HopMarks;
+import dev.sm.routing.web.KeyRoute;
+import dev.sm.routing.web.OpenStreams;
+import dev.sm.routing.web.PathRoute;
+import dev.sm.routing.web.Services;
+import dev.sm.shard.Shard;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.StringUtils;
+
+/**
+ * Parts of request forwarding that all kinds of web server use. They are one bean,
+ * because each bean adds to the startup time. Thread-safe.
+ */
+final class Forwarding implements ShardCallInterceptor, SmartInitializingSingleton, DisposableBean {
+
+	private static final int MAX_HANDSHAKES = 32;
+
+	final Services services;
+
+	final ServedShards served;
+
+	final OpenStreams streams = new OpenStreams();
+
+	final HopMarks marks;
+
+	private final RoutingChanges changes = new RoutingChanges();
+
+	private final RoutingProperties.Forward properties;
+
+	private final SharedSecretDriver secret;
+
+	private final ApplicationContext context;
+
+	private volatile @Nullable Forwarder forwarder;
+
+	Forwarding(RoutingProperties.Forward properties, Services services, OwnershipDriver driver,
+			SharedSecretDriver secret, ApplicationContext context) {
+		this.properties = properties;
+		this.services = services;
+		this.secret = secret;
+		this.context = context;
+		this.marks = new HopMarks(secret::secrets, System::currentTimeMillis);
+		this.served = new ServedShards(this.changes, System::nanoTime, properties.drainTimeout().toNanos());
+		this.served.whenLeaving(this.streams);
+		driver.addListener(this.changes::changed);
+		secret.start();
+	}
+
+	/** Fails the start if the configuration is invalid. */
+	@Override
+	public void afterSingletonsInstantiated() {
+		routes();
+		if (StringUtils.hasText(this.properties.ssl().bundle())) {
+			forwarder();
+		}
+	}
+
+	@Override
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		return this.served.intercept(event, shard, call);
+	}
+
+	/** Returns the forwarder, which is created when the first request needs it. */
+	Forwarder forwarder() {
+		Forwarder known = this.forwarder;
+		return (known != null) ? known : createForwarder(tls(),
+				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP));
+	}
+
+	private synchronized Forwarder createForwarder(@Nullable SSLContext tls, ObservationRegistry observations) {
+		if (this.forwarder == null) {
+			RoutingProperties.Forward forward = this.properties;
+			ForwardSettings settings = new ForwardSettings(forward.enabled(), forward.ownerWait(), forward.timeout(),
+					forward.connectTimeout(), forward.maxHops(), handshakes(), forward.exposeOwner());
+			this.forwarder = new Forwarder(this.services, this.served, this.changes, this.marks, settings, tls,
+					observations);
+		}
+		return this.forwarder;
+	}
+
+	/** Tells the forwarder, if there is one, that the web server stops next. */
+	void leave() {
+		Optional.ofNullable(this.forwarder).ifPresent(Forwarder::leave);
+	}
+
+	@Override
+	public void destroy() {
+		Optional.ofNullable(this.forwarder).ifPresent(Forwarder::close);
+		this.secret.close();
+	}
+
+	/**
+	 * The maximum number of concurrent handshakes, which leaves most threads of the web
+	 * server free.
+	 */
+	private int handshakes() {
+		int threads = this.context.getEnvironment().getProperty("server.tomcat.threads.max", Integer.class, 200);
+		return Math.max(1, Math.min(MAX_HANDSHAKES, threads / 4));
+	}
+
+	/** Returns the configured routes. */
+	List<PathRoute> routes() {
+		List<PathRoute> routes = new ArrayList<>();
+		this.properties.routes().forEach((name, route) -> {
+			KeyRoute keyRoute = new KeyRoute(route.service(), RequestKey.parse(String.valueOf(route.key())),
+					route.shardId(), false, route.idempotencyKey());
+			try {
+				routes.add(PathRoute.of(String.valueOf(route.path()), keyRoute));
+			}
+			catch (IllegalArgumentException ex) {
+				throw InvalidPropertyException.of(RoutingPropertyChecks.ROUTES + name + ".path", route.path(),
+						"a pattern such as '/carts/{id}'");
+			}
+		});
+		return routes;
+	}
+
+	private @Nullable SSLContext tls() {
+		String bundle = this.properties.ssl().bundle();
+		SslBundles sslBundles = this.context.getBeanProvider(SslBundles.class).getIfAvailable();
+		return StringUtils.hasText(bundle)
+				? SslBundleCheck.requireBundle(RoutingPropertyChecks.FORWARD + "ssl.bundle", bundle, sslBundles)
+					.getBundle(bundle)
+					.createSslContext()
+				: null;
+	}
+
+}
