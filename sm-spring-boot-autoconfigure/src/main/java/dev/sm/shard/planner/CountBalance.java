@@ -44,7 +44,7 @@ final class CountBalance {
 		int[] counts = new Rounding(shares, this.takers.current, total, this.takers.zone, this.takers.zones)
 			.round(amount);
 		int[] loose = this.takers.toStandbys(keep(counts, shares), (i) -> counts[i] > 0, (i) -> counts[i]--);
-		if (this.model.sizes == this.model.layout.weights) {
+		if (this.cohort.isByCountOnly(this.model)) {
 			fill(counts, loose);
 		}
 		else {
@@ -53,22 +53,15 @@ final class CountBalance {
 	}
 
 	private int[] keep(int[] counts, double[] shares) {
-		int[] loose = new int[this.cohort.shards().length];
-		int count = 0;
-		for (int shard : this.cohort.shards()) {
+		int[] loose = this.takers.keep(counts);
+		for (int shard : loose) {
 			int i = this.takers.holder(shard);
-			if (i >= 0 && counts[i] > 0) {
-				counts[i]--;
-				this.takers.give(shard, i);
-				continue;
-			}
 			if (i >= 0) {
 				this.model.why.put(shard, Reasons.balance(this.takers.name(i),
 						(int) Math.round(this.base[i]) + this.takers.current[i], this.base[i] + shares[i]));
 			}
-			loose[count++] = shard;
 		}
-		return Arrays.copyOf(loose, count);
+		return loose;
 	}
 
 	private void fill(int[] missing, int[] loose) {

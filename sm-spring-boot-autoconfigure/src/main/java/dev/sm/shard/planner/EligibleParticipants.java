@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Eligible participants of a cohort, with their current and newly assigned shards, as
@@ -26,7 +27,7 @@ final class EligibleParticipants {
 	/** The load of the group that each was assigned. */
 	final double[] load;
 
-	/** The even share of the load. */
+	/** The even share of the load; empty if only counts are balanced. */
 	final double[] even;
 
 	private final Model model;
@@ -57,18 +58,18 @@ final class EligibleParticipants {
 		}
 		this.zones = Math.max(1, numbers.size());
 		this.current = current();
-		this.even = even();
+		this.even = cohort.isByCountOnly(model) ? new double[0] : even();
 	}
 
 	private int[] current() {
-		int[] counts = new int[this.participants.length];
+		int[] counts = new int[this.position.length];
 		for (int shard : this.cohort.shards()) {
-			int i = holder(shard);
-			if (i >= 0) {
-				counts[i]++;
+			int owner = this.model.owner[shard];
+			if (owner >= 0) {
+				counts[owner]++;
 			}
 		}
-		return counts;
+		return Arrays.stream(this.participants).map((p) -> counts[p]).toArray();
 	}
 
 	private double[] even() {
@@ -129,6 +130,48 @@ final class EligibleParticipants {
 		this.model.place(shard, this.participants[i]);
 		this.cohort.group().add(this.participants[i], this.model.sizes[shard]);
 		this.load[i] += this.model.sizes[shard];
+	}
+
+	/**
+	 * Assigns shards to their current owners. This is {@link #give} for nearly all shards
+	 * of a plan, so it updates the totals once for each participant.
+	 * @param counts how many shards each participant may get; reduced by those that it
+	 * keeps
+	 * @return the remaining shards
+	 */
+	int[] keep(int[] counts) {
+		int[] allowed = counts.clone();
+		int[] loose = new int[this.cohort.shards().length
+				- IntStream.range(0, size()).map((i) -> Math.min(counts[i], this.current[i])).sum()];
+		keep(counts, loose);
+		for (int i = 0; i < counts.length; i++) {
+			int kept = allowed[i] - counts[i];
+			this.model.held[this.participants[i]] += kept;
+			this.model.placed += kept;
+			this.cohort.group()
+				.change(this.participants[i], kept, this.load[i] - this.cohort.group().load(this.participants[i]));
+		}
+		return loose;
+	}
+
+	/**
+	 * A small loop without calls, so that it is fast before the JIT compiler optimizes
+	 * it.
+	 */
+	private void keep(int[] counts, int[] loose) {
+		int next = 0;
+		for (int shard : this.cohort.shards()) {
+			int owner = this.model.owner[shard];
+			int i = (owner >= 0) ? this.position[owner] : -1;
+			if (i >= 0 && counts[i] > 0) {
+				counts[i]--;
+				this.model.target[shard] = owner;
+				this.load[i] += this.model.sizes[shard];
+			}
+			else {
+				loose[next++] = shard;
+			}
+		}
 	}
 
 	/**

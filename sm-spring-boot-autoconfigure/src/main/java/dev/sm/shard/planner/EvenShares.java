@@ -1,6 +1,8 @@
 package dev.sm.shard.planner;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Computation of even shares by water filling. Each participant is filled up to one
@@ -29,13 +31,14 @@ final class EvenShares {
 	}
 
 	private static double level(double amount, double[] weight, double[] base, double[] room) {
-		int n = weight.length;
-		Edge[] edges = new Edge[2 * n];
-		for (int i = 0; i < n; i++) {
-			edges[2 * i] = new Edge(base[i] / weight[i], weight[i]);
-			edges[2 * i + 1] = new Edge((base[i] + room[i]) / weight[i], -weight[i]);
+		List<Edge> edges = new ArrayList<>();
+		for (int i = 0; i < weight.length; i++) {
+			edges.add(new Edge(base[i] / weight[i], weight[i]));
+			if (room[i] != Double.POSITIVE_INFINITY) {
+				edges.add(new Edge((base[i] + room[i]) / weight[i], -weight[i]));
+			}
 		}
-		Arrays.sort(edges);
+		Collections.sort(edges);
 		double level = 0;
 		double slope = 0;
 		double left = amount;
@@ -50,7 +53,7 @@ final class EvenShares {
 			slope += edge.slope;
 			opened += (edge.slope > 0) ? 1 : -1;
 		}
-		return Double.MAX_VALUE;
+		return (opened > 0) ? level + left / slope : Double.MAX_VALUE;
 	}
 
 	/** Level at which a participant starts or stops to fill. */

@@ -38,7 +38,7 @@ final class GroupState {
 		change(participant, -1, -size);
 	}
 
-	private void change(int participant, int shards, double size) {
+	void change(int participant, int shards, double size) {
 		if (this.count == null || this.load == null) {
 			this.count = new int[this.participants];
 			this.load = new double[this.participants];
@@ -104,7 +104,7 @@ final class GroupState {
 		if (this.levels != null) {
 			new MoveCycleElimination(model, this, this.cohorts).undo();
 		}
-		if (this.cohorts.get(0).counted() && model.sizes == model.layout.weights) {
+		if (this.cohorts.get(0).isByCountOnly(model)) {
 			return;
 		}
 		boolean moved = true;

@@ -33,7 +33,11 @@ final class PlanAssembler {
 	}
 
 	Plan plan() {
-		for (int s = 0; s < this.model.shards.length; s++) {
+		boolean[] draining = new boolean[this.model.participants.length];
+		for (int p = 0; p < draining.length; p++) {
+			draining[p] = this.model.participants[p].draining();
+		}
+		for (int s = nextUnsettled(0, draining); s < this.model.shards.length; s = nextUnsettled(s + 1, draining)) {
 			int target = this.model.target[s];
 			if (target < 0) {
 				withoutTarget(s);
@@ -41,7 +45,7 @@ final class PlanAssembler {
 			else if (target != this.model.owner[s]) {
 				moves(s, this.model.participants[target].id());
 			}
-			else if (this.model.participants[target].draining()) {
+			else {
 				stays(s, this.model.participants[target]);
 			}
 		}
@@ -52,6 +56,17 @@ final class PlanAssembler {
 				Arrays.stream(this.model.participants).map(Participant::id).toArray(String[]::new), this.model.target);
 		return new Plan(targets, standbys.standbys, this.moves.stream().map(Urgent::move).toList(), standbys.changes,
 				this.unplaced, standbys.missing, hot(), this.notes);
+	}
+
+	/** Skips the shards that stay with an owner that is not draining, which most do. */
+	private int nextUnsettled(int from, boolean[] draining) {
+		int[] target = this.model.target;
+		int[] owner = this.model.owner;
+		int s = from;
+		while (s < target.length && target[s] >= 0 && target[s] == owner[s] && !draining[target[s]]) {
+			s++;
+		}
+		return s;
 	}
 
 	/** Orders the moves for balance by their benefit. */

@@ -66,6 +66,11 @@ final class ShardLayout {
 		return new ShardLayout(request.shards());
 	}
 
+	/** Whether the shards of each group have the same weight. */
+	boolean isUniform() {
+		return IntStream.range(0, this.counted.length).allMatch((number) -> this.counted[number]);
+	}
+
 	private static ShardSpec[] distinct(List<ShardSpec> source) {
 		ShardSpec[] sorted = source.toArray(new ShardSpec[0]);
 		Arrays.sort(sorted, (a, b) -> {

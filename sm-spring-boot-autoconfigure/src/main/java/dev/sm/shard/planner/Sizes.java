@@ -91,6 +91,9 @@ record Sizes(double[] mean, double[][] metrics, String[] names) {
 	 */
 	BitSet hot(Model model) {
 		BitSet hot = new BitSet();
+		if (this.mean == model.layout.weights && model.layout.isUniform()) {
+			return hot;
+		}
 		double weight = 0;
 		double largest = 0;
 		int active = 0;

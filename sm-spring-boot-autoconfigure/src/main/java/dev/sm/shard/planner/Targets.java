@@ -26,17 +26,14 @@ final class Targets extends AbstractMap<String, String> {
 
 	private final int[] target;
 
-	private final int size;
+	/** Counted when it is first needed; a race only counts twice. */
+	private int size;
 
 	Targets(ShardLayout layout, String[] names, int[] target) {
 		this.layout = layout;
 		this.names = names;
 		this.target = target;
-		int count = 0;
-		for (int participant : target) {
-			count += (participant >= 0) ? 1 : 0;
-		}
-		this.size = count;
+
 	}
 
 	ShardLayout layout() {
@@ -88,7 +85,12 @@ final class Targets extends AbstractMap<String, String> {
 
 	@Override
 	public int size() {
-		return this.size;
+		int count = this.size;
+		if (count == 0) {
+			count = (int) Arrays.stream(this.target).filter((participant) -> participant >= 0).count();
+			this.size = count;
+		}
+		return count;
 	}
 
 	@Override
@@ -127,7 +129,7 @@ final class Targets extends AbstractMap<String, String> {
 
 			@Override
 			public int size() {
-				return Targets.this.size;
+				return Targets.this.size();
 			}
 
 			@Override

@@ -13,7 +13,8 @@ final class UnmovableShards {
 	}
 
 	void place() {
-		for (int shard = 0; shard < this.model.target.length; shard++) {
+		int shards = this.model.target.length;
+		for (int shard = 0; shard < shards && this.model.placed < shards; shard++) {
 			int owner = this.model.owner[shard];
 			if (this.model.target[shard] < 0 && owner >= 0 && this.model.participants[owner].draining()
 					&& this.model.suits(shard, owner)) {

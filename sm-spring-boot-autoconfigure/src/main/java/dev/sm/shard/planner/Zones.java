@@ -21,7 +21,7 @@ final class Zones {
 		this.model = model;
 		this.zone = new int[model.participants.length];
 		Map<String, Integer> numbers = new HashMap<>(Map.of("", UNKNOWN));
-		if (model.request.options().zoneSpread()) {
+		if (model.request.options().zoneSpread() && model.copies.known().length > 0) {
 			for (int p = 0; p < this.zone.length; p++) {
 				Integer known = numbers.putIfAbsent(model.participants[p].zone(), numbers.size());
 				this.zone[p] = (known != null) ? known : numbers.size() - 1;
