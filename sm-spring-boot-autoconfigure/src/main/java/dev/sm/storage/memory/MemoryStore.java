@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * so that no change of an older epoch can follow a raise.
  * <p>
  * Expired items are invisible from the moment of their expiry. They are removed when they
- * are read, and by a clock hand that every write advances by a few keys. The same hand
- * evicts items that were not read since it last passed (CLOCK, or second-chance,
- * algorithm).
+ * are read, and by a clock hand that every write advances by a few keys once TTLs are
+ * used. The same hand evicts items that were not read since it last passed (CLOCK, or
+ * second-chance, algorithm).
  */
 final class MemoryStore {
 
@@ -48,6 +48,11 @@ final class MemoryStore {
 	private final ReentrantLock handLock = new ReentrantLock();
 
 	private @Nullable Bytes hand;
+
+	/**
+	 * Whether a key ever had a TTL. Until then, writes need not look for expired keys.
+	 */
+	private volatile boolean expiring;
 
 	MemoryStore(long maxEntries, LongSupplier clock) {
 		this.maxEntries = maxEntries;
@@ -92,11 +97,15 @@ final class MemoryStore {
 			Item live = (stored == null || stored.expired(now)) ? null : stored;
 			Change<R> result = change.apply(live);
 			applied.last = result;
+			if (!this.expiring && result.item() != null && result.item().expiresAt() != Item.NEVER) {
+				this.expiring = true;
+			}
 			applied.growth = ((result.item() != null) ? 1 : 0) - ((stored != null) ? 1 : 0);
 			return result.item();
 		});
-		this.size.addAndGet(applied.growth);
-		tidy();
+		if (this.size.addAndGet(applied.growth) > this.maxEntries || this.expiring) {
+			tidy();
+		}
 		return applied.answer();
 	}
 
