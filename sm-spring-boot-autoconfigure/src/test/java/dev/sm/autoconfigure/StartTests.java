@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
+import org.apache.catalina.webresources.TomcatURLStreamHandlerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -49,6 +49,16 @@ class StartTests {
 	}
 
 	@Test
+	void aWebApplicationLoadsNoHttpLibraryAndNoAlgorithmBeforeItNeedsThem() throws Exception {
+		try (Classes classes = Classes.afterAStart("--spring.main.web-application-type=servlet", "--server.port=0",
+				"--server.address=127.0.0.1")) {
+			assertThat(classes.isLoaded("dev.sm.routing.web.ForwardingFilter")).isTrue();
+			assertThat(List.of("org.apache.hc.core5.reactor.IOReactor", "dev.sm.continuum.JumpContinuum"))
+				.noneMatch(classes::isLoaded);
+		}
+	}
+
+	@Test
 	void aConfiguredPoolIsMade() throws Exception {
 		try (Classes classes = Classes.afterAStart("--sm.cache.pools.default.nodes.n1.url=memory:start-tests")) {
 			assertThat(CLIENTS).noneMatch(classes::isLoaded);
@@ -77,10 +87,12 @@ class StartTests {
 		// called from another class loader
 		@SuppressWarnings("unused")
 		static void run(String... arguments) {
+			// a JVM has one such factory, and the Tomcat of other tests sets it
+			TomcatURLStreamHandlerFactory.disable();
 			try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Configured.class)
-				.web(WebApplicationType.NONE)
-				.properties("spring.main.banner-mode=off", "spring.cloud.consul.enabled=false",
-						"spring.main.register-shutdown-hook=false", "spring.autoconfigure.exclude=" + BOOTS_REDIS)
+				.properties("spring.main.web-application-type=none", "spring.main.banner-mode=off",
+						"spring.cloud.consul.enabled=false", "spring.main.register-shutdown-hook=false",
+						"spring.autoconfigure.exclude=" + BOOTS_REDIS)
 				.run(arguments)) {
 				assertThat(context.isRunning()).isTrue();
 			}
