@@ -96,7 +96,7 @@ class CountController {
 			@RequestHeader(name = InstanceSecret.HEADER, required = false) @Nullable String secret,
 			@RequestBody Map<String, Long> bases) {
 		this.secret.check(secret);
-		this.counts.setBases(shardId, new TreeMap<>(bases));
+		this.counts.receiveBases(shardId, new TreeMap<>(bases));
 	}
 
 	/**

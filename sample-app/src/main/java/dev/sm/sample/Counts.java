@@ -31,17 +31,22 @@ class Counts {
 	}
 
 	/**
-	 * Sets the bases of names of one shard.
+	 * Checks the bases that another instance has sent, and sets them.
 	 * @param shardId the shard
 	 * @param bases the base of each name
 	 */
-	void setBases(String shardId, SortedMap<String, Long> bases) {
+	void receiveBases(String shardId, SortedMap<String, Long> bases) {
 		bases.forEach((name, base) -> {
 			if (!shardFor(Names.check(name)).equals(shardId)) {
 				throw new BadInputException("'" + name + "' does not belong to shard " + shardId);
 			}
 			Count.check("base of '" + name + "'", base, 0);
 		});
+		setBases(shardId, bases);
+	}
+
+	/** Sets the bases of valid names of one shard. */
+	void setBases(String shardId, SortedMap<String, Long> bases) {
 		this.shards.get(shardId).setBases(bases);
 	}
 

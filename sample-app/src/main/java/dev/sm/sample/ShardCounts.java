@@ -2,10 +2,10 @@ package dev.sm.sample;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -108,7 +108,7 @@ class ShardCounts {
 	 * @param bases the base of each name
 	 */
 	void setBases(SortedMap<String, Long> bases) {
-		Map<String, Cell> changed = new TreeMap<>();
+		Map<String, Cell> changed = new LinkedHashMap<>();
 		bases.keySet().forEach((name) -> changed.put(name, cell(name)));
 		// in the order of names, so that two imports cannot wait for each other
 		changed.values().forEach((cell) -> cell.lock.lock());

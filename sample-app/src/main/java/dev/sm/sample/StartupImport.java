@@ -2,7 +2,11 @@ package dev.sm.sample;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
 
+import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,25 +25,31 @@ class StartupImport implements ApplicationRunner {
 
 	private static final Logger logger = LoggerFactory.getLogger(StartupImport.class);
 
+	private static final Duration OWNER_WAIT = Duration.ofSeconds(2);
+
 	private final SampleProperties properties;
 
 	private final Importer importer;
 
 	private final Summaries summaries;
 
-	StartupImport(SampleProperties properties, Importer importer, Summaries summaries) {
+	private final ShardManager manager;
+
+	StartupImport(SampleProperties properties, Importer importer, Summaries summaries, ShardManager manager) {
+		this.manager = manager;
 		this.properties = properties;
 		this.importer = importer;
 		this.summaries = summaries;
 	}
 
 	@Override
-	public void run(ApplicationArguments args) throws IOException {
+	public void run(ApplicationArguments args) throws IOException, InterruptedException {
 		if (this.properties.source().equals("none")) {
 			return;
 		}
 		Resource source = ApplicationResourceLoader.get(new DefaultResourceLoader(), true)
 			.getResource(this.properties.source());
+		awaitOwners();
 		logger.info("Importing {}", source.getDescription());
 		try (InputStream lines = source.getInputStream()) {
 			ImportResult result = this.importer.importLines(lines, (read) -> logger.info("  {} lines", read));
@@ -51,6 +61,22 @@ class StartupImport implements ApplicationRunner {
 		summary.top().forEach((count) -> logger.info("  {} {}", String.format("%,15d", count.count()), count.name()));
 		logger.info("{} names with a total of {}{}", summary.names(), summary.total(),
 				this.summaries.isComplete(summary) ? "" : " (some shards are not counted)");
+	}
+
+	/**
+	 * Waits briefly until every shard has an owner. Before that, lines would go through
+	 * HTTP even to this instance.
+	 */
+	private void awaitOwners() throws InterruptedException {
+		long start = System.nanoTime();
+		while (!allOwned() && System.nanoTime() - start < OWNER_WAIT.toNanos()) {
+			Thread.sleep(10);
+		}
+	}
+
+	private boolean allOwned() {
+		List<ShardInfo> shards = this.manager.describe().shards();
+		return !shards.isEmpty() && shards.stream().allMatch((shard) -> shard.state().equals("HELD"));
 	}
 
 }
