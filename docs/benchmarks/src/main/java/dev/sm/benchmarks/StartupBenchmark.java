@@ -2,6 +2,7 @@ package dev.sm.benchmarks;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,8 +18,9 @@ import dev.sm.benchmarks.startup.StartupApplication;
  * Measures what the starter adds to an application's start: the same web application in
  * new JVMs, without sm on its class path, with {@code sm.enabled=false}, on embedded
  * defaults, and with a pool of three nodes, in turn. The first argument is the number of
- * starts of each, 15 by default. The exit code is 1 if embedded defaults add more than
- * 300 ms.
+ * starts of each, 15 by default. With {@code --cds} after it, each application starts
+ * from a class data archive. The exit code is 1 if embedded defaults add more than 300
+ * ms.
  */
 public final class StartupBenchmark {
 
@@ -26,22 +28,24 @@ public final class StartupBenchmark {
 
 	private final Map<StartupVariant, List<Start>> starts = new EnumMap<>(StartupVariant.class);
 
+	private final Map<StartupVariant, List<String>> options = new EnumMap<>(StartupVariant.class);
+
 	private StartupBenchmark() {
 	}
 
 	public static void main(String[] args) throws IOException, InterruptedException {
 		int runs = (args.length > 0) ? Integer.parseInt(args[0]) : 15;
-		System.exit(new StartupBenchmark().run(runs) ? 0 : 1);
+		System.exit(new StartupBenchmark().run(runs, List.of(args).contains("--cds")) ? 0 : 1);
 	}
 
-	private boolean run(int runs) throws IOException, InterruptedException {
+	private boolean run(int runs, boolean archived) throws IOException, InterruptedException {
 		List<StartupVariant> order = new ArrayList<>(List.of(StartupVariant.values()));
 		for (StartupVariant variant : order) {
-			start(variant);
+			warmUp(variant, archived);
 		}
 		for (int run = 0; run < runs; run++) {
 			for (StartupVariant variant : order) {
-				Start start = start(variant);
+				Start start = start(variant, this.options.getOrDefault(variant, List.of()));
 				starts(variant).add(start);
 				System.out.printf("%s: %d ms, %d of a processor%n", variant.label(), start.millis(), start.worked());
 			}
@@ -59,6 +63,17 @@ public final class StartupBenchmark {
 		long added = added(StartupVariant.DEFAULTS, Start::millis);
 		System.out.printf("on embedded defaults the starter adds %d ms (mark: at most %d)%n", added, MARK);
 		return added <= MARK;
+	}
+
+	private void warmUp(StartupVariant variant, boolean archived) throws IOException, InterruptedException {
+		if (!archived) {
+			start(variant, List.of());
+			return;
+		}
+		Path archive = Files.createTempFile("startup", ".jsa");
+		archive.toFile().deleteOnExit();
+		start(variant, List.of("-XX:ArchiveClassesAtExit=" + archive));
+		this.options.put(variant, List.of("-Xshare:on", "-XX:SharedArchiveFile=" + archive));
 	}
 
 	private List<Start> starts(StartupVariant variant) {
@@ -80,11 +95,12 @@ public final class StartupBenchmark {
 		return (sorted.length > 0) ? sorted[sorted.length / 2] : 0;
 	}
 
-	private static Start start(StartupVariant variant) throws IOException, InterruptedException {
+	private static Start start(StartupVariant variant, List<String> options) throws IOException, InterruptedException {
 		List<String> command = new ArrayList<>(
 				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
 						variant.classPath(System.getProperty("java.class.path")), StartupApplication.class.getName(),
-						"--server.port=0"));
+						"--server.address=127.0.0.1", "--server.port=0"));
+		command.addAll(1, options);
 		command.addAll(variant.arguments());
 		Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -36,7 +36,7 @@ public final class SpeedBenchmark {
 	/**
 	 * Runs it.
 	 * @param args how many turns each has (7), how long a turn is in milliseconds (1000),
-	 * and anything more for sm and Lettuce alone
+	 * and anything more for sm, Jedis and Lettuce alone
 	 */
 	public static void main(String[] args) {
 		LoggingSystem.get(SpeedBenchmark.class.getClassLoader())
@@ -69,6 +69,7 @@ public final class SpeedBenchmark {
 		List<Integer> ports = List.of(this.servers.redis(), this.servers.redis(), this.servers.redis());
 		ports.forEach(this::fill);
 		this.contenders.add(new PoolOfSm(ports));
+		this.contenders.add(new JedisByHand(ports));
 		this.contenders.add(new LettuceByHand("Lettuce by hand", ports, false));
 		if (!all) {
 			return;
@@ -80,7 +81,7 @@ public final class SpeedBenchmark {
 		keys().forEach((key) -> lettuce.set(key, value(key)));
 		this.contenders.add(lettuce);
 		this.contenders.add(SpringTemplates.cluster(cluster));
-		this.contenders.add(new JedisByHand(ports));
+
 		this.contenders.add(new RedissonByHand(ports));
 	}
 
@@ -145,7 +146,7 @@ public final class SpeedBenchmark {
 		one.print("p50 at most 1.10", true);
 		threads.print("ops/s at least 1.00", false);
 		later.print("ops/s at least 0.95", false);
-		many.print("p50 at most 1.15", true);
+		many.print("p50 at most 1.00", true);
 	}
 
 }

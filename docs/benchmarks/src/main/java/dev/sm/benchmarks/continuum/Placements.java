@@ -3,7 +3,9 @@ package dev.sm.benchmarks.continuum;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 
 import com.dynatrace.hash4j.consistent.ConsistentBucketSetHasher;
 import com.dynatrace.hash4j.consistent.ConsistentHashing;
@@ -20,12 +22,16 @@ final class Placements {
 
 	private static final Hasher64 XXH3 = Hashing.xxh3_64();
 
+	/** The number of slots of {@code weighted}. */
+	private static final int SLOTS = 2_000_259;
+
 	private Placements() {
 	}
 
 	static Placement named(String name, int nodes) {
 		return switch (name) {
 			case "hash-only" -> Placements::hash;
+			case "table-read" -> tableRead(nodes);
 			case "sm-weighted" -> sm("weighted", nodes);
 			case "hash4j-jump-back-anchor" -> jumpBackAnchor(nodes);
 			case "guava-jump" -> guava(nodes);
@@ -63,6 +69,18 @@ final class Placements {
 			names[hasher.addBucket()] = "10.0.0.1:" + (10_000 + i);
 		}
 		return (key) -> names[hasher.getBucket(hash(key))];
+	}
+
+	/**
+	 * The least that a table of slots must do: one hash, and one read in that much
+	 * memory.
+	 */
+	private static Placement tableRead(int nodes) {
+		byte[] table = new byte[(int) (SLOTS * Math.log(nodes) / Math.log(256))];
+		new Random(1).nextBytes(table);
+		String[] names = new String[256];
+		Arrays.setAll(names, Integer::toString);
+		return (key) -> names[table[(int) (((hash(key) >>> 32) * table.length) >>> 32)] & 0xff];
 	}
 
 	private static Placement guava(int nodes) {
