@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.cache.CacheCodec;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import org.slf4j.Logger;
@@ -35,11 +36,15 @@ class StartupImport implements ApplicationRunner {
 
 	private final ShardManager manager;
 
-	StartupImport(SampleProperties properties, Importer importer, Summaries summaries, ShardManager manager) {
-		this.manager = manager;
+	private final CacheCodec codec;
+
+	StartupImport(SampleProperties properties, Importer importer, Summaries summaries, ShardManager manager,
+			CacheCodec codec) {
 		this.properties = properties;
 		this.importer = importer;
 		this.summaries = summaries;
+		this.manager = manager;
+		this.codec = codec;
 	}
 
 	@Override
@@ -49,6 +54,8 @@ class StartupImport implements ApplicationRunner {
 		}
 		Resource source = ApplicationResourceLoader.get(new DefaultResourceLoader(), true)
 			.getResource(this.properties.source());
+		// Jackson's first value is slow, so write it while the shards get their owners
+		this.codec.encode(Count.ZERO);
 		awaitOwners();
 		logger.info("Importing {}", source.getDescription());
 		try (InputStream lines = source.getInputStream()) {
