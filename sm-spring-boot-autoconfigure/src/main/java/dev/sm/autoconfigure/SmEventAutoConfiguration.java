@@ -41,6 +41,7 @@ public final class SmEventAutoConfiguration {
 	private static final String AUDIT = "org.springframework.boot.actuate.audit.AuditEvent";
 
 	@Bean(destroyMethod = "close")
+	@ConditionalOnMissingBean
 	EventsDriver smEvents(ApplicationEventPublisher publisher, ObjectProvider<ObservedHandoffs> handoffs) {
 		List<Consumer<? super SmEvent>> listeners = new ArrayList<>();
 		listeners.add(publisher::publishEvent);
@@ -49,12 +50,14 @@ public final class SmEventAutoConfiguration {
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	Timeline smTimeline() {
 		return new Timeline(System::currentTimeMillis);
 	}
 
 	@Bean
 	@Lazy(false)
+	@ConditionalOnMissingBean
 	OwnershipEvents ownershipEvents(OwnershipDriver driver, OwnershipSettings settings, EventsDriver events,
 			Timeline timeline, ObjectProvider<HandoffListener> listeners) {
 		OwnershipEvents ownership = new OwnershipEvents(settings.participantId(), () -> Managers.of(driver), events,
@@ -64,6 +67,7 @@ public final class SmEventAutoConfiguration {
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	PoolEvents poolEvents(EventsDriver events) {
 		return new PoolEvents(events::publish);
 	}

@@ -39,32 +39,38 @@ import org.springframework.core.Ordered;
 public final class SmMetricsAutoConfiguration {
 
 	@Bean
+	@ConditionalOnMissingBean
 	OwnershipMetrics ownershipMetrics(OwnershipDriver driver, OwnershipSettings settings) {
 		return new OwnershipMetrics(settings.participantId(), driver::status, () -> Managers.of(driver),
 				driver::lateDrops);
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	HandlerMetrics handlerMetrics() {
 		return new HandlerMetrics();
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	CacheMetrics cacheMetrics() {
 		return new CacheMetrics();
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	PoolMetrics poolMetrics(ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations) {
 		return new PoolMetrics(templates, migrations.getIfAvailable());
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	HandoffMetrics handoffMetrics(OwnershipDriver driver) {
 		return new HandoffMetrics(driver.services());
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	StoreMetrics storeMetrics() {
 		return new StoreMetrics();
 	}
@@ -88,6 +94,7 @@ public final class SmMetricsAutoConfiguration {
 	@Bean
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBean(PushgatewayDriver.class)
+	@ConditionalOnMissingBean
 	PushgatewayMetrics pushgatewayMetrics(PushgatewayDriver driver) {
 		return new PushgatewayMetrics(driver::status);
 	}

@@ -9,6 +9,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 
@@ -25,16 +26,19 @@ import org.springframework.core.Ordered;
 public final class SmObservationAutoConfiguration {
 
 	@Bean
+	@ConditionalOnMissingBean
 	ObservedNodes observedNodes(ObservationRegistry registry) {
 		return new ObservedNodes(registry);
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	ObservedHandlers observedHandlers(ObservationRegistry registry) {
 		return new ObservedHandlers(registry);
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
 	ObservedHandoffs observedHandoffs(ObservationRegistry registry) {
 		return new ObservedHandoffs(registry);
 	}

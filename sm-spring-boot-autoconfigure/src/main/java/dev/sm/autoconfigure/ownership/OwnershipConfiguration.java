@@ -37,6 +37,7 @@ public class OwnershipConfiguration {
 	private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
 	@Bean
+	@ConditionalOnMissingBean
 	OwnershipSettings ownershipSettings(SmProperties properties, Environment environment) {
 		ParticipantProperties participant = properties.participant();
 		return new OwnershipSettings(properties.coordination().prefix(),
@@ -51,6 +52,7 @@ public class OwnershipConfiguration {
 	}
 
 	@Bean(destroyMethod = "close")
+	@ConditionalOnMissingBean
 	OwnershipDriver ownershipDriver(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
 			ObjectProvider<StoreDecorator> decorators, Environment environment) {
 		CoordinationStore decorated = decorators.stream()
