@@ -85,11 +85,15 @@ public final class DefaultShardRouter implements ShardRouter {
 	private FixedShards mapping() {
 		FixedShards known = this.fixedShards;
 		int count = this.manager.fixedShards().orElse(this.configured);
-		if (known.count() != count) {
-			known = FixedShards.of(count);
-			this.fixedShards = known;
+		return (known.count() == count) ? known : remap(count);
+	}
+
+	/** Synchronized, so that concurrent requests do not each build a large mapping. */
+	private synchronized FixedShards remap(int count) {
+		if (this.fixedShards.count() != count) {
+			this.fixedShards = FixedShards.of(count);
 		}
-		return known;
+		return this.fixedShards;
 	}
 
 	@Override
