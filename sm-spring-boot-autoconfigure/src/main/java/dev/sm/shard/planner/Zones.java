@@ -21,6 +21,7 @@ final class Zones {
 		this.model = model;
 		this.zone = new int[model.participants.length];
 		Map<String, Integer> numbers = new HashMap<>(Map.of("", UNKNOWN));
+		// only copies need the zones
 		if (model.request.options().zoneSpread() && model.copies.known().length > 0) {
 			for (int p = 0; p < this.zone.length; p++) {
 				Integer known = numbers.putIfAbsent(model.participants[p].zone(), numbers.size());

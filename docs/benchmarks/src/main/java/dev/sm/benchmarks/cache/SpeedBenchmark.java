@@ -81,7 +81,6 @@ public final class SpeedBenchmark {
 		keys().forEach((key) -> lettuce.set(key, value(key)));
 		this.contenders.add(lettuce);
 		this.contenders.add(SpringTemplates.cluster(cluster));
-
 		this.contenders.add(new RedissonByHand(ports));
 	}
 

@@ -31,11 +31,9 @@ public final class PlannerBenchmark {
 		Path quality = Files.createTempFile("quality", ".tsv");
 		try {
 			if (List.of(args).contains("--replan")) {
-				table.add(new Runner(
-						options(quality, "250000/1000/plain", true, EnumSet.of(Contestants.SM, Contestants.UNIFORM), 9)
-							.forks(5)
-							.build())
-					.run(), quality);
+				Set<Contestants> both = EnumSet.of(Contestants.SM, Contestants.UNIFORM);
+				ChainedOptionsBuilder replan = options(quality, "250000/1000/plain", true, both, 9).forks(5);
+				table.add(new Runner(replan.build()).run(), quality);
 			}
 			else {
 				runAll(table, quality, List.of(args).contains("--large"));
@@ -81,7 +79,6 @@ public final class PlannerBenchmark {
 			.measurementIterations(times)
 			.timeout(TimeValue.minutes(20))
 			.jvmArgsAppend("-Xms2g", "-Xmx2g", "-XX:+AlwaysPreTouch", "-D" + Table.FILE + "=" + quality);
-
 	}
 
 }
