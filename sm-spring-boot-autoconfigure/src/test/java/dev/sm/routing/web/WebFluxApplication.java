@@ -156,6 +156,8 @@ class WebFluxApplication {
 		Mono<Void> stream(@ShardKey(shardId = true) @PathVariable String id, ServerHttpResponse response) {
 			response.getHeaders().setContentType(MediaType.TEXT_EVENT_STREAM);
 			return response.writeAndFlushWith(Flux.interval(Duration.ofMillis(10))
+				// without a buffer, the interval fails if a write is slower than a tick
+				.onBackpressureBuffer()
 				.map((event) -> Mono.just(buffer("data: " + event + "\n\n")))
 				.doOnCancel(this.clientGone::countDown));
 		}
