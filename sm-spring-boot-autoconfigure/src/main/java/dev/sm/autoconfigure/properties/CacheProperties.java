@@ -28,6 +28,10 @@ import org.springframework.util.unit.DataSize;
 public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultValue Spring spring,
 		@DefaultValue Map<String, Cache> caches, @DefaultValue Prefixes prefixes, @DefaultValue Jdbc jdbc) {
 
+	static final CacheProperties DEFAULTS = new CacheProperties(Map.of(),
+			new Spring(null, null, null, true, true, false, List.of()), Map.of(), new Prefixes(null, Map.of()),
+			new Jdbc(null, 8, Duration.ofMinutes(1)));
+
 	/**
 	 * Routing of keys to pools by prefix.
 	 *

@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure.properties;
 
+import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -24,17 +26,26 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("sm")
 public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable String service,
-		@DefaultValue @NestedConfigurationProperty CoordinationProperties coordination,
-		@DefaultValue @NestedConfigurationProperty ParticipantProperties participant,
-		@DefaultValue @NestedConfigurationProperty ShardsProperties shards,
-		@DefaultValue @NestedConfigurationProperty BalanceProperties balance,
-		@DefaultValue @NestedConfigurationProperty CacheProperties cache,
-		@DefaultValue @NestedConfigurationProperty TransactionProperties transaction,
-		@DefaultValue @NestedConfigurationProperty RoutingProperties routing,
-		@DefaultValue @NestedConfigurationProperty PushgatewayProperties pushgateway,
-		@DefaultValue @NestedConfigurationProperty ConsoleProperties console) {
+		@NestedConfigurationProperty CoordinationProperties coordination,
+		@NestedConfigurationProperty ParticipantProperties participant,
+		@NestedConfigurationProperty ShardsProperties shards, @NestedConfigurationProperty BalanceProperties balance,
+		@NestedConfigurationProperty CacheProperties cache,
+		@NestedConfigurationProperty TransactionProperties transaction,
+		@NestedConfigurationProperty RoutingProperties routing,
+		@NestedConfigurationProperty PushgatewayProperties pushgateway,
+		@NestedConfigurationProperty ConsoleProperties console) {
 
 	public SmProperties {
+		// Boot needs far longer to create groups without settings from their annotations
+		coordination = Objects.requireNonNullElse(coordination, CoordinationProperties.DEFAULTS);
+		participant = Objects.requireNonNullElse(participant, ParticipantProperties.DEFAULTS);
+		shards = Objects.requireNonNullElse(shards, ShardsProperties.DEFAULTS);
+		balance = Objects.requireNonNullElse(balance, BalanceProperties.DEFAULTS);
+		cache = Objects.requireNonNullElse(cache, CacheProperties.DEFAULTS);
+		transaction = Objects.requireNonNullElse(transaction, TransactionProperties.DEFAULTS);
+		routing = Objects.requireNonNullElse(routing, RoutingProperties.DEFAULTS);
+		pushgateway = Objects.requireNonNullElse(pushgateway, PushgatewayProperties.DEFAULTS);
+		console = Objects.requireNonNullElse(console, ConsoleProperties.DEFAULTS);
 		PropertyChecks.check(service, coordination, participant, shards, balance);
 		PoolPropertyChecks.check(cache);
 		RoutingPropertyChecks.check(routing);

@@ -11,4 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record TransactionProperties(CacheProperties.@Nullable InitializeSchema initializeSchema) {
 
+	static final TransactionProperties DEFAULTS = new TransactionProperties(null);
+
 }
