@@ -1,22 +1,28 @@
 package dev.sm.autoconfigure;
 
+import java.util.Set;
+
 import dev.sm.autoconfigure.cache.CacheConfiguration;
 import dev.sm.autoconfigure.cache.PoolRefreshConfiguration;
 import dev.sm.autoconfigure.coordination.ConsulCoordinationConfiguration;
+import dev.sm.autoconfigure.coordination.CoordinationChoice;
 import dev.sm.autoconfigure.coordination.EtcdCoordinationConfiguration;
 import dev.sm.autoconfigure.coordination.JdbcCoordinationConfiguration;
 import dev.sm.autoconfigure.coordination.LocalCoordinationConfiguration;
-import dev.sm.autoconfigure.coordination.MissingCoordinationConfiguration;
 import dev.sm.autoconfigure.coordination.RaftCoordinationConfiguration;
 import dev.sm.autoconfigure.coordination.RedisCoordinationConfiguration;
-import dev.sm.autoconfigure.loadbalancer.MissingLoadBalancerConfiguration;
 import dev.sm.autoconfigure.ownership.OwnershipConfiguration;
+import dev.sm.autoconfigure.properties.ClientLibrary;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.properties.UnknownPropertiesRegistrar;
+import dev.sm.coordination.CoordinationStore;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
@@ -31,10 +37,26 @@ import org.springframework.core.Ordered;
 @EnableConfigurationProperties(SmProperties.class)
 @Import({ UnknownPropertiesRegistrar.class, LocalCoordinationConfiguration.class, JdbcCoordinationConfiguration.class,
 		RedisCoordinationConfiguration.class, EtcdCoordinationConfiguration.class,
-		ConsulCoordinationConfiguration.class, RaftCoordinationConfiguration.class,
-		MissingCoordinationConfiguration.class, OwnershipConfiguration.class, CacheConfiguration.class,
-		PoolRefreshConfiguration.class, MissingLoadBalancerConfiguration.class })
+		ConsulCoordinationConfiguration.class, RaftCoordinationConfiguration.class, OwnershipConfiguration.class,
+		CacheConfiguration.class, PoolRefreshConfiguration.class })
 @ImportRuntimeHints(SmRuntimeHints.class)
 public final class SmAutoConfiguration {
+
+	/**
+	 * Fails the start if Spring Cloud LoadBalancer is missing for configured services.
+	 */
+	SmAutoConfiguration(SmProperties properties, ApplicationContext context) {
+		Set<String> services = properties.routing().services().keySet();
+		if (!services.isEmpty() && !ClientLibrary.LOAD_BALANCER.isPresent(context.getClassLoader())) {
+			throw ClientLibrary.LOAD_BALANCER.missing("sm.routing.services", services.iterator().next());
+		}
+	}
+
+	/** Fails the start, because the client library of the selected store is missing. */
+	@Bean
+	@ConditionalOnMissingBean
+	static CoordinationStore coordinationStore(ApplicationContext context) {
+		throw CoordinationChoice.of(context).missingClient();
+	}
 
 }

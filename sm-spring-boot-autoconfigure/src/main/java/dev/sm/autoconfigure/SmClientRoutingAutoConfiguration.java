@@ -32,17 +32,16 @@ import org.springframework.web.reactive.function.client.WebClient;
 @AutoConfiguration(after = SmAutoConfiguration.class)
 @ConditionalOnClass(RestClient.class)
 @ConditionalOnSm
+@Lazy
 public final class SmClientRoutingAutoConfiguration {
 
 	@Bean
-	@Lazy
 	@ConditionalOnMissingBean
 	Owners shardOwners(ShardRouter router, ShardManager manager) {
 		return Owners.of(router, () -> participants(manager));
 	}
 
 	@Bean
-	@Lazy
 	@ConditionalOnMissingBean
 	ShardRequestInterceptor shardRequestInterceptor(Owners owners, ObjectProvider<ObservationRegistry> observations) {
 		return new ShardRequestInterceptor(owners, observations.getIfUnique(() -> ObservationRegistry.NOOP));

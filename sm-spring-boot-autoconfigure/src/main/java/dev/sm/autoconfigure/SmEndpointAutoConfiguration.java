@@ -1,8 +1,5 @@
 package dev.sm.autoconfigure;
 
-import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.autoconfigure.ownership.Managers;
-import dev.sm.autoconfigure.web.BodyLimitConfiguration;
 import java.time.Instant;
 
 import dev.sm.autoconfigure.ownership.Managers;
@@ -24,6 +21,7 @@ import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.pushgateway.PushgatewayDriver;
 import dev.sm.pushgateway.PushgatewayRouter;
 import dev.sm.routing.ShardRouter;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -35,6 +33,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.util.ClassUtils;
 
@@ -46,6 +45,7 @@ import org.springframework.util.ClassUtils;
 		after = { SmAutoConfiguration.class, SmEventAutoConfiguration.class, SmPushgatewayAutoConfiguration.class })
 @ConditionalOnClass({ Endpoint.class, ConditionalOnAvailableEndpoint.class })
 @ConditionalOnSm
+@Lazy
 @Import(BodyLimitConfiguration.class)
 public final class SmEndpointAutoConfiguration {
 

@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.autoconfigure.ownership.EarlyFilterRegistration;
 import dev.sm.autoconfigure.web.OwnerRoutingStep;
 import dev.sm.autoconfigure.web.ShutdownNotice;
 import dev.sm.routing.web.ForwardingFilter;
@@ -22,14 +23,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
-import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
-import org.springframework.core.PriorityOrdered;
 import org.springframework.web.filter.HiddenHttpMethodFilter;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.HandlerMapping;
@@ -56,10 +55,14 @@ public final class SmWebRoutingAutoConfiguration {
 	}
 
 	@Bean
-	ForwardingRegistration forwardingFilter(ObjectProvider<KeyFinder> keys, Forwarding forwarding, HopReader reader,
-			OwnerRoutingStep step) {
-		return new ForwardingRegistration(new ForwardingFilter(keys::getObject, forwarding::forwarder, reader,
-				forwarding.served, forwarding.streams, step::requested));
+	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys, Forwarding forwarding,
+			HopReader reader, OwnerRoutingStep step) {
+		ForwardingFilter filter = new ForwardingFilter(keys::getObject, forwarding::forwarder, reader,
+				forwarding.served, forwarding.streams, step::requested);
+		// only the filter for states of shards comes before
+		EarlyFilterRegistration<ForwardingFilter> registration = new EarlyFilterRegistration<>(filter, 1);
+		registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
+		return registration;
 	}
 
 	@Bean
@@ -75,22 +78,6 @@ public final class SmWebRoutingAutoConfiguration {
 	@Bean
 	MappedInterceptor ownerRoutingInterceptor(OwnerRoutingStep step) {
 		return new MappedInterceptor(null, step);
-	}
-
-	/**
-	 * Registration of the forwarding filter before those of the application, including
-	 * those with the highest precedence.
-	 */
-	static final class ForwardingRegistration extends FilterRegistrationBean<ForwardingFilter>
-			implements PriorityOrdered {
-
-		ForwardingRegistration(ForwardingFilter filter) {
-			super(filter);
-			// only the filter for states of shards comes before
-			setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
-			setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
-		}
-
 	}
 
 	/** Configuration of Tomcat that restores the original request at the owner. */

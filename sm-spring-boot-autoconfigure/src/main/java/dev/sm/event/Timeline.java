@@ -11,13 +11,15 @@ import java.util.function.LongSupplier;
 
 import dev.sm.manager.ServiceDescription;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.event.EventListener;
+
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
 
 /**
  * Timeline of the latest {@value #MAX} causes of changes in all services, pools and
  * requests of operators. Thread-safe.
  */
-public class Timeline {
+public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>> {
 
 	/** The maximum number of entries. */
 	static final int MAX = 200;
@@ -51,6 +53,19 @@ public class Timeline {
 	 */
 	public Timeline(LongSupplier clock) {
 		this.clock = clock;
+	}
+
+	@Override
+	public void onApplicationEvent(PayloadApplicationEvent<?> event) {
+		if (event.getPayload() instanceof OperatorAction action) {
+			asked(action);
+		}
+		else if (event.getPayload() instanceof NodeEvent change) {
+			node(change);
+		}
+		else if (event.getPayload() instanceof MigrationEvent step) {
+			migration(step);
+		}
 	}
 
 	/**
@@ -87,7 +102,6 @@ public class Timeline {
 	 * Adds the request of an operator.
 	 * @param action the request
 	 */
-	@EventListener
 	public synchronized void asked(OperatorAction action) {
 		if (action.outcome() != OperatorAction.Outcome.DONE) {
 			return;
@@ -126,7 +140,6 @@ public class Timeline {
 	 * Processes a change of a cache node.
 	 * @param event the change
 	 */
-	@EventListener
 	public synchronized void node(NodeEvent event) {
 		String key = event.pool() + "/" + event.node();
 		if (event.kind() == NodeEvent.Kind.OPENED) {
@@ -142,7 +155,6 @@ public class Timeline {
 	 * Processes the step of a migration.
 	 * @param event the step
 	 */
-	@EventListener
 	public synchronized void migration(MigrationEvent event) {
 		String key = "migration/" + event.pool();
 		if (event.step().equals(STABLE)) {

@@ -12,6 +12,8 @@ import dev.sm.cache.CacheListener;
 import dev.sm.cache.NearCache;
 import dev.sm.cache.NodeDecorator;
 import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.PoolRefresh;
+import dev.sm.cache.PoolRefresh.Outcome;
 import dev.sm.cache.PoolSettings;
 import dev.sm.cache.PrefixRules;
 import dev.sm.cache.PrefixTemplate;
@@ -35,6 +37,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 
 /** Configuration of the pools of the sharded cache. */
 @Configuration(proxyBeanMethods = false)
@@ -90,6 +93,14 @@ public class CacheConfiguration {
 	@ConditionalOnMissingBean
 	PoolMigrations poolMigrations(Pools pools) {
 		return pools.migrations();
+	}
+
+	@Bean
+	@Lazy
+	@ConditionalOnSingleCandidate(Pools.class)
+	@ConditionalOnMissingBean
+	PoolRefresh poolRefresh(Pools pools, ApplicationContext context, CoordinationStore store) {
+		return new ConfiguredPoolRefresh(pools, context, !(store instanceof LocalCoordinationStore));
 	}
 
 	/**

@@ -5,8 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import dev.sm.autoconfigure.properties.ClientLibrary;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
+import dev.sm.autoconfigure.properties.MissingClientException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.local.LocalCoordinationStore;
 
@@ -97,6 +99,14 @@ public record CoordinationChoice(CoordinationType type, boolean explicit, String
 		}
 		CoordinationType type = of(context).type();
 		return (type != CoordinationType.LOCAL) ? text(type) : store.getClass().getSimpleName();
+	}
+
+	/**
+	 * Creates the exception for a store whose client library is missing.
+	 * @return the exception
+	 */
+	public MissingClientException missingClient() {
+		return ClientLibrary.of(this.type).missing(TYPE, text(this.type));
 	}
 
 	static String text(CoordinationType type) {

@@ -30,14 +30,11 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.Ordered;
-import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -126,9 +123,12 @@ class StatesConfiguration {
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 	static class Web {
 
+		/** Before the filter that forwards requests, whose routes may match any path. */
 		@Bean(FILTER)
-		StateRegistration shardStateFilter(ShardStates states) {
-			return new StateRegistration(new StateFilter(states));
+		EarlyFilterRegistration<StateFilter> shardStateFilter(ShardStates states) {
+			EarlyFilterRegistration<StateFilter> filter = new EarlyFilterRegistration<>(new StateFilter(states), 0);
+			filter.addUrlPatterns(StateFilter.PATH);
+			return filter;
 		}
 
 		/**
@@ -137,31 +137,12 @@ class StatesConfiguration {
 		 */
 		@Bean
 		ServletRegistrationBean<HttpServlet> shardStateServlet() {
-			ServletRegistrationBean<HttpServlet> servlet = new ServletRegistrationBean<>(new NoServlet(),
-					StateFilter.PATH);
+			HttpServlet empty = new HttpServlet() {
+			};
+			ServletRegistrationBean<HttpServlet> servlet = new ServletRegistrationBean<>(empty, StateFilter.PATH);
 			servlet.setName("shardStates");
 			return servlet;
 		}
-
-	}
-
-	/**
-	 * Registration of the filter for states before the filter that forwards requests,
-	 * whose routes may match any path.
-	 */
-	static final class StateRegistration extends FilterRegistrationBean<StateFilter> implements PriorityOrdered {
-
-		StateRegistration(StateFilter filter) {
-			super(filter);
-			addUrlPatterns(StateFilter.PATH);
-			setOrder(Ordered.HIGHEST_PRECEDENCE);
-		}
-
-	}
-
-	/** Servlet without content for the path of states. */
-	@SuppressWarnings("serial")
-	private static final class NoServlet extends HttpServlet {
 
 	}
 
