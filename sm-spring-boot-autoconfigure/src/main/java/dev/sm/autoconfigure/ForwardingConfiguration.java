@@ -34,16 +34,16 @@ class ForwardingConfiguration {
 
 	@Bean
 	@Lazy(false)
-	Forwarding smForwarding(SmProperties properties, OwnershipDriver driver, CoordinationStore store,
-			OwnershipSettings settings, OwnedServices owned, ShardRouter router, ShardManager manager,
-			ApplicationContext context) {
+	Forwarding smForwarding(SmProperties properties, OwnershipDriver ownershipDriver,
+			CoordinationStore coordinationStore, OwnershipSettings ownershipSettings, OwnedServices ownedServices,
+			ShardRouter shardRouter, ShardManager shardManager, ApplicationContext context) {
 		String name = Identity.service(properties, context.getEnvironment());
-		Services services = new Services(settings.participantId(), name, router, owned.counts(),
-				(service, shard) -> exists(manager.forService(service), shard),
-				(service, participant) -> presence(manager.forService(service), participant));
+		Services services = new Services(ownershipSettings.participantId(), name, shardRouter, ownedServices.counts(),
+				(service, shard) -> exists(shardManager.forService(service), shard),
+				(service, participant) -> presence(shardManager.forService(service), participant));
 		String secret = Keys.child(Keys.child(properties.coordination().prefix(), name), "secret");
-		return new Forwarding(properties.routing().forward(), services, driver, new SharedSecretDriver(store, secret),
-				context);
+		return new Forwarding(properties.routing().forward(), services, ownershipDriver,
+				new SharedSecretDriver(coordinationStore, secret), context);
 	}
 
 	@Bean
@@ -54,14 +54,14 @@ class ForwardingConfiguration {
 
 	@Bean
 	@Lazy(false)
-	ShutdownGracePeriod shutdownGracePeriod(SmProperties properties, Environment environment, Forwarding forwarding) {
+	ShutdownGracePeriod shutdownGracePeriod(SmProperties properties, Environment environment, Forwarding smForwarding) {
 		return new ShutdownGracePeriod(properties.routing().forward().shutdownGracePeriod(), environment,
-				forwarding::leave);
+				smForwarding::leave);
 	}
 
 	@Bean
-	ShutdownNotice shutdownNotice(ShutdownGracePeriod gracePeriod) {
-		return new ShutdownNotice(gracePeriod);
+	ShutdownNotice shutdownNotice(ShutdownGracePeriod shutdownGracePeriod) {
+		return new ShutdownNotice(shutdownGracePeriod);
 	}
 
 	private static boolean exists(ShardManager manager, String shard) {

@@ -58,18 +58,19 @@ public final class SmEventAutoConfiguration {
 	@Bean
 	@Lazy(false)
 	@ConditionalOnMissingBean
-	OwnershipEvents ownershipEvents(OwnershipDriver driver, OwnershipSettings settings, EventsDriver events,
-			Timeline timeline, ObjectProvider<HandoffListener> listeners) {
-		OwnershipEvents ownership = new OwnershipEvents(settings.participantId(), () -> Managers.of(driver), events,
-				timeline, System::currentTimeMillis, listeners.orderedStream().toList());
-		driver.addListener(ownership::changed);
+	OwnershipEvents ownershipEvents(OwnershipDriver ownershipDriver, OwnershipSettings ownershipSettings,
+			EventsDriver smEvents, Timeline smTimeline, ObjectProvider<HandoffListener> listeners) {
+		OwnershipEvents ownership = new OwnershipEvents(ownershipSettings.participantId(),
+				() -> Managers.of(ownershipDriver), smEvents, smTimeline, System::currentTimeMillis,
+				listeners.orderedStream().toList());
+		ownershipDriver.addListener(ownership::changed);
 		return ownership;
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	PoolEvents poolEvents(EventsDriver events) {
-		return new PoolEvents(events::publish);
+	PoolEvents poolEvents(EventsDriver smEvents) {
+		return new PoolEvents(smEvents::publish);
 	}
 
 	@Bean

@@ -41,17 +41,18 @@ public final class SmHealthAutoConfiguration {
 	@Bean
 	@ConditionalOnEnabledHealthIndicator("sm")
 	@ConditionalOnMissingBean(name = "smHealthIndicator")
-	SmHealthIndicator smHealthIndicator(OwnershipDriver driver, OwnershipSettings settings, CoordinationStore store,
-			ShardStates states, ApplicationContext context) {
-		return new SmHealthIndicator(CoordinationChoice.describe(store, context), settings.participantId(),
-				driver::status, () -> Managers.of(driver), states::details);
+	SmHealthIndicator smHealthIndicator(OwnershipDriver ownershipDriver, OwnershipSettings ownershipSettings,
+			CoordinationStore coordinationStore, ShardStates shardStates, ApplicationContext context) {
+		return new SmHealthIndicator(CoordinationChoice.describe(coordinationStore, context),
+				ownershipSettings.participantId(), ownershipDriver::status, () -> Managers.of(ownershipDriver),
+				shardStates::details);
 	}
 
 	@Bean
 	@ConditionalOnEnabledHealthIndicator("sm-cache")
 	@ConditionalOnMissingBean(name = "smCacheHealthIndicator")
-	SmCacheHealthIndicator smCacheHealthIndicator(ShardedTemplates templates) {
-		return new SmCacheHealthIndicator(templates);
+	SmCacheHealthIndicator smCacheHealthIndicator(ShardedTemplates shardedTemplates) {
+		return new SmCacheHealthIndicator(shardedTemplates);
 	}
 
 	/**

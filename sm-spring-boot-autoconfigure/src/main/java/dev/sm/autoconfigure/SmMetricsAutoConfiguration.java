@@ -40,9 +40,9 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	OwnershipMetrics ownershipMetrics(OwnershipDriver driver, OwnershipSettings settings) {
-		return new OwnershipMetrics(settings.participantId(), driver::status, () -> Managers.of(driver),
-				driver::lateDrops);
+	OwnershipMetrics ownershipMetrics(OwnershipDriver ownershipDriver, OwnershipSettings ownershipSettings) {
+		return new OwnershipMetrics(ownershipSettings.participantId(), ownershipDriver::status,
+				() -> Managers.of(ownershipDriver), ownershipDriver::lateDrops);
 	}
 
 	@Bean
@@ -59,14 +59,14 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	PoolMetrics poolMetrics(ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations) {
-		return new PoolMetrics(templates, migrations.getIfAvailable());
+	PoolMetrics poolMetrics(ShardedTemplates shardedTemplates, ObjectProvider<PoolMigrations> migrations) {
+		return new PoolMetrics(shardedTemplates, migrations.getIfAvailable());
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	HandoffMetrics handoffMetrics(OwnershipDriver driver) {
-		return new HandoffMetrics(driver.services());
+	HandoffMetrics handoffMetrics(OwnershipDriver ownershipDriver) {
+		return new HandoffMetrics(ownershipDriver.services());
 	}
 
 	@Bean
@@ -76,8 +76,8 @@ public final class SmMetricsAutoConfiguration {
 	}
 
 	@Bean
-	StoreDecorator timedStore(StoreMetrics metrics) {
-		return metrics::timed;
+	StoreDecorator timedStore(StoreMetrics storeMetrics) {
+		return storeMetrics::timed;
 	}
 
 	/**

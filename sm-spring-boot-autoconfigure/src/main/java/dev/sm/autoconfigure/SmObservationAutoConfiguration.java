@@ -27,20 +27,20 @@ public final class SmObservationAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedNodes observedNodes(ObservationRegistry registry) {
-		return new ObservedNodes(registry);
+	ObservedNodes observedNodes(ObservationRegistry observationRegistry) {
+		return new ObservedNodes(observationRegistry);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedHandlers observedHandlers(ObservationRegistry registry) {
-		return new ObservedHandlers(registry);
+	ObservedHandlers observedHandlers(ObservationRegistry observationRegistry) {
+		return new ObservedHandlers(observationRegistry);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedHandoffs observedHandoffs(ObservationRegistry registry) {
-		return new ObservedHandoffs(registry);
+	ObservedHandoffs observedHandoffs(ObservationRegistry observationRegistry) {
+		return new ObservedHandoffs(observationRegistry);
 	}
 
 }

@@ -55,10 +55,10 @@ public final class SmWebRoutingAutoConfiguration {
 	}
 
 	@Bean
-	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys, Forwarding forwarding,
-			HopReader reader, OwnerRoutingStep step) {
-		ForwardingFilter filter = new ForwardingFilter(keys::getObject, forwarding::forwarder, reader,
-				forwarding.served, forwarding.streams, step::requested);
+	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys, Forwarding smForwarding,
+			HopReader hopReader, OwnerRoutingStep ownerRoutingStep) {
+		ForwardingFilter filter = new ForwardingFilter(keys::getObject, smForwarding::forwarder, hopReader,
+				smForwarding.served, smForwarding.streams, ownerRoutingStep::requested);
 		// only the filter for states of shards comes before
 		EarlyFilterRegistration<ForwardingFilter> registration = new EarlyFilterRegistration<>(filter, 1);
 		registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
@@ -66,9 +66,10 @@ public final class SmWebRoutingAutoConfiguration {
 	}
 
 	@Bean
-	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, Forwarding forwarding, ShutdownNotice notice) {
-		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, forwarding.services, forwarding.served),
-				notice);
+	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, Forwarding smForwarding,
+			ShutdownNotice shutdownNotice) {
+		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, smForwarding.services, smForwarding.served),
+				shutdownNotice);
 	}
 
 	/**
@@ -76,8 +77,8 @@ public final class SmWebRoutingAutoConfiguration {
 	 * some ignore configurers.
 	 */
 	@Bean
-	MappedInterceptor ownerRoutingInterceptor(OwnerRoutingStep step) {
-		return new MappedInterceptor(null, step);
+	MappedInterceptor ownerRoutingInterceptor(OwnerRoutingStep ownerRoutingStep) {
+		return new MappedInterceptor(null, ownerRoutingStep);
 	}
 
 	/** Configuration of Tomcat that restores the original request at the owner. */
@@ -90,9 +91,9 @@ public final class SmWebRoutingAutoConfiguration {
 		 * settings.
 		 */
 		@Bean
-		WebServerFactoryCustomizer<TomcatServletWebServerFactory> hopValve(HopReader reader) {
+		WebServerFactoryCustomizer<TomcatServletWebServerFactory> hopValve(HopReader hopReader) {
 			return (factory) -> {
-				HopValve valve = new HopValve(reader);
+				HopValve valve = new HopValve(hopReader);
 				List<Valve> valves = new ArrayList<>(factory.getEngineValves());
 				valves.add(0, valve);
 				factory.setEngineValves(valves);

@@ -47,12 +47,13 @@ public class CacheConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean(ShardedTemplates.class)
-	Pools shardedTemplates(SmProperties properties, CoordinationStore store, ObjectProvider<SslBundles> sslBundles,
-			ObjectProvider<DefaultPool> unconfigured, ObjectProvider<NodeFactory> factories,
-			ObjectProvider<ContinuumAlgorithm> algorithms, ObjectProvider<CacheCodec> codec,
-			ObjectProvider<CacheListener> listeners, ObjectProvider<NearCache.Factory> near,
-			ObjectProvider<NodeDecorator> decorator, ApplicationContext context) {
-		boolean shared = !(store instanceof LocalCoordinationStore);
+	Pools shardedTemplates(SmProperties properties, CoordinationStore coordinationStore,
+			ObjectProvider<SslBundles> sslBundles, ObjectProvider<DefaultPool> unconfigured,
+			ObjectProvider<NodeFactory> factories, ObjectProvider<ContinuumAlgorithm> algorithms,
+			ObjectProvider<CacheCodec> codec, ObjectProvider<CacheListener> listeners,
+			ObjectProvider<NearCache.Factory> near, ObjectProvider<NodeDecorator> decorator,
+			ApplicationContext context) {
+		boolean shared = !(coordinationStore instanceof LocalCoordinationStore);
 		CoordinationProperties coordination = properties.coordination();
 		List<PoolSettings> pools = new PoolSettingsMapper(sslBundles,
 				NodeConnectionDetailsResolver.of(context, properties.cache()), shared)
@@ -79,7 +80,7 @@ public class CacheConfiguration {
 			.listener(listener(listeners.orderedStream().toList()))
 			.near(near.getIfAvailable())
 			.decorator(decorator.getIfAvailable(() -> NodeDecorator.NONE))
-			.coordinationStore(store, coordination.prefix(), coordination.startTimeout())
+			.coordinationStore(coordinationStore, coordination.prefix(), coordination.startTimeout())
 			.sharedStore(shared)
 			.participant(Identity.participantId(properties.participant().id(), context.getEnvironment()),
 					coordination.sessionTtl())
@@ -91,8 +92,8 @@ public class CacheConfiguration {
 	@Bean
 	@ConditionalOnSingleCandidate(Pools.class)
 	@ConditionalOnMissingBean
-	PoolMigrations poolMigrations(Pools pools) {
-		return pools.migrations();
+	PoolMigrations poolMigrations(Pools shardedTemplates) {
+		return shardedTemplates.migrations();
 	}
 
 	@Bean

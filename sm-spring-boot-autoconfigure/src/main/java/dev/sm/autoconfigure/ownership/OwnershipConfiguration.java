@@ -36,64 +36,73 @@ public class OwnershipConfiguration {
 
 	private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-	@Bean
-	@ConditionalOnMissingBean
-	OwnershipSettings ownershipSettings(SmProperties properties, Environment environment) {
-		ParticipantProperties participant = properties.participant();
-		return new OwnershipSettings(properties.coordination().prefix(),
-				Identity.participantId(participant.id(), environment), null, participant.zone(), participant.weight(),
-				participant.maxShards(), participant.tags(), participant.enabled(),
-				properties.coordination().sessionTtl(), REQUEST_TIMEOUT);
+	private final SmProperties properties;
+
+	private final ConfigurableApplicationContext context;
+
+	OwnershipConfiguration(SmProperties properties, ConfigurableApplicationContext context) {
+		this.properties = properties;
+		this.context = context;
 	}
 
 	@Bean
-	OwnedServices ownedServices(SmProperties properties, ConfigurableApplicationContext context) {
-		return OwnedServices.of(properties, context);
+	@ConditionalOnMissingBean
+	OwnershipSettings ownershipSettings(Environment environment) {
+		ParticipantProperties participant = this.properties.participant();
+		return new OwnershipSettings(this.properties.coordination().prefix(),
+				Identity.participantId(participant.id(), environment), null, participant.zone(), participant.weight(),
+				participant.maxShards(), participant.tags(), participant.enabled(),
+				this.properties.coordination().sessionTtl(), REQUEST_TIMEOUT);
+	}
+
+	@Bean
+	OwnedServices ownedServices() {
+		return OwnedServices.of(this.properties, this.context);
 	}
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	OwnershipDriver ownershipDriver(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
-			ObjectProvider<StoreDecorator> decorators, Environment environment) {
+	OwnershipDriver ownershipDriver(CoordinationStore coordinationStore, OwnershipSettings ownershipSettings,
+			OwnedServices ownedServices, ObjectProvider<StoreDecorator> decorators, Environment environment) {
 		CoordinationStore decorated = decorators.stream()
-			.reduce(store, (inner, outer) -> outer.decorate(inner), (one, other) -> other);
-		return new OwnershipDriver(decorated, settings, services.settings(),
+			.reduce(coordinationStore, (inner, outer) -> outer.decorate(inner), (one, other) -> other);
+		return new OwnershipDriver(decorated, ownershipSettings, ownedServices.settings(),
 				HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
 	}
 
 	@Bean
-	ShardScheduling shardScheduling(OwnershipDriver driver, OwnershipSettings settings, OwnedServices services,
-			ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
+	ShardScheduling shardScheduling(OwnershipDriver ownershipDriver, OwnershipSettings ownershipSettings,
+			OwnedServices ownedServices, ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
 			ObjectProvider<ObservationRegistry> observations) {
-		ShardScheduling scheduling = new ShardScheduling(driver, services, builders, observations);
-		services.refreshIntervals()
-			.forEach((service, interval) -> driver.addListener(new ShardRefreshTimer(driver.manager(service),
-					settings.participantId(), interval, scheduling::scheduler)));
+		ShardScheduling scheduling = new ShardScheduling(ownershipDriver, ownedServices, builders, observations);
+		ownedServices.refreshIntervals()
+			.forEach((service, interval) -> ownershipDriver
+				.addListener(new ShardRefreshTimer(ownershipDriver.manager(service), ownershipSettings.participantId(),
+						interval, scheduling::scheduler)));
 		return scheduling;
 	}
 
 	@Bean
 	@Lazy(false)
-	OwnershipLifecycle ownershipLifecycle(OwnershipDriver driver, SmProperties properties,
-			ObjectProvider<ShardCallInterceptor> interceptors, ShardScheduling scheduling, ShardStates states,
-			ConfigurableApplicationContext context) {
-		String service = Identity.service(properties, context.getEnvironment());
-		ShardCallbacks callbacks = new ShardCallbacks(context.getBeanFactory(), service, interceptors, scheduling,
-				states, ProgramChecks.urls(properties.shards(), service));
-		return new OwnershipLifecycle(driver, properties, callbacks, states, context);
+	OwnershipLifecycle ownershipLifecycle(OwnershipDriver ownershipDriver,
+			ObjectProvider<ShardCallInterceptor> interceptors, ShardScheduling shardScheduling,
+			ShardStates shardStates) {
+		String service = Identity.service(this.properties, this.context.getEnvironment());
+		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), service, interceptors,
+				shardScheduling, shardStates, ProgramChecks.urls(this.properties.shards(), service));
+		return new OwnershipLifecycle(ownershipDriver, this.properties, callbacks, shardStates, this.context);
 	}
 
 	@Bean
 	@Lazy(false)
-	PreStopDelay stopDelay(SmProperties properties, ConfigurableApplicationContext context,
-			ObjectProvider<ApplicationAvailability> availability) {
-		return new PreStopDelay(properties.participant().stopDelay(), context, availability);
+	PreStopDelay stopDelay(ObjectProvider<ApplicationAvailability> availability) {
+		return new PreStopDelay(this.properties.participant().stopDelay(), this.context, availability);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ShardManager shardManager(OwnershipDriver driver, SmProperties properties, Environment environment) {
-		return driver.manager(Identity.service(properties, environment));
+	ShardManager shardManager(OwnershipDriver ownershipDriver, Environment environment) {
+		return ownershipDriver.manager(Identity.service(this.properties, environment));
 	}
 
 	/**
@@ -103,8 +112,8 @@ public class OwnershipConfiguration {
 	@Bean
 	@Lazy
 	@ConditionalOnMissingBean(ShardRouter.class)
-	DefaultShardRouter shardRouter(ShardManager manager, OwnedServices services) {
-		return new DefaultShardRouter(manager, services.counts());
+	DefaultShardRouter shardRouter(ShardManager shardManager, OwnedServices ownedServices) {
+		return new DefaultShardRouter(shardManager, ownedServices.counts());
 	}
 
 }

@@ -86,8 +86,9 @@ class StatesConfiguration {
 	 */
 	@Bean(SERVER)
 	@Lazy
-	AutoCloseable shardStateServer(ShardStates states, SmProperties properties, Environment environment) {
-		return new StateServer(states, () -> ParticipantAddress.host(properties.participant().address(), environment));
+	AutoCloseable shardStateServer(ShardStates shardStates, SmProperties properties, Environment environment) {
+		return new StateServer(shardStates,
+				() -> ParticipantAddress.host(properties.participant().address(), environment));
 	}
 
 	static boolean usesWebServer(@Nullable URI address, ApplicationContext context) {
@@ -125,8 +126,9 @@ class StatesConfiguration {
 
 		/** Before the filter that forwards requests, whose routes may match any path. */
 		@Bean(FILTER)
-		EarlyFilterRegistration<StateFilter> shardStateFilter(ShardStates states) {
-			EarlyFilterRegistration<StateFilter> filter = new EarlyFilterRegistration<>(new StateFilter(states), 0);
+		EarlyFilterRegistration<StateFilter> shardStateFilter(ShardStates shardStates) {
+			EarlyFilterRegistration<StateFilter> filter = new EarlyFilterRegistration<>(new StateFilter(shardStates),
+					0);
 			filter.addUrlPatterns(StateFilter.PATH);
 			return filter;
 		}
