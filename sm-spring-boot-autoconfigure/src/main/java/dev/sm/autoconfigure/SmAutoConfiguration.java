@@ -2,16 +2,7 @@ package dev.sm.autoconfigure;
 
 import java.util.Set;
 
-import dev.sm.autoconfigure.cache.CacheConfiguration;
-import dev.sm.autoconfigure.cache.PoolRefreshConfiguration;
-import dev.sm.autoconfigure.coordination.ConsulCoordinationConfiguration;
 import dev.sm.autoconfigure.coordination.CoordinationChoice;
-import dev.sm.autoconfigure.coordination.EtcdCoordinationConfiguration;
-import dev.sm.autoconfigure.coordination.JdbcCoordinationConfiguration;
-import dev.sm.autoconfigure.coordination.LocalCoordinationConfiguration;
-import dev.sm.autoconfigure.coordination.RaftCoordinationConfiguration;
-import dev.sm.autoconfigure.coordination.RedisCoordinationConfiguration;
-import dev.sm.autoconfigure.ownership.OwnershipConfiguration;
 import dev.sm.autoconfigure.properties.ClientLibrary;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.properties.UnknownPropertiesRegistrar;
@@ -35,10 +26,7 @@ import org.springframework.core.Ordered;
 @AutoConfiguration
 @Conditional(OnEnabledCondition.class)
 @EnableConfigurationProperties(SmProperties.class)
-@Import({ UnknownPropertiesRegistrar.class, LocalCoordinationConfiguration.class, JdbcCoordinationConfiguration.class,
-		RedisCoordinationConfiguration.class, EtcdCoordinationConfiguration.class,
-		ConsulCoordinationConfiguration.class, RaftCoordinationConfiguration.class, OwnershipConfiguration.class,
-		CacheConfiguration.class, PoolRefreshConfiguration.class })
+@Import({ UnknownPropertiesRegistrar.class, CoreConfigurations.class })
 @ImportRuntimeHints(SmRuntimeHints.class)
 public final class SmAutoConfiguration {
 

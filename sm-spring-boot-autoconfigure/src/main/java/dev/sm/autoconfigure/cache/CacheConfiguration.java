@@ -41,9 +41,8 @@ import org.springframework.context.annotation.Lazy;
 
 /** Configuration of the pools of the sharded cache. */
 @Configuration(proxyBeanMethods = false)
-@Import({ JsonCodecConfiguration.class, NearCacheConfiguration.class, RedisNodesConfiguration.class,
-		JdbcNodesConfiguration.class, ShardedTemplateRegistrar.class })
-public class CacheConfiguration {
+@Import(ShardedTemplateRegistrar.class)
+class CacheConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean(ShardedTemplates.class)

@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(EnvironmentChangeEvent.class)
 @ConditionalOnSingleCandidate(Pools.class)
-public class PoolRefreshConfiguration {
+class PoolRefreshConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(PoolRefresh.class);
 

@@ -18,7 +18,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnClass(name = { "org.springframework.cloud.consul.ConsulProperties",
 		"org.springframework.web.client.RestClient", "tools.jackson.databind.json.JsonMapper" })
 @ConditionalOnMissingBean(CoordinationStore.class)
-public class ConsulCoordinationConfiguration {
+class ConsulCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
 	ConsulCoordinationStore coordinationStore(SmProperties properties, Environment environment) {

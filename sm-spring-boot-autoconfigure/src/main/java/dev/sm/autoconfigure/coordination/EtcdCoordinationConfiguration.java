@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnCoordination(CoordinationType.ETCD)
 @ConditionalOnClass(name = "io.etcd.jetcd.Client")
 @ConditionalOnMissingBean(CoordinationStore.class)
-public class EtcdCoordinationConfiguration {
+class EtcdCoordinationConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(EtcdConnectionDetails.class)

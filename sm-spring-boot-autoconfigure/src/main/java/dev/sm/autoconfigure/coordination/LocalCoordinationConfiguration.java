@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.LOCAL)
 @ConditionalOnMissingBean(CoordinationStore.class)
-public class LocalCoordinationConfiguration {
+class LocalCoordinationConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(LocalCoordinationConfiguration.class);
 

@@ -40,7 +40,7 @@ import org.springframework.util.StringUtils;
 @ConditionalOnClass(name = { "org.apache.ratis.server.RaftServer", "org.apache.ratis.grpc.GrpcFactory",
 		"org.apache.ratis.metrics.impl.MetricRegistriesImpl" })
 @ConditionalOnMissingBean(CoordinationStore.class)
-public class RaftCoordinationConfiguration {
+class RaftCoordinationConfiguration {
 
 	private static final String PREFIX = "sm.coordination.raft";
 

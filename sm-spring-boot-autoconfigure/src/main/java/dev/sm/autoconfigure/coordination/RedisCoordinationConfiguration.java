@@ -19,7 +19,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 @ConditionalOnClass(name = { "io.lettuce.core.RedisClient",
 		"org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails" })
 @ConditionalOnMissingBean(CoordinationStore.class)
-public class RedisCoordinationConfiguration {
+class RedisCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
 	RedisCoordinationStore coordinationStore(SmProperties properties, ObjectProvider<RedisConnectionFactory> factory) {
