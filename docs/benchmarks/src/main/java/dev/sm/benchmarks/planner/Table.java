@@ -27,11 +27,14 @@ final class Table {
 	private final List<String> lines = new ArrayList<>();
 
 	static void judged(String contestant, String scenario, boolean loss, int moves, int lost, double peak) {
+		String file = System.getProperty(FILE);
+		if (file == null) {
+			return; // JMH was started directly, and nobody prints a table
+		}
 		String line = String.format(Locale.ROOT, "%s %s %s\t%d\t%d\t%.4f%n", contestant, scenario, loss, moves, lost,
 				peak);
 		try {
-			Files.writeString(Path.of(System.getProperty(FILE, "quality.tsv")), line, StandardOpenOption.CREATE,
-					StandardOpenOption.APPEND);
+			Files.writeString(Path.of(file), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
