@@ -5,22 +5,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 import dev.sm.benchmarks.startup.StartupApplication;
 
 /**
  * Measures what the starter adds to an application's start: the same web application in
  * new JVMs, without sm on its class path, with {@code sm.enabled=false}, on embedded
- * defaults, and with a pool of three nodes, in turn. The first argument is the number of
- * starts of each, 15 by default. With {@code --cds} after it, each application starts
- * from a class data archive. The exit code is 1 if embedded defaults add more than 300
- * ms.
+ * defaults, with a shard handler, and with a pool of three nodes, in turn. The first
+ * argument is the number of starts of each, 15 by default. With {@code --cds} after it,
+ * each application starts from a class data archive. The exit code is 1 if embedded
+ * defaults add more than 300 ms.
  */
 public final class StartupBenchmark {
 
@@ -57,8 +59,8 @@ public final class StartupBenchmark {
 		}
 		System.out.println("medians of " + runs + " starts each, and what is added to the first:");
 		for (StartupVariant variant : StartupVariant.values()) {
-			System.out.printf("%-18s  %s; processors %s%n", variant.label(), compared(variant, Start::millis),
-					compared(variant, Start::worked));
+			System.out.printf("%-18s %s; %s; processors %s%n", variant.label(), compared(variant, Start::millis),
+					paired(variant), compared(variant, Start::worked));
 		}
 		long added = added(StartupVariant.DEFAULTS, Start::millis);
 		System.out.printf("on embedded defaults the starter adds %d ms (mark: at most %d)%n", added, MARK);
@@ -84,6 +86,18 @@ public final class StartupBenchmark {
 		long median = median(variant, what);
 		long plain = median(StartupVariant.PLAIN, what);
 		return String.format(Locale.ROOT, "%d ms, %+d, %.2f times", median, median - plain, (double) median / plain);
+	}
+
+	/** Compares the starts of each round, which shows how certain the difference is. */
+	private String paired(StartupVariant variant) {
+		List<Start> plain = starts(StartupVariant.PLAIN);
+		long[] added = IntStream.range(0, plain.size())
+			.mapToLong((round) -> starts(variant).get(round).millis() - plain.get(round).millis())
+			.toArray();
+		double mean = Arrays.stream(added).average().orElse(0);
+		double squares = Arrays.stream(added).mapToDouble((one) -> (one - mean) * (one - mean)).sum();
+		return String.format(Locale.ROOT, "mean %+.0f, standard error %.0f", mean,
+				Math.sqrt(squares / (added.length - 1) / added.length));
 	}
 
 	private long added(StartupVariant variant, ToLongFunction<Start> what) {

@@ -23,6 +23,9 @@ enum StartupVariant {
 
 	DEFAULTS("embedded defaults", true, StartupApplication.BEANS, List.of()),
 
+	HANDLER("a shard handler", true, StartupApplication.BEANS,
+			List.of("--spring.main.sources=" + StartupHandler.class.getName())),
+
 	NODES("three memory nodes", true, StartupApplication.BEANS,
 			List.of("--sm.cache.pools.default.nodes.n1.url=memory:n1",
 					"--sm.cache.pools.default.nodes.n2.url=memory:n2",
