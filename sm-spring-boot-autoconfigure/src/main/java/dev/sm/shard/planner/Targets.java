@@ -33,7 +33,6 @@ final class Targets extends AbstractMap<String, String> {
 		this.layout = layout;
 		this.names = names;
 		this.target = target;
-
 	}
 
 	ShardLayout layout() {
