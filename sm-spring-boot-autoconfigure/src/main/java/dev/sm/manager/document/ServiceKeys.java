@@ -32,7 +32,7 @@ public record ServiceKeys(String root) {
 		return needed;
 	}
 
-	String participants() {
+	public String participants() {
 		return this.root + "/participants";
 	}
 

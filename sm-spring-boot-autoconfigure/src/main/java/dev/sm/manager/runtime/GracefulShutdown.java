@@ -26,7 +26,11 @@ final class GracefulShutdown {
 
 	private final ActionQueue out;
 
+	private final SuccessorSearch successors;
+
 	private @Nullable Long deadline;
+
+	private boolean leaving;
 
 	private boolean signedOff;
 
@@ -36,6 +40,7 @@ final class GracefulShutdown {
 		this.id = id;
 		this.state = state;
 		this.out = out;
+		this.successors = new SuccessorSearch(id, state, out);
 	}
 
 	void begin(long deadline) {
@@ -70,8 +75,10 @@ final class GracefulShutdown {
 			// whether there is a participant to hand off to
 			return;
 		}
-		boolean nothingGiven = !owns();
-		if (!participant.registered() || nothingGiven && participant.localShards().isEmpty() || !somebodyElse()) {
+		// final, because a participant that has released its shards hands off nothing
+		this.leaving = this.leaving || !participant.registered() || !owns() && participant.localShards().isEmpty()
+				|| this.successors.foundNobody();
+		if (this.leaving) {
 			participant.release();
 			if (participant.localShards().isEmpty() && !this.signedOff && !controller.isBusy()) {
 				signOff(participant.registered(), controller.term());
@@ -87,14 +94,6 @@ final class GracefulShutdown {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
 		return document != null && document.value().incarnation().equals(this.state.incarnation(this.id))
 				&& document.value().entries().values().stream().anyMatch(AssignmentDocument.Item::owns);
-	}
-
-	private boolean somebodyElse() {
-		return this.state.registrations()
-			.entrySet()
-			.stream()
-			.anyMatch((entry) -> !entry.getKey().equals(this.id) && !entry.getValue().value().draining()
-					&& entry.getValue().value().weight() > 0 && !this.state.drains().contains(entry.getKey()));
 	}
 
 	private void signOff(boolean registered, long term) {

@@ -224,7 +224,7 @@ public final class ScriptedCluster {
 			List<WatchEvent> covered = events.stream().filter((event) -> Keys.covers(prefix, event.key())).toList();
 			if (!covered.isEmpty()) {
 				member.count(covered);
-				member.tell(new ServiceEvent.Watched(watch, covered, at));
+				member.watched(new ServiceEvent.Watched(watch, covered, at));
 			}
 		}));
 	}
@@ -259,6 +259,8 @@ public final class ScriptedCluster {
 		private boolean cutOff;
 
 		private boolean commitsLate;
+
+		private boolean watchesLate;
 
 		private final List<Runnable> late = new ArrayList<>();
 
@@ -340,9 +342,24 @@ public final class ScriptedCluster {
 			this.commitsLate = true;
 		}
 
-		/** What was written arrives. */
+		/** Its watches report changes late from now on. */
+		void watchLate() {
+			this.watchesLate = true;
+		}
+
+		private void watched(ServiceEvent.Watched event) {
+			if (this.watchesLate) {
+				this.late.add(() -> tell(event));
+			}
+			else {
+				tell(event);
+			}
+		}
+
+		/** What was late arrives. */
 		void arrive() {
 			this.commitsLate = false;
+			this.watchesLate = false;
 			List<Runnable> arriving = List.copyOf(this.late);
 			this.late.clear();
 			arriving.forEach(Runnable::run);
