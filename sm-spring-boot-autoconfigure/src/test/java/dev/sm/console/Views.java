@@ -77,8 +77,8 @@ final class Views {
 		List<ShardInfo> all = new ArrayList<>();
 		for (int s = 0; s < shards; s++) {
 			int owner = (s < 50) ? (s + turn) % participants : s % participants;
-			String state = (s % 1000 == 7) ? "QUARANTINED"
-					: (s % 500 == 3) ? "DROPPING" : (s % 400 == 2) ? "ADDING" : "HELD";
+			// none stays ADDING, which the page counts as not served after some seconds
+			String state = (s % 1000 == 7) ? "QUARANTINED" : (s % 500 == 3) ? "DROPPING" : "HELD";
 			all.add(new ShardInfo(Integer.toString(s), "worker-" + owner, turn + 1, state, s % 10, List.of(),
 					state.equals("QUARANTINED") ? "its handler failed: no space left on device" : ""));
 		}
