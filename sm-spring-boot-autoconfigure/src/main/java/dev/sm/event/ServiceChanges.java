@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
@@ -96,6 +97,7 @@ final class ServiceChanges {
 
 	private void shards(boolean known, ServiceDescription now, List<SmEvent> events) {
 		Map<String, ShardInfo> next = new HashMap<>(now.shards().size() * 2);
+		Set<String> present = now.participants().stream().map(ParticipantInfo::id).collect(Collectors.toSet());
 		for (ShardInfo shard : now.shards()) {
 			ShardInfo before = this.shards.get(shard.id());
 			next.put(shard.id(), shard);
@@ -104,7 +106,11 @@ final class ServiceChanges {
 			}
 			this.changes.add(new ShardChange(before, shard));
 			place(now.service(), shard, known ? events : new ArrayList<>());
-			handoff(now.service(), isHere(now), shard, events);
+			String from = isHere(now) ? handedOffBy(before, shard, present) : null;
+			if (from != null && this.handoffs.putIfAbsent(shard.id(), from) == null) {
+				events.add(new HandoffEvent(now.service(), shard.id(), from, null, HandoffEvent.Kind.STARTED));
+			}
+			endHandoff(now.service(), shard, events);
 		}
 		this.handoffs.entrySet().removeIf((handoff) -> {
 			boolean over = !isHere(now) || !next.containsKey(handoff.getKey());
@@ -134,17 +140,24 @@ final class ServiceChanges {
 		}
 	}
 
-	private void handoff(String service, boolean here, ShardInfo shard, List<SmEvent> events) {
-		String owner = shard.owner();
-		String from = this.handoffs.get(shard.id());
-		if (from == null && here && owner != null && shard.state().equals("DROPPING")) {
-			this.handoffs.put(shard.id(), owner);
-			events.add(new HandoffEvent(service, shard.id(), owner, null, HandoffEvent.Kind.STARTED));
+	/**
+	 * Returns the participant that hands a shard off, if any. A fast drop can lie between
+	 * two descriptions. It differs from a failover in that the last owner is still there.
+	 */
+	private static @Nullable String handedOffBy(@Nullable ShardInfo before, ShardInfo shard, Set<String> present) {
+		if (shard.state().equals("DROPPING")) {
+			return shard.owner();
 		}
-		else if (from != null && shard.state().equals("HELD")) {
-			this.handoffs.remove(shard.id());
-			events.add(new HandoffEvent(service, shard.id(), from, owner,
-					from.equals(owner) ? HandoffEvent.Kind.CANCELLED : HandoffEvent.Kind.ENDED));
+		String last = (before != null && before.state().equals("HELD")) ? before.owner() : null;
+		boolean moved = last != null && shard.owner() != null && !last.equals(shard.owner());
+		return (moved && present.contains(last)) ? last : null;
+	}
+
+	private void endHandoff(String service, ShardInfo shard, List<SmEvent> events) {
+		String from = shard.state().equals("HELD") ? this.handoffs.remove(shard.id()) : null;
+		if (from != null) {
+			events.add(new HandoffEvent(service, shard.id(), from, shard.owner(),
+					from.equals(shard.owner()) ? HandoffEvent.Kind.CANCELLED : HandoffEvent.Kind.ENDED));
 		}
 	}
 

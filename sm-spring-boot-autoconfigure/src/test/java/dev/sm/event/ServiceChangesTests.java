@@ -44,6 +44,22 @@ class ServiceChangesTests {
 	}
 
 	@Test
+	void aHandoffWhoseDropWasTooFastToSeeIsPublished() {
+		next("p1", shard("a", "p1", 1, "HELD"), shard("b", "p1", 2, "HELD"));
+		assertThat(next("p1", shard("a", "p2", 3, "HELD"), shard("b", "p2", 4, "ADDING"))).containsExactly(
+				new HandoffEvent("s", "a", "p1", null, HandoffEvent.Kind.STARTED),
+				new HandoffEvent("s", "a", "p1", "p2", HandoffEvent.Kind.ENDED),
+				new HandoffEvent("s", "b", "p1", null, HandoffEvent.Kind.STARTED));
+	}
+
+	@Test
+	void aFailoverIsNoHandoff() {
+		next("p1", shard("a", "p2", 1, "HELD"));
+		this.participants = List.of(participant("p1", "ACTIVE"));
+		assertThat(next("p1", shard("a", "p1", 2, "HELD"))).containsExactly(event("p2", ParticipantEvent.Kind.LEFT));
+	}
+
+	@Test
 	void aHandoffThatComesToNothingIsToldToo() {
 		next("p1", shard("a", "p1", 1, "DROPPING"), shard("b", "p1", 2, "DROPPING"), shard("c", "p1", 3, "DROPPING"));
 		assertThat(next("p1", shard("a", "p1", 1, "HELD"), shard("c", "p1", 3, "DROPPING"))).containsExactly(
