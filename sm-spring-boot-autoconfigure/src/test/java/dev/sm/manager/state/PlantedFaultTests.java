@@ -27,7 +27,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("full")
 class PlantedFaultTests {
 
-	private static final int MAX_SEEDS = 2000;
+	/**
+	 * The rarest faults show in about one of 1,000 seeds, and each change of the protocol
+	 * changes which. The search ends at the first one.
+	 */
+	private static final int MAX_SEEDS = 20_000;
 
 	/** Where one rule covers for another, it is safe without that one. */
 	@ParameterizedTest
