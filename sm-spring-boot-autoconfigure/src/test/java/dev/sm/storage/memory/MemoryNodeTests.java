@@ -111,6 +111,16 @@ class MemoryNodeTests {
 	}
 
 	@Test
+	void firstReadAfterTheTtlIsAMiss() {
+		NodeStorage node = node("memory:");
+		execute(node, new NodeCommand.Put(List.of(new KeyValue(bytes("k"), bytes("v"))), Duration.ofSeconds(1), null));
+		this.clock.addAndGet(999);
+		assertThat(get(node, "k")).isEqualTo("v");
+		this.clock.incrementAndGet();
+		assertThat(get(node, "k")).isNull();
+	}
+
+	@Test
 	void expiredEntriesAreRemovedByLaterWrites() {
 		NodeStorage node = node("memory:");
 		for (int i = 0; i < 100; i++) {
