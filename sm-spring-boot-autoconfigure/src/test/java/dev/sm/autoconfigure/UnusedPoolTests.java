@@ -16,10 +16,12 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 /**
  * The pool in memory that there is without asking is made when somebody uses it.
@@ -78,6 +80,27 @@ class UnusedPoolTests {
 		this.runner.run((context) -> {
 			assertThat(context.getBean(PoolMigrations.class).status("default").phase()).hasToString("STABLE");
 			assertThat(made(context.getBean(Pools.class))).isTrue();
+		});
+	}
+
+	/**
+	 * One thread holds Spring's lock for singletons, and the other needs it for the
+	 * codec.
+	 */
+	@Test
+	void aThreadThatCreatesABeanAndAnotherOneUseItFirst() {
+		this.runner.run((context) -> {
+			Pools pools = context.getBean(Pools.class);
+			Thread other = new Thread(() -> pools.get("default").set("k", "v"));
+			context.getSourceApplicationContext(GenericApplicationContext.class)
+				.registerBean("user", ShardedTemplate.class, () -> {
+					other.start();
+					await().until(() -> other.getState() == Thread.State.WAITING);
+					return pools.get("default");
+				});
+			ShardedTemplate template = context.getBean("user", ShardedTemplate.class);
+			other.join();
+			assertThat(template.get("k", String.class)).isEqualTo("v");
 		});
 	}
 

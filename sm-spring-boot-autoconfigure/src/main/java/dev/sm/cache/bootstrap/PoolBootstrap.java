@@ -44,7 +44,7 @@ final class PoolBootstrap {
 				(given.codec != null) ? given.codec : new PlainCodec(), given.listener, given.loadExecutor, given.zone);
 	}
 
-	PoolRegistry pools() {
+	PoolRegistry pools(boolean lazy) {
 		CoordinationStore store = this.given.store;
 		MigrationDriver driver = (store != null)
 				? new MigrationDriver(store, this.given.participant, this.given.sessionTtl) : null;
@@ -68,7 +68,7 @@ final class PoolBootstrap {
 		CompletableFuture<Void> ready = CompletableFuture
 			.allOf(pools.values().stream().map(Pool::warmUp).toArray(CompletableFuture<?>[]::new));
 		made.migrateToConfigured();
-		if (this.given.lazy) {
+		if (lazy) {
 			// an operation waits for the pools: loading the client must not use up its
 			// time
 			ready.join();

@@ -27,7 +27,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 
 	private final Set<String> names;
 
-	private final Supplier<PoolRegistry> start;
+	private final Supplier<PoolsBuilder> builder;
 
 	private final List<Runnable> waiting = new ArrayList<>();
 
@@ -35,12 +35,9 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 
 	private boolean closed;
 
-	/**
-	 * Creates a container that creates its pools on first use.
-	 */
-	Pools(Collection<String> names, Supplier<PoolRegistry> start) {
+	Pools(Collection<String> names, Supplier<PoolsBuilder> builder) {
 		this.names = Collections.unmodifiableSet(new LinkedHashSet<>(names));
-		this.start = start;
+		this.builder = builder;
 	}
 
 	/**
@@ -51,13 +48,28 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 		return new PoolsBuilder();
 	}
 
+	/**
+	 * Returns pools that are created on first use, so that they cost nothing before.
+	 * Errors in their settings also show only then.
+	 * @param names the names of the pools
+	 * @param builder supplies a builder with these pools; concurrent first uses may each
+	 * call it
+	 * @return the pools
+	 */
+	public static Pools lazy(Collection<String> names, Supplier<PoolsBuilder> builder) {
+		return new Pools(names, builder);
+	}
+
 	/** Returns the pools, and creates them first if necessary. */
 	PoolRegistry made() {
 		PoolRegistry pools = this.made;
-		return (pools != null) ? pools : make();
+		return (pools != null) ? pools : make(true);
 	}
 
-	private PoolRegistry make() {
+	PoolRegistry make(boolean lazy) {
+		// before the lock: it may wait for a thread that creates a bean and uses these
+		// pools
+		PoolsBuilder settings = this.builder.get();
 		List<Runnable> told;
 		PoolRegistry pools;
 		synchronized (this) {
@@ -67,7 +79,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 			if (this.closed) {
 				throw new IllegalStateException("the pools are closed");
 			}
-			pools = this.start.get();
+			pools = new PoolBootstrap(settings).pools(lazy);
 			this.made = pools;
 			told = List.copyOf(this.waiting);
 			this.waiting.clear();

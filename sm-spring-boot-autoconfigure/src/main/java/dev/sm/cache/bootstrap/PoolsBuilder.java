@@ -58,8 +58,6 @@ public final class PoolsBuilder {
 
 	@Nullable PrefixRules rules;
 
-	boolean lazy;
-
 	boolean sharedStore = true;
 
 	PoolsBuilder() {
@@ -217,18 +215,6 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets whether pools are created on first use, so that unused pools cost nothing. By
-	 * default, {@link #build} creates them. Errors in the settings are then only found on
-	 * first use.
-	 * @param whenUsed whether to create them on first use
-	 * @return this
-	 */
-	public PoolsBuilder lazy(boolean whenUsed) {
-		this.lazy = whenUsed;
-		return this;
-	}
-
-	/**
 	 * Creates the pools. Waits for the store, but not for the nodes. Each node gets a
 	 * ping, so that it connects and loads its client before the first operation. The
 	 * listener is not notified of these pings.
@@ -240,11 +226,8 @@ public final class PoolsBuilder {
 	 * time
 	 */
 	public Pools build() {
-		Pools pools = new Pools(this.settings.stream().map(PoolSettings::name).toList(),
-				() -> new PoolBootstrap(this).pools());
-		if (!this.lazy) {
-			pools.made();
-		}
+		Pools pools = new Pools(this.settings.stream().map(PoolSettings::name).toList(), () -> this);
+		pools.make(false);
 		return pools;
 	}
 
