@@ -3,13 +3,19 @@ package dev.sm.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 import javax.net.ssl.SSLContext;
 
+import dev.sm.autoconfigure.ownership.DriverWiring;
+import dev.sm.autoconfigure.properties.Identity;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.autoconfigure.properties.RoutingProperties;
 import dev.sm.autoconfigure.properties.RoutingPropertyChecks;
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.properties.SslBundleCheck;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Keys;
 import dev.sm.manager.ShardCallInterceptor;
 import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.membership.SharedSecretDriver;
@@ -37,11 +43,9 @@ import org.springframework.util.StringUtils;
  * Parts of request forwarding that all kinds of web server use. They are one bean,
  * because each bean adds to the startup time. Thread-safe.
  */
-final class Forwarding implements ShardCallInterceptor, SmartInitializingSingleton, DisposableBean {
+final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartInitializingSingleton, DisposableBean {
 
 	private static final int MAX_HANDSHAKES = 32;
-
-	final Services services;
 
 	final ServedShards served;
 
@@ -53,23 +57,60 @@ final class Forwarding implements ShardCallInterceptor, SmartInitializingSinglet
 
 	private final RoutingProperties.Forward properties;
 
-	private final SharedSecretDriver secret;
+	private final String service;
+
+	private final String secretKey;
+
+	private final CoordinationStore store;
 
 	private final ApplicationContext context;
 
+	private volatile @Nullable SharedSecretDriver secret;
+
+	private volatile @Nullable Services services;
+
 	private volatile @Nullable Forwarder forwarder;
 
-	Forwarding(RoutingProperties.Forward properties, Services services, OwnershipDriver driver,
-			SharedSecretDriver secret, ApplicationContext context) {
-		this.properties = properties;
-		this.services = services;
-		this.secret = secret;
+	Forwarding(SmProperties properties, CoordinationStore store, ApplicationContext context) {
+		this.properties = properties.routing().forward();
+		this.service = Identity.service(properties, context.getEnvironment());
+		this.secretKey = Keys.child(Keys.child(properties.coordination().prefix(), this.service), "secret");
+		this.store = store;
 		this.context = context;
-		this.marks = new HopMarks(secret::secrets, System::currentTimeMillis);
-		this.served = new ServedShards(this.changes, System::nanoTime, properties.drainTimeout().toNanos());
+		this.marks = new HopMarks(this::secrets, System::currentTimeMillis);
+		this.served = new ServedShards(this.changes, System::nanoTime, this.properties.drainTimeout().toNanos());
 		this.served.whenLeaving(this.streams);
-		driver.addListener(this.changes::changed);
+	}
+
+	/**
+	 * Reads the secret and the whole service, so that no request has to wait for them.
+	 */
+	@Override
+	public void connect(OwnershipDriver driver) {
+		SharedSecretDriver secret = new SharedSecretDriver(this.store, this.secretKey);
 		secret.start();
+		this.secret = secret;
+		driver.addListener(this.changes::changed);
+		driver.manager(this.service).describe();
+	}
+
+	/** Without ownership, nobody forwards to this instance, so no signature is valid. */
+	private List<String> secrets() {
+		SharedSecretDriver secret = this.secret;
+		return (secret != null) ? secret.secrets() : List.of(UUID.randomUUID().toString());
+	}
+
+	/**
+	 * Returns the services, which are created for the first request with a key. It holds
+	 * no lock, because it may wait for Spring's lock to create beans.
+	 */
+	Services services() {
+		Services known = this.services;
+		if (known == null) {
+			known = BeanServices.of(this.service, this.context);
+			this.services = known;
+		}
+		return known;
 	}
 
 	/** Fails the start if the configuration is invalid. */
@@ -89,16 +130,17 @@ final class Forwarding implements ShardCallInterceptor, SmartInitializingSinglet
 	/** Returns the forwarder, which is created when the first request needs it. */
 	Forwarder forwarder() {
 		Forwarder known = this.forwarder;
-		return (known != null) ? known : createForwarder(tls(),
+		return (known != null) ? known : createForwarder(services(), tls(),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP));
 	}
 
-	private synchronized Forwarder createForwarder(@Nullable SSLContext tls, ObservationRegistry observations) {
+	private synchronized Forwarder createForwarder(Services services, @Nullable SSLContext tls,
+			ObservationRegistry observations) {
 		if (this.forwarder == null) {
 			RoutingProperties.Forward forward = this.properties;
 			ForwardSettings settings = new ForwardSettings(forward.enabled(), forward.ownerWait(), forward.timeout(),
 					forward.connectTimeout(), forward.maxHops(), handshakes(), forward.exposeOwner());
-			this.forwarder = new Forwarder(this.services, this.served, this.changes, this.marks, settings, tls,
+			this.forwarder = new Forwarder(services, this.served, this.changes, this.marks, settings, tls,
 					observations);
 		}
 		return this.forwarder;
@@ -112,7 +154,7 @@ final class Forwarding implements ShardCallInterceptor, SmartInitializingSinglet
 	@Override
 	public void destroy() {
 		Optional.ofNullable(this.forwarder).ifPresent(Forwarder::close);
-		this.secret.close();
+		Optional.ofNullable(this.secret).ifPresent(SharedSecretDriver::close);
 	}
 
 	/**

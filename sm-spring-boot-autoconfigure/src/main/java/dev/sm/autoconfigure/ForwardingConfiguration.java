@@ -2,21 +2,12 @@ package dev.sm.autoconfigure;
 
 import java.util.function.Supplier;
 
-import dev.sm.autoconfigure.ownership.OwnedServices;
 import dev.sm.autoconfigure.ownership.ShutdownGracePeriod;
-import dev.sm.autoconfigure.properties.Identity;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.web.ShutdownNotice;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.Keys;
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ShardManager;
-import dev.sm.manager.runtime.OwnershipDriver;
-import dev.sm.membership.SharedSecretDriver;
-import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.HopReader;
-import dev.sm.routing.web.Services;
-import dev.sm.routing.web.Services.Presence;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
@@ -34,22 +25,15 @@ class ForwardingConfiguration {
 
 	@Bean
 	@Lazy(false)
-	Forwarding smForwarding(SmProperties properties, OwnershipDriver ownershipDriver,
-			CoordinationStore coordinationStore, OwnershipSettings ownershipSettings, OwnedServices ownedServices,
-			ShardRouter shardRouter, ShardManager shardManager, ApplicationContext context) {
-		String name = Identity.service(properties, context.getEnvironment());
-		Services services = new Services(ownershipSettings.participantId(), name, shardRouter, ownedServices.counts(),
-				(service, shard) -> exists(shardManager.forService(service), shard),
-				(service, participant) -> presence(shardManager.forService(service), participant));
-		String secret = Keys.child(Keys.child(properties.coordination().prefix(), name), "secret");
-		return new Forwarding(properties.routing().forward(), services, ownershipDriver,
-				new SharedSecretDriver(coordinationStore, secret), context);
+	Forwarding smForwarding(SmProperties properties, CoordinationStore coordinationStore, ApplicationContext context) {
+		return new Forwarding(properties, coordinationStore, context);
 	}
 
 	@Bean
-	HopReader hopReader(ObjectProvider<Forwarding> provider) {
+	HopReader hopReader(ObjectProvider<Forwarding> provider, ObjectProvider<OwnershipSettings> settings) {
 		Supplier<Forwarding> forwarding = SingletonSupplier.of(provider::getObject);
-		return new HopReader(() -> forwarding.get().marks, () -> forwarding.get().services.participantId());
+		return new HopReader(() -> forwarding.get().marks,
+				SingletonSupplier.of(() -> settings.getObject().participantId()));
 	}
 
 	@Bean
@@ -62,20 +46,6 @@ class ForwardingConfiguration {
 	@Bean
 	ShutdownNotice shutdownNotice(ShutdownGracePeriod shutdownGracePeriod) {
 		return new ShutdownNotice(shutdownGracePeriod);
-	}
-
-	private static boolean exists(ShardManager manager, String shard) {
-		return manager.describe().shards().stream().anyMatch((each) -> each.id().equals(shard));
-	}
-
-	private static Presence presence(ShardManager manager, String participant) {
-		return manager.describe()
-			.participants()
-			.stream()
-			.filter((each) -> each.id().equals(participant))
-			.findFirst()
-			.map((each) -> each.state().equals("DRAINING") ? Presence.LEAVING : Presence.LIVE)
-			.orElse(Presence.GONE);
 	}
 
 }

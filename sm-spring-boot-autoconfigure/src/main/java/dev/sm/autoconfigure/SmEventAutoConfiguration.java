@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
+import dev.sm.autoconfigure.ownership.DriverWiring;
 import dev.sm.autoconfigure.ownership.Managers;
+import dev.sm.autoconfigure.ownership.OwnershipLifecycle;
 import dev.sm.event.EventsDriver;
 import dev.sm.event.HandoffListener;
 import dev.sm.event.OperatorAudit;
@@ -15,7 +17,6 @@ import dev.sm.event.PublishedOperatorLog;
 import dev.sm.event.SmEvent;
 import dev.sm.event.Timeline;
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.observation.ObservedHandoffs;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -36,6 +37,7 @@ import org.springframework.util.ClassUtils;
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = { SmAutoConfiguration.class, SmObservationAutoConfiguration.class })
 @ConditionalOnSm
+@Lazy
 public final class SmEventAutoConfiguration {
 
 	private static final String AUDIT = "org.springframework.boot.actuate.audit.AuditEvent";
@@ -56,15 +58,16 @@ public final class SmEventAutoConfiguration {
 	}
 
 	@Bean
-	@Lazy(false)
 	@ConditionalOnMissingBean
-	OwnershipEvents ownershipEvents(OwnershipDriver ownershipDriver, OwnershipSettings ownershipSettings,
+	OwnershipEvents ownershipEvents(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
 			EventsDriver smEvents, Timeline smTimeline, ObjectProvider<HandoffListener> listeners) {
-		OwnershipEvents ownership = new OwnershipEvents(ownershipSettings.participantId(),
-				() -> Managers.of(ownershipDriver), smEvents, smTimeline, System::currentTimeMillis,
-				listeners.orderedStream().toList());
-		ownershipDriver.addListener(ownership::changed);
-		return ownership;
+		return new OwnershipEvents(ownershipSettings.participantId(), () -> Managers.of(ownershipLifecycle.driver()),
+				smEvents, smTimeline, System::currentTimeMillis, listeners.orderedStream().toList());
+	}
+
+	@Bean
+	DriverWiring ownershipEventsWiring(OwnershipEvents ownershipEvents) {
+		return (driver) -> driver.addListener(ownershipEvents::changed);
 	}
 
 	@Bean
@@ -74,7 +77,6 @@ public final class SmEventAutoConfiguration {
 	}
 
 	@Bean
-	@Lazy
 	@ConditionalOnMissingBean
 	OperatorLog operatorLog(ApplicationContext context) {
 		OperatorLog log = new PublishedOperatorLog(context);

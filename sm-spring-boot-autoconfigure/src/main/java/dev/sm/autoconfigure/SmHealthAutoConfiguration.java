@@ -3,14 +3,15 @@ package dev.sm.autoconfigure;
 import dev.sm.autoconfigure.cache.OnRedisNodesOnlyCondition;
 import dev.sm.autoconfigure.coordination.CoordinationChoice;
 import dev.sm.autoconfigure.ownership.Managers;
+import dev.sm.autoconfigure.ownership.OwnershipLifecycle;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.handler.state.ShardStates;
 import dev.sm.health.SmCacheHealthIndicator;
 import dev.sm.health.SmHealthIndicator;
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.runtime.OwnershipDriver;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -41,11 +42,11 @@ public final class SmHealthAutoConfiguration {
 	@Bean
 	@ConditionalOnEnabledHealthIndicator("sm")
 	@ConditionalOnMissingBean(name = "smHealthIndicator")
-	SmHealthIndicator smHealthIndicator(OwnershipDriver ownershipDriver, OwnershipSettings ownershipSettings,
-			CoordinationStore coordinationStore, ShardStates shardStates, ApplicationContext context) {
+	SmHealthIndicator smHealthIndicator(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
+			CoordinationStore coordinationStore, ObjectProvider<ShardStates> states, ApplicationContext context) {
 		return new SmHealthIndicator(CoordinationChoice.describe(coordinationStore, context),
-				ownershipSettings.participantId(), ownershipDriver::status, () -> Managers.of(ownershipDriver),
-				shardStates::details);
+				ownershipSettings.participantId(), () -> ownershipLifecycle.driver().status(),
+				() -> Managers.of(ownershipLifecycle.driver()), () -> states.getObject().details());
 	}
 
 	@Bean

@@ -1,11 +1,11 @@
 package dev.sm.autoconfigure;
 
-import dev.sm.autoconfigure.ownership.Managers;
+import dev.sm.autoconfigure.ownership.OwnedServices;
+import dev.sm.autoconfigure.ownership.OwnershipLifecycle;
 import dev.sm.autoconfigure.ownership.StoreDecorator;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.metrics.CacheMetrics;
 import dev.sm.metrics.HandlerMetrics;
 import dev.sm.metrics.HandoffMetrics;
@@ -16,6 +16,7 @@ import dev.sm.metrics.StoreMetrics;
 import dev.sm.pushgateway.PushgatewayDriver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -24,6 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /**
@@ -40,9 +42,11 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	OwnershipMetrics ownershipMetrics(OwnershipDriver ownershipDriver, OwnershipSettings ownershipSettings) {
-		return new OwnershipMetrics(ownershipSettings.participantId(), ownershipDriver::status,
-				() -> Managers.of(ownershipDriver), ownershipDriver::lateDrops);
+	OwnershipMetrics ownershipMetrics(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
+			OwnedServices ownedServices) {
+		return new OwnershipMetrics(ownershipSettings.participantId(), ownedServices.names(),
+				() -> ownershipLifecycle.driver().status(), (service) -> ownershipLifecycle.driver().manager(service),
+				(service) -> ownershipLifecycle.driver().lateDrops(service));
 	}
 
 	@Bean
@@ -65,8 +69,8 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	HandoffMetrics handoffMetrics(OwnershipDriver ownershipDriver) {
-		return new HandoffMetrics(ownershipDriver.services());
+	HandoffMetrics handoffMetrics(OwnedServices ownedServices) {
+		return new HandoffMetrics(ownedServices.names());
 	}
 
 	@Bean
@@ -76,6 +80,7 @@ public final class SmMetricsAutoConfiguration {
 	}
 
 	@Bean
+	@Lazy
 	StoreDecorator timedStore(StoreMetrics storeMetrics) {
 		return storeMetrics::timed;
 	}

@@ -11,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /**
@@ -23,6 +24,7 @@ import org.springframework.core.Ordered;
 @ConditionalOnClass(ObservationRegistry.class)
 @ConditionalOnSm
 @ConditionalOnBean(ObservationRegistry.class)
+@Lazy
 public final class SmObservationAutoConfiguration {
 
 	@Bean

@@ -71,7 +71,7 @@ public final class SmWebFluxAutoConfiguration {
 
 	@Bean
 	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, Forwarding forwarding, ShutdownNotice notice) {
-		return new OwnerFilter(keys::getObject, forwarding.services, forwarding.served,
+		return new OwnerFilter(keys::getObject, forwarding::services, forwarding.served,
 				(exchange) -> exchange.getResponse().beforeCommit(() -> Mono.fromRunnable(() -> {
 					if (!isEndpoint(exchange)) {
 						note(notice, exchange.getRequest(), exchange.getResponse());

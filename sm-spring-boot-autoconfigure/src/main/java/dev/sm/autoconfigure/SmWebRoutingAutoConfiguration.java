@@ -68,7 +68,7 @@ public final class SmWebRoutingAutoConfiguration {
 	@Bean
 	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, Forwarding smForwarding,
 			ShutdownNotice shutdownNotice) {
-		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, smForwarding.services, smForwarding.served),
+		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, smForwarding::services, smForwarding.served),
 				shutdownNotice);
 	}
 

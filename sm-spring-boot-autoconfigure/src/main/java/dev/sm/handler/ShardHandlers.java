@@ -83,6 +83,15 @@ public final class ShardHandlers {
 	}
 
 	/**
+	 * Whether there is a handler, without creating a bean.
+	 * @param beanFactory the bean factory
+	 * @return whether there is one
+	 */
+	public static boolean anyIn(ListableBeanFactory beanFactory) {
+		return !new ShardHandlerBeans(beanFactory).names().isEmpty();
+	}
+
+	/**
 	 * Whether a handler defines the shards, so that its service has no fixed ones.
 	 * @param type the handler's class
 	 * @return whether it has a method with {@link ShardIds}

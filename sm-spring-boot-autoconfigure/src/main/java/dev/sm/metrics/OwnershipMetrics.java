@@ -1,6 +1,7 @@
 package dev.sm.metrics;
 
-import java.util.Map;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -31,22 +32,26 @@ public class OwnershipMetrics implements MeterBinder {
 
 	private final Supplier<MembershipStatus> membership;
 
-	private final Supplier<Map<String, ShardManager>> services;
+	private final List<String> services;
+
+	private final Function<String, ShardManager> managers;
 
 	private final ToDoubleFunction<String> lateDrops;
 
 	/**
 	 * Creates the metrics; nothing is measured before they are bound.
 	 * @param participantId identifies this instance
+	 * @param services the names of its services
 	 * @param membership supplies the status of its session
-	 * @param services supplies the managers of its services by name
+	 * @param managers returns the manager of a service
 	 * @param lateDrops returns how many shards of a service were dropped too late
 	 */
-	public OwnershipMetrics(String participantId, Supplier<MembershipStatus> membership,
-			Supplier<Map<String, ShardManager>> services, ToDoubleFunction<String> lateDrops) {
+	public OwnershipMetrics(String participantId, List<String> services, Supplier<MembershipStatus> membership,
+			Function<String, ShardManager> managers, ToDoubleFunction<String> lateDrops) {
 		this.participantId = participantId;
 		this.membership = membership;
-		this.services = services;
+		this.services = List.copyOf(services);
+		this.managers = managers;
 		this.lateDrops = lateDrops;
 	}
 
@@ -56,7 +61,7 @@ public class OwnershipMetrics implements MeterBinder {
 			.description("Whether the session of this instance is valid: 1 or 0")
 			.strongReference(true)
 			.register(registry);
-		this.services.get().forEach((name, manager) -> new Service(registry, name, manager).bind());
+		this.services.forEach((name) -> new Service(registry, name).bind());
 	}
 
 	/** Metrics of one service. */
@@ -66,17 +71,17 @@ public class OwnershipMetrics implements MeterBinder {
 
 		private final Tags tags;
 
-		private final ShardManager manager;
+		private final String name;
 
-		private Service(MeterRegistry registry, String name, ShardManager manager) {
+		private Service(MeterRegistry registry, String name) {
 			this.registry = registry;
 			this.tags = Tags.of(SERVICE, name);
-			this.manager = manager;
+			this.name = name;
 		}
 
 		private void bind() {
 			gauge("sm.shards.held", "Shards that this instance owns", (manager) -> manager.held().size());
-			FunctionCounter.builder("sm.shards.dropped.late", this.manager.service(), OwnershipMetrics.this.lateDrops)
+			FunctionCounter.builder("sm.shards.dropped.late", this.name, OwnershipMetrics.this.lateDrops)
 				.description("Shards that this instance dropped so late that another instance may have owned them")
 				.tags(this.tags)
 				.register(this.registry);
@@ -118,7 +123,9 @@ public class OwnershipMetrics implements MeterBinder {
 		}
 
 		private void gauge(String name, String description, ToDoubleFunction<ShardManager> value) {
-			Gauge.builder(name, this.manager, value)
+			Gauge
+				.builder(name, this.name,
+						(service) -> value.applyAsDouble(OwnershipMetrics.this.managers.apply(service)))
 				.description(description)
 				.tags(this.tags)
 				.strongReference(true)

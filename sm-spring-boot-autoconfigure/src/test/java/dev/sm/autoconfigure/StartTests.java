@@ -40,11 +40,12 @@ class StartTests {
 			"dev.sm.continuum.WeightedContinuum", "dev.sm.continuum.KetamaAlgorithm");
 
 	@Test
-	void embeddedDefaultsLoadNoClientAndMakeNoPoolThatNobodyUses() throws Exception {
+	void embeddedDefaultsLoadNoClientAndNoPartThatNobodyUses() throws Exception {
 		try (Classes classes = Classes.afterAStart()) {
 			assertThat(classes.isLoaded("dev.sm.manager.runtime.OwnershipDriver")).isTrue();
 			assertThat(CLIENTS).noneMatch(classes::isLoaded);
 			assertThat(POOLS).noneMatch(classes::isLoaded);
+			assertThat(classes.isLoaded("dev.sm.manager.state.ServiceState")).isFalse();
 		}
 	}
 

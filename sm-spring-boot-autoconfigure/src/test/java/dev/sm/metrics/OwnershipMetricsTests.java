@@ -1,6 +1,6 @@
 package dev.sm.metrics;
 
-import java.util.Map;
+import java.util.List;
 
 import dev.sm.manager.RecordingShardManager;
 import dev.sm.membership.MembershipStatus;
@@ -63,7 +63,8 @@ class OwnershipMetricsTests {
 	}
 
 	private void bind(String participantId) {
-		new OwnershipMetrics(participantId, () -> this.status, () -> Map.of("orders", this.orders), (service) -> 3)
+		new OwnershipMetrics(participantId, List.of("orders"), () -> this.status, (service) -> this.orders,
+				(service) -> 3)
 			.bindTo(this.registry);
 	}
 

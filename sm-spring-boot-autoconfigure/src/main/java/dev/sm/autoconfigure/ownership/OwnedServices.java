@@ -71,6 +71,11 @@ public record OwnedServices(List<ServiceSettings> settings, Map<String, Duration
 			.withMaxRemoval(Optional.ofNullable(service.maxRemoval()).orElse(own.maxRemoval()));
 	}
 
+	/** The names of the services. */
+	public List<String> names() {
+		return this.settings.stream().map(ServiceSettings::service).toList();
+	}
+
 	/** The number of fixed shards of each service, by its name. */
 	public Map<String, Integer> counts() {
 		return this.settings.stream().collect(Collectors.toMap(ServiceSettings::service, ServiceSettings::count));

@@ -29,8 +29,12 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Configuration of shard ownership and of the router to the owners. */
+/**
+ * Configuration of shard ownership and of the router to the owners. Its beans are lazy:
+ * {@link OwnershipLifecycle} creates them if the application uses ownership.
+ */
 @Configuration(proxyBeanMethods = false)
+@Lazy
 @Import(StatesConfiguration.class)
 class OwnershipConfiguration {
 
@@ -63,11 +67,14 @@ class OwnershipConfiguration {
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
 	OwnershipDriver ownershipDriver(CoordinationStore coordinationStore, OwnershipSettings ownershipSettings,
-			OwnedServices ownedServices, ObjectProvider<StoreDecorator> decorators, Environment environment) {
+			OwnedServices ownedServices, ObjectProvider<StoreDecorator> decorators,
+			OwnershipLifecycle ownershipLifecycle, Environment environment) {
 		CoordinationStore decorated = decorators.stream()
 			.reduce(coordinationStore, (inner, outer) -> outer.decorate(inner), (one, other) -> other);
-		return new OwnershipDriver(decorated, ownershipSettings, ownedServices.settings(),
+		OwnershipDriver driver = new OwnershipDriver(decorated, ownershipSettings, ownedServices.settings(),
 				HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
+		ownershipLifecycle.created(driver);
+		return driver;
 	}
 
 	@Bean
@@ -84,13 +91,15 @@ class OwnershipConfiguration {
 
 	@Bean
 	@Lazy(false)
-	OwnershipLifecycle ownershipLifecycle(OwnershipDriver ownershipDriver,
-			ObjectProvider<ShardCallInterceptor> interceptors, ShardScheduling shardScheduling,
-			ShardStates shardStates) {
+	OwnershipLifecycle ownershipLifecycle(ObjectProvider<ShardCallInterceptor> interceptors) {
+		return new OwnershipLifecycle(this.properties, this.context, () -> callbacks(interceptors));
+	}
+
+	private ShardCallbacks callbacks(ObjectProvider<ShardCallInterceptor> interceptors) {
 		String service = Identity.service(this.properties, this.context.getEnvironment());
-		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), service, interceptors,
-				shardScheduling, shardStates, ProgramChecks.urls(this.properties.shards(), service));
-		return new OwnershipLifecycle(ownershipDriver, this.properties, callbacks, shardStates, this.context);
+		return new ShardCallbacks(this.context.getBeanFactory(), service, interceptors,
+				this.context.getBean(ShardScheduling.class), this.context.getBean(ShardStates.class),
+				ProgramChecks.urls(this.properties.shards(), service));
 	}
 
 	@Bean
@@ -105,12 +114,7 @@ class OwnershipConfiguration {
 		return ownershipDriver.manager(Identity.service(this.properties, environment));
 	}
 
-	/**
-	 * Lazy, because an application without routing need not know the owners of all
-	 * shards.
-	 */
 	@Bean
-	@Lazy
 	@ConditionalOnMissingBean(ShardRouter.class)
 	DefaultShardRouter shardRouter(ShardManager shardManager, OwnedServices ownedServices) {
 		return new DefaultShardRouter(shardManager, ownedServices.counts());

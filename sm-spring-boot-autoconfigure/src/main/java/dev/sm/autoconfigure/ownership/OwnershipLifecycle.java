@@ -3,6 +3,7 @@ package dev.sm.autoconfigure.ownership;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 
 import dev.sm.autoconfigure.coordination.CoordinationChoice;
 import dev.sm.autoconfigure.coordination.StoreAddresses;
@@ -13,10 +14,14 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.Identity;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.concurrent.DaemonThreads;
+import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.StoreAccessException;
+import dev.sm.coordination.local.LocalCoordinationStore;
+import dev.sm.handler.ShardHandlers;
 import dev.sm.handler.state.ShardStates;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.runtime.OwnershipDriver;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +35,12 @@ import org.springframework.core.env.Environment;
  * Lifecycle of shard ownership within that of the application. It acquires shards once
  * the port of the web server is open, so that requests can reach them, and hands them off
  * before the web server closes.
+ * <p>
+ * An application does not use ownership if it has no handler, does not configure
+ * ownership, has the local store, and injects nothing that needs the driver. The driver
+ * is then created and started on first use. Thread-safe.
  */
-final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitializingSingleton {
+public final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitializingSingleton {
 
 	/**
 	 * The phase after those of Boot's web server, which are 1024 and 2048 below the
@@ -42,53 +51,141 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipLifecycle.class);
 
-	private final OwnershipDriver driver;
-
 	private final SmProperties properties;
 
-	private final ShardCallbacks callbacks;
-
-	private final ShardStates states;
-
 	private final ConfigurableApplicationContext context;
+
+	private final Supplier<ShardCallbacks> callbacks;
+
+	/**
+	 * Whether any thread has created the driver. Guarded by this, as are the next two.
+	 */
+	private boolean created;
+
+	/** Whether the driver did not exist when all other singletons did. */
+	private boolean onDemand;
+
+	/** The driver that starts and stops with this lifecycle. */
+	private @Nullable OwnershipDriver managed;
+
+	/** The same driver, once callers no longer have to wait for its creation. */
+	private volatile @Nullable OwnershipDriver available;
+
+	/** Absent if the driver is created on demand, because there is no handler then. */
+	private @Nullable ShardStates states;
 
 	private boolean mayOwn;
 
 	private volatile CountDownLatch stopped = new CountDownLatch(0);
 
-	OwnershipLifecycle(OwnershipDriver driver, SmProperties properties, ShardCallbacks callbacks, ShardStates states,
-			ConfigurableApplicationContext context) {
-		this.states = states;
-		this.driver = driver;
+	OwnershipLifecycle(SmProperties properties, ConfigurableApplicationContext context,
+			Supplier<ShardCallbacks> callbacks) {
 		this.properties = properties;
-		this.callbacks = callbacks;
 		this.context = context;
+		this.callbacks = callbacks;
+	}
+
+	/**
+	 * Returns the driver. If the application has not used ownership so far, this creates
+	 * the driver and waits until it is ready.
+	 * @return the driver
+	 */
+	public OwnershipDriver driver() {
+		OwnershipDriver driver = this.available;
+		return (driver != null) ? driver : this.context.getBean(OwnershipDriver.class);
 	}
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		this.mayOwn = this.callbacks.registerWith(this.driver);
-		Environment environment = this.context.getEnvironment();
-		if (Identity.isUnnamed(this.properties, environment)
+		String service = Identity.service(this.properties, this.context.getEnvironment());
+		if (!isUsed() && deferUnlessCreated()) {
+			ShardCallbacks.logNoHandler(service);
+			return;
+		}
+		OwnershipDriver driver = driver();
+		connect(driver);
+		manage(driver);
+		this.available = driver;
+		this.states = this.context.getBean(ShardStates.class);
+		this.mayOwn = this.callbacks.get().registerWith(driver);
+		if (Identity.isUnnamed(this.properties, this.context.getEnvironment())
 				&& CoordinationChoice.of(this.context).type() != CoordinationType.LOCAL) {
 			logger.warn(
 					"Neither 'spring.application.name' nor 'sm.service' is set. This application uses the service name '{}', "
 							+ "and shares its shards with every other application without a name",
-					Identity.service(this.properties, environment));
+					service);
 		}
+	}
+
+	private boolean isUsed() {
+		return this.properties.configuresOwnership()
+				|| !(this.context.getBean(CoordinationStore.class) instanceof LocalCoordinationStore)
+				|| ShardHandlers.anyIn(this.context.getBeanFactory()) || hasDriver();
+	}
+
+	/** Also finds a driver that the application defines. */
+	private boolean hasDriver() {
+		for (String name : this.context.getBeanNamesForType(OwnershipDriver.class)) {
+			if (this.context.getBeanFactory().containsSingleton(name)) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private synchronized boolean deferUnlessCreated() {
+		this.onDemand = !this.created;
+		return this.onDemand;
+	}
+
+	/** Takes over a new driver. It starts at once if the application is running. */
+	void created(OwnershipDriver driver) {
+		synchronized (this) {
+			this.created = true;
+			if (!this.onDemand) {
+				return;
+			}
+		}
+		connect(driver);
+		if (manage(driver)) {
+			start(driver);
+		}
+		this.available = driver;
+	}
+
+	private void connect(OwnershipDriver driver) {
+		this.context.getBeansOfType(DriverWiring.class).values().forEach((wiring) -> wiring.connect(driver));
+	}
+
+	/** Returns whether this lifecycle has started without the driver. */
+	private synchronized boolean manage(OwnershipDriver driver) {
+		this.managed = driver;
+		return isRunning();
 	}
 
 	@Override
 	public void start() {
-		super.start();
+		OwnershipDriver driver;
+		synchronized (this) {
+			super.start();
+			driver = this.managed;
+		}
+		if (driver != null) {
+			start(driver);
+		}
+	}
+
+	private void start(OwnershipDriver driver) {
 		URI address = ParticipantAddress.of(this.properties.participant().address(), this.context.getEnvironment());
-		this.states.kept().possible(); // reports an invalid state store during the start
-		this.states.serveAt(StatesConfiguration.source(address, this.context));
-		this.states.offers()
-			.connect(this.driver::stateSource, StatesConfiguration.usesWebServer(address, this.context));
-		this.driver.start(address);
-		this.driver.exited().thenAccept(this::exit);
-		awaitReady(this.properties.coordination().startTimeout());
+		ShardStates states = this.states;
+		if (states != null) {
+			states.kept().possible(); // reports an invalid state store during the start
+			states.serveAt(StatesConfiguration.source(address, this.context));
+			states.offers().connect(driver::stateSource, StatesConfiguration.usesWebServer(address, this.context));
+		}
+		driver.start(address);
+		driver.exited().thenAccept(this::exit);
+		awaitReady(driver, this.properties.coordination().startTimeout());
 		if (this.mayOwn) {
 			keepAlive();
 		}
@@ -108,9 +205,9 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 		}, "sm-keep-alive").start();
 	}
 
-	private void awaitReady(Duration timeout) {
+	private void awaitReady(OwnershipDriver driver, Duration timeout) {
 		try {
-			this.driver.awaitReady(timeout);
+			driver.awaitReady(timeout);
 		}
 		catch (StoreAccessException ex) {
 			throw new StoreRefusedException(CoordinationChoice.of(this.context).reason(), ex);
@@ -136,10 +233,20 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	@Override
 	public void stop() {
+		OwnershipDriver driver;
+		synchronized (this) {
+			driver = this.managed;
+			if (driver == null) {
+				super.stop();
+				return;
+			}
+		}
 		Duration budget = budget(this.context.getEnvironment());
 		long begun = System.nanoTime();
-		this.driver.stop(budget);
-		this.states.awaitTaken(budget.minusNanos(System.nanoTime() - begun));
+		driver.stop(budget);
+		if (this.states != null) {
+			this.states.awaitTaken(budget.minusNanos(System.nanoTime() - begun));
+		}
 		this.stopped.countDown();
 		super.stop();
 	}

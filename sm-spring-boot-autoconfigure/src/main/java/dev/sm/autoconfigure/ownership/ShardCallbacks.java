@@ -7,8 +7,8 @@ import java.util.TreeMap;
 
 import dev.sm.handler.DuplicateShardHandlerException;
 import dev.sm.handler.ShardHandlers;
-import dev.sm.handler.state.ShardStates;
 import dev.sm.handler.program.ProgramCallback;
+import dev.sm.handler.state.ShardStates;
 import dev.sm.manager.ShardCallInterceptor;
 import dev.sm.manager.ShardCallback;
 import dev.sm.manager.runtime.OwnershipDriver;
@@ -75,8 +75,7 @@ final class ShardCallbacks {
 			.stream()
 			.filter((service) -> !callbacks.containsKey(service))
 			.filter((service) -> callbacks.isEmpty() || !service.equals(this.defaultService))
-			.forEach((service) -> logger.info("Service '{}' has no @ShardHandler bean in this application, so "
-					+ "this instance owns none of its shards", service));
+			.forEach(ShardCallbacks::logNoHandler);
 		callbacks.forEach((service, callback) -> {
 			if (!driver.services().contains(service)) {
 				throw new UnknownServiceException(service, callback, driver.services());
@@ -84,6 +83,11 @@ final class ShardCallbacks {
 			driver.register(service, intercepted(callback));
 		});
 		return !callbacks.isEmpty();
+	}
+
+	static void logNoHandler(String service) {
+		logger.info("Service '{}' has no @ShardHandler bean in this application, so "
+				+ "this instance owns none of its shards", service);
 	}
 
 	private ShardCallback intercepted(ShardCallback callback) {

@@ -41,6 +41,7 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Configuration of the transfer of a shard's state from one owner to the next. */
 @Configuration(proxyBeanMethods = false)
+@Lazy
 class StatesConfiguration {
 
 	private static final String STORE = "sm.shards.state-store";
@@ -81,11 +82,8 @@ class StatesConfiguration {
 		return new PoolStates(() -> pools.get(place));
 	}
 
-	/**
-	 * Lazy and of a general type, so that its HTTP library loads only when it is used.
-	 */
+	/** Of a general type, so that its HTTP library loads only when it is used. */
 	@Bean(SERVER)
-	@Lazy
 	AutoCloseable shardStateServer(ShardStates shardStates, SmProperties properties, Environment environment) {
 		return new StateServer(shardStates,
 				() -> ParticipantAddress.host(properties.participant().address(), environment));
@@ -126,9 +124,9 @@ class StatesConfiguration {
 
 		/** Before the filter that forwards requests, whose routes may match any path. */
 		@Bean(FILTER)
-		EarlyFilterRegistration<StateFilter> shardStateFilter(ShardStates shardStates) {
-			EarlyFilterRegistration<StateFilter> filter = new EarlyFilterRegistration<>(new StateFilter(shardStates),
-					0);
+		EarlyFilterRegistration<StateFilter> shardStateFilter(ObjectProvider<ShardStates> states) {
+			EarlyFilterRegistration<StateFilter> filter = new EarlyFilterRegistration<>(
+					new StateFilter(states::getObject), 0);
 			filter.addUrlPatterns(StateFilter.PATH);
 			return filter;
 		}

@@ -51,4 +51,15 @@ public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable Stri
 		RoutingPropertyChecks.check(routing);
 	}
 
+	/**
+	 * Whether any property of coordination, ownership or routing is set, even to its
+	 * default value.
+	 * @return whether one is set
+	 */
+	public boolean configuresOwnership() {
+		return this.coordination != CoordinationProperties.DEFAULTS
+				|| this.participant != ParticipantProperties.DEFAULTS || this.shards != ShardsProperties.DEFAULTS
+				|| this.balance != BalanceProperties.DEFAULTS || this.routing != RoutingProperties.DEFAULTS;
+	}
+
 }

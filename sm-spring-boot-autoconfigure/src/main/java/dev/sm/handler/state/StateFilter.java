@@ -1,6 +1,7 @@
 package dev.sm.handler.state;
 
 import java.io.IOException;
+import java.util.function.Supplier;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -18,17 +19,17 @@ public final class StateFilter implements Filter {
 	/** The path of states. */
 	public static final String PATH = "/sm/states";
 
-	private final StateRequests requests;
+	private final Supplier<ShardStates> states;
 
-	public StateFilter(ShardStates states) {
-		this.requests = new StateRequests(states);
+	public StateFilter(Supplier<ShardStates> states) {
+		this.states = states;
 	}
 
 	@Override
 	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException {
 		HttpServletRequest asked = (HttpServletRequest) request;
-		StateRequests.Answer answer = this.requests.answer(asked.getMethod(), asked.getHeader("Authorization"),
-				asked.getQueryString());
+		StateRequests.Answer answer = new StateRequests(this.states.get()).answer(asked.getMethod(),
+				asked.getHeader("Authorization"), asked.getQueryString());
 		((HttpServletResponse) response).setStatus(answer.status());
 		response.setContentLength(answer.body().length);
 		response.getOutputStream().write(answer.body());

@@ -30,17 +30,17 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 
 	private final Supplier<KeyFinder> keys;
 
-	private final Services services;
+	private final Supplier<Services> services;
 
 	private final ServedShards served;
 
 	/**
 	 * Creates the interceptor.
 	 * @param keys supplies the finder of keys
-	 * @param services provides the owners
+	 * @param services supplies the owners, for requests with a key
 	 * @param served the shards that this instance serves
 	 */
-	public OwnerInterceptor(Supplier<KeyFinder> keys, Services services, ServedShards served) {
+	public OwnerInterceptor(Supplier<KeyFinder> keys, Supplier<Services> services, ServedShards served) {
 		this.keys = keys;
 		this.services = services;
 		this.served = served;
@@ -54,7 +54,7 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 		if (found == null) {
 			return true;
 		}
-		Services.Target target = this.services.target(found);
+		Services.Target target = this.services.get().target(found);
 		if (request.getAttribute(ForwardingFilter.TARGET) instanceof Services.Target known && known.isSame(target)) {
 			return true;
 		}

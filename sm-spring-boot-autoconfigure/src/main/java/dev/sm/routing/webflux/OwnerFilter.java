@@ -25,7 +25,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 
 	private final Supplier<ReactiveKeyFinder> keys;
 
-	private final Services services;
+	private final Supplier<Services> services;
 
 	private final ServedShards served;
 
@@ -34,11 +34,11 @@ public final class OwnerFilter implements WebFilter, Ordered {
 	/**
 	 * Creates the filter.
 	 * @param keys supplies the finder of keys
-	 * @param services provides the owners
+	 * @param services supplies the owners, for requests with a key
 	 * @param served the shards that this instance serves
 	 * @param before called with each request
 	 */
-	public OwnerFilter(Supplier<ReactiveKeyFinder> keys, Services services, ServedShards served,
+	public OwnerFilter(Supplier<ReactiveKeyFinder> keys, Supplier<Services> services, ServedShards served,
 			Consumer<ServerWebExchange> before) {
 		this.keys = keys;
 		this.services = services;
@@ -62,7 +62,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 			this.before.accept(exchange);
 			return this.keys.get()
 				.find(exchange.getRequest(), exchange.getResponse(), local.get().sent())
-				.map(this.services::target)
+				.map((found) -> this.services.get().target(found))
 				.singleOptional()
 				.flatMap((target) -> serve(exchange, chain, local.get(), target));
 		});

@@ -1,0 +1,42 @@
+package dev.sm.autoconfigure;
+
+import dev.sm.autoconfigure.ownership.OwnedServices;
+import dev.sm.manager.OwnershipSettings;
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
+import dev.sm.routing.web.Services;
+import dev.sm.routing.web.Services.Presence;
+
+import org.springframework.context.ApplicationContext;
+
+/**
+ * Factory that creates the {@link Services} for forwarding from the application's beans.
+ */
+final class BeanServices {
+
+	private BeanServices() {
+	}
+
+	static Services of(String name, ApplicationContext context) {
+		ShardManager manager = context.getBean(ShardManager.class);
+		return new Services(context.getBean(OwnershipSettings.class).participantId(), name,
+				context.getBean(ShardRouter.class), context.getBean(OwnedServices.class).counts(),
+				(service, shard) -> exists(manager.forService(service), shard),
+				(service, participant) -> presence(manager.forService(service), participant));
+	}
+
+	private static boolean exists(ShardManager manager, String shard) {
+		return manager.describe().shards().stream().anyMatch((each) -> each.id().equals(shard));
+	}
+
+	private static Presence presence(ShardManager manager, String participant) {
+		return manager.describe()
+			.participants()
+			.stream()
+			.filter((each) -> each.id().equals(participant))
+			.findFirst()
+			.map((each) -> each.state().equals("DRAINING") ? Presence.LEAVING : Presence.LIVE)
+			.orElse(Presence.GONE);
+	}
+
+}
