@@ -21,8 +21,9 @@ import dev.sm.benchmarks.startup.StartupApplication;
  * new JVMs, without sm on its class path, with {@code sm.enabled=false}, on embedded
  * defaults, with a shard handler, and with a pool of three nodes, in turn. The first
  * argument is the number of starts of each, 15 by default. With {@code --cds} after it,
- * each application starts from a class data archive. The exit code is 1 if embedded
- * defaults add more than 300 ms.
+ * each application starts from a class data archive. With {@code --defaults}, it compares
+ * only embedded defaults, which allows more starts in the same time. The exit code is 1
+ * if embedded defaults add more than 300 ms.
  */
 public final class StartupBenchmark {
 
@@ -32,16 +33,21 @@ public final class StartupBenchmark {
 
 	private final Map<StartupVariant, List<String>> options = new EnumMap<>(StartupVariant.class);
 
-	private StartupBenchmark() {
+	private final List<StartupVariant> variants;
+
+	private StartupBenchmark(List<StartupVariant> variants) {
+		this.variants = variants;
 	}
 
 	public static void main(String[] args) throws IOException, InterruptedException {
 		int runs = (args.length > 0) ? Integer.parseInt(args[0]) : 15;
-		System.exit(new StartupBenchmark().run(runs, List.of(args).contains("--cds")) ? 0 : 1);
+		List<StartupVariant> variants = List.of(args).contains("--defaults")
+				? List.of(StartupVariant.PLAIN, StartupVariant.DEFAULTS) : List.of(StartupVariant.values());
+		System.exit(new StartupBenchmark(variants).run(runs, List.of(args).contains("--cds")) ? 0 : 1);
 	}
 
 	private boolean run(int runs, boolean archived) throws IOException, InterruptedException {
-		List<StartupVariant> order = new ArrayList<>(List.of(StartupVariant.values()));
+		List<StartupVariant> order = new ArrayList<>(this.variants);
 		for (StartupVariant variant : order) {
 			warmUp(variant, archived);
 		}
@@ -58,7 +64,7 @@ public final class StartupBenchmark {
 			}
 		}
 		System.out.println("medians of " + runs + " starts each, and what is added to the first:");
-		for (StartupVariant variant : StartupVariant.values()) {
+		for (StartupVariant variant : this.variants) {
 			System.out.printf("%-18s %s; %s; processors %s%n", variant.label(), compared(variant, Start::millis),
 					paired(variant), compared(variant, Start::worked));
 		}
