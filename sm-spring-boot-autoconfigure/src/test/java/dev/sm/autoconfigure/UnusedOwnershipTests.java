@@ -34,6 +34,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.reactor.netty.autoconfigure.NettyReactiveWebServerAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.webflux.autoconfigure.HttpHandlerAutoConfiguration;
@@ -139,6 +140,20 @@ class UnusedOwnershipTests {
 				assertThat(context.getBean(OwnershipDriver.class).status().valid()).isFalse();
 				await().until(() -> other.getBean(ShardManager.class).held().size() == 64);
 			});
+		});
+	}
+
+	@Test
+	void itsThreadsDoNotInheritTheClassLoaderOfTheFirstCaller() {
+		this.runner.run((context) -> {
+			ClassLoader ofServer = new FilteredClassLoader("unused");
+			Thread caller = new Thread(() -> context.getBean(ShardManager.class));
+			caller.setContextClassLoader(ofServer);
+			caller.start();
+			caller.join();
+			assertThat(hasDriver(context)).isTrue();
+			assertThat(Thread.getAllStackTraces().keySet()).filteredOn((thread) -> thread != caller)
+				.noneMatch((thread) -> thread.getContextClassLoader() == ofServer);
 		});
 	}
 

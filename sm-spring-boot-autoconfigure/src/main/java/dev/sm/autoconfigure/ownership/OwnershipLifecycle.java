@@ -146,9 +146,18 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 				return;
 			}
 		}
-		connect(driver);
-		if (manage(driver)) {
-			start(driver);
+		// new threads inherit it, and Tomcat reports those with its own as leaks
+		Thread thread = Thread.currentThread();
+		ClassLoader original = thread.getContextClassLoader();
+		thread.setContextClassLoader(this.context.getBeanFactory().getBeanClassLoader());
+		try {
+			connect(driver);
+			if (manage(driver)) {
+				start(driver);
+			}
+		}
+		finally {
+			thread.setContextClassLoader(original);
 		}
 		this.available = driver;
 	}
