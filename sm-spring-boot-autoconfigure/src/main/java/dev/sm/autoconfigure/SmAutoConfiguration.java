@@ -22,7 +22,7 @@ import org.springframework.core.Ordered;
 /**
  * Auto-configuration of coordination, ownership, routing and the sharded cache.
  * <p>
- * In all of sm's configurations, parameters of bean methods are named like their beans.
+ * In sm's configurations, many parameters of bean methods are named like their beans.
  * Spring then finds them by name, and need not search all beans by type.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
