@@ -34,8 +34,8 @@
     <module>sm-spring-boot-autoconfigure</module>
     <module>sm-spring-boot-starter</module>
     <module>sample-app</module>
-    <module>docs/secured</module>
-    <module>docs/carts</module>
+    <module>sm-spring-boot-autoconfigure/src/it/secured</module>
+    <module>docs/examples/carts</module>
   </modules>
 
   <properties>
@@ -212,7 +212,7 @@
     <profile>
       <id>benchmarks</id>
       <modules>
-        <module>docs/benchmarks</module>
+        <module>sm-spring-boot-autoconfigure/src/it/benchmarks</module>
       </modules>
     </profile>
     <!-- everything that a repository of releases asks for, but signatures -->

@@ -25,4 +25,4 @@ management:
 logging:
   level:
     # hide one line for each of the 64 shards
-    dev.sm.manager.runtime.OwnershipDriver: warn
+    dev.sm.internal.ownership.runtime.ShardingRuntime: warn

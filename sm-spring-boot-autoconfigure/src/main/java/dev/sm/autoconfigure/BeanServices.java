@@ -1,25 +1,26 @@
 package dev.sm.autoconfigure;
 
 import dev.sm.autoconfigure.ownership.OwnedServices;
-import dev.sm.manager.OwnershipSettings;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.routing.servlet.TargetResolver;
+import dev.sm.internal.routing.servlet.TargetResolver.Presence;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
-import dev.sm.routing.web.Services;
-import dev.sm.routing.web.Services.Presence;
 
 import org.springframework.context.ApplicationContext;
 
 /**
- * Factory that creates the {@link Services} for forwarding from the application's beans.
+ * Factory that creates the {@link TargetResolver} for forwarding from the application's
+ * beans.
  */
 final class BeanServices {
 
 	private BeanServices() {
 	}
 
-	static Services of(String name, ApplicationContext context) {
+	static TargetResolver of(String name, ApplicationContext context) {
 		ShardManager manager = context.getBean(ShardManager.class);
-		return new Services(context.getBean(OwnershipSettings.class).participantId(), name,
+		return new TargetResolver(context.getBean(OwnershipSettings.class).participantId(), name,
 				context.getBean(ShardRouter.class), context.getBean(OwnedServices.class).counts(),
 				(service, shard) -> exists(manager.forService(service), shard),
 				(service, participant) -> presence(manager.forService(service), participant));

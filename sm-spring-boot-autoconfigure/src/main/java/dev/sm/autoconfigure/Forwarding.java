@@ -16,19 +16,19 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.properties.SslBundleCheck;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Keys;
-import dev.sm.manager.ShardCallInterceptor;
-import dev.sm.manager.runtime.OwnershipDriver;
-import dev.sm.membership.SharedSecretDriver;
-import dev.sm.routing.RoutingChanges;
-import dev.sm.routing.ServedShards;
-import dev.sm.routing.key.RequestKey;
-import dev.sm.routing.web.ForwardSettings;
-import dev.sm.routing.web.Forwarder;
-import dev.sm.routing.web.HopMarks;
-import dev.sm.routing.web.KeyRoute;
-import dev.sm.routing.web.OpenStreams;
-import dev.sm.routing.web.PathRoute;
-import dev.sm.routing.web.Services;
+import dev.sm.internal.coordination.session.SharedSecret;
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.RoutingChanges;
+import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.key.RequestKey;
+import dev.sm.internal.routing.servlet.ForwardSettings;
+import dev.sm.internal.routing.servlet.Forwarder;
+import dev.sm.internal.routing.servlet.ForwardingSigner;
+import dev.sm.internal.routing.servlet.KeyRoute;
+import dev.sm.internal.routing.servlet.OpenStreams;
+import dev.sm.internal.routing.servlet.PathRoute;
+import dev.sm.internal.routing.servlet.TargetResolver;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartIniti
 
 	final OpenStreams streams = new OpenStreams();
 
-	final HopMarks marks;
+	final ForwardingSigner marks;
 
 	private final RoutingChanges changes = new RoutingChanges();
 
@@ -65,9 +65,9 @@ final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartIniti
 
 	private final ApplicationContext context;
 
-	private volatile @Nullable SharedSecretDriver secret;
+	private volatile @Nullable SharedSecret secret;
 
-	private volatile @Nullable Services services;
+	private volatile @Nullable TargetResolver services;
 
 	private volatile @Nullable Forwarder forwarder;
 
@@ -77,7 +77,7 @@ final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartIniti
 		this.secretKey = Keys.child(Keys.child(properties.coordination().prefix(), this.service), "secret");
 		this.store = store;
 		this.context = context;
-		this.marks = new HopMarks(this::secrets, System::currentTimeMillis);
+		this.marks = new ForwardingSigner(this::secrets, System::currentTimeMillis);
 		this.served = new ServedShards(this.changes, System::nanoTime, this.properties.drainTimeout().toNanos());
 		this.served.whenLeaving(this.streams);
 	}
@@ -86,8 +86,8 @@ final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartIniti
 	 * Reads the secret and the whole service, so that no request has to wait for them.
 	 */
 	@Override
-	public void connect(OwnershipDriver driver) {
-		SharedSecretDriver secret = new SharedSecretDriver(this.store, this.secretKey);
+	public void connect(ShardingRuntime driver) {
+		SharedSecret secret = new SharedSecret(this.store, this.secretKey);
 		secret.start();
 		this.secret = secret;
 		driver.addListener(this.changes::changed);
@@ -96,7 +96,7 @@ final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartIniti
 
 	/** Without ownership, nobody forwards to this instance, so no signature is valid. */
 	private List<String> secrets() {
-		SharedSecretDriver secret = this.secret;
+		SharedSecret secret = this.secret;
 		return (secret != null) ? secret.secrets() : List.of(UUID.randomUUID().toString());
 	}
 
@@ -104,8 +104,8 @@ final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartIniti
 	 * Returns the services, which are created for the first request with a key. It holds
 	 * no lock, because it may wait for Spring's lock to create beans.
 	 */
-	Services services() {
-		Services known = this.services;
+	TargetResolver services() {
+		TargetResolver known = this.services;
 		if (known == null) {
 			known = BeanServices.of(this.service, this.context);
 			this.services = known;
@@ -134,7 +134,7 @@ final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartIniti
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP));
 	}
 
-	private synchronized Forwarder createForwarder(Services services, @Nullable SSLContext tls,
+	private synchronized Forwarder createForwarder(TargetResolver services, @Nullable SSLContext tls,
 			ObservationRegistry observations) {
 		if (this.forwarder == null) {
 			RoutingProperties.Forward forward = this.properties;
@@ -154,7 +154,7 @@ final class Forwarding implements DriverWiring, ShardCallInterceptor, SmartIniti
 	@Override
 	public void destroy() {
 		Optional.ofNullable(this.forwarder).ifPresent(Forwarder::close);
-		Optional.ofNullable(this.secret).ifPresent(SharedSecretDriver::close);
+		Optional.ofNullable(this.secret).ifPresent(SharedSecret::close);
 	}
 
 	/**

@@ -6,8 +6,8 @@ import dev.sm.autoconfigure.ownership.ShutdownGracePeriod;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.web.ShutdownNotice;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.routing.web.HopReader;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.routing.servlet.HopReader;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;

@@ -14,27 +14,28 @@ import dev.sm.autoconfigure.properties.Identity;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.web.BodyLimitConfiguration;
 import dev.sm.cache.PoolMigrations;
-import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.console.ConsoleAddress;
-import dev.sm.console.ConsoleController;
-import dev.sm.console.ConsoleDriver;
-import dev.sm.console.ConsoleSource;
-import dev.sm.console.KeyLookup;
-import dev.sm.console.LiveSource;
-import dev.sm.console.NodeFigures;
-import dev.sm.console.NodeTraffic;
-import dev.sm.console.Operations;
-import dev.sm.console.SessionState;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.event.OperatorLog;
-import dev.sm.event.Timeline;
+import dev.sm.internal.cache.PrefixTemplate;
+import dev.sm.internal.coordination.session.MembershipStatus;
+import dev.sm.internal.operations.console.ConsoleAddress;
+import dev.sm.internal.operations.console.ConsoleController;
+import dev.sm.internal.operations.console.ConsoleDriver;
+import dev.sm.internal.operations.console.ConsoleSource;
+import dev.sm.internal.operations.console.KeyLookup;
+import dev.sm.internal.operations.console.LiveSource;
+import dev.sm.internal.operations.console.NodeFigures;
+import dev.sm.internal.operations.console.NodeTraffic;
+import dev.sm.internal.operations.console.Operations;
+import dev.sm.internal.operations.console.SessionState;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.OwnershipMode;
-import dev.sm.manager.OwnershipSettings;
 import dev.sm.manager.ShardManager;
-import dev.sm.manager.runtime.OwnershipDriver;
-import dev.sm.membership.MembershipStatus;
 import dev.sm.routing.ShardRouter;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -74,7 +75,7 @@ public final class SmConsoleAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ConsoleSource consoleSource(OwnershipDriver driver, OwnershipSettings settings, CoordinationStore store,
+	ConsoleSource consoleSource(ShardingRuntime driver, OwnershipSettings settings, CoordinationStore store,
 			ApplicationContext context, ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations,
 			ObjectProvider<PrefixTemplate> byPrefix, Timeline timeline, NodeTraffic traffic, SmProperties properties) {
 		String type = CoordinationChoice.describe(store, context);
@@ -131,7 +132,7 @@ public final class SmConsoleAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ConsoleController consoleController(ConsoleDriver console, OwnershipDriver driver, ShardedTemplates templates,
+	ConsoleController consoleController(ConsoleDriver console, ShardingRuntime driver, ShardedTemplates templates,
 			ShardRouter router, ObjectProvider<PoolMigrations> migrations, SmProperties properties,
 			ObjectProvider<PrefixTemplate> byPrefix, ObjectProvider<OperatorLog> log, Timeline timeline) {
 		Supplier<Map<String, ShardManager>> services = () -> Managers.of(driver);

@@ -10,8 +10,8 @@ import dev.sm.autoconfigure.coordination.ConditionalOnCoordination;
 import dev.sm.autoconfigure.coordination.ConsulSettings;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.routing.loadbalancer.InstanceHealth;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.routing.loadbalancer.InstanceHealth;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;

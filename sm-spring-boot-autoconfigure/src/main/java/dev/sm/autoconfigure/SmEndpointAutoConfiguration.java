@@ -6,20 +6,20 @@ import dev.sm.autoconfigure.ownership.Managers;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.web.BodyLimitConfiguration;
 import dev.sm.cache.PoolMigrations;
-import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.endpoint.ContinuumEndpoint;
-import dev.sm.endpoint.Knowledge;
-import dev.sm.endpoint.MigrationEndpoint;
-import dev.sm.endpoint.Operators;
-import dev.sm.endpoint.PushgatewayEndpoint;
-import dev.sm.endpoint.SecretSettings;
-import dev.sm.endpoint.ShardsEndpoint;
 import dev.sm.event.OperatorLog;
-import dev.sm.event.Timeline;
-import dev.sm.manager.runtime.OwnershipDriver;
-import dev.sm.pushgateway.PushgatewayDriver;
-import dev.sm.pushgateway.PushgatewayRouter;
+import dev.sm.internal.cache.PrefixTemplate;
+import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
+import dev.sm.internal.operations.endpoint.Knowledge;
+import dev.sm.internal.operations.endpoint.MigrationEndpoint;
+import dev.sm.internal.operations.endpoint.Operators;
+import dev.sm.internal.operations.endpoint.PushgatewayEndpoint;
+import dev.sm.internal.operations.endpoint.SecretSettings;
+import dev.sm.internal.operations.endpoint.ShardsEndpoint;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
+import dev.sm.internal.services.pushgateway.PushgatewayRouter;
 import dev.sm.routing.ShardRouter;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -59,7 +59,7 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ShardsEndpoint shardsEndpoint(OwnershipDriver driver, ObjectProvider<OperatorLog> log, SmProperties properties,
+	ShardsEndpoint shardsEndpoint(ShardingRuntime driver, ObjectProvider<OperatorLog> log, SmProperties properties,
 			ObjectProvider<ShardRouter> router, ObjectProvider<Timeline> timeline) {
 		Knowledge knowledge = new Knowledge(driver::status, (service, shard) -> {
 			Timeline seen = timeline.getIfAvailable();
@@ -103,9 +103,9 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
-	@ConditionalOnBean(PushgatewayDriver.class)
+	@ConditionalOnBean(PushgatewayRingManager.class)
 	@ConditionalOnMissingBean
-	PushgatewayEndpoint pushgatewayEndpoint(PushgatewayRouter router, PushgatewayDriver driver) {
+	PushgatewayEndpoint pushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager driver) {
 		return new PushgatewayEndpoint(router, driver::status);
 	}
 

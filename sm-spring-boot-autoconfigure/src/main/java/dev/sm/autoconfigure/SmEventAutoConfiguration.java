@@ -7,17 +7,17 @@ import java.util.function.Consumer;
 import dev.sm.autoconfigure.ownership.DriverWiring;
 import dev.sm.autoconfigure.ownership.Managers;
 import dev.sm.autoconfigure.ownership.OwnershipLifecycle;
-import dev.sm.event.EventsDriver;
-import dev.sm.event.HandoffListener;
-import dev.sm.event.OperatorAudit;
 import dev.sm.event.OperatorLog;
-import dev.sm.event.OwnershipEvents;
-import dev.sm.event.PoolEvents;
-import dev.sm.event.PublishedOperatorLog;
 import dev.sm.event.SmEvent;
-import dev.sm.event.Timeline;
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.observation.ObservedHandoffs;
+import dev.sm.internal.operations.event.AsyncEventPublisher;
+import dev.sm.internal.operations.event.HandoffListener;
+import dev.sm.internal.operations.event.OperatorAudit;
+import dev.sm.internal.operations.event.OwnershipEvents;
+import dev.sm.internal.operations.event.PoolEvents;
+import dev.sm.internal.operations.event.PublishedOperatorLog;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.observation.ObservedHandoffs;
+import dev.sm.internal.ownership.OwnershipSettings;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -44,11 +44,11 @@ public final class SmEventAutoConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	EventsDriver smEvents(ApplicationEventPublisher publisher, ObjectProvider<ObservedHandoffs> handoffs) {
+	AsyncEventPublisher smEvents(ApplicationEventPublisher publisher, ObjectProvider<ObservedHandoffs> handoffs) {
 		List<Consumer<? super SmEvent>> listeners = new ArrayList<>();
 		listeners.add(publisher::publishEvent);
 		handoffs.ifAvailable(listeners::add);
-		return new EventsDriver(listeners);
+		return new AsyncEventPublisher(listeners);
 	}
 
 	@Bean
@@ -60,7 +60,7 @@ public final class SmEventAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	OwnershipEvents ownershipEvents(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
-			EventsDriver smEvents, Timeline smTimeline, ObjectProvider<HandoffListener> listeners) {
+			AsyncEventPublisher smEvents, Timeline smTimeline, ObjectProvider<HandoffListener> listeners) {
 		return new OwnershipEvents(ownershipSettings.participantId(), () -> Managers.of(ownershipLifecycle.driver()),
 				smEvents, smTimeline, System::currentTimeMillis, listeners.orderedStream().toList());
 	}
@@ -72,7 +72,7 @@ public final class SmEventAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	PoolEvents poolEvents(EventsDriver smEvents) {
+	PoolEvents poolEvents(AsyncEventPublisher smEvents) {
 		return new PoolEvents(smEvents::publish);
 	}
 

@@ -6,10 +6,10 @@ import dev.sm.autoconfigure.ownership.Managers;
 import dev.sm.autoconfigure.ownership.OwnershipLifecycle;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.handler.state.ShardStates;
-import dev.sm.health.SmCacheHealthIndicator;
-import dev.sm.health.SmHealthIndicator;
-import dev.sm.manager.OwnershipSettings;
+import dev.sm.internal.operations.health.SmCacheHealthIndicator;
+import dev.sm.internal.operations.health.SmHealthIndicator;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.state.ShardStates;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

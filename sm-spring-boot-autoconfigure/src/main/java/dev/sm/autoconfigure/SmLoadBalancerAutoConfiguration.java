@@ -4,10 +4,10 @@ import dev.sm.autoconfigure.loadbalancer.KeyedLoadBalancerConfiguration;
 import dev.sm.autoconfigure.loadbalancer.KeyedServices;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.continuum.ContinuumAlgorithm;
-import dev.sm.handler.HandlerExecutors;
-import dev.sm.pushgateway.GroupCanonicalizer;
-import dev.sm.routing.key.KeyCanonicalizer;
-import dev.sm.routing.loadbalancer.NextNodeInterceptor;
+import dev.sm.internal.handler.HandlerExecutors;
+import dev.sm.internal.routing.loadbalancer.NextNodeInterceptor;
+import dev.sm.internal.services.pushgateway.GroupCanonicalizer;
+import dev.sm.routing.KeyCanonicalizer;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

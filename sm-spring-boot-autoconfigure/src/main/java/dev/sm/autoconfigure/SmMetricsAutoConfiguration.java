@@ -5,15 +5,15 @@ import dev.sm.autoconfigure.ownership.OwnershipLifecycle;
 import dev.sm.autoconfigure.ownership.StoreDecorator;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.metrics.CacheMetrics;
-import dev.sm.metrics.HandlerMetrics;
-import dev.sm.metrics.HandoffMetrics;
-import dev.sm.metrics.OwnershipMetrics;
-import dev.sm.metrics.PoolMetrics;
-import dev.sm.metrics.PushgatewayMetrics;
-import dev.sm.metrics.StoreMetrics;
-import dev.sm.pushgateway.PushgatewayDriver;
+import dev.sm.internal.operations.metrics.CacheMetrics;
+import dev.sm.internal.operations.metrics.HandlerMetrics;
+import dev.sm.internal.operations.metrics.HandoffMetrics;
+import dev.sm.internal.operations.metrics.OwnershipMetrics;
+import dev.sm.internal.operations.metrics.PoolMetrics;
+import dev.sm.internal.operations.metrics.PushgatewayMetrics;
+import dev.sm.internal.operations.metrics.StoreMetrics;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 
@@ -98,9 +98,9 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
-	@ConditionalOnBean(PushgatewayDriver.class)
+	@ConditionalOnBean(PushgatewayRingManager.class)
 	@ConditionalOnMissingBean
-	PushgatewayMetrics pushgatewayMetrics(PushgatewayDriver driver) {
+	PushgatewayMetrics pushgatewayMetrics(PushgatewayRingManager driver) {
 		return new PushgatewayMetrics(driver::status);
 	}
 

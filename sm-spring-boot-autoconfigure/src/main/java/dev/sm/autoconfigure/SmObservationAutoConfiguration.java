@@ -1,8 +1,8 @@
 package dev.sm.autoconfigure;
 
-import dev.sm.observation.ObservedHandlers;
-import dev.sm.observation.ObservedHandoffs;
-import dev.sm.observation.ObservedNodes;
+import dev.sm.internal.operations.observation.ObservedHandlers;
+import dev.sm.internal.operations.observation.ObservedHandoffs;
+import dev.sm.internal.operations.observation.ObservedNodes;
 import io.micrometer.observation.ObservationRegistry;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;

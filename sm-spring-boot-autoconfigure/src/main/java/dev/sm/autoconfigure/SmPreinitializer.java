@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.DaemonThreads;
 
 import org.springframework.aot.AotDetector;
 import org.springframework.boot.autoconfigure.preinitialize.BackgroundPreinitializer;

@@ -11,15 +11,15 @@ import dev.sm.autoconfigure.ownership.PushgatewayShard;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.autoconfigure.properties.PushgatewayProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.concurrent.DaemonThreads;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.pushgateway.PushgatewayDriver;
-import dev.sm.pushgateway.PushgatewayHandler;
-import dev.sm.pushgateway.PushgatewayRouter;
-import dev.sm.pushgateway.RawBodyFilter;
+import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.services.pushgateway.PushgatewayHandler;
+import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
+import dev.sm.internal.services.pushgateway.PushgatewayRouter;
+import dev.sm.internal.services.pushgateway.RawBodyFilter;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -78,18 +78,18 @@ public final class SmPushgatewayAutoConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	PushgatewayDriver pushgatewayDriver(CoordinationStore store, PushgatewayRouter router, SmProperties properties,
+	PushgatewayRingManager pushgatewayDriver(CoordinationStore store, PushgatewayRouter router, SmProperties properties,
 			ObjectProvider<DiscoveryClient> discovery) {
 		PushgatewayProperties settings = properties.pushgateway();
 		KnownGateways gateways = new KnownGateways(settings, discovery.orderedStream().toList());
 		Duration probe = (settings.timeout().compareTo(MAX_PROBE) < 0) ? settings.timeout() : MAX_PROBE;
-		return new PushgatewayDriver(store, properties.coordination().prefix(), settings.service(), router, gateways,
-				client(probe), settings.stabilizationWindow());
+		return new PushgatewayRingManager(store, properties.coordination().prefix(), settings.service(), router,
+				gateways, client(probe), settings.stabilizationWindow());
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	PushgatewayShard pushgatewayShard(PushgatewayDriver driver, SmProperties properties) {
+	PushgatewayShard pushgatewayShard(PushgatewayRingManager driver, SmProperties properties) {
 		return new PushgatewayShard(driver, properties.pushgateway().probeInterval());
 	}
 

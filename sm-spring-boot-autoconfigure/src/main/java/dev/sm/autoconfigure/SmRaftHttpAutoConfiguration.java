@@ -8,13 +8,13 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.web.BodyLimitConfiguration;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.Snapshot;
-import dev.sm.coordination.raft.RaftCoordinationStore;
 import dev.sm.event.OperatorLog;
-import dev.sm.keyvalue.GroupAccess;
-import dev.sm.keyvalue.GroupController;
-import dev.sm.keyvalue.KeyValueController;
-import dev.sm.keyvalue.LeaseController;
-import dev.sm.keyvalue.RequestAccess;
+import dev.sm.internal.coordination.raft.RaftCoordinationStore;
+import dev.sm.internal.services.keyvalue.GroupAccess;
+import dev.sm.internal.services.keyvalue.GroupController;
+import dev.sm.internal.services.keyvalue.KeyValueController;
+import dev.sm.internal.services.keyvalue.LeaseController;
+import dev.sm.internal.services.keyvalue.RequestAccess;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,7 @@ import org.springframework.web.servlet.DispatcherServlet;
 @AutoConfiguration(after = SmAutoConfiguration.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(DispatcherServlet.class)
-@ConditionalOnBean(type = "dev.sm.coordination.raft.RaftCoordinationStore")
+@ConditionalOnBean(type = "dev.sm.internal.coordination.raft.RaftCoordinationStore")
 @ConditionalOnProperty("sm.coordination.raft.http.enabled")
 @Import(BodyLimitConfiguration.class)
 public final class SmRaftHttpAutoConfiguration {

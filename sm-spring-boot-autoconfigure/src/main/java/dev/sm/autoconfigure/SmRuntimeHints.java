@@ -16,7 +16,7 @@ final class SmRuntimeHints implements RuntimeHintsRegistrar {
 			.registerPattern("dev/sm/storage/jdbc/*.sql")
 			.registerPattern("dev/sm/transaction/*.sql")
 			.registerPattern("dev/sm/coordination/jdbc/*.sql")
-			.registerPattern("dev/sm/coordination/redis/*.lua")
+			.registerPattern("dev/sm/internal/coordination/redis/*.lua")
 			.registerPattern("META-INF/sm/console/*");
 		hints.reflection()
 			.registerTypeIfPresent(classLoader, "org.springframework.cache.interceptor.SimpleKey",
@@ -24,7 +24,7 @@ final class SmRuntimeHints implements RuntimeHintsRegistrar {
 		// Tomcat creates them
 		for (String socket : new String[] { "ShardSocket", "SocketTunnel" }) {
 			hints.reflection()
-				.registerTypeIfPresent(classLoader, "dev.sm.routing.web." + socket,
+				.registerTypeIfPresent(classLoader, "dev.sm.internal.routing.servlet." + socket,
 						MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS);
 		}
 	}

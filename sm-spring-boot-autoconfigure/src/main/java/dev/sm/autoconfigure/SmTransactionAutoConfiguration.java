@@ -7,10 +7,10 @@ import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.manager.ShardCallInterceptor;
+import dev.sm.internal.handler.fence.JdbcFencedTransactions;
+import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.shard.Shard;
 import dev.sm.transaction.FencedTransactions;
-import dev.sm.transaction.JdbcFencedTransactions;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

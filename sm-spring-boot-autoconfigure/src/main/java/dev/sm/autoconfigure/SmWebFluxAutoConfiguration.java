@@ -2,12 +2,12 @@ package dev.sm.autoconfigure;
 
 import dev.sm.autoconfigure.web.BootEndpoints;
 import dev.sm.autoconfigure.web.ShutdownNotice;
-import dev.sm.routing.web.Hop;
-import dev.sm.routing.web.HopReader;
-import dev.sm.routing.webflux.ForwardingHandler;
-import dev.sm.routing.webflux.HeaderLimit;
-import dev.sm.routing.webflux.OwnerFilter;
-import dev.sm.routing.webflux.ReactiveKeyFinder;
+import dev.sm.internal.routing.reactive.ForwardingHandler;
+import dev.sm.internal.routing.reactive.HeaderLimit;
+import dev.sm.internal.routing.reactive.OwnerFilter;
+import dev.sm.internal.routing.reactive.ReactiveKeyFinder;
+import dev.sm.internal.routing.servlet.ForwardingInfo;
+import dev.sm.internal.routing.servlet.HopReader;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpRequestDecoderSpec;
 
@@ -102,13 +102,14 @@ public final class SmWebFluxAutoConfiguration {
 			return (factory) -> factory.addServerCustomizers((server) -> {
 				HttpRequestDecoderSpec own = server.configuration().decoder();
 				limit.set(own.maxHeaderSize());
-				return server.httpRequestDecoder((spec) -> spec.maxHeaderSize(own.maxHeaderSize() + Hop.MARGIN)
-					.maxInitialLineLength(own.maxInitialLineLength())
-					.validateHeaders(own.validateHeaders())
-					.initialBufferSize(own.initialBufferSize())
-					.allowDuplicateContentLengths(own.allowDuplicateContentLengths())
-					.allowPartialChunks(own.allowPartialChunks())
-					.h2cMaxContentLength(own.h2cMaxContentLength()));
+				return server
+					.httpRequestDecoder((spec) -> spec.maxHeaderSize(own.maxHeaderSize() + ForwardingInfo.MARGIN)
+						.maxInitialLineLength(own.maxInitialLineLength())
+						.validateHeaders(own.validateHeaders())
+						.initialBufferSize(own.initialBufferSize())
+						.allowDuplicateContentLengths(own.allowDuplicateContentLengths())
+						.allowPartialChunks(own.allowPartialChunks())
+						.h2cMaxContentLength(own.h2cMaxContentLength()));
 			});
 		}
 

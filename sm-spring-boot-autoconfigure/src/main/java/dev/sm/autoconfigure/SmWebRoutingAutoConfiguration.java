@@ -6,12 +6,12 @@ import java.util.List;
 import dev.sm.autoconfigure.ownership.EarlyFilterRegistration;
 import dev.sm.autoconfigure.web.OwnerRoutingStep;
 import dev.sm.autoconfigure.web.ShutdownNotice;
-import dev.sm.routing.web.ForwardingFilter;
-import dev.sm.routing.web.Hop;
-import dev.sm.routing.web.HopReader;
-import dev.sm.routing.web.HopValve;
-import dev.sm.routing.web.KeyFinder;
-import dev.sm.routing.web.OwnerInterceptor;
+import dev.sm.internal.routing.servlet.ForwardingFilter;
+import dev.sm.internal.routing.servlet.ForwardingInfo;
+import dev.sm.internal.routing.servlet.HopReader;
+import dev.sm.internal.routing.servlet.HopValve;
+import dev.sm.internal.routing.servlet.KeyFinder;
+import dev.sm.internal.routing.servlet.OwnerInterceptor;
 import jakarta.servlet.DispatcherType;
 import org.apache.catalina.Valve;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
@@ -101,7 +101,7 @@ public final class SmWebRoutingAutoConfiguration {
 					if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
 						int limit = http.getMaxHttpRequestHeaderSize();
 						valve.limitClients(limit);
-						http.setMaxHttpRequestHeaderSize(limit + Hop.MARGIN);
+						http.setMaxHttpRequestHeaderSize(limit + ForwardingInfo.MARGIN);
 					}
 				});
 			};

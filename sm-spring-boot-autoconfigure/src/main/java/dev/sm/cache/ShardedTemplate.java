@@ -3,6 +3,8 @@ package dev.sm.cache;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.internal.cache.NearCache;
+
 /**
  * Template for the operations of one pool, which also describes the pool's state. Each
  * pool has a bean of this type. Thread-safe.

@@ -1,6 +1,5 @@
 /**
- * The SPI to the shared store: sessions, keys with revisions and watches; elections on
- * top.
+ * What a new coordination store implements: sessions, keys with revisions, and watches.
  */
 @NullMarked
 package dev.sm.coordination;

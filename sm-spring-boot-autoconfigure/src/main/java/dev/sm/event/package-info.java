@@ -1,5 +1,5 @@
 /**
- * Application events about ownership, pools and requests of operators, and the timeline.
+ * Application events about ownership, pools and the requests of operators.
  */
 @NullMarked
 package dev.sm.event;

@@ -1,5 +1,5 @@
 /**
- * Annotations for beans that handle shards, and the code that calls these beans.
+ * Annotations for beans that handle shards.
  */
 @NullMarked
 package dev.sm.handler;

@@ -1,6 +1,5 @@
 /**
- * Shards, their specs, the assignment and the planner that computes it: pure values and
- * functions.
+ * Shards, their specs and their assignment: pure values.
  */
 @NullMarked
 package dev.sm.shard;

@@ -53,7 +53,7 @@ final class Rooms {
 				"coordination");
 		inner("manager.controller").inside("manager", "manager.document", "manager.state", "shard", "shard.planner",
 				"membership", "coordination");
-		inner("manager.runtime", "OwnershipDriver").inside("manager", "manager.document", "manager.state",
+		inner("manager.runtime", "ShardingRuntime").inside("manager", "manager.document", "manager.state",
 				"manager.participant", "manager.controller", "shard", "shard.planner", "membership", "coordination");
 		room("storage");
 		adapter("storage.memory").inside("storage");

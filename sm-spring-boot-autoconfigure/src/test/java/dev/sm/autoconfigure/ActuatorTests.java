@@ -1,12 +1,12 @@
 package dev.sm.autoconfigure;
 
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.endpoint.ContinuumEndpoint;
-import dev.sm.endpoint.MigrationEndpoint;
-import dev.sm.endpoint.ShardsEndpoint;
-import dev.sm.health.SmCacheHealthIndicator;
-import dev.sm.health.SmHealthIndicator;
-import dev.sm.metrics.OwnershipMetrics;
+import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
+import dev.sm.internal.operations.endpoint.MigrationEndpoint;
+import dev.sm.internal.operations.endpoint.ShardsEndpoint;
+import dev.sm.internal.operations.health.SmCacheHealthIndicator;
+import dev.sm.internal.operations.health.SmHealthIndicator;
+import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;

@@ -15,11 +15,11 @@ import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
-import dev.sm.storage.memory.MemoryNodeFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -1,11 +1,11 @@
 package dev.sm.autoconfigure;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.sm.cache.InvalidPoolException;
-import dev.sm.cache.NearCache;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.cache.near.CaffeineNearCaching;
-import dev.sm.metrics.PoolMetrics;
+import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.NearCache;
+import dev.sm.internal.cache.near.CaffeineNearCaching;
+import dev.sm.internal.operations.metrics.PoolMetrics;
 import dev.sm.testkit.RedisServerFixture;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-import dev.sm.handler.DuplicateShardHandlerException;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
+import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.manager.ShardManager;
 import dev.sm.proxy.PlantedProxy;
 import dev.sm.shard.Shard;

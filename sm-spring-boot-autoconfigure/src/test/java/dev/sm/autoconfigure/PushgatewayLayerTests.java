@@ -18,11 +18,11 @@ import java.util.TreeSet;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.internal.services.pushgateway.GroupKey;
+import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
+import dev.sm.internal.services.pushgateway.PushgatewayRouter;
+import dev.sm.internal.services.pushgateway.PushgatewayServer;
 import dev.sm.proxy.PlantedProxy;
-import dev.sm.pushgateway.GroupKey;
-import dev.sm.pushgateway.PushgatewayDriver;
-import dev.sm.pushgateway.PushgatewayRouter;
-import dev.sm.pushgateway.PushgatewayServer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -156,7 +156,8 @@ class PushgatewayLayerTests {
 
 	@Test
 	void deadGatewayIs503AndNever500UntilItsGroupsGoElsewhere() throws Exception {
-		PushgatewayDriver driver = layer("--sm.pushgateway.probe-interval=1m").getBean(PushgatewayDriver.class);
+		PushgatewayRingManager driver = layer("--sm.pushgateway.probe-interval=1m")
+			.getBean(PushgatewayRingManager.class);
 		awaitMembers(driver, 3);
 		this.servers.get(0).stop();
 		Map<Integer, Integer> answers = new TreeMap<>();
@@ -219,7 +220,7 @@ class PushgatewayLayerTests {
 	/**
 	 * Checks the gateways until there are so many: the driver alone would wait a minute.
 	 */
-	private void awaitMembers(PushgatewayDriver driver, int count) {
+	private void awaitMembers(PushgatewayRingManager driver, int count) {
 		eventually().pollInterval(Duration.ofSeconds(1)).until(() -> {
 			driver.wakeUp();
 			return this.layers.get(0).getBean(PushgatewayRouter.class).ring().members().size() == count;

@@ -215,7 +215,8 @@ class RaftHttpTests {
 		if (!"true".equals(System.getenv("CI"))) {
 			Assumptions.assumeTrue(curl, "skipped: there is no curl");
 		}
-		ProcessBuilder script = new ProcessBuilder("sh", "../docs/raftd-readme.sh", host(0), host(1), host(2))
+		ProcessBuilder script = new ProcessBuilder("sh", "src/test/resources/raftd-readme.sh", host(0), host(1),
+				host(2))
 			.redirectErrorStream(true);
 		script.environment().put("TTL", "4");
 		Process process = script.start();

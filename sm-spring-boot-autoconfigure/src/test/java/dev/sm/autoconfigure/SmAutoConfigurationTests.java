@@ -6,9 +6,9 @@ import java.util.List;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardManager;
-import dev.sm.manager.runtime.OwnershipDriver;
 import dev.sm.routing.ShardRouter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,7 +74,7 @@ class SmAutoConfigurationTests {
 	@Test
 	void takesPartInFurtherServices() {
 		this.runner.withPropertyValues("sm.shards.services.other.count=3").run((context) -> {
-			assertThat(context.getBean(OwnershipDriver.class).services()).containsExactly("application", "other");
+			assertThat(context.getBean(ShardingRuntime.class).services()).containsExactly("application", "other");
 			assertThat(context.getBean(ShardManager.class).forService("other").service()).isEqualTo("other");
 			assertThat(context.getBean(ShardRouter.class).forService("other").shardFor("k")).isIn("0", "1", "2");
 		});

@@ -36,16 +36,16 @@ class StartTests {
 	private static final String BOOTS_REDIS = "org.springframework.boot.data.redis.autoconfigure."
 			+ "DataRedisAutoConfiguration";
 
-	private static final List<String> POOLS = List.of("dev.sm.cache.bootstrap.PoolAssembler",
+	private static final List<String> POOLS = List.of("dev.sm.internal.cache.bootstrap.PoolAssembler",
 			"dev.sm.continuum.WeightedContinuum", "dev.sm.continuum.KetamaAlgorithm");
 
 	@Test
 	void embeddedDefaultsLoadNoClientAndNoPartThatNobodyUses() throws Exception {
 		try (Classes classes = Classes.afterAStart()) {
-			assertThat(classes.isLoaded("dev.sm.manager.runtime.OwnershipDriver")).isTrue();
+			assertThat(classes.isLoaded("dev.sm.internal.ownership.runtime.ShardingRuntime")).isTrue();
 			assertThat(CLIENTS).noneMatch(classes::isLoaded);
 			assertThat(POOLS).noneMatch(classes::isLoaded);
-			assertThat(classes.isLoaded("dev.sm.manager.state.ServiceState")).isFalse();
+			assertThat(classes.isLoaded("dev.sm.internal.ownership.state.ServiceState")).isFalse();
 		}
 	}
 
@@ -53,7 +53,7 @@ class StartTests {
 	void aWebApplicationLoadsNoHttpLibraryAndNoAlgorithmBeforeItNeedsThem() throws Exception {
 		try (Classes classes = Classes.afterAStart("--spring.main.web-application-type=servlet", "--server.port=0",
 				"--server.address=127.0.0.1")) {
-			assertThat(classes.isLoaded("dev.sm.routing.web.ForwardingFilter")).isTrue();
+			assertThat(classes.isLoaded("dev.sm.internal.routing.servlet.ForwardingFilter")).isTrue();
 			assertThat(List.of("org.apache.hc.core5.reactor.IOReactor", "dev.sm.continuum.JumpContinuum"))
 				.noneMatch(classes::isLoaded);
 		}
@@ -72,8 +72,8 @@ class StartTests {
 	void switchedOffNothingOfItIsLoadedButWhatConditionsAskFor() throws Exception {
 		try (Classes classes = Classes.afterAStart("--sm.enabled=false")) {
 			assertThat(classes.isLoaded("dev.sm.autoconfigure.OnEnabledCondition")).isTrue();
-			assertThat(List.of("dev.sm.manager.runtime.OwnershipDriver", "dev.sm.cache.bootstrap.Pools",
-					"dev.sm.autoconfigure.ownership.OwnershipConfiguration",
+			assertThat(List.of("dev.sm.internal.ownership.runtime.ShardingRuntime",
+					"dev.sm.internal.cache.bootstrap.Pools", "dev.sm.autoconfigure.ownership.OwnershipConfiguration",
 					"dev.sm.autoconfigure.SmEventAutoConfiguration"))
 				.noneMatch(classes::isLoaded);
 		}

@@ -26,12 +26,12 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.TrustManager;
 
-import dev.sm.coordination.consul.ConsulCoordinationStore;
-import dev.sm.coordination.etcd.EtcdCoordinationStore;
+import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
+import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
+import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
-import dev.sm.storage.redis.RedisNodeFactory;
 import dev.sm.testkit.RedisServerFixture;
 import dev.sm.testkit.TestAuthority;
 import dev.sm.testkit.consul.TestConsul;

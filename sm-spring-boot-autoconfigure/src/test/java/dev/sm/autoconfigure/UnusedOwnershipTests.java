@@ -11,15 +11,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import dev.sm.autoconfigure.coordination.UnpausedLifecycle;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.local.LocalCoordinationStore;
 import dev.sm.event.ParticipantEvent;
 import dev.sm.handler.ShardHandler;
-import dev.sm.health.SmHealthIndicator;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.operations.health.SmHealthIndicator;
+import dev.sm.internal.operations.metrics.OwnershipMetrics;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.servlet.ForwardingInfo;
 import dev.sm.manager.ShardManager;
-import dev.sm.manager.runtime.OwnershipDriver;
-import dev.sm.metrics.OwnershipMetrics;
 import dev.sm.routing.ShardRouter;
-import dev.sm.routing.web.Hop;
 import dev.sm.routing.web.ShardKey;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -137,7 +137,7 @@ class UnusedOwnershipTests {
 			this.runner.withBean(Handler.class).run((other) -> {
 				await().until(() -> !context.getBean(Events.class).seen.isEmpty());
 				context.stop();
-				assertThat(context.getBean(OwnershipDriver.class).status().valid()).isFalse();
+				assertThat(context.getBean(ShardingRuntime.class).status().valid()).isFalse();
 				await().until(() -> other.getBean(ShardManager.class).held().size() == 64);
 			});
 		});
@@ -161,7 +161,7 @@ class UnusedOwnershipTests {
 	void doesNotStartAfterTheApplicationHasStopped() {
 		this.runner.run((context) -> {
 			context.stop();
-			assertThat(context.getBean(OwnershipDriver.class).status().valid()).isFalse();
+			assertThat(context.getBean(ShardingRuntime.class).status().valid()).isFalse();
 		});
 	}
 
@@ -172,7 +172,7 @@ class UnusedOwnershipTests {
 				ConfigurableApplicationContext unused = start(application)) {
 			await().until(() -> owner.getBean(ShardManager.class).held().size() == 64);
 			assertThat(get(unused, "/port")).isEqualTo(port(unused));
-			assertThat(get(unused, "/port", Hop.HEADER, "for.ged")).isEqualTo(port(unused));
+			assertThat(get(unused, "/port", ForwardingInfo.HEADER, "for.ged")).isEqualTo(port(unused));
 			assertThat(hasDriver(unused)).isFalse();
 			assertThat(get(unused, "/port/key")).isEqualTo(port(owner));
 		}
@@ -201,7 +201,7 @@ class UnusedOwnershipTests {
 	private static void assertStartsWithApplication(ApplicationContextRunner runner) {
 		runner.run((context) -> {
 			assertThat(hasDriver(context)).isTrue();
-			assertThat(context.getBean(OwnershipDriver.class).status().valid()).isTrue();
+			assertThat(context.getBean(ShardingRuntime.class).status().valid()).isTrue();
 		});
 	}
 

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.cache.bootstrap.Pools;
-import dev.sm.metrics.PoolMetrics;
+import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.operations.metrics.PoolMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package dev.sm.autoconfigure;
 
+import dev.sm.internal.routing.reactive.OwnerFilter;
+import dev.sm.internal.routing.reactive.ReactiveKeyFinder;
 import dev.sm.routing.web.ShardKey;
-import dev.sm.routing.webflux.OwnerFilter;
-import dev.sm.routing.webflux.ReactiveKeyFinder;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;

@@ -8,14 +8,14 @@ import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmClientRoutingAutoConfiguration;
 import dev.sm.autoconfigure.SmSpringCacheAutoConfiguration;
 import dev.sm.autoconfigure.SmWebRoutingAutoConfiguration;
-import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.handler.state.ShardStates;
+import dev.sm.internal.cache.PrefixTemplate;
+import dev.sm.internal.state.ShardStates;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;

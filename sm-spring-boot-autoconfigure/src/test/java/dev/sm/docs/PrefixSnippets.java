@@ -2,7 +2,7 @@ package dev.sm.docs;
 
 import java.util.List;
 
-import dev.sm.cache.PrefixTemplate;
+import dev.sm.internal.cache.PrefixTemplate;
 
 import org.springframework.stereotype.Component;
 

@@ -15,11 +15,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.handler.OnShardPrepare;
-import dev.sm.handler.OnShardSnapshot;
 import dev.sm.handler.ShardHandler;
-import dev.sm.handler.state.ShardStates;
-import dev.sm.handler.state.StateServer;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateServer;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;

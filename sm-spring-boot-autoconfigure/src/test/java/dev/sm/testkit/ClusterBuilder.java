@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-import dev.sm.manager.ServiceSettings;
-import dev.sm.manager.ShardCallback;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
 
 import org.springframework.context.ApplicationContext;
 

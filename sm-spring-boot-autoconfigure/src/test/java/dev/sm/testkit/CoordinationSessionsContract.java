@@ -5,11 +5,11 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import dev.sm.coordination.Election;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.Election;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.sm.testkit;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.manager.state.ServiceEvent;
+import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.shard.Ownership;
 import org.jspecify.annotations.Nullable;
 

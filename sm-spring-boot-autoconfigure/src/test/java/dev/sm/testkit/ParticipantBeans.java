@@ -6,15 +6,15 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
-import dev.sm.handler.Scheduling;
-import dev.sm.handler.ShardHandlers;
-import dev.sm.manager.ShardCallInterceptor;
-import dev.sm.manager.ShardCallback;
+import dev.sm.internal.handler.Scheduling;
+import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.handler.fence.JdbcFencedTransactions;
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.manager.ShardManager;
-import dev.sm.routing.DefaultShardRouter;
 import dev.sm.routing.ShardRouter;
 import dev.sm.transaction.FencedTransactions;
-import dev.sm.transaction.JdbcFencedTransactions;
 import io.micrometer.observation.ObservationRegistry;
 
 import org.springframework.context.ApplicationContext;

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Assignment;
-import dev.sm.shard.EncodedId;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 

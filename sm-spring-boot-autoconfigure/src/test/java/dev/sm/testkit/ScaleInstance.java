@@ -4,14 +4,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceSettings;
-import dev.sm.manager.runtime.OwnershipStateMachine;
-import dev.sm.manager.state.ServiceAction;
-import dev.sm.manager.state.ServiceEvent;
-import dev.sm.membership.SessionAction;
-import dev.sm.membership.SessionEvent;
-import dev.sm.membership.SessionStateMachine;
+import dev.sm.internal.coordination.session.SessionAction;
+import dev.sm.internal.coordination.session.SessionEvent;
+import dev.sm.internal.coordination.session.SessionStateMachine;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceEvent;
 
 /**
  * One instance of a large cluster: the machines of production, which never fail.

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
-import dev.sm.manager.ServiceSettings;
+import dev.sm.internal.ownership.ServiceSettings;
 
 /**
  * A large cluster without faults, in virtual time: how long it takes until every shard is

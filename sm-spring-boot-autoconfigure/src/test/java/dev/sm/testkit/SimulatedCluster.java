@@ -15,22 +15,22 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import dev.sm.cache.json.JsonCacheCodec;
-import dev.sm.handler.ShardHandlers;
-import dev.sm.handler.state.KeptStates;
-import dev.sm.handler.state.ShardStates;
-import dev.sm.handler.state.StateValues;
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.RunLog;
+import dev.sm.internal.cache.json.JsonCacheCodec;
+import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.RunLog;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.ownership.state.ServiceAction.Invoke;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateRepository;
+import dev.sm.internal.state.StateValues;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
-import dev.sm.manager.ServiceSettings;
-import dev.sm.manager.ShardCallback;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
-import dev.sm.manager.runtime.OwnershipDriver;
-import dev.sm.manager.state.ServiceAction.Invoke;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import tools.jackson.databind.json.JsonMapper;
@@ -65,7 +65,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private final Function<String, ShardCallback> callbacks;
 
-	private final OwnershipDriver wishes;
+	private final ShardingRuntime wishes;
 
 	private final List<SimulatedParticipant> all = new ArrayList<>();
 
@@ -79,7 +79,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	private final ShardStates states = new ShardStates(() -> {
 		throw new IllegalStateException("there is no network");
 	}, new StateValues(() -> new JsonCacheCodec(JsonMapper.builder().build())),
-			new KeptStates(() -> null, Duration.ZERO));
+			new StateRepository(() -> null, Duration.ZERO));
 
 	private String asked;
 
@@ -97,7 +97,7 @@ public final class SimulatedCluster implements AutoCloseable {
 		this.callbacks = builder.callbacks;
 		this.beans = (builder.classes.isEmpty()) ? (id) -> null
 				: (id) -> new ParticipantBeans(id, this, builder.parent, builder.classes);
-		this.wishes = new OwnershipDriver(new SimulatedCoordination(store), OwnershipSettings.of("/sm", "person"),
+		this.wishes = new ShardingRuntime(new SimulatedCoordination(store), OwnershipSettings.of("/sm", "person"),
 				List.of(this.settings), Runnable::run);
 		this.wishes.register(this.settings.service(), new NamedShards());
 		if (builder.classes.stream().anyMatch(ShardHandlers::namesShards)) {

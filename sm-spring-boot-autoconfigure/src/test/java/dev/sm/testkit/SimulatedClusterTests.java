@@ -8,10 +8,10 @@ import java.util.Set;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
-import dev.sm.manager.ServiceSettings;
-import dev.sm.manager.ShardCallback;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;

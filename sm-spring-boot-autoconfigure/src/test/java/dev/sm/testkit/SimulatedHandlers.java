@@ -3,16 +3,15 @@ package dev.sm.testkit;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import dev.sm.manager.state.ServiceAction.Call;
-import dev.sm.manager.state.ServiceAction.Invoke;
-import dev.sm.manager.state.ServiceEvent;
+import dev.sm.internal.ownership.state.ServiceAction.Call;
+import dev.sm.internal.ownership.state.ServiceAction.Invoke;
+import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.shard.Shard;
 
 /**

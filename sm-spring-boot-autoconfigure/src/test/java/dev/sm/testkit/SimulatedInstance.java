@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.runtime.OwnershipStateMachine;
-import dev.sm.manager.state.ServiceAction;
-import dev.sm.manager.state.ServiceEvent;
-import dev.sm.membership.SessionStateMachine;
+import dev.sm.internal.coordination.session.SessionStateMachine;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 

@@ -3,12 +3,12 @@ package dev.sm.testkit;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-import dev.sm.manager.HandoffSupport;
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceSettings;
-import dev.sm.manager.runtime.OwnershipStateMachine;
-import dev.sm.manager.state.SafetyInvariants;
-import dev.sm.membership.SessionStateMachine;
+import dev.sm.internal.coordination.session.SessionStateMachine;
+import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
+import dev.sm.internal.ownership.state.SafetyInvariants;
 
 /**
  * Makes the machines that a simulation runs: those of production, unless a test plants a

@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ShardCallback;
-import dev.sm.manager.runtime.OwnershipStateMachine;
-import dev.sm.manager.state.ServiceAction.Call;
-import dev.sm.manager.state.ServiceAction.Invoke;
-import dev.sm.manager.state.ServiceEvent;
-import dev.sm.membership.SessionStateMachine;
+import dev.sm.internal.coordination.session.SessionStateMachine;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
+import dev.sm.internal.ownership.state.ServiceAction.Call;
+import dev.sm.internal.ownership.state.ServiceAction.Invoke;
+import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 

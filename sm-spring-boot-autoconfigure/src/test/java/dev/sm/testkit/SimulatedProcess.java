@@ -9,11 +9,11 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import dev.sm.manager.runtime.OwnershipStateMachine;
-import dev.sm.manager.state.ServiceEvent;
-import dev.sm.membership.SessionAction;
-import dev.sm.membership.SessionEvent;
-import dev.sm.membership.SessionStateMachine;
+import dev.sm.internal.coordination.session.SessionAction;
+import dev.sm.internal.coordination.session.SessionEvent;
+import dev.sm.internal.coordination.session.SessionStateMachine;
+import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
+import dev.sm.internal.ownership.state.ServiceEvent;
 
 /**
  * One application instance: the real machines, with a driver in virtual time. It can be

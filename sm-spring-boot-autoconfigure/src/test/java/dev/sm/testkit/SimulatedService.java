@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.manager.runtime.OwnershipStateMachine;
-import dev.sm.manager.state.ServiceAction;
-import dev.sm.manager.state.ServiceEvent;
+import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-import dev.sm.shard.EncodedId;
+import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.transaction.FencedTransactions;

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ServiceSettings;
 
 /**
  * Everything that there is in a simulation, and what a person does to it.

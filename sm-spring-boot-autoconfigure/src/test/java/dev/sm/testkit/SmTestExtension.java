@@ -3,10 +3,10 @@ package dev.sm.testkit;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-import dev.sm.handler.ShardHandlers;
+import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
-import dev.sm.manager.ServiceSettings;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;

@@ -3,11 +3,11 @@ package dev.sm.autoconfigure.cache;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
-import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.cache.bootstrap.Pools;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.cache.PrefixTemplate;
+import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;

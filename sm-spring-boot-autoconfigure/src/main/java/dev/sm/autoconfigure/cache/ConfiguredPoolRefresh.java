@@ -6,7 +6,7 @@ import java.util.Map;
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.cache.PoolRefresh;
-import dev.sm.cache.bootstrap.Pools;
+import dev.sm.internal.cache.bootstrap.Pools;
 
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;

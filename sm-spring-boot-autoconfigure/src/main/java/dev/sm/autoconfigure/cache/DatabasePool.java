@@ -10,8 +10,8 @@ import dev.sm.autoconfigure.coordination.CoordinationChoice;
 import dev.sm.autoconfigure.coordination.JdbcCoordinationConfiguration;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.cache.NodeSettings;
-import dev.sm.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
 
 import org.springframework.context.ApplicationContext;
 

@@ -2,8 +2,8 @@ package dev.sm.autoconfigure.cache;
 
 import java.util.Optional;
 
-import dev.sm.cache.NodeSettings;
-import dev.sm.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
 
 /** Default pool of an application that configures none. */
 @FunctionalInterface

@@ -4,7 +4,7 @@ import java.util.Objects;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.storage.jdbc.JdbcNodeFactory;
+import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationContext;

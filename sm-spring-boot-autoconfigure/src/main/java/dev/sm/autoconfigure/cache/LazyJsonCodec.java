@@ -4,7 +4,7 @@ import java.lang.reflect.Type;
 import java.util.function.Supplier;
 
 import dev.sm.cache.CacheCodec;
-import dev.sm.cache.json.JsonCacheCodec;
+import dev.sm.internal.cache.json.JsonCacheCodec;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.util.function.SingletonSupplier;

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
-import dev.sm.cache.json.JsonCacheCodec;
+import dev.sm.internal.cache.json.JsonCacheCodec;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.util.function.SingletonSupplier;

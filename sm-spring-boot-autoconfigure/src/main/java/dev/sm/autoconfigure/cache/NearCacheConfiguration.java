@@ -1,7 +1,7 @@
 package dev.sm.autoconfigure.cache;
 
-import dev.sm.cache.NearCache;
-import dev.sm.cache.near.CaffeineNearCaching;
+import dev.sm.internal.cache.NearCache;
+import dev.sm.internal.cache.near.CaffeineNearCaching;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;

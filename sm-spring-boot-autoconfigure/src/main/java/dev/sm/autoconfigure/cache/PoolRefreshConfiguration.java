@@ -2,7 +2,7 @@ package dev.sm.autoconfigure.cache;
 
 import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.cache.PoolRefresh;
-import dev.sm.cache.bootstrap.Pools;
+import dev.sm.internal.cache.bootstrap.Pools;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,14 +10,14 @@ import javax.net.ssl.SSLContext;
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.autoconfigure.properties.SslBundleCheck;
-import dev.sm.cache.GutterSettings;
-import dev.sm.cache.HealthSettings;
-import dev.sm.cache.LoadSettings;
-import dev.sm.cache.NearSettings;
-import dev.sm.cache.NodeSettings;
-import dev.sm.cache.PoolSettings;
-import dev.sm.cache.ReplicaSettings;
-import dev.sm.cache.ValueSettings;
+import dev.sm.internal.cache.FailoverSettings;
+import dev.sm.internal.cache.HealthSettings;
+import dev.sm.internal.cache.LoadSettings;
+import dev.sm.internal.cache.NearSettings;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.ReplicaSettings;
+import dev.sm.internal.cache.ValueSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -80,7 +80,7 @@ final class PoolSettingsMapper {
 			.health(health(pool.health()))
 			.replicas(replicas(pool))
 			.values(new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove())))
-			.gutter(StringUtils.hasText(pool.gutter()) ? new GutterSettings(pool.gutter(), pool.gutterTtl()) : null)
+			.gutter(StringUtils.hasText(pool.gutter()) ? new FailoverSettings(pool.gutter(), pool.gutterTtl()) : null)
 			.near(pool.nearCache().enabled()
 					? new NearSettings(pool.nearCache().maxEntries(), pool.nearCache().maxStaleness()) : null);
 		pool.nodes().forEach((id, node) -> builder.node(node(name, id, pool, node, details.get(id))));

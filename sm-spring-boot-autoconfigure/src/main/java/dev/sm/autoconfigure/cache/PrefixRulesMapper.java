@@ -9,8 +9,8 @@ import java.util.TreeSet;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
-import dev.sm.cache.PrefixRule;
-import dev.sm.cache.PrefixRules;
+import dev.sm.internal.cache.PrefixRule;
+import dev.sm.internal.cache.PrefixRules;
 import org.jspecify.annotations.Nullable;
 
 /** Mapper from properties to prefix rules. */

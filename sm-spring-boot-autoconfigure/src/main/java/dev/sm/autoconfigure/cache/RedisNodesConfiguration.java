@@ -3,11 +3,11 @@ package dev.sm.autoconfigure.cache;
 import java.util.Optional;
 import java.util.Set;
 
-import dev.sm.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
-import dev.sm.storage.redis.RedisNodeFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

@@ -1,7 +1,7 @@
 package dev.sm.autoconfigure.cache;
 
-import dev.sm.cache.spring.ShardedCacheManager.Counted;
-import dev.sm.cache.spring.ShardedCacheManager.Counts;
+import dev.sm.internal.cache.spring.ShardedCacheManager.Counted;
+import dev.sm.internal.cache.spring.ShardedCacheManager.Counts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.MeterBinder;

@@ -10,8 +10,8 @@ import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.cache.spring.ShardedCacheManager;
-import dev.sm.handler.HandlerExecutors;
+import dev.sm.internal.cache.spring.ShardedCacheManager;
+import dev.sm.internal.handler.HandlerExecutors;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Bindable;

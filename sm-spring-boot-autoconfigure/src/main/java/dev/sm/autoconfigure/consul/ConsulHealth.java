@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.consul;
 
-import dev.sm.routing.loadbalancer.InstanceHealth;
+import dev.sm.internal.routing.loadbalancer.InstanceHealth;
 
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.consul.discovery.ConsulServiceInstance;

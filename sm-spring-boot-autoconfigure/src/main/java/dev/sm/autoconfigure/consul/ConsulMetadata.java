@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import dev.sm.autoconfigure.ownership.ParticipantAddress;
-import dev.sm.manager.OwnershipSettings;
+import dev.sm.internal.ownership.OwnershipSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;

@@ -3,7 +3,7 @@ package dev.sm.autoconfigure.coordination;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.consul.ConsulCoordinationStore;
+import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;

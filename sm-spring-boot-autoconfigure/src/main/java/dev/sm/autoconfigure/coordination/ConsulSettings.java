@@ -14,7 +14,7 @@ import javax.net.ssl.SSLContext;
 
 import dev.sm.autoconfigure.diagnostics.InvalidPoolFailureAnalyzer;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
-import dev.sm.coordination.consul.ConsulCoordinationStore.Settings;
+import dev.sm.internal.coordination.consul.ConsulCoordinationStore.Settings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Binder;

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import dev.sm.autoconfigure.properties.CoordinationProperties;
-import dev.sm.coordination.consul.ConsulCoordinationStore;
+import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

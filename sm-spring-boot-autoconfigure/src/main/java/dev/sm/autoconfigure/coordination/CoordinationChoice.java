@@ -10,7 +10,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.autoconfigure.properties.MissingClientException;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;

@@ -8,7 +8,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.etcd.EtcdCoordinationStore;
+import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

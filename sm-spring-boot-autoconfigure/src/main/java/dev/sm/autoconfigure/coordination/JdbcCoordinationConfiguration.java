@@ -9,7 +9,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.jdbc.JdbcCoordinationStore;
+import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ListableBeanFactory;

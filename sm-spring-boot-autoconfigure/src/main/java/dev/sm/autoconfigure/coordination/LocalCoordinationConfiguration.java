@@ -6,7 +6,7 @@ import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,8 +15,8 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.properties.SslBundleCheck;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Keys;
-import dev.sm.coordination.raft.RaftCoordinationStore;
-import dev.sm.keyvalue.KeySpace;
+import dev.sm.internal.coordination.raft.RaftCoordinationStore;
+import dev.sm.internal.services.keyvalue.KeySpace;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

@@ -4,7 +4,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.redis.RedisCoordinationStore;
+import dev.sm.internal.coordination.redis.RedisCoordinationStore;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

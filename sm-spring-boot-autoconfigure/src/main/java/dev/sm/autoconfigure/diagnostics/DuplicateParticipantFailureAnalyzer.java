@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.diagnostics;
 
-import dev.sm.membership.DuplicateParticipantException;
+import dev.sm.internal.coordination.session.DuplicateParticipantException;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;

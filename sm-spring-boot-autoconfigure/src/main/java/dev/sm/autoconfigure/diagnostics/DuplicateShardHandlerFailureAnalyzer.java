@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.diagnostics;
 
-import dev.sm.handler.DuplicateShardHandlerException;
+import dev.sm.internal.handler.DuplicateShardHandlerException;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;

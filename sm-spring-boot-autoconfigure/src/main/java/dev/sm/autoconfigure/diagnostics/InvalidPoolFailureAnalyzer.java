@@ -2,11 +2,11 @@ package dev.sm.autoconfigure.diagnostics;
 
 import dev.sm.autoconfigure.properties.NearestName;
 import dev.sm.autoconfigure.properties.PoolPropertyChecks;
-import dev.sm.cache.InvalidAlgorithmException;
-import dev.sm.cache.InvalidPoolException;
-import dev.sm.cache.MissingIndexException;
-import dev.sm.cache.PoolWeightsChangedException;
-import dev.sm.cache.UnknownNodeSchemeException;
+import dev.sm.internal.cache.InvalidAlgorithmException;
+import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.MissingIndexException;
+import dev.sm.internal.cache.PoolWeightsChangedException;
+import dev.sm.internal.cache.UnknownNodeSchemeException;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;

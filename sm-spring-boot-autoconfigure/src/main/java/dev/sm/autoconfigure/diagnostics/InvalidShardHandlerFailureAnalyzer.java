@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.diagnostics;
 
-import dev.sm.handler.InvalidShardHandlerException;
+import dev.sm.internal.handler.InvalidShardHandlerException;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;

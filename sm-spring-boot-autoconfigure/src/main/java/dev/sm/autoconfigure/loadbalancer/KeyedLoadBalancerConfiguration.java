@@ -1,8 +1,8 @@
 package dev.sm.autoconfigure.loadbalancer;
 
-import dev.sm.routing.loadbalancer.InFlightRequests;
-import dev.sm.routing.loadbalancer.InstanceHealth;
-import dev.sm.routing.loadbalancer.KeyedLoadBalancer;
+import dev.sm.internal.routing.loadbalancer.InFlightRequests;
+import dev.sm.internal.routing.loadbalancer.InstanceHealth;
+import dev.sm.internal.routing.loadbalancer.KeyedLoadBalancer;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;

@@ -9,11 +9,11 @@ import dev.sm.autoconfigure.properties.RoutingPropertyChecks;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.continuum.ContinuumAlgorithms;
-import dev.sm.routing.key.KeyCanonicalizer;
-import dev.sm.routing.key.RequestKey;
-import dev.sm.routing.key.RequestView;
-import dev.sm.routing.loadbalancer.KeyedService;
-import dev.sm.routing.loadbalancer.Replication;
+import dev.sm.internal.routing.key.RequestKey;
+import dev.sm.internal.routing.key.RequestView;
+import dev.sm.internal.routing.loadbalancer.KeyedService;
+import dev.sm.internal.routing.loadbalancer.Replication;
+import dev.sm.routing.KeyCanonicalizer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.ownership;
 
-import dev.sm.manager.runtime.OwnershipDriver;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 
 /**
  * Connection of another feature to the ownership driver. A feature that injected the
@@ -13,6 +13,6 @@ public interface DriverWiring {
 	 * Connects the feature, once, before the driver starts.
 	 * @param driver the driver, whose bean may still be in creation
 	 */
-	void connect(OwnershipDriver driver);
+	void connect(ShardingRuntime driver);
 
 }

@@ -3,8 +3,8 @@ package dev.sm.autoconfigure.ownership;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardManager;
-import dev.sm.manager.runtime.OwnershipDriver;
 
 /** Collection of the shard managers for all services of an application. */
 public final class Managers {
@@ -12,7 +12,7 @@ public final class Managers {
 	private Managers() {
 	}
 
-	public static Map<String, ShardManager> of(OwnershipDriver driver) {
+	public static Map<String, ShardManager> of(ShardingRuntime driver) {
 		Map<String, ShardManager> managers = new TreeMap<>();
 		driver.services().forEach((service) -> managers.put(service, driver.manager(service)));
 		return managers;

@@ -14,9 +14,9 @@ import dev.sm.autoconfigure.properties.Identity;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.autoconfigure.properties.ShardsProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.handler.ShardHandlers;
-import dev.sm.manager.LoadTrackingSettings;
-import dev.sm.manager.ServiceSettings;
+import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.ownership.LoadTrackingSettings;
+import dev.sm.internal.ownership.ServiceSettings;
 
 import org.springframework.context.ConfigurableApplicationContext;
 

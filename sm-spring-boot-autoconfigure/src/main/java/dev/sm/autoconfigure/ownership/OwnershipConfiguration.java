@@ -7,13 +7,13 @@ import dev.sm.autoconfigure.properties.ParticipantProperties;
 import dev.sm.autoconfigure.properties.ProgramChecks;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.handler.HandlerExecutors;
-import dev.sm.handler.state.ShardStates;
-import dev.sm.manager.OwnershipSettings;
-import dev.sm.manager.ShardCallInterceptor;
+import dev.sm.internal.handler.HandlerExecutors;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.DefaultShardRouter;
+import dev.sm.internal.state.ShardStates;
 import dev.sm.manager.ShardManager;
-import dev.sm.manager.runtime.OwnershipDriver;
-import dev.sm.routing.DefaultShardRouter;
 import dev.sm.routing.ShardRouter;
 import io.micrometer.observation.ObservationRegistry;
 
@@ -66,19 +66,19 @@ class OwnershipConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	OwnershipDriver ownershipDriver(CoordinationStore coordinationStore, OwnershipSettings ownershipSettings,
+	ShardingRuntime ownershipDriver(CoordinationStore coordinationStore, OwnershipSettings ownershipSettings,
 			OwnedServices ownedServices, ObjectProvider<StoreDecorator> decorators,
 			OwnershipLifecycle ownershipLifecycle, Environment environment) {
 		CoordinationStore decorated = decorators.stream()
 			.reduce(coordinationStore, (inner, outer) -> outer.decorate(inner), (one, other) -> other);
-		OwnershipDriver driver = new OwnershipDriver(decorated, ownershipSettings, ownedServices.settings(),
+		ShardingRuntime driver = new ShardingRuntime(decorated, ownershipSettings, ownedServices.settings(),
 				HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
 		ownershipLifecycle.created(driver);
 		return driver;
 	}
 
 	@Bean
-	ShardScheduling shardScheduling(OwnershipDriver ownershipDriver, OwnershipSettings ownershipSettings,
+	ShardScheduling shardScheduling(ShardingRuntime ownershipDriver, OwnershipSettings ownershipSettings,
 			OwnedServices ownedServices, ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
 			ObjectProvider<ObservationRegistry> observations) {
 		ShardScheduling scheduling = new ShardScheduling(ownershipDriver, ownedServices, builders, observations);
@@ -110,7 +110,7 @@ class OwnershipConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ShardManager shardManager(OwnershipDriver ownershipDriver, Environment environment) {
+	ShardManager shardManager(ShardingRuntime ownershipDriver, Environment environment) {
 		return ownershipDriver.manager(Identity.service(this.properties, environment));
 	}
 

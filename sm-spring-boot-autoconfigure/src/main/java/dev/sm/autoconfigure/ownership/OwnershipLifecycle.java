@@ -13,14 +13,14 @@ import dev.sm.autoconfigure.coordination.UnpausedLifecycle;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.Identity;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.concurrent.DaemonThreads;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.StoreAccessException;
-import dev.sm.coordination.local.LocalCoordinationStore;
-import dev.sm.handler.ShardHandlers;
-import dev.sm.handler.state.ShardStates;
+import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.ShardStates;
 import dev.sm.manager.ShardManagerException;
-import dev.sm.manager.runtime.OwnershipDriver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,10 +66,10 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 	private boolean onDemand;
 
 	/** The driver that starts and stops with this lifecycle. */
-	private @Nullable OwnershipDriver managed;
+	private @Nullable ShardingRuntime managed;
 
 	/** The same driver, once callers no longer have to wait for its creation. */
-	private volatile @Nullable OwnershipDriver available;
+	private volatile @Nullable ShardingRuntime available;
 
 	/** Absent if the driver is created on demand, because there is no handler then. */
 	private @Nullable ShardStates states;
@@ -90,9 +90,9 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 	 * the driver and waits until it is ready.
 	 * @return the driver
 	 */
-	public OwnershipDriver driver() {
-		OwnershipDriver driver = this.available;
-		return (driver != null) ? driver : this.context.getBean(OwnershipDriver.class);
+	public ShardingRuntime driver() {
+		ShardingRuntime driver = this.available;
+		return (driver != null) ? driver : this.context.getBean(ShardingRuntime.class);
 	}
 
 	@Override
@@ -102,7 +102,7 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 			ShardCallbacks.logNoHandler(service);
 			return;
 		}
-		OwnershipDriver driver = driver();
+		ShardingRuntime driver = driver();
 		connect(driver);
 		manage(driver);
 		this.available = driver;
@@ -125,7 +125,7 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 
 	/** Also finds a driver that the application defines. */
 	private boolean hasDriver() {
-		for (String name : this.context.getBeanNamesForType(OwnershipDriver.class)) {
+		for (String name : this.context.getBeanNamesForType(ShardingRuntime.class)) {
 			if (this.context.getBeanFactory().containsSingleton(name)) {
 				return true;
 			}
@@ -139,7 +139,7 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 	}
 
 	/** Takes over a new driver. It starts at once if the application is running. */
-	void created(OwnershipDriver driver) {
+	void created(ShardingRuntime driver) {
 		synchronized (this) {
 			this.created = true;
 			if (!this.onDemand) {
@@ -162,19 +162,19 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 		this.available = driver;
 	}
 
-	private void connect(OwnershipDriver driver) {
+	private void connect(ShardingRuntime driver) {
 		this.context.getBeansOfType(DriverWiring.class).values().forEach((wiring) -> wiring.connect(driver));
 	}
 
 	/** Returns whether this lifecycle has started without the driver. */
-	private synchronized boolean manage(OwnershipDriver driver) {
+	private synchronized boolean manage(ShardingRuntime driver) {
 		this.managed = driver;
 		return isRunning();
 	}
 
 	@Override
 	public void start() {
-		OwnershipDriver driver;
+		ShardingRuntime driver;
 		synchronized (this) {
 			super.start();
 			driver = this.managed;
@@ -184,7 +184,7 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 		}
 	}
 
-	private void start(OwnershipDriver driver) {
+	private void start(ShardingRuntime driver) {
 		URI address = ParticipantAddress.of(this.properties.participant().address(), this.context.getEnvironment());
 		ShardStates states = this.states;
 		if (states != null) {
@@ -214,7 +214,7 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 		}, "sm-keep-alive").start();
 	}
 
-	private void awaitReady(OwnershipDriver driver, Duration timeout) {
+	private void awaitReady(ShardingRuntime driver, Duration timeout) {
 		try {
 			driver.awaitReady(timeout);
 		}
@@ -242,7 +242,7 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 
 	@Override
 	public void stop() {
-		OwnershipDriver driver;
+		ShardingRuntime driver;
 		synchronized (this) {
 			driver = this.managed;
 			if (driver == null) {

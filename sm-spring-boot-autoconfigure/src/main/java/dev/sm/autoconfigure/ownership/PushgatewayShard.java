@@ -5,7 +5,7 @@ import java.time.Duration;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
-import dev.sm.pushgateway.PushgatewayDriver;
+import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.shard.Shard;
 
 import org.springframework.beans.factory.InitializingBean;
@@ -20,11 +20,11 @@ public class PushgatewayShard implements InitializingBean {
 
 	static final String SERVICE = "sm-pushgateway";
 
-	private final PushgatewayDriver driver;
+	private final PushgatewayRingManager driver;
 
 	private final Duration interval;
 
-	public PushgatewayShard(PushgatewayDriver driver, Duration interval) {
+	public PushgatewayShard(PushgatewayRingManager driver, Duration interval) {
 		this.driver = driver;
 		this.interval = interval;
 	}

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import dev.sm.handler.DuplicateShardHandlerException;
-import dev.sm.handler.ShardHandlers;
-import dev.sm.handler.program.ProgramCallback;
-import dev.sm.handler.state.ShardStates;
-import dev.sm.manager.ShardCallInterceptor;
-import dev.sm.manager.ShardCallback;
-import dev.sm.manager.runtime.OwnershipDriver;
+import dev.sm.internal.handler.DuplicateShardHandlerException;
+import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.handler.program.ProgramCallback;
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.ShardStates;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +59,7 @@ final class ShardCallbacks {
 	}
 
 	/** Returns whether there is any, so that this instance may own shards. */
-	boolean registerWith(OwnershipDriver driver) {
+	boolean registerWith(ShardingRuntime driver) {
 		ShardHandlers handlers = ShardHandlers.of(this.beanFactory, this.defaultService, this.scheduling::of,
 				this.states);
 		this.scheduling.show(handlers.scheduledTasks());

@@ -5,9 +5,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-import dev.sm.handler.Scheduling;
-import dev.sm.manager.ServiceSettings;
-import dev.sm.manager.runtime.OwnershipDriver;
+import dev.sm.internal.handler.Scheduling;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ import org.springframework.scheduling.config.Task;
  */
 final class ShardScheduling implements ScheduledTaskHolder, DisposableBean {
 
-	private final OwnershipDriver driver;
+	private final ShardingRuntime driver;
 
 	private final OwnedServices services;
 
@@ -42,7 +42,7 @@ final class ShardScheduling implements ScheduledTaskHolder, DisposableBean {
 
 	private @Nullable SimpleAsyncTaskScheduler scheduler;
 
-	ShardScheduling(OwnershipDriver driver, OwnedServices services,
+	ShardScheduling(ShardingRuntime driver, OwnedServices services,
 			ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
 			ObjectProvider<ObservationRegistry> observations) {
 		this.driver = driver;

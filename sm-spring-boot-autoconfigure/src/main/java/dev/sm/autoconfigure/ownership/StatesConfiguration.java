@@ -14,15 +14,15 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.properties.SslBundleCheck;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.handler.state.DatabaseStates;
-import dev.sm.handler.state.DirectoryStates;
-import dev.sm.handler.state.KeptStates;
-import dev.sm.handler.state.PoolStates;
-import dev.sm.handler.state.ShardStates;
-import dev.sm.handler.state.StateFilter;
-import dev.sm.handler.state.StateServer;
-import dev.sm.handler.state.StateStore;
-import dev.sm.handler.state.StateValues;
+import dev.sm.internal.state.DatabaseStates;
+import dev.sm.internal.state.DirectoryStates;
+import dev.sm.internal.state.PoolStates;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateFilter;
+import dev.sm.internal.state.StateRepository;
+import dev.sm.internal.state.StateServer;
+import dev.sm.internal.state.StateStore;
+import dev.sm.internal.state.StateValues;
 import jakarta.servlet.http.HttpServlet;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ class StatesConfiguration {
 		String place = properties.shards().stateStore();
 		return new ShardStates(() -> client(properties.routing().forward(), sslBundles.getIfAvailable()),
 				new StateValues(codec::getObject),
-				new KeptStates(
+				new StateRepository(
 						StringUtils.hasText(place) ? SingletonSupplier.of(() -> store(place, beans)) : () -> null,
 						properties.shards().snapshotInterval()));
 	}

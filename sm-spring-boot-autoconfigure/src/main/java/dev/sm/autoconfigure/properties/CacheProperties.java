@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.cache.PoolSettings.MigrationFence;
-import dev.sm.cache.PoolSettings.OnChange;
-import dev.sm.cache.PoolSettings.Type;
-import dev.sm.cache.ReplicaSettings;
+import dev.sm.internal.cache.PoolSettings.MigrationFence;
+import dev.sm.internal.cache.PoolSettings.OnChange;
+import dev.sm.internal.cache.PoolSettings.Type;
+import dev.sm.internal.cache.ReplicaSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import dev.sm.cache.LoadSettings;
-import dev.sm.cache.NearSettings;
-import dev.sm.cache.NodeSettings;
+import dev.sm.internal.cache.LoadSettings;
+import dev.sm.internal.cache.NearSettings;
+import dev.sm.internal.cache.NodeSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;

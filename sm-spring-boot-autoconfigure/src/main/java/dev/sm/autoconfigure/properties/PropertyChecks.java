@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import dev.sm.coordination.Keys;
-import dev.sm.manager.ServiceSettings;
+import dev.sm.internal.ownership.ServiceSettings;
 import org.jspecify.annotations.Nullable;
 
 /** Range checks for all properties except those of pools. */

@@ -3,7 +3,7 @@ package dev.sm.autoconfigure.properties;
 import java.time.Duration;
 import java.util.Map;
 
-import dev.sm.routing.loadbalancer.Replication;
+import dev.sm.internal.routing.loadbalancer.Replication;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;

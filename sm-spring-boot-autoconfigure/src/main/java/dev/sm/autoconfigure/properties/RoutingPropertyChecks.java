@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.properties;
 
-import dev.sm.routing.key.RequestKey;
+import dev.sm.internal.routing.key.RequestKey;
 
 /** Checks for the properties of routing. */
 public final class RoutingPropertyChecks {

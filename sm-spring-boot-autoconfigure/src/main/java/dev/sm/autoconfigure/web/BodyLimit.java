@@ -39,7 +39,8 @@ final class BodyLimit extends RequestBodyAdviceAdapter {
 	 */
 	static final int MAX = 1024 * 1024;
 
-	private static final Set<String> CONTROLLERS = Set.of("dev.sm.console", "dev.sm.keyvalue");
+	private static final Set<String> CONTROLLERS = Set.of("dev.sm.internal.operations.console",
+			"dev.sm.internal.services.keyvalue");
 
 	private final Supplier<Set<String>> endpoints;
 

@@ -14,7 +14,7 @@ import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
  */
 final class OwnEndpoints {
 
-	private static final String PACKAGE = "dev.sm.endpoint";
+	private static final String PACKAGE = "dev.sm.internal.operations.endpoint";
 
 	private OwnEndpoints() {
 	}

@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.web;
 
-import dev.sm.routing.web.OwnerInterceptor;
+import dev.sm.internal.routing.servlet.OwnerInterceptor;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 import dev.sm.autoconfigure.ownership.ShutdownGracePeriod;
-import dev.sm.routing.web.Answers;
+import dev.sm.internal.routing.servlet.ShardHeaders;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -43,7 +43,7 @@ public final class ShutdownNotice implements ApplicationListener<AvailabilityCha
 		this.gracePeriod.requested();
 		// a WebSocket closes by itself, and clients refuse one with "Connection: close"
 		boolean socket = "websocket".equalsIgnoreCase(headers.apply("Upgrade"));
-		return (this.leaving && !socket) ? Answers.leaving(headers.apply(Answers.CLIENT)) : Map.of();
+		return (this.leaving && !socket) ? ShardHeaders.leaving(headers.apply(ShardHeaders.CLIENT)) : Map.of();
 	}
 
 }

@@ -25,8 +25,8 @@ public @interface ShardKey {
 	 * The location of the key: {@code path:NAME}, {@code header:NAME}, {@code
 	 * param:NAME}, {@code cookie:NAME}, {@code path}, {@code path:NUMBER}, or
 	 * <code>#{...}</code>, a SpEL expression over a
-	 * {@link dev.sm.routing.key.RequestView} which may refer to beans. Omit it on a
-	 * parameter.
+	 * {@link dev.sm.internal.routing.key.RequestView} which may refer to beans. Omit it
+	 * on a parameter.
 	 * @return the location of the key
 	 */
 	String value() default "";

@@ -1,5 +1,5 @@
 /**
- * Forwarding of HTTP requests and WebSockets to the owner of their shard.
+ * Routes the requests of a controller method to the owner of their key.
  */
 @NullMarked
 package dev.sm.routing.web;

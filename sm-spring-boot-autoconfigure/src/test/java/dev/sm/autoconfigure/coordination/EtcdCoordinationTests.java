@@ -10,7 +10,7 @@ import java.util.List;
 
 import dev.sm.autoconfigure.OwnershipTests;
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.coordination.etcd.EtcdCoordinationStore;
+import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;

@@ -6,13 +6,13 @@ import java.util.UUID;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.OwnershipTests;
+import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.autoconfigure.properties.InvalidPropertyException;
 import dev.sm.autoconfigure.properties.MissingClientException;
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.coordination.jdbc.JdbcCoordinationStore;
+import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
 import dev.sm.manager.ShardManager;
 import dev.sm.transaction.FencedTransactions;
 import org.awaitility.Awaitility;

@@ -6,7 +6,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.cache.NodeCallback;
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.storage.jdbc.JdbcNodeFactory;
+import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

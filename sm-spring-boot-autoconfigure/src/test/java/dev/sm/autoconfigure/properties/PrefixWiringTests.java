@@ -5,9 +5,9 @@ import java.util.Set;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.cache.PoolRefresh;
-import dev.sm.cache.PrefixTemplate;
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.cache.PrefixTemplate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

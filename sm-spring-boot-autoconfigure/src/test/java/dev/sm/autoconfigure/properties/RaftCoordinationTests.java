@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 import dev.sm.autoconfigure.OwnershipTests;
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.coordination.raft.RaftCoordinationStore;
+import dev.sm.internal.coordination.raft.RaftCoordinationStore;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;

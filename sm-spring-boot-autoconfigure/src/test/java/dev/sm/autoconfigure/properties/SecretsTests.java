@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import dev.sm.cache.NodeSettings;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.coordination.consul.ConsulCoordinationStore;
-import dev.sm.coordination.etcd.EtcdCoordinationStore;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
+import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.storage.NodeConfig;
 import dev.sm.testkit.RedisServerFixture;
 import dev.sm.testkit.consul.TestConsul;

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import dev.sm.autoconfigure.SmRaftHttpAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.Transaction;
-import dev.sm.coordination.raft.RaftCoordinationStore;
-import dev.sm.keyvalue.GroupController;
+import dev.sm.internal.coordination.raft.RaftCoordinationStore;
+import dev.sm.internal.services.keyvalue.GroupController;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +108,7 @@ class RaftHttpAccessTests {
 		try (Server server = new Server(setUp)) {
 			List<String> asked = new ArrayList<>();
 			server.mappings().forEach((mapping) -> mapping.getHandlerMethods().forEach((info, method) -> {
-				if (method.getBeanType().getPackageName().equals("dev.sm.keyvalue")) {
+				if (method.getBeanType().getPackageName().equals("dev.sm.internal.services.keyvalue")) {
 					String path = info.getPatternValues().iterator().next().replaceAll("\\{.*?}", "7");
 					info.getMethodsCondition().getMethods().forEach((verb) -> {
 						isRefused(server.ask(verb.name(), path, null), verb + " " + path);

@@ -1,6 +1,6 @@
 package dev.sm.architecture.plants.daemonincore.membership;
 
-import dev.sm.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.DaemonThreads;
 
 class Bad {
 

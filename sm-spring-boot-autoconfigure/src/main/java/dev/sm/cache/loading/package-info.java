@@ -1,7 +1,0 @@
-/**
- * Read-through loading with a single loader for all instances, and refresh-ahead.
- */
-@NullMarked
-package dev.sm.cache.loading;
-
-import org.jspecify.annotations.NullMarked;

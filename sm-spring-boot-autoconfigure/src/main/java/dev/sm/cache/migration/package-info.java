@@ -1,7 +1,0 @@
-/**
- * Migrations, which move the keys of a pool to new weights.
- */
-@NullMarked
-package dev.sm.cache.migration;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * A pool's nodes: client wrappers, circuit breakers, probes and timeouts.
- */
-@NullMarked
-package dev.sm.cache.node;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * A running pool: dispatch of commands, loads in progress, and failover.
- */
-@NullMarked
-package dev.sm.cache.pool;
-
-import org.jspecify.annotations.NullMarked;

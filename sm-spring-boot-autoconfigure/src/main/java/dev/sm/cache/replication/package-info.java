@@ -1,7 +1,0 @@
-/**
- * Replicated pools: quorum writes, hedged reads, and repair of missed writes.
- */
-@NullMarked
-package dev.sm.cache.replication;
-
-import org.jspecify.annotations.NullMarked;

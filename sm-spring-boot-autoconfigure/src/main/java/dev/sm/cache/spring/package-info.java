@@ -1,7 +1,0 @@
-/**
- * Integration with Spring's cache abstraction: caches that store their entries in pools.
- */
-@NullMarked
-package dev.sm.cache.spring;
-
-import org.jspecify.annotations.NullMarked;

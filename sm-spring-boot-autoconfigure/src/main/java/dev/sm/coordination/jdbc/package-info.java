@@ -1,7 +1,0 @@
-/**
- * The coordination store in a relational database.
- */
-@NullMarked
-package dev.sm.coordination.jdbc;
-
-import org.jspecify.annotations.NullMarked;

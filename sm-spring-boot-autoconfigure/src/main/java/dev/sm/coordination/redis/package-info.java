@@ -1,7 +1,0 @@
-/**
- * The coordination store on a Redis primary.
- */
-@NullMarked
-package dev.sm.coordination.redis;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * The actuator endpoints {@code continuum}, {@code shards} and {@code migration}.
- */
-@NullMarked
-package dev.sm.endpoint;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Shard handlers that are external processes, in any language.
- */
-@NullMarked
-package dev.sm.handler.program;
-
-import org.jspecify.annotations.NullMarked;

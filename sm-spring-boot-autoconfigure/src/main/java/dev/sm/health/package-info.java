@@ -1,7 +1,0 @@
-/**
- * Health indicators for ownership and pools.
- */
-@NullMarked
-package dev.sm.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,104 @@
+package dev.sm.internal.cache;
+
+import java.util.Map;
+
+/**
+ * Listener for the results of the commands that pools send to nodes, used for metrics.
+ * Called on the thread that receives the response; implementations must be thread-safe,
+ * must not block and must not throw.
+ */
+@FunctionalInterface
+public interface CacheListener {
+
+	/** A listener that does nothing. */
+	CacheListener NONE = (pool, node, operation, outcome, nanos) -> {
+	};
+
+	/**
+	 * Called when a command has ended.
+	 * @param pool the pool
+	 * @param node the node
+	 * @param operation the operation, such as {@code get}
+	 * @param outcome the outcome of the command
+	 * @param nanos its duration in nanoseconds
+	 */
+	void onCommand(String pool, String node, String operation, Outcome outcome, long nanos);
+
+	/**
+	 * Called when the state of a node changes, or when a node is repaired.
+	 * @param pool the pool
+	 * @param node the node
+	 * @param event the event
+	 */
+	default void onEvent(String pool, String node, Event event) {
+	}
+
+	/**
+	 * Called when a pool enters another step of a migration, or uses other weights.
+	 * @param pool the pool
+	 * @param migration the id of the migration
+	 * @param step the step, as in the pool's status; {@code STABLE} if no migration is
+	 * running
+	 * @param weights the weights of its nodes; during a migration, the target weights
+	 */
+	default void onStep(String pool, long migration, String step, Map<String, Integer> weights) {
+	}
+
+	/** Event of a node. */
+	enum Event {
+
+		/** The node's circuit breaker has opened after too many failures. */
+		OPENED,
+
+		/** The node has recovered, and its circuit breaker has closed. */
+		CLOSED,
+
+		/**
+		 * A read was sent to the node because another node of a replicated pool was slow.
+		 */
+		HEDGED,
+
+		/** The node has missed a write to a replicated pool. */
+		MISSED,
+
+		/** Keys of missed writes were removed from the node. */
+		REPLAYED,
+
+		/** The node lacked a value, which was copied from another node. */
+		REPAIRED,
+
+		/** The node received a value before reads are sent to it again. */
+		WARMED,
+
+		/**
+		 * The node had a value that this version of the application cannot decode and has
+		 * loaded again.
+		 */
+		UNREADABLE
+
+	}
+
+	/** Outcome of a command. */
+	enum Outcome {
+
+		/** The node executed it. */
+		SUCCESS,
+
+		/** The node did not respond. */
+		UNAVAILABLE,
+
+		/** The node has seen a higher epoch. */
+		STALE_EPOCH,
+
+		/** The node responded with an error. */
+		ERROR,
+
+		/**
+		 * The command was not sent: the circuit breaker is open, or too many commands are
+		 * in flight.
+		 */
+		REFUSED
+
+	}
+
+}

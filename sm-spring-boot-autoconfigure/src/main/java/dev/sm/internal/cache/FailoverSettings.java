@@ -1,0 +1,23 @@
+package dev.sm.internal.cache;
+
+import java.time.Duration;
+
+/**
+ * Settings of the failover pool, which takes the keys of nodes whose circuit breaker is
+ * open. Immutable.
+ *
+ * @param pool the name of the failover pool
+ * @param ttl the maximum TTL of values in it, 1ms or more
+ */
+public record FailoverSettings(String pool, Duration ttl) {
+
+	public FailoverSettings {
+		if (pool.isBlank()) {
+			throw new IllegalArgumentException("'gutter' must name a pool (was empty)");
+		}
+		if (ttl.toMillis() < 1) {
+			throw new IllegalArgumentException("'gutter-ttl' must be 1ms or more (was " + ttl + ")");
+		}
+	}
+
+}

@@ -1,0 +1,32 @@
+package dev.sm.internal.cache;
+
+/**
+ * Abbreviation of keys for messages.
+ */
+public final class KeyText {
+
+	private static final int SHOWN = 64;
+
+	private KeyText() {
+	}
+
+	/**
+	 * Abbreviates a key to one line of at most 64 characters.
+	 * @param key the key
+	 * @return the text
+	 */
+	public static String abbreviate(String key) {
+		boolean plain = key.length() <= SHOWN && key.chars().noneMatch(Character::isISOControl);
+		if (plain) {
+			return key;
+		}
+		StringBuilder shown = new StringBuilder(key.substring(0, Math.min(SHOWN, key.length())));
+		for (int i = 0; i < shown.length(); i++) {
+			if (Character.isISOControl(shown.charAt(i))) {
+				shown.setCharAt(i, '?');
+			}
+		}
+		return (key.length() > SHOWN) ? shown.append("...").toString() : shown.toString();
+	}
+
+}

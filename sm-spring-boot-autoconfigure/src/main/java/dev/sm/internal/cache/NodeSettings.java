@@ -1,0 +1,158 @@
+package dev.sm.internal.cache;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+import javax.net.ssl.SSLContext;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Settings of a pool's node. Immutable; {@link #toString()} contains no secrets.
+ *
+ * @param id the node's id in its pool, which names it in messages and in the stored
+ * weights
+ * @param url the node's URL, whose scheme selects the type of node
+ * @param weight its weight, from 0 (configured, but without keys) to 1,000,000
+ * @param label the name by which the continuum places the node, or {@code null} for the
+ * id
+ * @param index its position, for algorithms that number their nodes, or {@code null}
+ * @param username the user name, or {@code null} for the one in the URL, if any
+ * @param password the password, or {@code null} for the one in the URL, if any
+ * @param ssl supplies the TLS context, or {@code null} for the JVM's default
+ * @param zone the availability zone of the node, preferred for reads from the same zone,
+ * or {@code null}
+ * @param readFrom the URLs of read replicas; empty to read from the node itself
+ */
+public record NodeSettings(String id, String url, int weight, @Nullable String label, @Nullable Integer index,
+		@Nullable String username, @Nullable String password, @Nullable Supplier<SSLContext> ssl, @Nullable String zone,
+		List<String> readFrom) {
+
+	public NodeSettings {
+		readFrom = List.copyOf(readFrom);
+	}
+
+	/** The maximum weight. */
+	public static final int MAX_WEIGHT = 1_000_000;
+
+	/** The default weight. */
+	public static final int DEFAULT_WEIGHT = 100;
+
+	private static final String H2_MEMORY = "jdbc:h2:mem:";
+
+	/**
+	 * Creates the settings of a node without a zone.
+	 * @param id the node's id in its pool
+	 * @param url the node's URL
+	 * @param weight its weight
+	 * @param label the name by which the continuum places it, or {@code null}
+	 * @param index its position, or {@code null}
+	 * @param username the user name, or {@code null}
+	 * @param password the password, or {@code null}
+	 * @param ssl supplies the TLS context, or {@code null}
+	 */
+	public NodeSettings(String id, String url, int weight, @Nullable String label, @Nullable Integer index,
+			@Nullable String username, @Nullable String password, @Nullable Supplier<SSLContext> ssl) {
+		this(id, url, weight, label, index, username, password, ssl, null, List.of());
+	}
+
+	/**
+	 * Returns the settings of a node without label, index and credentials.
+	 * @param id the node's id in its pool
+	 * @param url the node's URL
+	 * @param weight its weight
+	 * @return the settings
+	 */
+	public static NodeSettings of(String id, String url, int weight) {
+		return new NodeSettings(id, url, weight, null, null, null, null, null);
+	}
+
+	/**
+	 * Returns these settings with another label.
+	 * @param label the name by which the continuum places the node
+	 * @return the new settings
+	 */
+	public NodeSettings label(String label) {
+		return new NodeSettings(this.id, this.url, this.weight, label, this.index, this.username, this.password,
+				this.ssl, this.zone, this.readFrom);
+	}
+
+	/**
+	 * Returns these settings with another index.
+	 * @param index the node's position: 0 or more
+	 * @return the new settings
+	 */
+	public NodeSettings index(int index) {
+		return new NodeSettings(this.id, this.url, this.weight, this.label, index, this.username, this.password,
+				this.ssl, this.zone, this.readFrom);
+	}
+
+	/**
+	 * Returns these settings with another zone.
+	 * @param zone the availability zone of the node, or {@code null}
+	 * @return the new settings
+	 */
+	public NodeSettings zone(@Nullable String zone) {
+		return new NodeSettings(this.id, this.url, this.weight, this.label, this.index, this.username, this.password,
+				this.ssl, zone, this.readFrom);
+	}
+
+	/**
+	 * Returns these settings with read replicas, which have the node's credentials.
+	 * @param urls the URLs of the replicas
+	 * @return the new settings
+	 */
+	public NodeSettings readFrom(List<String> urls) {
+		return new NodeSettings(this.id, this.url, this.weight, this.label, this.index, this.username, this.password,
+				this.ssl, this.zone, urls);
+	}
+
+	/** Returns the settings of one of the read replicas. */
+	public NodeSettings copy(int number) {
+		return new NodeSettings(this.id + "/read-from[" + number + "]", this.readFrom.get(number), 0, null, null,
+				this.username, this.password, this.ssl, this.zone, List.of());
+	}
+
+	/** Returns these settings with another weight. */
+	public NodeSettings weight(int weight) {
+		return new NodeSettings(this.id, this.url, weight, this.label, this.index, this.username, this.password,
+				this.ssl, this.zone, this.readFrom);
+	}
+
+	/** Returns these settings with another supplier of TLS contexts. */
+	public NodeSettings ssl(@Nullable Supplier<SSLContext> ssl) {
+		return new NodeSettings(this.id, this.url, this.weight, this.label, this.index, this.username, this.password,
+				ssl, this.zone, this.readFrom);
+	}
+
+	/**
+	 * Returns the name by which the continuum places this node.
+	 * @return the label, or the id if there is none
+	 */
+	public String continuumName() {
+		return (this.label != null) ? this.label : this.id;
+	}
+
+	/**
+	 * Returns the scheme of the URL.
+	 * @return the part before the first colon, in lower case; empty if there is no colon
+	 */
+	public String scheme() {
+		return NodeUrls.scheme(this.url);
+	}
+
+	/**
+	 * Returns whether the node is memory of this JVM, which other instances do not share.
+	 * @return whether it is private to the JVM
+	 */
+	public boolean isPrivate() {
+		return "memory".equals(scheme()) || this.url.regionMatches(true, 0, H2_MEMORY, 0, H2_MEMORY.length());
+	}
+
+	@Override
+	public String toString() {
+		return "NodeSettings[id=" + this.id + ", scheme=" + scheme() + ", weight=" + this.weight + ", label="
+				+ this.label + ", index=" + this.index + "]";
+	}
+
+}

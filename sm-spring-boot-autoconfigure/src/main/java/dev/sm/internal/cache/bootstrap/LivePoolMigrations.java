@@ -1,0 +1,300 @@
+package dev.sm.internal.cache.bootstrap;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPlan;
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.MigrationStatus;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.continuum.ContinuumSpec;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.migration.Layout;
+import dev.sm.internal.cache.migration.MigrationDriver;
+import dev.sm.internal.cache.migration.MigrationParticipant;
+import dev.sm.internal.cache.migration.Phase;
+import dev.sm.internal.cache.migration.PhaseDocument;
+import dev.sm.internal.cache.migration.Progress;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.session.StoreFutures;
+import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.NodeCommandException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Migrations that start and end by a change of the pool's phase in the coordination
+ * store; the elected instance then executes them. Any instance may request one. The phase
+ * is only changed if no other instance has changed it meanwhile, so a rejected request
+ * has no effect.
+ */
+final class LivePoolMigrations implements PoolMigrations {
+
+	private static final Duration STORE = Duration.ofSeconds(10);
+
+	private static final Duration CHECK = Duration.ofSeconds(5);
+
+	private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+	private static final int ATTEMPTS = 5;
+
+	private final Map<String, Pool> pools;
+
+	private final PoolMigrationsView view;
+
+	private final CoordinationStore store;
+
+	private final String prefix;
+
+	private final MigrationDriver driver;
+
+	private final boolean sharedStore;
+
+	LivePoolMigrations(Map<String, Pool> pools, PoolMigrationsView view, CoordinationStore store, String prefix,
+			MigrationDriver driver, boolean sharedStore) {
+		this.pools = pools;
+		this.view = view;
+		this.store = store;
+		this.prefix = prefix;
+		this.driver = driver;
+		this.sharedStore = sharedStore;
+	}
+
+	@Override
+	public MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
+		return this.view.plan(pool, weights, continuum);
+	}
+
+	@Override
+	public MigrationStatus begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum,
+			MigrationMode mode) {
+		begin(pool, weights, continuum, mode, false);
+		await(pool, (phase) -> phase.step() != Phase.Step.PURGE);
+		return status(pool);
+	}
+
+	/**
+	 * Starts a migration that ends automatically, unless one is running or the weights
+	 * are unchanged.
+	 */
+	void beginAutomatically(String pool, Map<String, Integer> weights) {
+		begin(pool, weights, null, MigrationMode.ACTIVE, true);
+	}
+
+	private void begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum, MigrationMode mode,
+			boolean automatic) {
+		PoolSettings settings = this.view.known(pool).settings();
+		change(pool, (phase) -> {
+			if (phase.step() != Phase.Step.STABLE) {
+				throw refused("a migration of pool '" + pool + "' is already running (" + phase.step()
+						+ "); end or abort it first");
+			}
+			Layout source = (continuum != null) ? Layout.of(phase.to().apply(settings), phase.to().weights())
+					: phase.to();
+			Layout target = this.view.target(pool, source, weights, continuum);
+			if (source.equals(target)) {
+				throw refused("pool '" + pool + "' already has these weights"
+						+ ((continuum != null) ? " and this continuum" : ""));
+			}
+			checkStore(this.view.known(pool));
+			checkNodes(pool, source.weights(), target.weights());
+			return phase.begin(source, target, mode, automatic, this.driver.timeOfDay());
+		});
+	}
+
+	/** An instance that cannot read the phase looks for keys on their old nodes. */
+	private void checkStore(Pool pool) {
+		if (!this.sharedStore && !pool.settings().nodes().stream().allMatch(NodeSettings::isPrivate)) {
+			throw refused("pool '" + pool.name() + "' is on servers that other instances may use, and coordination is"
+					+ " 'local': they would not learn of the migration, nor would this instance after a restart."
+					+ " Set 'sm.coordination.type' to a store that instances share");
+		}
+	}
+
+	/**
+	 * Every node that holds keys before or after the migration must respond and support
+	 * it.
+	 */
+	private void checkNodes(String pool, Map<String, Integer> from, Map<String, Integer> to) {
+		Pool known = this.pools.get(pool);
+		if (known == null) {
+			return;
+		}
+		for (PoolNode node : known.topology().nodes()) {
+			if (from.getOrDefault(node.id(), 0) > 0 || to.getOrDefault(node.id(), 0) > 0) {
+				checkNode(known, node);
+			}
+		}
+	}
+
+	private void checkNode(Pool pool, PoolNode node) {
+		try {
+			CompletableFuture<?> read = node.send(new MigrationCommand.ReadRecord(PoolNames.encode(pool.name())), null);
+			CompletableFuture<?> checked = pool.topologies().scripted() ? read
+					: read.thenCompose((record) -> node.send(new MigrationCommand.CutOff("\n", Set.of()), null));
+			checked.get(CHECK.toMillis(), TimeUnit.MILLISECONDS);
+		}
+		catch (ExecutionException ex) {
+			Throwable cause = Futures.unwrap(ex);
+			boolean forbidden = cause instanceof NodeCommandException && !pool.topologies().scripted();
+			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' cannot take part: "
+					+ cause.getMessage() + (forbidden ? ". Give its user the permissions in docs/migration.md, or set "
+							+ "'migration.fence' to 'script'" : ""));
+		}
+		catch (TimeoutException ex) {
+			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' did not respond within "
+					+ CHECK.toMillis() + "ms");
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw refused("interrupted");
+		}
+	}
+
+	@Override
+	public MigrationStatus end(String pool) {
+		change(pool, (phase) -> {
+			if (phase.step() == Phase.Step.STABLE || phase.step() == Phase.Step.CANCEL) {
+				throw refused("there is no migration of pool '" + pool + "' to end");
+			}
+			if (phase.step() == Phase.Step.CLOSED || phase.step() == Phase.Step.NEW) {
+				return null;
+			}
+			if (phase.step() != Phase.Step.RUN) {
+				throw refused("the migration of pool '" + pool + "' has only started (" + phase.step() + ")");
+			}
+			Progress progress = progress(pool);
+			if (phase.copying() && !(progress.m() == phase.migrationId() && progress.clean())) {
+				throw refused("pool '" + pool + "' still has keys to move ("
+						+ ((progress.m() == phase.migrationId() && progress.remaining() != null) ? progress.remaining()
+								: "their number is not known yet")
+						+ ((progress.problem() != null) ? ": " + progress.problem() : "")
+						+ "); end it when 'remaining' is 0");
+			}
+			return phase.at(Phase.Step.CLOSED);
+		});
+		await(pool, (phase) -> phase.step() == Phase.Step.STABLE);
+		return status(pool);
+	}
+
+	@Override
+	public MigrationStatus abort(String pool) {
+		change(pool, (phase) -> switch (phase.step()) {
+			case STABLE -> throw refused("there is no migration of pool '" + pool + "' to abort");
+			case CANCEL -> null;
+			case PURGE, AWARE -> phase.cancel();
+			case RUN, SETTLE -> phase.turn();
+			case CLOSED -> {
+				if (!phase.copying()) {
+					throw refused("the passive migration of pool '" + pool
+							+ "' is ending and can no longer be aborted. Migrate back instead");
+				}
+				yield phase.turn();
+			}
+			case NEW -> throw refused("the migration of pool '" + pool + "' has ended; migrate back instead");
+		});
+		await(pool, (phase) -> phase.step() == Phase.Step.STABLE || phase.step() == Phase.Step.RUN);
+		return status(pool);
+	}
+
+	@Override
+	public MigrationStatus status(String pool) {
+		MigrationParticipant member = this.driver.member(this.view.known(pool).name());
+		if (member == null) {
+			return this.view.status(pool);
+		}
+		MigrationParticipant.Known known = member.known();
+		Phase phase = known.phase();
+		Map<String, Integer> to = this.view.complete(pool, phase.to().weights());
+		if (phase.step() == Phase.Step.STABLE) {
+			return new MigrationStatus("STABLE", null, to, to, 0, 0L, 0, null);
+		}
+		Progress progress = (known.progress().m() == phase.migrationId()) ? known.progress()
+				: Progress.none(phase.migrationId());
+		Map<String, Integer> from = this.view.complete(pool, phase.from().weights());
+		Long remaining = (phase.mode() == MigrationMode.PASSIVE) ? null : progress.remaining();
+		return new MigrationStatus(phase.step().name(), phase.mode(), from, to, progress.moved(), remaining,
+				this.view.share(pool, phase.from(), phase.to()),
+				(phase.startedAt() > 0) ? Instant.ofEpochMilli(phase.startedAt()) : null);
+	}
+
+	private Progress progress(String pool) {
+		Entry entry = read(() -> this.store.get(PoolNames.of(this.prefix, pool).progress()).toCompletableFuture());
+		return (entry != null) ? Progress.parse(entry.value()) : Progress.none(0);
+	}
+
+	/** Changes the phase, unless the function returns {@code null}. */
+	private void change(String pool, Function<Phase, @Nullable Phase> change) {
+		String key = PoolNames.of(this.prefix, this.view.known(pool).name()).phase();
+		for (int i = 0; i < ATTEMPTS; i++) {
+			Entry entry = read(() -> this.store.get(key).toCompletableFuture());
+			if (entry == null) {
+				throw refused("the coordination store has no phase of pool '" + pool + "'");
+			}
+			Phase next = change.apply(PhaseDocument.parse(entry.value()));
+			if (next == null) {
+				return;
+			}
+			Transaction transaction = Transaction.builder()
+				.ifUnchanged(key, entry.revision())
+				.put(key, PhaseDocument.format(next))
+				.build();
+			if (Boolean.TRUE.equals(read(() -> this.store.commit(transaction)
+				.thenApply((result) -> (Boolean) result.applied())
+				.toCompletableFuture()))) {
+				return;
+			}
+		}
+		throw refused("the phase of pool '" + pool + "' was changed at the same time. Try again");
+	}
+
+	private void await(String pool, Function<Phase, Boolean> condition) {
+		MigrationParticipant member = this.driver.member(pool);
+		if (member != null) {
+			this.driver.await(member.seen(condition), PATIENCE);
+		}
+	}
+
+	private <T> @Nullable T read(Supplier<CompletableFuture<T>> request) {
+		try {
+			return request.get().get(STORE.toMillis(), TimeUnit.MILLISECONDS);
+		}
+		catch (ExecutionException ex) {
+			throw refused("the coordination store did not respond: " + StoreFutures.reason(ex));
+		}
+		catch (TimeoutException ex) {
+			throw refused("the coordination store did not respond within " + STORE.toMillis() + "ms");
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw refused("interrupted");
+		}
+	}
+
+	/** Returns the problems that block migrations or misplace keys, for operators. */
+	List<String> problems(String pool) {
+		MigrationParticipant member = this.driver.member(pool);
+		return (member != null) ? member.mismatches() : List.of();
+	}
+
+	private static MigrationRefusedException refused(String reason) {
+		return new MigrationRefusedException(reason, false);
+	}
+
+}

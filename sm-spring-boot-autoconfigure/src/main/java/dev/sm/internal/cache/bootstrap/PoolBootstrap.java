@@ -1,0 +1,135 @@
+package dev.sm.internal.cache.bootstrap;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import dev.sm.cache.PoolMigrations;
+import dev.sm.continuum.ContinuumAlgorithms;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.cache.FailoverSettings;
+import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PrefixRules;
+import dev.sm.internal.cache.command.PlainCodec;
+import dev.sm.internal.cache.migration.InitialPhaseLoader;
+import dev.sm.internal.cache.migration.MigrationDriver;
+import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.template.PrefixRoutes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Startup of an application's pools, from the settings of a {@link PoolsBuilder}.
+ */
+final class PoolBootstrap {
+
+	private final PoolsBuilder given;
+
+	private final TimeoutDriver deadlines;
+
+	private final NearPools near;
+
+	private final TopologyFactory factory;
+
+	private final PoolAssembler maker;
+
+	PoolBootstrap(PoolsBuilder given) {
+		this.given = given;
+		this.deadlines = new TimeoutDriver(given.clock);
+		this.near = new NearPools(given.near, this.deadlines.clock());
+		this.factory = new TopologyFactory(new ContinuumAlgorithms(given.algorithms), given.factories,
+				this.deadlines.clock(), this.near, given.decorator);
+		this.maker = new PoolAssembler(this.factory, this.deadlines,
+				(given.codec != null) ? given.codec : new PlainCodec(), given.listener, given.loadExecutor, given.zone);
+	}
+
+	PoolRegistry pools(boolean lazy) {
+		CoordinationStore store = this.given.store;
+		MigrationDriver driver = (store != null)
+				? new MigrationDriver(store, this.given.participant, this.given.sessionTtl) : null;
+		Map<String, Pool> pools = new LinkedHashMap<>();
+		try {
+			open(pools, driver, store);
+			if (this.given.rules != null) {
+				PrefixRoutes.check(this.given.rules, pools.keySet());
+			}
+		}
+		catch (RuntimeException ex) {
+			if (driver != null) {
+				driver.close();
+			}
+			pools.values().forEach(Pool::close);
+			throw ex;
+		}
+		PoolRegistry made = new PoolRegistry(pools, beside(pools, driver, store));
+		pools.values().forEach((pool) -> pool.near(this.near.of(pool.name())));
+		pools.values().forEach((pool) -> pool.failoverPools(pools));
+		CompletableFuture<Void> ready = CompletableFuture
+			.allOf(pools.values().stream().map(Pool::warmUp).toArray(CompletableFuture<?>[]::new));
+		made.migrateToConfigured();
+		if (lazy) {
+			// an operation waits for the pools: loading the client must not use up its
+			// time
+			ready.join();
+		}
+		return made;
+	}
+
+	private void open(Map<String, Pool> pools, @Nullable MigrationDriver driver, @Nullable CoordinationStore store) {
+		InitialPhaseLoader phases = (store != null)
+				? new InitialPhaseLoader(store, this.given.storePrefix, this.given.startTimeout) : null;
+		for (PoolSettings pool : this.given.settings) {
+			if (pools.containsKey(pool.name())) {
+				throw new InvalidPoolException(pool.name(), "is configured twice");
+			}
+			boolean migrates = pool.type() == PoolSettings.Type.SHARDED;
+			refuseGutters(pool);
+			pools.put(pool.name(), (migrates && store != null && driver != null && phases != null)
+					? this.maker.shared(pool, phases, driver, store, this.given.storePrefix) : this.maker.alone(pool));
+		}
+	}
+
+	private Beside beside(Map<String, Pool> pools, @Nullable MigrationDriver driver,
+			@Nullable CoordinationStore store) {
+		PoolMigrationsView view = new PoolMigrationsView(pools, this.factory);
+		if (store == null || driver == null) {
+			return new Beside(view, this.deadlines, driver, null, this.given.rules);
+		}
+		driver.start();
+		LivePoolMigrations live = new LivePoolMigrations(pools, view, store, this.given.storePrefix, driver,
+				this.given.sharedStore);
+		return new Beside(live, this.deadlines, driver, new PoolRefresher(live, driver, this.maker), this.given.rules);
+	}
+
+	private void refuseGutters(PoolSettings pool) {
+		FailoverSettings gutter = pool.gutter();
+		if (gutter == null) {
+			return;
+		}
+		PoolSettings target = this.given.settings.stream()
+			.filter((other) -> other.name().equals(gutter.pool()))
+			.findFirst()
+			.orElseThrow(() -> new InvalidPoolException(pool.name(),
+					"'gutter' must name a pool that is configured (was '" + gutter.pool() + "')"));
+		if (target.gutter() != null || target.type() != PoolSettings.Type.SHARDED) {
+			throw new InvalidPoolException(pool.name(), "'gutter' must name a pool of type 'sharded' without a"
+					+ " gutter of its own (was '" + gutter.pool() + "')");
+		}
+	}
+
+	/**
+	 * Components that the pools share.
+	 *
+	 * @param migrations the migrations of the pools
+	 * @param deadlines ends operations that time out
+	 * @param driver takes part in migrations, or {@code null} without a store
+	 * @param refresher applies reloaded configuration, or {@code null} without a store
+	 * @param rules the prefix rules, or {@code null} for none
+	 */
+	record Beside(PoolMigrations migrations, TimeoutDriver deadlines, @Nullable MigrationDriver driver,
+			@Nullable PoolRefresher refresher, @Nullable PrefixRules rules) {
+
+	}
+
+}

@@ -1,0 +1,123 @@
+package dev.sm.internal.cache.bootstrap;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.migration.InitialWeights;
+import dev.sm.internal.cache.migration.Phase;
+
+/**
+ * Difference between the current and the reloaded configuration of a pool. Pure.
+ *
+ * @param settings the new settings, including the nodes that are no longer configured,
+ * with weight 0
+ * @param added the new nodes
+ * @param weights the decision about the weights
+ */
+record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeights weights) {
+
+	/** The settings that may change at runtime. */
+	private static final Set<String> CHANGEABLE = Set.of("onChange", "nodes");
+
+	/**
+	 * The settings that the coordination store decides once a pool has migrated to
+	 * another continuum.
+	 */
+	private static final Set<String> OF_THE_CONTINUUM = Set.of("algorithm", "hash", "hashTag");
+
+	/**
+	 * Compares two configurations of a pool.
+	 * @param now the current settings
+	 * @param next the reloaded settings
+	 * @param phase the migration phase of the pool
+	 * @throws InvalidPoolException if a setting cannot change at runtime
+	 */
+	static PoolChange of(PoolSettings now, PoolSettings next, Phase phase) {
+		refuseOthers(now, next, phase.to().algorithm() != null);
+		InitialWeights.refuseMissing(next, phase.from().weights());
+		InitialWeights.refuseMissing(next, phase.to().weights());
+		Map<String, NodeSettings> known = new LinkedHashMap<>();
+		now.nodes().forEach((node) -> known.put(node.id(), node));
+		List<NodeSettings> added = new ArrayList<>();
+		for (NodeSettings node : next.nodes()) {
+			NodeSettings before = known.remove(node.id());
+			if (before == null) {
+				added.add(node);
+			}
+			else {
+				refuseMoved(next.name(), before, node);
+			}
+		}
+		List<NodeSettings> all = new ArrayList<>(next.nodes());
+		known.values().forEach((gone) -> all.add(gone.weight(0)));
+		PoolSettings settings = next.withNodes(all);
+		return new PoolChange(settings, added, InitialWeights.of(settings, phase.to().weights()));
+	}
+
+	/**
+	 * Checks the changes of a pool without a coordination store.
+	 * @param now the settings in use
+	 * @param next the settings that were read
+	 * @throws InvalidPoolException if more than credentials has changed
+	 */
+	static void refuseAllButCredentials(PoolSettings now, PoolSettings next) {
+		refuseOthers(now, next, false);
+		Set<NodeSettings> before = now.nodes().stream().map(NodeCredentials::strip).collect(Collectors.toSet());
+		if (!before.equals(next.nodes().stream().map(NodeCredentials::strip).collect(Collectors.toSet()))) {
+			throw new InvalidPoolException(next.name(), "its nodes can only change their credentials at runtime,"
+					+ " because it has no coordination store. Restart the instances");
+		}
+	}
+
+	/** Whether the configured weights equal the stored ones. */
+	boolean isSettled() {
+		return this.weights.weights().equals(InitialWeights.configured(this.settings));
+	}
+
+	private static void refuseOthers(PoolSettings now, PoolSettings next, boolean migrated) {
+		for (RecordComponent component : PoolSettings.class.getRecordComponents()) {
+			if (!CHANGEABLE.contains(component.getName())
+					&& !(migrated && OF_THE_CONTINUUM.contains(component.getName()))
+					&& !Objects.equals(value(component, now), value(component, next))) {
+				throw new InvalidPoolException(next.name(),
+						"'" + dashed(component.getName()) + "' cannot change at runtime: it was '"
+								+ value(component, now) + "' and is '" + value(component, next)
+								+ "'. Restart the instances, or restore the old value");
+			}
+		}
+	}
+
+	private static Object value(RecordComponent component, PoolSettings settings) {
+		try {
+			return String.valueOf(component.getAccessor().invoke(settings));
+		}
+		catch (IllegalAccessException | InvocationTargetException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	private static String dashed(String name) {
+		return name.equals("algorithm") ? "continuum" : name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+	}
+
+	/** A node at another address holds other keys, whatever its weight. */
+	private static void refuseMoved(String pool, NodeSettings before, NodeSettings now) {
+		if (!NodeCredentials.strip(before).weight(0).equals(NodeCredentials.strip(now).weight(0))) {
+			throw new InvalidPoolException(pool, "node '" + now.id()
+					+ "' can only change its weight and credentials at runtime. To move it to another server, or to"
+					+ " change its label or index, configure a node with another id, or restart the instances");
+		}
+	}
+
+}

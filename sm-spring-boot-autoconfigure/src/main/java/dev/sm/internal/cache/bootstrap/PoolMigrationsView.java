@@ -1,0 +1,189 @@
+package dev.sm.internal.cache.bootstrap;
+
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPlan;
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.MigrationStatus;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.continuum.ContinuumDiff;
+import dev.sm.continuum.ContinuumSpec;
+import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.migration.Layout;
+import dev.sm.internal.cache.migration.Phase;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.NodeSize;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Read-only view of migrations, which only estimates what they would move. It is used by
+ * pools without a coordination store.
+ */
+final class PoolMigrationsView implements PoolMigrations {
+
+	private final Map<String, Pool> pools;
+
+	private final TopologyFactory factory;
+
+	private final Map<String, Share> shares = new ConcurrentHashMap<>();
+
+	PoolMigrationsView(Map<String, Pool> pools, TopologyFactory factory) {
+		this.pools = pools;
+		this.factory = factory;
+	}
+
+	@Override
+	public MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
+		Pool known = known(pool);
+		Topology topology = known.topology();
+		Layout target = target(pool, present(topology), weights, continuum);
+		ContinuumDiff diff = ContinuumDiff.between(topology.continuum(),
+				this.factory.continuum(known.settings(), target));
+		Map<String, Double> shares = topology.continuum().shares();
+		Set<String> sources = diff.moves().stream().map(ContinuumDiff.Move::from).collect(Collectors.toSet());
+		Map<String, NodeSize> sizes = NodeSizes.ask(sources.stream().map(topology::named).toList(),
+				known.settings().keyPrefix().getBytes(StandardCharsets.UTF_8));
+		List<MigrationPlan.Move> moves = diff.moves()
+			.stream()
+			.map((move) -> move(move.share() / shares.getOrDefault(move.from(), 1.0), move, topology,
+					sizes.get(topology.named(move.from()).id())))
+			.toList();
+		return new MigrationPlan(diff.share(), moves);
+	}
+
+	private static MigrationPlan.Move move(double part, ContinuumDiff.Move move, Topology topology,
+			@Nullable NodeSize held) {
+		Long bytes = (held != null) ? held.bytes() : null;
+		return new MigrationPlan.Move(topology.named(move.from()).id(), topology.named(move.to()).id(), move.share(),
+				(held != null) ? Math.round(part * held.keys()) : null,
+				(bytes != null) ? Math.round(part * bytes) : null);
+	}
+
+	@Override
+	public MigrationStatus begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum,
+			MigrationMode mode) {
+		target(pool, present(known(pool).topology()), weights, continuum);
+		throw refused("a migration of pool '" + pool + "' cannot begin: these pools have no coordination store");
+	}
+
+	@Override
+	public MigrationStatus end(String pool) {
+		known(pool);
+		throw refused("there is no migration of pool '" + pool + "' to end");
+	}
+
+	@Override
+	public MigrationStatus abort(String pool) {
+		known(pool);
+		throw refused("there is no migration of pool '" + pool + "' to abort");
+	}
+
+	@Override
+	public MigrationStatus status(String pool) {
+		Map<String, Integer> weights = known(pool).topology().weights();
+		return new MigrationStatus("STABLE", null, weights, weights, 0, 0L, 0, null);
+	}
+
+	/**
+	 * Returns the share of the key space that a migration moves: 0 to 1. The result is
+	 * cached, because it takes milliseconds and status pages request it often.
+	 */
+	double share(String pool, Layout from, Layout to) {
+		Pool known = known(pool);
+		Share last = this.shares.get(pool);
+		if (last == null || !last.from().equals(from) || !last.to().equals(to)) {
+			ContinuumDiff diff = ContinuumDiff.between(this.factory.continuum(known.settings(), from),
+					this.factory.continuum(known.settings(), to));
+			last = new Share(from, to, diff.share());
+			this.shares.put(pool, last);
+		}
+		return last.share();
+	}
+
+	Pool known(String pool) {
+		Pool known = this.pools.get(pool);
+		if (known == null) {
+			throw new MigrationRefusedException("there is no pool '" + KeyText.abbreviate(pool) + "'; there are "
+					+ String.join(", ", new TreeSet<>(this.pools.keySet())), true);
+		}
+		return known;
+	}
+
+	/** Returns the weights of all configured nodes. */
+	Map<String, Integer> complete(String pool, Map<String, Integer> weights) {
+		Map<String, Integer> complete = new LinkedHashMap<>();
+		known(pool).topology().nodes().forEach((node) -> complete.put(node.id(), weights.getOrDefault(node.id(), 0)));
+		return complete;
+	}
+
+	private static Layout present(Topology topology) {
+		ContinuumSpec now = topology.continuum().spec();
+		return new Layout(topology.weights(), now.algorithm(), now.hash(),
+				Objects.requireNonNullElse(now.hashTag(), ""));
+	}
+
+	/**
+	 * Returns the layout after a migration.
+	 * @param pool the pool
+	 * @param now the current layout
+	 * @param weights the requested weights; empty for the current ones if the continuum
+	 * changes
+	 * @param continuum the requested continuum, or {@code null}
+	 * @throws MigrationRefusedException if the request is invalid
+	 */
+	Layout target(String pool, Layout now, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
+		PoolSettings settings = known(pool).settings();
+		Map<String, Integer> complete = complete(pool,
+				(weights.isEmpty() && continuum != null) ? now.weights() : weights);
+		check(pool, complete.keySet(), weights);
+		if (Phase.holding(complete).isEmpty()) {
+			throw refused("at least one node of pool '" + pool + "' must have a weight above 0");
+		}
+		try {
+			Layout target = (continuum == null) ? now.weights(complete) : Layout.of(
+					now.apply(settings).withContinuum(continuum.algorithm(), continuum.hash(), continuum.hashTag()),
+					complete);
+			this.factory.continuum(settings, target);
+			return target;
+		}
+		catch (InvalidPoolException ex) {
+			throw refused(String.valueOf(ex.getMessage()));
+		}
+	}
+
+	private static void check(String pool, Set<String> nodes, Map<String, Integer> weights) {
+		weights.forEach((node, weight) -> {
+			if (!nodes.contains(node)) {
+				throw refused("node '" + KeyText.abbreviate(node) + "' is not configured in pool '" + pool
+						+ "'; configured are " + String.join(", ", new TreeSet<>(nodes)));
+			}
+			if (weight < 0 || weight > NodeSettings.MAX_WEIGHT) {
+				throw refused("the weight of node '" + node + "' must be between 0 and " + NodeSettings.MAX_WEIGHT
+						+ " (was " + weight + ")");
+			}
+		});
+	}
+
+	/** Cached share of the key space that moves between two layouts. */
+	private record Share(Layout from, Layout to, double share) {
+
+	}
+
+	private static MigrationRefusedException refused(String reason) {
+		return new MigrationRefusedException(reason, false);
+	}
+
+}

@@ -1,0 +1,99 @@
+package dev.sm.internal.cache.bootstrap;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.PoolRefresh.Outcome;
+import dev.sm.cache.PoolRefresh.Result;
+import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettings.OnChange;
+import dev.sm.internal.cache.migration.InitialWeights;
+import dev.sm.internal.cache.migration.MigrationDriver;
+import dev.sm.internal.cache.migration.MigrationParticipant;
+import dev.sm.internal.cache.node.ConfiguredNodes;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.storage.InvalidNodeException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Component that applies reloaded configuration to running pools.
+ */
+final class PoolRefresher {
+
+	private static final Logger logger = LoggerFactory.getLogger(PoolRefresher.class);
+
+	private final LivePoolMigrations migrations;
+
+	private final MigrationDriver driver;
+
+	private final PoolAssembler maker;
+
+	PoolRefresher(LivePoolMigrations migrations, MigrationDriver driver, PoolAssembler maker) {
+		this.migrations = migrations;
+		this.driver = driver;
+		this.maker = maker;
+	}
+
+	Outcome apply(Pool pool, PoolSettings next) {
+		MigrationParticipant member = this.driver.member(pool.name());
+		ConfiguredNodes configured = pool.configured();
+		if (member == null || configured == null) {
+			return applyCredentials(pool, next);
+		}
+		PoolChange change;
+		List<PoolNode> added = new ArrayList<>();
+		try {
+			change = PoolChange.of(configured.settings(), next, member.known().phase());
+			NodeCredentials.apply(configured.settings(), next, configured.nodes());
+			added.addAll(this.maker.more(change, configured, this.driver.guardOf(pool.name())));
+		}
+		catch (InvalidPoolException | InvalidNodeException ex) {
+			return refused(pool.name(), String.valueOf(ex.getMessage()));
+		}
+		configured.change(change.settings(), added);
+		added.forEach(PoolNode::warmUp);
+		this.driver.await(member.configured(), MigrationDriver.PATIENCE);
+		return decide(pool.name(), change);
+	}
+
+	/** Applies what may change in a pool without a coordination store. */
+	static Outcome applyCredentials(Pool pool, PoolSettings next) {
+		try {
+			PoolChange.refuseAllButCredentials(pool.settings(), next);
+			NodeCredentials.apply(pool.settings(), next, pool.topology().nodes());
+			return new Outcome(Result.UNCHANGED, null);
+		}
+		catch (InvalidPoolException | InvalidNodeException ex) {
+			return refused(pool.name(), String.valueOf(ex.getMessage()));
+		}
+	}
+
+	private Outcome decide(String pool, PoolChange change) {
+		if (change.isSettled()) {
+			return new Outcome(change.added().isEmpty() ? Result.UNCHANGED : Result.KEPT, null);
+		}
+		if (change.settings().onChange() != OnChange.MIGRATE) {
+			change.weights().warnings().forEach(logger::warn);
+			return new Outcome(Result.KEPT, String.join("; ", change.weights().warnings()));
+		}
+		try {
+			this.migrations.beginAutomatically(pool, InitialWeights.configured(change.settings()));
+			return new Outcome(Result.MIGRATING, null);
+		}
+		catch (MigrationRefusedException ex) {
+			String reason = "it cannot migrate to its configured weights now: " + ex.getMessage();
+			logger.warn("Pool '{}': {}", pool, reason);
+			return new Outcome(Result.KEPT, reason);
+		}
+	}
+
+	static Outcome refused(String pool, String reason) {
+		logger.error("The changed configuration of pool '{}' is invalid: {}", pool, reason);
+		return new Outcome(Result.REFUSED, reason);
+	}
+
+}

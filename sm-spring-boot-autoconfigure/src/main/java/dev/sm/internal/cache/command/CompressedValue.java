@@ -1,0 +1,107 @@
+package dev.sm.internal.cache.command;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
+
+import dev.sm.cache.CacheCodecException;
+
+/**
+ * Format of compressed values: four marker bytes, the length, and DEFLATE data (RFC
+ * 1951). A plain value that starts with the marker is marked too, so readers need not
+ * know the writer's settings.
+ */
+final class CompressedValue {
+
+	/** The maximum length of a value before compression and after decompression. */
+	static final int MAX_BYTES = 64 * 1024 * 1024;
+
+	/** No UTF-8 text starts with these bytes. */
+	private static final byte[] MARK = { 0, (byte) 0xff, 's', 'z' };
+
+	private static final int HEADER = MARK.length + Integer.BYTES;
+
+	/** The maximum compression ratio of DEFLATE. */
+	private static final int MAX_RATIO = 1032;
+
+	private CompressedValue() {
+	}
+
+	static boolean marked(byte[] stored) {
+		return stored.length >= MARK.length && Arrays.equals(stored, 0, MARK.length, MARK, 0, MARK.length);
+	}
+
+	/**
+	 * Returns the bytes to store: compressed if that is shorter, otherwise the value
+	 * itself.
+	 */
+	static byte[] compress(byte[] value) {
+		if (value.length > MAX_BYTES) {
+			return value;
+		}
+		byte[] compressed = mark(value);
+		return (compressed.length < value.length || marked(value)) ? compressed : value;
+	}
+
+	private static byte[] mark(byte[] value) {
+		Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
+		try {
+			deflater.setInput(value);
+			deflater.finish();
+			byte[] out = Arrays.copyOf(ByteBuffer.allocate(HEADER).put(MARK).putInt(value.length).array(),
+					HEADER + value.length / 2 + 64);
+			int length = HEADER;
+			while (!deflater.finished()) {
+				if (length == out.length) {
+					out = Arrays.copyOf(out, out.length + value.length / 2 + 64);
+				}
+				length += deflater.deflate(out, length, out.length - length);
+			}
+			return Arrays.copyOf(out, length);
+		}
+		finally {
+			deflater.end();
+		}
+	}
+
+	/**
+	 * Returns the value of stored bytes.
+	 * @throws CacheCodecException if they are marked as compressed and are invalid
+	 */
+	static byte[] value(byte[] stored) {
+		if (!marked(stored)) {
+			return stored;
+		}
+		int length = (stored.length >= HEADER) ? ByteBuffer.wrap(stored, MARK.length, Integer.BYTES).getInt() : -1;
+		if (length < 0 || length > MAX_BYTES || length > (long) MAX_RATIO * (stored.length - HEADER + 1)) {
+			throw broken("its header specifies " + length + " bytes");
+		}
+		Inflater inflater = new Inflater(true);
+		try {
+			inflater.setInput(stored, HEADER, stored.length - HEADER);
+			byte[] value = new byte[length];
+			int read = 0;
+			while (read < length && !inflater.finished() && !inflater.needsInput() && !inflater.needsDictionary()) {
+				read += inflater.inflate(value, read, length - read);
+			}
+			boolean ended = inflater.finished() || (inflater.inflate(new byte[1]) == 0 && inflater.finished());
+			if (read != length || !ended || inflater.getRemaining() > 0) {
+				throw broken("it does not have the specified " + length + " bytes");
+			}
+			return value;
+		}
+		catch (DataFormatException ex) {
+			throw broken("it is damaged");
+		}
+		finally {
+			inflater.end();
+		}
+	}
+
+	private static CacheCodecException broken(String reason) {
+		return new CacheCodecException("what is stored is marked as compressed, and " + reason, null);
+	}
+
+}

@@ -1,0 +1,78 @@
+package dev.sm.internal.cache.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.Fence;
+import dev.sm.storage.NodeCommand;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Request for several keys, with one command for each node that holds some of them.
+ *
+ * @param <R> the type of a node's response
+ * @param <T> the type of the result
+ * @param verb the operation
+ * @param keys the application's keys
+ * @param stored the same keys as nodes store them
+ * @param command creates the command for a group of keys
+ * @param fence the ownership whose epoch the nodes must know first, or {@code null}
+ * @param merge merges the responses of all nodes into the result
+ */
+public record MultiRequest<R, T>(String verb, List<String> keys, List<byte[]> stored,
+		Function<KeyGroup, NodeCommand<R>> command, @Nullable Fence fence, Function<List<NodeAnswer<R>>, T> merge) {
+
+	/**
+	 * Groups the keys by node, in the order of their first key. A key that may be on two
+	 * nodes gets a group of its own. All commands are created before the first is sent,
+	 * because one of them may be invalid.
+	 * @param topology the topology
+	 * @param alone whether each key gets a group of its own
+	 * @param together whether all keys are on every node
+	 */
+	public List<Part<R>> parts(Topology topology, boolean alone, boolean together) {
+		@Nullable KeyGroup[] byNode = new KeyGroup[topology.nodes().size()];
+		List<KeyGroup> groups = new ArrayList<>(byNode.length);
+		for (int i = 0; i < this.keys.size(); i++) {
+			byte[] key = this.stored.get(i);
+			PoolNode node = (together && !groups.isEmpty()) ? groups.get(0).node() : topology.owner(key);
+			KeyGroup group = byNode[node.position()];
+			if (alone || topology.destination(key, node) != null) {
+				group = new KeyGroup(node, key, 1);
+				groups.add(group);
+			}
+			else if (group == null) {
+				group = new KeyGroup(node, null, this.keys.size() / byNode.length + 1);
+				byNode[node.position()] = group;
+				groups.add(group);
+			}
+			group.add(this.keys.get(i), key, i);
+		}
+		List<Part<R>> parts = new ArrayList<>(groups.size());
+		groups.forEach((group) -> parts.add(new Part<>(group, this.command.apply(group))));
+		return parts;
+	}
+
+	/** Describes a group for messages. */
+	public String what(KeyGroup group) {
+		int size = group.keys().size();
+		String first = "key '" + KeyText.abbreviate(group.keys().get(0)) + "'";
+		return this.verb + " of " + ((size == 1) ? first : size + " keys, the first being " + first + ",");
+	}
+
+	/**
+	 * Part of a request that is sent to one node.
+	 *
+	 * @param <R> the type of its response
+	 * @param group the keys
+	 * @param command the command
+	 */
+	public record Part<R>(KeyGroup group, NodeCommand<R> command) {
+
+	}
+
+}

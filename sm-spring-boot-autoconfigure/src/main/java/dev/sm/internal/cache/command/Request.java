@@ -1,0 +1,50 @@
+package dev.sm.internal.cache.command;
+
+import java.util.Objects;
+import java.util.function.Function;
+
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.Fence;
+import dev.sm.storage.NodeCommand;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Request with one command for one key.
+ *
+ * @param <R> the type of the node's response
+ * @param <T> the type of the result
+ * @param verb the operation
+ * @param key the application's key
+ * @param placed the stored form of the key, or {@code null} if the node is fixed
+ * @param fixed the node, or {@code null} if the key decides
+ * @param command the command
+ * @param fence the ownership whose epoch the node must know first, or {@code null}
+ * @param answer converts the response to the result
+ * @param rule the prefix rule that selected the pool, for messages, or {@code null}
+ */
+public record Request<R, T>(String verb, String key, byte @Nullable [] placed, @Nullable PoolNode fixed,
+		NodeCommand<R> command, @Nullable Fence fence, Function<R, T> answer, @Nullable String rule) {
+
+	/** Returns a command for a given node, whatever keys are placed there. */
+	public static <R, T> Request<R, T> to(String verb, String key, PoolNode node, NodeCommand<R> command,
+			@Nullable Fence fence, Function<R, T> answer) {
+		return new Request<>(verb, key, null, node, command, fence, answer, null);
+	}
+
+	/** Returns the node that receives the command, or receives it first. */
+	public PoolNode node(Topology topology) {
+		return (this.fixed != null) ? this.fixed : topology.owner(Objects.requireNonNull(this.placed));
+	}
+
+	/** Describes the request for messages. */
+	public String describe() {
+		return describe(this.verb, this.key, this.rule);
+	}
+
+	public static String describe(String verb, String key, @Nullable String rule) {
+		return verb + " of key '" + KeyText.abbreviate(key) + "'" + ((rule != null) ? " by " + rule : "");
+	}
+
+}

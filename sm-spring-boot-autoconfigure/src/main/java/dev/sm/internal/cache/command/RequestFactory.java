@@ -1,0 +1,236 @@
+package dev.sm.internal.cache.command;
+
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.KeyEncoder;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.Fence;
+import dev.sm.storage.KeyValue;
+import dev.sm.storage.NodeCommand;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ParameterizedTypeReference;
+
+/**
+ * Factory of requests: validates arguments, encodes values, and places keys.
+ */
+public final class RequestFactory {
+
+	private static final Duration MAX_TTL = Duration.ofDays(36_500);
+
+	private final KeyEncoder keys;
+
+	private final ValueSerializer values;
+
+	private final Supplier<Topology> topology;
+
+	private final @Nullable Duration defaultTtl;
+
+	private final String pool;
+
+	private final @Nullable Fence fence;
+
+	private final @Nullable String rule;
+
+	public RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, Supplier<Topology> topology,
+			@Nullable Duration defaultTtl) {
+		this(pool, keys, values, topology, defaultTtl, null, null);
+	}
+
+	private RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, Supplier<Topology> topology,
+			@Nullable Duration defaultTtl, @Nullable Fence fence, @Nullable String rule) {
+		this.rule = rule;
+		this.pool = pool;
+		this.keys = keys;
+		this.values = values;
+		this.topology = topology;
+		this.defaultTtl = defaultTtl;
+		this.fence = fence;
+	}
+
+	public RequestFactory fencedBy(Fence fence) {
+		return new RequestFactory(this.pool, this.keys, this.values, this.topology, this.defaultTtl, fence, this.rule);
+	}
+
+	/**
+	 * Returns a factory of requests whose errors name the rule that selected this pool.
+	 */
+	public RequestFactory by(String rule) {
+		return new RequestFactory(this.pool, this.keys, this.values, this.topology, this.defaultTtl, this.fence, rule);
+	}
+
+	public @Nullable String rule() {
+		return this.rule;
+	}
+
+	public @Nullable Fence fence() {
+		return this.fence;
+	}
+
+	public <T> Request<List<byte @Nullable []>, @Nullable T> get(String key, Type type) {
+		checkType(type);
+		return getRaw(key, (bytes) -> this.values.decode(key, bytes, type));
+	}
+
+	/** Reads a value; {@code decode} is not called for an absent one. */
+	public <T> Request<List<byte @Nullable []>, @Nullable T> getRaw(String key, Function<byte[], T> decode) {
+		byte[] stored = this.keys.encode(key);
+		return request("get", key, stored, NodeCommand.Get.of(stored), (answer) -> {
+			byte[] bytes = answer.get(0);
+			return (bytes != null) ? decode.apply(bytes) : null;
+		});
+	}
+
+	public Request<Boolean, @Nullable Void> set(String key, Object value) {
+		return put(key, value, this.defaultTtl);
+	}
+
+	public Request<Boolean, @Nullable Void> set(String key, Object value, Duration ttl) {
+		return put(key, value, checkedTtl(ttl));
+	}
+
+	private Request<Boolean, @Nullable Void> put(String key, Object value, @Nullable Duration ttl) {
+		byte[] stored = this.keys.encode(key);
+		KeyValue entry = new KeyValue(stored, this.values.encode(key, value));
+		return request("set", key, stored, new NodeCommand.Put(List.of(entry), ttl, this.fence), (answer) -> null);
+	}
+
+	public Request<Boolean, Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
+		return setIfAbsentRaw(key, this.values.encode(key, value), ttl);
+	}
+
+	Request<Boolean, Boolean> setIfAbsentRaw(String key, byte[] value, @Nullable Duration ttl) {
+		byte[] stored = this.keys.encode(key);
+		KeyValue entry = new KeyValue(stored, value);
+		return request("setIfAbsent", key, stored, new NodeCommand.PutIfAbsent(entry, ttl(ttl), this.fence),
+				Function.identity());
+	}
+
+	public Request<Long, Boolean> delete(String key) {
+		byte[] stored = this.keys.encode(key);
+		return request("delete", key, stored, new NodeCommand.Delete(List.of(stored), this.fence),
+				(existed) -> existed > 0);
+	}
+
+	public Request<Long, Long> increment(String key, long delta) {
+		byte[] stored = this.keys.encode(key);
+		return request("increment", key, stored, new NodeCommand.Increment(stored, delta, this.defaultTtl, this.fence),
+				Function.identity());
+	}
+
+	public Request<Boolean, Boolean> expire(String key, Duration ttl) {
+		byte[] stored = this.keys.encode(key);
+		return request("expire", key, stored, new NodeCommand.Expire(stored, checkedTtl(ttl), this.fence),
+				Function.identity());
+	}
+
+	public <T> MultiRequest<List<byte @Nullable []>, Map<String, T>> multiGet(Collection<String> asked, Type type) {
+		checkType(type);
+		List<String> all = checkedKeys(asked);
+		return multi("multiGet", all, (group) -> new NodeCommand.Get(group.stored()), (answers) -> MultiAnswers
+			.values(this.pool, all, answers, (key, bytes) -> this.values.<T>decode(key, bytes, type)));
+	}
+
+	public MultiRequest<Boolean, @Nullable Void> multiSet(Map<String, ?> entries, @Nullable Duration ttl) {
+		if (entries == null) {
+			throw new IllegalArgumentException("'values' must not be null");
+		}
+		Duration lives = ttl(ttl);
+		List<byte[]> encoded = new ArrayList<>(entries.size());
+		entries.forEach((key, value) -> encoded.add(this.values.encode(String.valueOf(key), value)));
+		return multi("multiSet", new ArrayList<>(entries.keySet()),
+				(group) -> new NodeCommand.Put(entries(group, encoded), lives, this.fence), (answers) -> {
+					MultiAnswers.check("multiSet", this.pool, answers);
+					return null;
+				});
+	}
+
+	public MultiRequest<Long, Long> multiDelete(Collection<String> asked) {
+		return multi("multiDelete", new ArrayList<>(new LinkedHashSet<>(checkedKeys(asked))),
+				(group) -> new NodeCommand.Delete(group.stored(), this.fence), (answers) -> {
+					MultiAnswers.check("multiDelete", this.pool, answers);
+					return MultiAnswers.sum(answers);
+				});
+	}
+
+	public byte[] stored(String key) {
+		return this.keys.encode(key);
+	}
+
+	public PoolNode owner(byte[] stored) {
+		return this.topology.get().owner(stored);
+	}
+
+	public byte[] encode(String key, Object value, Type type) {
+		return this.values.encode(key, value, type);
+	}
+
+	public <T> T decode(String key, byte[] bytes, Type type) {
+		return this.values.decode(key, bytes, type);
+	}
+
+	public static void checkType(@Nullable Type type) {
+		if (type == null) {
+			throw new IllegalArgumentException("'type' must not be null");
+		}
+	}
+
+	public static Type typeOf(@Nullable ParameterizedTypeReference<?> type) {
+		if (type == null) {
+			throw new IllegalArgumentException("'type' must not be null");
+		}
+		return type.getType();
+	}
+
+	public static Duration checkedTtl(@Nullable Duration ttl) {
+		if (ttl == null) {
+			throw new IllegalArgumentException("'ttl' must not be null");
+		}
+		if (ttl.compareTo(MAX_TTL) > 0 || ttl.toMillis() < 1) {
+			throw new IllegalArgumentException(
+					"'ttl' must be between 1ms and " + MAX_TTL.toDays() + " days (was " + ttl + ")");
+		}
+		return ttl;
+	}
+
+	private @Nullable Duration ttl(@Nullable Duration ttl) {
+		return (ttl != null) ? checkedTtl(ttl) : this.defaultTtl;
+	}
+
+	public <R, T> Request<R, T> request(String verb, String key, byte[] stored, NodeCommand<R> command,
+			Function<R, T> answer) {
+		return new Request<>(verb, key, stored, null, command, this.fence, answer, this.rule);
+	}
+
+	private <R, T> MultiRequest<R, T> multi(String verb, List<String> all, Function<KeyGroup, NodeCommand<R>> command,
+			Function<List<NodeAnswer<R>>, T> merge) {
+		List<byte[]> stored = new ArrayList<>(all.size());
+		all.forEach((key) -> stored.add(this.keys.encode(key)));
+		return new MultiRequest<>(verb, all, stored, command, this.fence, merge);
+	}
+
+	private static List<KeyValue> entries(KeyGroup group, List<byte[]> values) {
+		List<KeyValue> entries = new ArrayList<>(group.stored().size());
+		for (int i = 0; i < group.stored().size(); i++) {
+			entries.add(new KeyValue(group.stored().get(i), values.get(group.positions().get(i))));
+		}
+		return entries;
+	}
+
+	public static List<String> checkedKeys(@Nullable Collection<String> keys) {
+		if (keys == null) {
+			throw new IllegalArgumentException("'keys' must not be null");
+		}
+		return new ArrayList<>(keys);
+	}
+
+}

@@ -1,0 +1,164 @@
+package dev.sm.internal.cache.command;
+
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.CacheCodecException;
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.ValueSettings;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+
+/**
+ * Serializer of values. {@code byte[]} and {@code String} are stored as they are, and
+ * whole numbers as decimal digits, so that a node can add to them. The codec encodes all
+ * other types.
+ */
+public final class ValueSerializer {
+
+	private final CacheCodec codec;
+
+	private final ValueSettings settings;
+
+	public ValueSerializer(CacheCodec codec) {
+		this(codec, ValueSettings.DEFAULT);
+	}
+
+	public ValueSerializer(CacheCodec codec, ValueSettings settings) {
+		this.codec = codec;
+		this.settings = settings;
+	}
+
+	/**
+	 * Returns the bytes to store.
+	 * @throws InvalidDataAccessApiUsageException if the value is too large
+	 */
+	byte[] encode(String key, @Nullable Object value) {
+		return stored(key, plain(key, value, null));
+	}
+
+	/**
+	 * Returns the bytes to store for a value that will be decoded as a given type.
+	 * @throws CacheCodecException if it would change when it is decoded
+	 */
+	byte[] encode(String key, @Nullable Object value, Type type) {
+		byte[] plain = plain(key, value, type);
+		if (value != null && value.getClass() != type && isPlain(value) && !comesBack(key, value, plain, type)) {
+			throw new CacheCodecException(
+					"the value of key '" + KeyText.abbreviate(key) + "' is a " + value.getClass().getTypeName()
+							+ " and cannot be read again as " + type.getTypeName() + ": request the stored type",
+					null);
+		}
+		return stored(key, plain);
+	}
+
+	private byte[] stored(String key, byte[] plain) {
+		Integer above = this.settings.compressAbove();
+		boolean compress = (above != null && plain.length > above) || CompressedValue.marked(plain);
+		byte[] stored = compress ? CompressedValue.compress(plain) : plain;
+		Integer most = this.settings.maxBytes();
+		if (most != null && stored.length > most) {
+			throw new InvalidDataAccessApiUsageException("the value of key '" + KeyText.abbreviate(key) + "' has "
+					+ stored.length + " bytes as it is stored; the pool's 'values.max-size' is " + most);
+		}
+		return stored;
+	}
+
+	private boolean comesBack(String key, Object value, byte[] plain, Type type) {
+		try {
+			return Objects.deepEquals(value, decode(key, plain, type));
+		}
+		catch (CacheCodecException ex) {
+			return false;
+		}
+	}
+
+	private static boolean isPlain(Object value) {
+		return value instanceof String || value instanceof byte[] || value instanceof Long || value instanceof Integer;
+	}
+
+	private byte[] plain(String key, @Nullable Object value, @Nullable Type type) {
+		if (value == null) {
+			throw new IllegalArgumentException("the value of key '" + KeyText.abbreviate(key) + "' must not be null");
+		}
+		if (value instanceof String text) {
+			return text.getBytes(StandardCharsets.UTF_8);
+		}
+		if (value instanceof byte[] bytes) {
+			return bytes.clone();
+		}
+		if (value instanceof Long || value instanceof Integer) {
+			return value.toString().getBytes(StandardCharsets.UTF_8);
+		}
+		try {
+			return (type != null) ? this.codec.encode(value, type) : this.codec.encode(value);
+		}
+		catch (RuntimeException ex) {
+			throw failed("the value of key '" + KeyText.abbreviate(key) + "' cannot be encoded", ex);
+		}
+	}
+
+	<T> T decode(String key, byte[] stored, Type type) {
+		try {
+			return decodePlain(key, CompressedValue.value(stored), type);
+		}
+		catch (CacheCodecException ex) {
+			String message = String.valueOf(ex.getMessage());
+			throw message.startsWith("the value of key") ? ex
+					: failed("the value of key '" + KeyText.abbreviate(key) + "' cannot be read", ex);
+		}
+	}
+
+	@SuppressWarnings("unchecked")
+	private <T> T decodePlain(String key, byte[] bytes, Type type) {
+		if (type == String.class) {
+			return (T) new String(bytes, StandardCharsets.UTF_8);
+		}
+		if (type == byte[].class) {
+			return (T) bytes.clone();
+		}
+		Object number = wholeNumber(bytes, type);
+		return (T) ((number != null) ? number : decodeByCodec(key, bytes, type));
+	}
+
+	private Object decodeByCodec(String key, byte[] bytes, Type type) {
+		Object value;
+		try {
+			value = this.codec.decode(bytes, type);
+		}
+		catch (RuntimeException ex) {
+			throw failed("the value of key '" + KeyText.abbreviate(key) + "' cannot be read as " + type.getTypeName(),
+					ex);
+		}
+		if (value == null) {
+			throw new CacheCodecException("the value of key '" + KeyText.abbreviate(key) + "' cannot be read as "
+					+ type.getTypeName() + ": it decodes to null", null);
+		}
+		return value;
+	}
+
+	private static CacheCodecException failed(String message, RuntimeException cause) {
+		// another library's message may quote the value, so it is dropped
+		String reason = (cause instanceof CacheCodecException) ? cause.getMessage() : cause.getClass().getName();
+		return new CacheCodecException(message + ": " + reason, null);
+	}
+
+	private static @Nullable Object wholeNumber(byte[] bytes, Type type) {
+		boolean isLong = type == Long.class || type == long.class;
+		if ((!isLong && type != Integer.class && type != int.class) || bytes.length > 20) {
+			return null;
+		}
+		String digits = new String(bytes, StandardCharsets.ISO_8859_1);
+		try {
+			return isLong ? (Object) Long.valueOf(digits) : (Object) Integer.valueOf(digits);
+		}
+		catch (NumberFormatException ex) {
+			// not digits: the codec may support it
+			return null;
+		}
+	}
+
+}

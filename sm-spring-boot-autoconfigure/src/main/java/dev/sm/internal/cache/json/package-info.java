@@ -1,0 +1,7 @@
+/**
+ * Default codec, which stores values as JSON.
+ */
+@NullMarked
+package dev.sm.internal.cache.json;
+
+import org.jspecify.annotations.NullMarked;

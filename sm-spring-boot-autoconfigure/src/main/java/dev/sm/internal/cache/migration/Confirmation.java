@@ -1,0 +1,34 @@
+package dev.sm.internal.cache.migration;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirmation by a participant that none of its operations from an earlier phase is
+ * still in progress.
+ *
+ * @param m the id of its migration
+ * @param aware whether keys may be on their old or on their new node
+ * @param connections the name of its connections
+ */
+record Confirmation(long m, boolean aware, String connections) {
+
+	String format() {
+		return "sm-participant 1 " + this.m + " " + (this.aware ? "AWARE" : "PLAIN") + " " + this.connections;
+	}
+
+	/** Parses a confirmation; returns {@code null} if it is invalid. */
+	static @Nullable Confirmation parse(String text) {
+		String[] words = text.split(" ");
+		if (words.length != 5 || !text.startsWith("sm-participant 1 ") || !words[2].matches("[0-9]{1,16}")) {
+			return null;
+		}
+		return new Confirmation(Long.parseLong(words[2]), "AWARE".equals(words[3]), words[4]);
+	}
+
+	/** Whether the participant has reached a view, or a later one. */
+	boolean reached(Phase.View view) {
+		return this.m > view.migrationId()
+				|| (this.m == view.migrationId() && (this.aware == view.isMigrating() || !this.aware));
+	}
+
+}

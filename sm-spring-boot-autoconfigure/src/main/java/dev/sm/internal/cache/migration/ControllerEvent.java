@@ -1,0 +1,70 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.Map;
+
+import dev.sm.coordination.Entry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Input of the state machine that executes a pool's migrations.
+ */
+sealed interface ControllerEvent {
+
+	/** Start of a session. */
+	record Began(String session) implements ControllerEvent {
+
+	}
+
+	/** End of the session. */
+	record Ended() implements ControllerEvent {
+
+	}
+
+	/**
+	 * Current documents of the pool.
+	 *
+	 * @param revision the revision at which they were read
+	 * @param phase the phase, or {@code null} if there is no valid one
+	 * @param phaseRevision the revision of its document
+	 * @param controller the key of the election, or {@code null}
+	 * @param confirmations the confirmations of participants, by their keys
+	 */
+	record Seen(long revision, @Nullable Phase phase, long phaseRevision, @Nullable Entry controller,
+			Map<String, Confirmation> confirmations) implements ControllerEvent {
+
+	}
+
+	/**
+	 * Response to a claim or a commit, or its failure; {@link Seen} shows the effect.
+	 */
+	record Answered() implements ControllerEvent {
+
+	}
+
+	/** Success of a job. */
+	record Done(ControllerAction.Job job) implements ControllerEvent {
+
+	}
+
+	/** Failure of a job. */
+	record Failed(ControllerAction.Job job) implements ControllerEvent {
+
+	}
+
+	/**
+	 * Discovery that a node of a stable pool has the record of a later migration to the
+	 * same placement, which the store has lost.
+	 *
+	 * @param phase the phase in which this was discovered
+	 * @param m the id of that migration
+	 */
+	record Behind(Phase phase, long m) implements ControllerEvent {
+
+	}
+
+	/** Passage of time. */
+	record Tick() implements ControllerEvent {
+
+	}
+
+}

@@ -1,0 +1,197 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.KeyMove;
+import dev.sm.storage.ReservedKeys;
+import dev.sm.storage.SurveyPage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Job that copies all keys of a migration. It scans all old nodes repeatedly, until two
+ * scans in a row have found nothing. (One scan is not enough, because another instance
+ * may mark a key that it has passed. But no key is created on an old node any more, so a
+ * key that the second scan does not find does not exist.) Runs on a single thread.
+ */
+final class CopyJob {
+
+	private static final int LANES = 2;
+
+	private final long m;
+
+	private final Topology topology;
+
+	private final MigrationSupport tools;
+
+	private final Consumer<Progress> progress;
+
+	private final CopyRateLimiter pacer;
+
+	private long counted;
+
+	private long moved;
+
+	private long found;
+
+	private @Nullable String problem;
+
+	private volatile boolean stopped;
+
+	CopyJob(Topology topology, MigrationSupport tools, Consumer<Progress> progress) {
+		this.m = topology.migrationId();
+		this.topology = topology;
+		this.tools = tools;
+		this.progress = progress;
+		this.pacer = new CopyRateLimiter(tools.rate());
+	}
+
+	/** Stops the job soon; steps in progress may still complete. */
+	void stop() {
+		this.stopped = true;
+	}
+
+	/**
+	 * Copies all keys.
+	 * @return a future that completes when no key is left, and fails if a node rejects a
+	 * step or does not respond
+	 */
+	CompletableFuture<Void> run() {
+		return sources(this::count).thenCompose((counted) -> {
+			report(false);
+			return pass(0);
+		});
+	}
+
+	private CompletableFuture<Void> pass(int clean) {
+		if (this.stopped) {
+			return CompletableFuture.failedFuture(new IllegalStateException("stopped"));
+		}
+		this.found = 0;
+		this.problem = null;
+		return sources(this::copy).thenCompose((done) -> {
+			this.counted = this.moved + ((this.problem != null) ? Math.max(this.found, 1) : 0);
+			boolean nothing = this.found == 0 && this.problem == null;
+			report(nothing && clean == 1);
+			if (nothing && clean == 1) {
+				return CompletableFuture.completedFuture(null);
+			}
+			return this.tools.later()
+				.pause(nothing ? 0 : 1_000_000L)
+				.thenCompose((paused) -> pass(nothing ? clean + 1 : 0));
+		});
+	}
+
+	private CompletableFuture<Void> sources(Function<PoolNode, CompletableFuture<Void>> look) {
+		List<CompletableFuture<Void>> all = new ArrayList<>();
+		for (PoolNode node : this.topology.nodes()) {
+			if (this.topology.weight(node) > 0) {
+				all.add(look.apply(node));
+			}
+		}
+		return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+	}
+
+	private CompletableFuture<Void> count(PoolNode source) {
+		return this.tools.survey().of(source, (page) -> this.tools.onLoop(() -> {
+			this.counted += page.keys().stream().filter((key) -> target(source, key) != null).count();
+			return CompletableFuture.completedFuture(null);
+		}));
+	}
+
+	private CompletableFuture<Void> copy(PoolNode source) {
+		return this.tools.survey().of(source, (page) -> this.tools.onLoop(() -> copy(source, page)));
+	}
+
+	private CompletableFuture<?> copy(PoolNode source, SurveyPage page) {
+		if (this.stopped) {
+			return CompletableFuture.failedFuture(new IllegalStateException("stopped"));
+		}
+		Map<PoolNode, List<byte[]>> byTarget = new LinkedHashMap<>();
+		Stream.concat(page.keys().stream(), page.moved().stream().map(KeyMove::key)).forEach((key) -> {
+			PoolNode target = target(source, key);
+			if (target != null) {
+				byTarget.computeIfAbsent(target, (node) -> new ArrayList<>()).add(key);
+			}
+		});
+		List<CompletableFuture<?>> all = new ArrayList<>();
+		byTarget.forEach((target, keys) -> {
+			this.found += keys.size();
+			Batches batches = new Batches(source, target, keys);
+			for (int lane = 0; lane < LANES; lane++) {
+				all.add(batches.next());
+			}
+		});
+		return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+	}
+
+	private @Nullable PoolNode target(PoolNode source, byte[] key) {
+		byte[] placed = ReservedKeys.subject(key);
+		return (this.topology.owner(placed) == source) ? this.topology.destination(placed, source) : null;
+	}
+
+	private void report(boolean clean) {
+		this.progress.accept(new Progress(this.m, this.moved, clean ? 0L : Math.max(this.counted - this.moved, 0),
+				clean, this.problem));
+	}
+
+	/** Keys of one page that move from one node to another, in batches. */
+	private final class Batches {
+
+		private final PoolNode source;
+
+		private final PoolNode target;
+
+		private final List<byte[]> keys;
+
+		private int from;
+
+		Batches(PoolNode source, PoolNode target, List<byte[]> keys) {
+			this.source = source;
+			this.target = target;
+			this.keys = keys;
+		}
+
+		CompletableFuture<Void> next() {
+			CopyJob job = CopyJob.this;
+			if (this.from == this.keys.size() || job.stopped) {
+				return CompletableFuture.completedFuture(null);
+			}
+			int to = Math.min(this.keys.size(), this.from + job.pacer.batch());
+			List<byte[]> batch = this.keys.subList(this.from, to);
+			this.from = to;
+			long delay = job.pacer.delay(batch.size(), job.tools.clock().getAsLong());
+			Supplier<CompletableFuture<Void>> send = () -> send(batch);
+			return ((delay > 0) ? job.tools.later().pause(delay).thenCompose((paused) -> send.get()) : send.get());
+		}
+
+		private CompletableFuture<Void> send(List<byte[]> batch) {
+			CopyJob job = CopyJob.this;
+			long started = job.tools.clock().getAsLong();
+			return job.tools.mover()
+				.move(job.m, this.source, this.target, batch)
+				.thenCompose((result) -> job.tools.onLoop(() -> {
+					long now = job.tools.clock().getAsLong();
+					job.pacer.answered(now - started, now);
+					job.moved += result.moved();
+					if (result.reason() != null) {
+						job.problem = result.reason();
+					}
+					job.report(false);
+					return next();
+				}))
+				.thenApply((done) -> null);
+		}
+
+	}
+
+}

@@ -1,0 +1,28 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.function.Function;
+
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.cache.node.ConfiguredNodes;
+import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.cache.topology.TopologyHistory;
+
+/**
+ * Context of a participant in the migrations of one pool.
+ *
+ * @param pool the name of the pool
+ * @param names the keys of the pool's documents
+ * @param connections the name of this instance's connections
+ * @param store the coordination store
+ * @param topologies the topologies of the pool
+ * @param topology creates the topology of a view
+ * @param nodes the configured nodes
+ * @param placement returns the fingerprint of a node's placement for given weights
+ * @param patience the time that a participant has to confirm a phase, in nanoseconds
+ */
+public record MigrationContext(String pool, PoolNames names, String connections, CoordinationStore store,
+		TopologyHistory topologies, Function<Phase.View, Topology> topology, ConfiguredNodes nodes,
+		Fingerprint placement, long patience) {
+
+}

@@ -1,0 +1,167 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.Fence;
+import dev.sm.storage.KeyMove;
+import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.MigrationCommand.Guard;
+import dev.sm.storage.NodeRecord;
+import dev.sm.storage.ReservedKeys;
+import dev.sm.storage.ScanPage;
+
+/**
+ * Jobs that a migration runs on nodes, apart from copying. Any instance can repeat a job
+ * at any time: nodes reject outdated steps.
+ */
+final class MigrationJobs {
+
+	/** A native operation that takes longer loses its connection. */
+	private static final long PATIENCE = 500_000_000;
+
+	private static final long POLL = 1_000_000;
+
+	private final MigrationSupport tools;
+
+	MigrationJobs(MigrationSupport tools) {
+		this.tools = tools;
+	}
+
+	/** Raises the record of nodes; fails if one does not respond. */
+	CompletableFuture<Void> raise(Collection<PoolNode> nodes, Function<PoolNode, NodeRecord> record) {
+		return each(nodes,
+				(node) -> node.send(new MigrationCommand.RaiseRecord(this.tools.pool(), record.apply(node)), null));
+	}
+
+	/**
+	 * Removes leftovers of earlier migrations from the new nodes, and keys that currently
+	 * belong on another node but will move there.
+	 * @param m the id that the records have while nothing moves
+	 */
+	CompletableFuture<Void> purge(Topology topology, long m) {
+		return discard(topology, m,
+				(node, key) -> topology.owner(key) != node && topology.destination(key, topology.owner(key)) == node);
+	}
+
+	/** Removes keys that have moved away, and leftovers, from the old nodes. */
+	CompletableFuture<Void> sweep(Topology topology, long m) {
+		return discard(topology, m,
+				(node, key) -> topology.owner(key) == node && topology.destination(key, node) != null);
+	}
+
+	private CompletableFuture<Void> discard(Topology topology, long m, Misplaced misplaced) {
+		Guard guard = new Guard(this.tools.pool(), m);
+		return each(holding(topology), (node) -> this.tools.survey().of(node, (page) -> {
+			List<byte[]> keys = new ArrayList<>();
+			for (byte[] key : page.keys()) {
+				if (misplaced.test(node, ReservedKeys.subject(key))) {
+					keys.add(key);
+				}
+			}
+			page.moved()
+				.stream()
+				.map(KeyMove::key)
+				.filter((key) -> misplaced.test(node, ReservedKeys.subject(key)) || !here(topology, node, key))
+				.forEach(keys::add);
+			return (keys.isEmpty() && page.staged().isEmpty()) ? CompletableFuture.completedFuture(null)
+					: node.send(new MigrationCommand.Discard(guard, keys, page.staged()), null);
+		}));
+	}
+
+	private boolean here(Topology topology, PoolNode node, byte[] key) {
+		return topology.owner(ReservedKeys.subject(key)) == node;
+	}
+
+	/** Sends each node of a migration the epochs that the others have seen. */
+	CompletableFuture<Void> fences(Topology topology) {
+		Map<String, Long> highest = new LinkedHashMap<>();
+		List<PoolNode> nodes = holding(topology);
+		return each(nodes, (node) -> fences(node, ScanPage.START, highest)).thenCompose((read) -> {
+			List<Fence> all = new ArrayList<>();
+			synchronized (highest) {
+				highest.forEach((scope, epoch) -> all.add(new Fence(scope, epoch)));
+			}
+			return each(nodes, (node) -> node.send(new MigrationCommand.RaiseFences(all), null));
+		});
+	}
+
+	private static CompletableFuture<Void> fences(PoolNode node, String cursor, Map<String, Long> highest) {
+		return node.send(new MigrationCommand.ListFences(cursor), null).thenCompose((page) -> {
+			synchronized (highest) {
+				page.fences().forEach((fence) -> highest.merge(fence.scope(), fence.epoch(), Math::max));
+			}
+			return page.more() ? fences(node, page.cursor(), highest) : CompletableFuture.completedFuture(null);
+		});
+	}
+
+	/** Activates all marked keys, while other writers are blocked. */
+	CompletableFuture<Void> settle(Topology topology) {
+		return each(holding(topology), (node) -> this.tools.survey().of(node, (page) -> {
+			Map<PoolNode, List<KeyMove>> byPlace = new LinkedHashMap<>();
+			for (KeyMove mark : page.moved()) {
+				byPlace.computeIfAbsent(other(topology, node, mark.key()), (place) -> new ArrayList<>()).add(mark);
+			}
+			List<CompletableFuture<?>> all = new ArrayList<>();
+			byPlace.forEach((place, marks) -> all
+				.add(this.tools.mover().settle(topology.migrationId(), true, node, place, marks)));
+			return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+		}));
+	}
+
+	private PoolNode other(Topology topology, PoolNode node, byte[] key) {
+		byte[] placed = ReservedKeys.subject(key);
+		PoolNode source = topology.owner(placed);
+		PoolNode target = topology.destination(placed, source);
+		return (node != source || target == null) ? source : target;
+	}
+
+	/** Closes the connections of instances that have not confirmed. */
+	CompletableFuture<Void> cutOff(Collection<PoolNode> nodes, String prefix, Set<String> keep) {
+		return each(nodes, (node) -> node.send(new MigrationCommand.CutOff(prefix, keep), null));
+	}
+
+	/** Waits until no command that was sent to any node can be executed any more. */
+	CompletableFuture<Void> drain(Collection<PoolNode> nodes) {
+		long until = this.tools.clock().getAsLong() + PATIENCE;
+		return each(nodes, (node) -> drain(node, until));
+	}
+
+	/**
+	 * The node may end the connections of its native operations, so that new ones wait.
+	 */
+	private CompletableFuture<Boolean> drain(PoolNode node, long until) {
+		if (node.nativeOperations().close() || this.tools.clock().getAsLong() - until >= 0) {
+			return node.send(new MigrationCommand.Drain(), null)
+				.whenComplete((drained, failure) -> node.nativeOperations().open());
+		}
+		return this.tools.later().pause(POLL).thenCompose((done) -> drain(node, until));
+	}
+
+	static List<PoolNode> holding(Topology topology) {
+		return topology.nodes().stream().filter(topology::holds).toList();
+	}
+
+	private static CompletableFuture<Void> each(Collection<PoolNode> nodes,
+			Function<PoolNode, CompletableFuture<?>> job) {
+		return CompletableFuture.allOf(nodes.stream().map(job).toArray(CompletableFuture<?>[]::new));
+	}
+
+	/**
+	 * Predicate for keys that do not belong on a node, by their routing key.
+	 */
+	private interface Misplaced {
+
+		boolean test(PoolNode node, byte[] placed);
+
+	}
+
+}

@@ -1,0 +1,407 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import dev.sm.cache.MigrationMode;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.KeyMover;
+import dev.sm.internal.cache.topology.MigrationHooks;
+import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.cache.topology.TopologyHistory;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.session.StoreCache;
+import dev.sm.internal.coordination.session.StoreFutures;
+import dev.sm.storage.NodeRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Participant in the migrations of a pool: it follows and confirms the phases, and
+ * executes migrations if it is elected. It has neither a clock nor a thread: everything
+ * runs on the given event loop.
+ */
+public final class MigrationParticipant implements MigrationHooks {
+
+	private static final Logger logger = LoggerFactory.getLogger(MigrationParticipant.class);
+
+	private static final long DRAIN_POLL = 1_000_000;
+
+	private static final long MAX_DRAIN_POLL = 100_000_000;
+
+	private static final long RETRY = 200_000_000;
+
+	private static final long ADMISSION = 500_000_000;
+
+	private static final long ADMISSION_POLL = 10_000_000;
+
+	private final MigrationContext parts;
+
+	private final MigrationSupport tools;
+
+	private final MigrationJobs jobs;
+
+	private final PhaseReader phases;
+
+	private final FollowerStateMachine follower;
+
+	private final StoreCache storeCache;
+
+	private final MigrationExecutor controller;
+
+	private final MoveQueue moves;
+
+	private final String key;
+
+	private final CacheListener listener;
+
+	private final List<Waiter> waiters = new ArrayList<>();
+
+	private volatile Known known;
+
+	private long wakeUpAt = Long.MAX_VALUE;
+
+	private boolean refreshing;
+
+	private boolean stopped;
+
+	/**
+	 * Creates a participant that does nothing until it is started.
+	 * @param parts the context of the participant
+	 * @param tools the tools for migration jobs
+	 * @param first the phase that the instance starts in
+	 * @param revision the revision of its document
+	 * @param listener receives the steps of migrations
+	 */
+	public MigrationParticipant(MigrationContext parts, MigrationSupport tools, Phase first, long revision,
+			CacheListener listener) {
+		this.listener = listener;
+		this.parts = parts;
+		this.phases = new PhaseReader(parts);
+		this.tools = tools;
+		this.jobs = new MigrationJobs(tools);
+		this.follower = new FollowerStateMachine(first.view(), revision);
+		this.storeCache = new StoreCache(parts.store(), parts.names().root(), tools.loop(),
+				(task) -> tools.later().run(RETRY, task), this::changed);
+		this.controller = new MigrationExecutor(parts, tools, this.jobs);
+		this.moves = new MoveQueue(tools);
+		this.key = parts.names().participants() + "/"
+				+ PoolNames.encode(parts.connections().substring(parts.names().connections().length()));
+		this.known = new Known(first, Progress.none(first.migrationId()));
+	}
+
+	void start() {
+		this.parts.topologies().hooks(this);
+		this.tools.loop().execute(this.storeCache::read);
+	}
+
+	void began(String session) {
+		dispatch(new FollowerEvent.Began(session));
+		this.controller.on(new ControllerEvent.Began(session));
+	}
+
+	void ended() {
+		dispatch(new FollowerEvent.Ended());
+		this.controller.on(new ControllerEvent.Ended());
+	}
+
+	/** Called when nodes were added, to follow a phase that needs them. */
+	public CompletableFuture<Boolean> configured() {
+		CompletableFuture<Boolean> done = new CompletableFuture<>();
+		this.tools.loop().execute(() -> {
+			this.parts.topologies().adopt(this.parts.topology().apply(this.follower.adopted()));
+			changed(this.storeCache);
+			refresh();
+			done.complete(true);
+		});
+		return done;
+	}
+
+	/** Stops all activities of this participant; call it on the event loop. */
+	void stop() {
+		this.stopped = true;
+		this.storeCache.stop();
+		this.controller.stop();
+	}
+
+	/** Returns the last known state of the migration. */
+	public Known known() {
+		return this.known;
+	}
+
+	/**
+	 * Returns a future that completes once the current phase, or a later one, fulfils a
+	 * condition.
+	 */
+	public CompletableFuture<Boolean> seen(Function<Phase, Boolean> condition) {
+		CompletableFuture<Boolean> seen = new CompletableFuture<>();
+		read().whenComplete((phase, failure) -> {
+			if (phase != null && condition.apply(phase) && phase.equals(this.known.phase())) {
+				seen.complete(true);
+			}
+			else {
+				this.waiters.add(new Waiter(condition, seen));
+			}
+		});
+		return seen;
+	}
+
+	private void changed(StoreCache storeCache) {
+		Entry entry = storeCache.get(this.parts.names().phase());
+		Phase read = (entry != null) ? this.phases.read(entry) : null;
+		Phase phase = (read != null && this.phases.obstacle(read) == null) ? read : null;
+		if (entry != null && phase != null) {
+			Entry progress = storeCache.get(this.parts.names().progress());
+			Phase before = this.known.phase();
+			this.known = new Known(phase,
+					(progress != null) ? Progress.parse(progress.value()) : Progress.none(phase.migrationId()));
+			dispatch(new FollowerEvent.Seen(phase, entry.revision()));
+			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
+				this.listener.onStep(this.parts.pool(), phase.migrationId(), phase.step().name(), phase.to().weights());
+			}
+			this.waiters.removeIf((waiter) -> waiter.condition().apply(phase) && waiter.seen().complete(true));
+		}
+		Map<String, Confirmation> confirmations = new HashMap<>();
+		for (Entry participant : storeCache.below(this.parts.names().participants())) {
+			Confirmation confirmation = Confirmation.parse(participant.value());
+			confirmations.put(participant.key(),
+					(confirmation != null) ? confirmation : new Confirmation(-1, true, participant.key()));
+		}
+		this.controller
+			.on(new ControllerEvent.Seen(storeCache.revision(), phase, (entry != null) ? entry.revision() : 0,
+					storeCache.get(this.parts.names().controller()), confirmations));
+	}
+
+	private void dispatch(FollowerEvent event) {
+		if (this.stopped) {
+			return;
+		}
+		long now = this.tools.clock().getAsLong();
+		this.follower.on(event, now).forEach(this::perform);
+		this.follower.wakeUpAt().ifPresent((at) -> {
+			if (at < this.wakeUpAt) {
+				this.wakeUpAt = at;
+				this.tools.later().run(Math.max(0, at - now), () -> {
+					this.wakeUpAt = Long.MAX_VALUE;
+					dispatch(new FollowerEvent.Tick());
+				});
+			}
+		});
+	}
+
+	private void perform(FollowerAction action) {
+		if (action instanceof FollowerAction.Adopt adopt) {
+			adopt(adopt.view());
+		}
+		else if (action instanceof FollowerAction.Drain drain) {
+			drain(drain.view(), DRAIN_POLL);
+		}
+		else if (action instanceof FollowerAction.Confirm confirm) {
+			confirm(confirm);
+		}
+	}
+
+	private void adopt(Phase.View view) {
+		this.parts.topologies().adopt(this.parts.topology().apply(view));
+		logger.info("Pool '{}' uses the state of migration {}{}", this.parts.pool(), view.migrationId(),
+				view.isMigrating() ? ", which is running" : "");
+	}
+
+	/**
+	 * Waits first for operations of this instance, then for the commands that were sent
+	 * to nodes.
+	 */
+	private void drain(Phase.View view, long pause) {
+		if (this.stopped) {
+			return;
+		}
+		if (!this.parts.topologies().drained()) {
+			this.tools.later().run(pause, () -> drain(view, Math.min(MAX_DRAIN_POLL, pause * 2)));
+			return;
+		}
+		this.jobs.drain(MigrationJobs.holding(this.parts.topologies().current()))
+			.whenComplete((drained, failure) -> this.tools.loop()
+				.execute(() -> dispatch(
+						(failure == null) ? new FollowerEvent.Drained(view) : new FollowerEvent.Failed())));
+	}
+
+	private void confirm(FollowerAction.Confirm confirm) {
+		Confirmation confirmation = new Confirmation(confirm.view().migrationId(), confirm.view().isMigrating(),
+				this.parts.connections());
+		Transaction transaction = Transaction.builder()
+			.ifUnchanged(this.parts.names().phase(), confirm.revision())
+			.put(this.key, confirmation.format(), confirm.session())
+			.build();
+		StoreFutures.send(() -> this.parts.store().commit(transaction))
+			.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
+				dispatch((failure == null) ? new FollowerEvent.Written(result.applied()) : new FollowerEvent.Failed());
+				if (failure == null && !result.applied()) {
+					refresh();
+				}
+			}));
+	}
+
+	/** Reads the phase from the store, unless a read is in progress. */
+	private void refresh() {
+		if (this.refreshing || this.stopped) {
+			return;
+		}
+		this.refreshing = true;
+		read().whenComplete((phase, failure) -> this.tools.loop().execute(() -> this.refreshing = false));
+	}
+
+	private CompletableFuture<Phase> read() {
+		CompletableFuture<Phase> read = new CompletableFuture<>();
+		StoreFutures.send(() -> this.parts.store().get(this.parts.names().phase()))
+			.whenComplete((entry, failure) -> this.tools.loop().execute(() -> {
+				Phase phase = (entry != null) ? this.phases.read(entry) : null;
+				PhaseReader.CannotFollowException obstacle = (phase != null) ? this.phases.obstacle(phase) : null;
+				if (obstacle != null) {
+					read.completeExceptionally(obstacle);
+					return;
+				}
+				if (entry == null || phase == null) {
+					read.completeExceptionally((failure != null) ? Futures.unwrap(failure) : new IllegalStateException(
+							"the coordination store has no migration phase of pool '" + this.parts.pool() + "'"));
+					return;
+				}
+				dispatch(new FollowerEvent.Seen(phase, entry.revision()));
+				read.complete(phase);
+			}));
+		return read;
+	}
+
+	@Override
+	public void refused() {
+		this.tools.loop().execute(this::refresh);
+	}
+
+	@Override
+	public void used(byte[] key, PoolNode source, PoolNode target, long m) {
+		Phase phase = this.known.phase();
+		if (phase.migrationId() == m && phase.mode() == MigrationMode.PASSIVE && !phase.copying()
+				&& phase.step() == Phase.Step.RUN) {
+			this.moves.add(key, source, target, m);
+		}
+	}
+
+	/**
+	 * Decides whether a connection may be used: this instance must have followed at least
+	 * as far as the node's record, and no earlier operation may still be sent.
+	 * @param record the node's record, or empty if it has none
+	 * @return a future that completes if the connection may be used, and otherwise fails
+	 * soon
+	 */
+	CompletableFuture<Void> admit(Optional<NodeRecord> record) {
+		CompletableFuture<Void> admitted = new CompletableFuture<>();
+		this.tools.loop().execute(() -> {
+			if (record.isEmpty()) {
+				admitUnrecorded(admitted);
+			}
+			else {
+				admit(record.get(), this.tools.clock().getAsLong() + ADMISSION, admitted);
+			}
+		});
+		return admitted;
+	}
+
+	private void admit(NodeRecord record, long until, CompletableFuture<Void> admitted) {
+		TopologyHistory topologies = this.parts.topologies();
+		if (record.m() <= topologies.current().migrationId() && topologies.drainedBefore(record.m())) {
+			admitted.complete(null);
+			return;
+		}
+		read().whenComplete((phase, failure) -> {
+			if (phase == null) {
+				admitted.completeExceptionally(behind(record, failure));
+			}
+			else {
+				admitRead(record, phase, until, admitted);
+			}
+		});
+	}
+
+	/**
+	 * A phase that was read after the connection was named is sufficient: a later phase
+	 * closes the connection, unless this instance has followed. Records are at most one
+	 * migration ahead of the phase.
+	 */
+	private void admitRead(NodeRecord record, Phase phase, long until, CompletableFuture<Void> admitted) {
+		TopologyHistory topologies = this.parts.topologies();
+		if (record.m() <= phase.migrationId() + 1 && topologies.drainedBefore(topologies.current().migrationId())) {
+			admitted.complete(null);
+		}
+		else if (this.stopped || record.m() > phase.migrationId() + 1 || this.tools.clock().getAsLong() >= until) {
+			admitted.completeExceptionally(behind(record, null));
+		}
+		else {
+			this.tools.later().run(ADMISSION_POLL, () -> admitRead(record, phase, until, admitted));
+		}
+	}
+
+	private IllegalStateException behind(NodeRecord record, @Nullable Throwable cause) {
+		return new IllegalStateException("the node is at migration " + record.m() + " of pool '" + this.parts.pool()
+				+ "', and this instance at " + this.parts.topologies().current().migrationId()
+				+ ". It must first read the current state from the coordination store", cause);
+	}
+
+	/**
+	 * A node without a record gives no information, so the phase is read from the store.
+	 */
+	private void admitUnrecorded(CompletableFuture<Void> admitted) {
+		Phase.View view = this.follower.adopted();
+		if (view.isMigrating()) {
+			admitted.complete(null);
+			return;
+		}
+		read().whenComplete((phase, failure) -> {
+			boolean same = phase != null && view.equals(this.follower.adopted());
+			boolean never = failure != null && !(failure instanceof PhaseReader.CannotFollowException)
+					&& view.migrationId() <= Phase.FIRST;
+			if (same || never) {
+				admitted.complete(null);
+			}
+			else {
+				admitted.completeExceptionally(new IllegalStateException("the node has no record of pool '"
+						+ this.parts.pool() + "', so it is unknown whether the pool is migrating", failure));
+			}
+		});
+	}
+
+	@Override
+	public CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long m) {
+		return this.tools.mover().move(m, source, target, List.of(key));
+	}
+
+	/**
+	 * Returns the nodes that were used with another placement, for the health endpoint.
+	 */
+	public List<String> mismatches() {
+		return new ArrayList<>(this.controller.mismatches());
+	}
+
+	/** Condition that a phase must fulfil, with the future to complete. */
+	private record Waiter(Function<Phase, Boolean> condition, CompletableFuture<Boolean> seen) {
+
+	}
+
+	/**
+	 * Last known state of a migration.
+	 *
+	 * @param phase the phase
+	 * @param progress the progress of copying
+	 */
+	public record Known(Phase phase, Progress progress) {
+
+	}
+
+}

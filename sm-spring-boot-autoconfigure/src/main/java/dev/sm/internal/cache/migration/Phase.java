@@ -1,0 +1,156 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+import dev.sm.cache.MigrationMode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Phase of a pool's migration, stored in a single document that all instances follow.
+ * Immutable.
+ *
+ * @param migrationId the id of the migration, which grows with every migration and every
+ * abort
+ * @param step the step of the migration
+ * @param mode the mode, or {@code null} if no migration is running
+ * @param from the old layout
+ * @param to the new layout; the current one if no migration is running
+ * @param copying whether keys are being copied
+ * @param automatic whether the migration ends automatically once all keys have moved
+ * @param sweep whether leftovers must still be removed
+ * @param startedAt when the migration started, in milliseconds since 1970, or 0
+ */
+public record Phase(long migrationId, Step step, @Nullable MigrationMode mode, Layout from, Layout to, boolean copying,
+		boolean automatic, boolean sweep, long startedAt) {
+
+	/** The id that a pool starts with, so that 0 precedes every migration. */
+	static final long FIRST = 1;
+
+	static Phase stable(long m, Layout places) {
+		return new Phase(m, Step.STABLE, null, places, places, false, false, false, 0);
+	}
+
+	/**
+	 * Starts a migration, whose first step removes leftovers from the new nodes.
+	 * Leftovers of the previous migration must still be removed if this one is aborted.
+	 * @param source the current layout, which names its continuum if the new one does
+	 * @param target the new layout
+	 */
+	public Phase begin(Layout source, Layout target, MigrationMode how, boolean auto, long now) {
+		return new Phase(this.migrationId + 1, Step.PURGE, how, source, target, how == MigrationMode.ACTIVE, auto,
+				this.sweep, now);
+	}
+
+	public Phase at(Step next) {
+		return new Phase(this.migrationId, next, this.mode, this.from, this.to, this.copying, this.automatic,
+				this.sweep, this.startedAt);
+	}
+
+	/** Ends a migration whose keys are all on their new nodes. */
+	Phase finished() {
+		return new Phase(this.migrationId + 1, Step.STABLE, null, this.from, this.to, false, false, true, 0);
+	}
+
+	Phase swept() {
+		return stable(this.migrationId, this.to);
+	}
+
+	/** Aborts a migration that has not moved any keys yet. */
+	public Phase cancel() {
+		return new Phase(this.migrationId + 1, Step.CANCEL, this.mode, this.from, this.from, false, true, this.sweep,
+				this.startedAt);
+	}
+
+	Phase cancelled() {
+		return new Phase(this.migrationId, Step.STABLE, null, this.from, this.from, false, false, this.sweep, 0);
+	}
+
+	/** Reverses a migration: keys that have moved go back, and it ends automatically. */
+	public Phase turn() {
+		return new Phase(this.migrationId + 1, Step.SETTLE, this.mode, this.to, this.from, true, true, false,
+				this.startedAt);
+	}
+
+	/**
+	 * Returns the view that instances have in this phase. While a migration is being
+	 * aborted before keys move, instances that know of it continue as before, and others
+	 * need not learn of it.
+	 */
+	public View view() {
+		return switch (this.step) {
+			case STABLE, NEW -> new View(this.migrationId, false, this.to, this.to);
+			case PURGE -> new View(this.migrationId - 1, false, this.from, this.from);
+			case CANCEL -> new View(Math.max(0, this.migrationId - 2), false, this.from, this.from);
+			case AWARE, SETTLE, RUN, CLOSED -> new View(this.migrationId, true, this.from, this.to);
+		};
+	}
+
+	/** Returns the nodes that hold keys before or after the migration. */
+	public Set<String> nodes() {
+		Set<String> nodes = new TreeSet<>(holding(this.from.weights()));
+		nodes.addAll(holding(this.to.weights()));
+		return nodes;
+	}
+
+	public static Set<String> holding(Map<String, Integer> weights) {
+		Set<String> nodes = new TreeSet<>();
+		weights.forEach((node, weight) -> {
+			if (weight > 0) {
+				nodes.add(node);
+			}
+		});
+		return nodes;
+	}
+
+	/** Step of a migration. */
+	public enum Step {
+
+		/** No migration is running. */
+		STABLE,
+
+		/**
+		 * Leftovers are removed from the new nodes; all instances use the old nodes.
+		 */
+		PURGE,
+
+		/** All instances learn about the migration; keys are on their old nodes. */
+		AWARE,
+
+		/** The migration was reversed: no key moves until all marks are gone. */
+		SETTLE,
+
+		/** Keys move. */
+		RUN,
+
+		/** Values that are left on old nodes are no longer read. */
+		CLOSED,
+
+		/** All instances switch to the new nodes. */
+		NEW,
+
+		/** The migration is aborted before any key has moved. */
+		CANCEL
+
+	}
+
+	/**
+	 * View that an instance has of a migration, whose id its commands carry.
+	 *
+	 * @param migrationId the id of the migration
+	 * @param isMigrating whether keys may be on their old or on their new node
+	 * @param from the old layout
+	 * @param to the new layout, the same unless keys may move
+	 */
+	public record View(long migrationId, boolean isMigrating, Layout from, Layout to) {
+
+		/** Whether this view precedes another one, so that its operations must end. */
+		boolean before(View other) {
+			return this.migrationId < other.migrationId
+					|| (this.migrationId == other.migrationId && this.isMigrating && !other.isMigrating);
+		}
+
+	}
+
+}

@@ -1,0 +1,130 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+
+import dev.sm.cache.MigrationMode;
+import dev.sm.internal.cache.NodeSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Text format of a phase: a first line with the version, then lines {@code name=value},
+ * with weights as {@code from.node=weight}. Unknown names are ignored. Version 2 names
+ * the continuum of both layouts. An instance that only knows version 1 would look for
+ * keys on the wrong nodes, so it must not follow.
+ */
+public final class PhaseDocument {
+
+	private static final String HEADER = "sm-phase 1";
+
+	private static final String HEADER_WITH_CONTINUUM = "sm-phase 2";
+
+	private PhaseDocument() {
+	}
+
+	public static String format(Phase phase) {
+		StringBuilder text = new StringBuilder((phase.to().algorithm() != null) ? HEADER_WITH_CONTINUUM : HEADER)
+			.append('\n');
+		line(text, "m", phase.migrationId());
+		line(text, "step", phase.step());
+		line(text, "mode", (phase.mode() != null) ? phase.mode() : "");
+		line(text, "copying", phase.copying());
+		line(text, "automatic", phase.automatic());
+		line(text, "sweep", phase.sweep());
+		line(text, "startedAt", phase.startedAt());
+		layout(text, "from", phase.from());
+		layout(text, "to", phase.to());
+		return text.toString();
+	}
+
+	private static void layout(StringBuilder text, String side, Layout layout) {
+		if (layout.algorithm() != null) {
+			line(text, "continuum." + side, layout.algorithm());
+			line(text, "hash." + side, Objects.requireNonNullElse(layout.hash(), ""));
+			line(text, "hash-tag." + side, Objects.requireNonNullElse(layout.hashTag(), ""));
+		}
+		layout.weights().forEach((node, weight) -> line(text, side + "." + node, weight));
+	}
+
+	private static void line(StringBuilder text, String name, Object value) {
+		text.append(name).append('=').append(value).append('\n');
+	}
+
+	/**
+	 * Parses the text.
+	 * @throws IllegalArgumentException if it is invalid or has another version
+	 */
+	public static Phase parse(String text) {
+		String[] lines = text.split("\n");
+		if (lines.length == 0 || !(HEADER.equals(lines[0]) || HEADER_WITH_CONTINUUM.equals(lines[0]))) {
+			throw new IllegalArgumentException(
+					"it must start with '" + HEADER + "' or '" + HEADER_WITH_CONTINUUM + "'");
+		}
+		Map<String, String> values = new LinkedHashMap<>();
+		for (int i = 1; i < lines.length; i++) {
+			int equals = lines[i].indexOf('=');
+			if (equals < 1) {
+				throw new IllegalArgumentException("line " + (i + 1) + " must be 'name=value'");
+			}
+			values.put(lines[i].substring(0, equals), lines[i].substring(equals + 1));
+		}
+		return phase(values);
+	}
+
+	private static Phase phase(Map<String, String> values) {
+		Layout from = layout(values, "from");
+		Layout to = layout(values, "to");
+		if ((from.algorithm() == null) != (to.algorithm() == null)) {
+			throw new IllegalArgumentException("both 'continuum.from' and 'continuum.to' must be there, or neither");
+		}
+		String mode = values.getOrDefault("mode", "");
+		return new Phase(number(values, "m"), Phase.Step.valueOf(values.getOrDefault("step", "")), mode(mode), from, to,
+				flag(values, "copying"), flag(values, "automatic"), flag(values, "sweep"), number(values, "startedAt"));
+	}
+
+	private static Layout layout(Map<String, String> values, String side) {
+		Map<String, Integer> weights = weights(values, side + ".");
+		String algorithm = values.get("continuum." + side);
+		String hash = values.getOrDefault("hash." + side, "");
+		return (algorithm == null) ? new Layout(weights) : new Layout(weights, algorithm, hash.isEmpty() ? null : hash,
+				values.getOrDefault("hash-tag." + side, ""));
+	}
+
+	private static @Nullable MigrationMode mode(String mode) {
+		return mode.isEmpty() ? null : MigrationMode.valueOf(mode);
+	}
+
+	private static Map<String, Integer> weights(Map<String, String> values, String prefix) {
+		Map<String, Integer> weights = new LinkedHashMap<>();
+		values.forEach((name, value) -> {
+			if (name.startsWith(prefix)) {
+				weights.put(name.substring(prefix.length()), weight(name, value));
+			}
+		});
+		if (Phase.holding(weights).isEmpty()) {
+			throw new IllegalArgumentException("at least one node must have a weight '" + prefix + "NODE' above 0");
+		}
+		return weights;
+	}
+
+	private static int weight(String name, String value) {
+		if (!value.matches("[0-9]{1,7}") || Integer.parseInt(value) > NodeSettings.MAX_WEIGHT) {
+			throw new IllegalArgumentException("'" + name + "' must be 0 to " + NodeSettings.MAX_WEIGHT);
+		}
+		return Integer.parseInt(value);
+	}
+
+	private static boolean flag(Map<String, String> values, String name) {
+		return Boolean.parseBoolean(values.get(name));
+	}
+
+	private static long number(Map<String, String> values, String name) {
+		String value = values.getOrDefault(name, "");
+		if (!value.matches("[0-9]{1,16}")) {
+			throw new IllegalArgumentException("'" + name + "' must be a number");
+		}
+		return Long.parseLong(value);
+	}
+
+}

@@ -1,0 +1,85 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.TreeSet;
+
+import dev.sm.coordination.Entry;
+import dev.sm.internal.cache.InvalidPoolException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reader of phases, which also decides whether this instance can follow them. An instance
+ * that does not know a node or the continuum of the phase cannot follow it, because it
+ * would look for keys on the wrong nodes. Runs on the event loop.
+ */
+final class PhaseReader {
+
+	private static final Logger logger = LoggerFactory.getLogger(PhaseReader.class);
+
+	private final MigrationContext parts;
+
+	private @Nullable Phase good;
+
+	private @Nullable Phase told;
+
+	PhaseReader(MigrationContext parts) {
+		this.parts = parts;
+	}
+
+	/** Parses the phase of a document; returns {@code null} if it is invalid. */
+	@Nullable Phase read(Entry entry) {
+		try {
+			return PhaseDocument.parse(entry.value());
+		}
+		catch (IllegalArgumentException ex) {
+			logger.error("Cannot read document '{}'. Pool '{}' keeps its state: {}", entry.key(), this.parts.pool(),
+					ex.getMessage());
+			return null;
+		}
+	}
+
+	/**
+	 * Returns the reason why this instance's configuration cannot follow a phase, and
+	 * logs it once; {@code null} if it can.
+	 */
+	@Nullable CannotFollowException obstacle(Phase phase) {
+		CannotFollowException obstacle = phase.equals(this.good) ? null : find(phase);
+		if (obstacle == null) {
+			this.good = phase;
+		}
+		else if (!phase.equals(this.told)) {
+			this.told = phase;
+			logger.error("{}. This instance cannot follow the migration, and nodes will reject its connections. "
+					+ "Refresh its configuration, or restart it", obstacle.getMessage());
+		}
+		return obstacle;
+	}
+
+	private @Nullable CannotFollowException find(Phase phase) {
+		String migration = "migration " + phase.migrationId() + " of pool '" + this.parts.pool() + "' is ";
+		if (!this.parts.nodes().containsAll(phase.nodes())) {
+			return new CannotFollowException(migration + "between the nodes " + new TreeSet<>(phase.nodes())
+					+ ", and only " + this.parts.nodes().nodes() + " are configured here", null);
+		}
+		try {
+			this.parts.topology().apply(new Phase.View(phase.migrationId(), true, phase.from(), phase.to()));
+			return null;
+		}
+		catch (InvalidPoolException ex) {
+			return new CannotFollowException(
+					migration + "to a continuum that this instance cannot use: " + ex.getMessage(), ex);
+		}
+	}
+
+	/** Thrown when a migration needs something that is not configured. */
+	@SuppressWarnings("serial")
+	static final class CannotFollowException extends IllegalStateException {
+
+		private CannotFollowException(String message, @Nullable Throwable cause) {
+			super(message, cause);
+		}
+
+	}
+
+}

@@ -1,0 +1,48 @@
+package dev.sm.internal.cache.migration;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Progress of copying keys in a migration.
+ *
+ * @param m the id of the migration
+ * @param moved the number of keys that have moved
+ * @param remaining the number of keys that have yet to move, or {@code null} while it is
+ * unknown
+ * @param clean whether no key is left on any old node
+ * @param problem the problem that blocks the migration, for operators, or {@code null}
+ */
+public record Progress(long m, long moved, @Nullable Long remaining, boolean clean, @Nullable String problem) {
+
+	private static final String HEADER = "sm-progress 1";
+
+	/**
+	 * It is only certain that nothing remains once all old nodes were scanned again.
+	 */
+	public Progress {
+		remaining = (!clean && remaining != null && remaining == 0) ? null : remaining;
+	}
+
+	public static Progress none(long m) {
+		return new Progress(m, 0, null, false, null);
+	}
+
+	String format() {
+		return HEADER + "\n" + this.m + "\n" + this.moved + "\n"
+				+ ((this.remaining != null) ? this.remaining.toString() : "-") + "\n" + this.clean + "\n"
+				+ ((this.problem != null) ? this.problem.replaceAll("\\s+", " ") : "") + "\n";
+	}
+
+	/** Parses the text; an invalid one counts as no progress. */
+	public static Progress parse(String text) {
+		String[] lines = text.split("\n", -1);
+		if (lines.length < 6 || !HEADER.equals(lines[0]) || !lines[1].matches("[0-9]{1,16}")
+				|| !lines[2].matches("[0-9]{1,18}") || !lines[3].matches("-|[0-9]{1,18}")) {
+			return none(0);
+		}
+		return new Progress(Long.parseLong(lines[1]), Long.parseLong(lines[2]),
+				"-".equals(lines[3]) ? null : (Long) Long.parseLong(lines[3]), Boolean.parseBoolean(lines[4]),
+				lines[5].isEmpty() ? null : lines[5]);
+	}
+
+}

@@ -1,0 +1,37 @@
+package dev.sm.internal.cache.near;
+
+import java.util.concurrent.atomic.LongAdder;
+
+import dev.sm.internal.cache.NearCache.Counts;
+
+/**
+ * Counters for the statistics of a near cache.
+ */
+final class NearCounters {
+
+	private final LongAdder hits = new LongAdder();
+
+	private final LongAdder misses = new LongAdder();
+
+	private final LongAdder invalidations = new LongAdder();
+
+	private final LongAdder losses = new LongAdder();
+
+	void read(int found, int missing) {
+		this.hits.add(found);
+		this.misses.add(missing);
+	}
+
+	void invalidated() {
+		this.invalidations.increment();
+	}
+
+	void lost() {
+		this.losses.increment();
+	}
+
+	Counts counts() {
+		return new Counts(this.hits.sum(), this.misses.sum(), this.invalidations.sum(), this.losses.sum());
+	}
+
+}

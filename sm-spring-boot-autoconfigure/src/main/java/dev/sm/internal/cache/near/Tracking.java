@@ -1,0 +1,106 @@
+package dev.sm.internal.cache.near;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State machine that decides whether the cached values of a node are fresh enough to be
+ * used. Passive: it receives events and the time.
+ * <p>
+ * A node sends invalidations in order, on the same connection as its responses. So a
+ * response proves that all earlier changes have arrived: from then on, cached values may
+ * be used for the maximum staleness. When a connection is lost, its watch ends, and all
+ * values that were read in it become invalid. Thread-safe.
+ */
+final class Tracking {
+
+	private final long maxStaleness;
+
+	private volatile @Nullable Watch watch;
+
+	/**
+	 * Creates a state machine without a watch.
+	 * @param maxStaleness the maximum staleness of values, in nanoseconds
+	 */
+	Tracking(long maxStaleness) {
+		this.maxStaleness = maxStaleness;
+	}
+
+	/** Called when a connection that receives invalidations has opened. */
+	void began() {
+		this.watch = new Watch();
+	}
+
+	/**
+	 * Called when the connection is lost.
+	 * @return whether there was a watch
+	 */
+	boolean ended() {
+		boolean had = this.watch != null;
+		this.watch = null;
+		return had;
+	}
+
+	/**
+	 * Returns the current watch, in which the response to a new request will arrive
+	 * unless the connection is lost.
+	 */
+	@Nullable Watch watch() {
+		return this.watch;
+	}
+
+	boolean isCurrent(Watch asked) {
+		return this.watch == asked;
+	}
+
+	/** Whether values that were read in a watch may be used. */
+	boolean isFresh(Watch asked, long now) {
+		return isCurrent(asked) && asked.proven && now - asked.provenAt < this.maxStaleness;
+	}
+
+	/**
+	 * Called when the node has responded to a request.
+	 * @param asked the watch in which the request was sent
+	 * @param sentAt when it was sent
+	 */
+	void answered(Watch asked, long sentAt) {
+		synchronized (asked) {
+			if (!asked.proven || sentAt - asked.provenAt > 0) {
+				asked.provenAt = sentAt;
+				asked.proven = true;
+			}
+		}
+	}
+
+	/**
+	 * Whether to send a request only to keep cached values fresh, so that they need not
+	 * be read again; returns {@code true} once per period.
+	 */
+	boolean isToAsk(Watch asked, long now) {
+		long pause = this.maxStaleness / 4;
+		if (now - asked.provenAt < pause) {
+			return false;
+		}
+		synchronized (asked) {
+			boolean yes = !asked.asking || now - asked.askedAt >= pause;
+			if (yes) {
+				asked.asking = true;
+				asked.askedAt = now;
+			}
+			return yes;
+		}
+	}
+
+	/** Period between the start and the end of a connection. */
+	static final class Watch {
+
+		private volatile boolean proven;
+
+		private volatile long provenAt;
+
+		private boolean asking;
+
+		private long askedAt;
+
+	}
+
+}

@@ -1,0 +1,199 @@
+package dev.sm.internal.cache.node;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+
+import dev.sm.internal.cache.HealthSettings;
+
+/**
+ * Bulkhead of a node: it rejects operations while the circuit breaker is open, or when
+ * too many are in flight. So a slow node blocks only a few threads, and the others can
+ * serve the keys of other nodes. Thread-safe; costs only a counter while the node
+ * responds.
+ */
+public final class NodeBulkhead {
+
+	/** The divisor of the maximum in flight for a slow node. */
+	private static final int SLOW_PART = 16;
+
+	/**
+	 * The response time in nanoseconds that always counts as slow, whatever the timeout.
+	 */
+	private static final long SLOW = 500_000_000;
+
+	private final AtomicInteger inFlight = new AtomicInteger();
+
+	private final CircuitBreaker circuit;
+
+	private final LongSupplier clock;
+
+	private final long timeout;
+
+	private final long slow;
+
+	private final int few;
+
+	private final int most;
+
+	private boolean watched;
+
+	private volatile boolean open;
+
+	private volatile boolean failing;
+
+	private volatile long answeredAt;
+
+	private volatile long crowdedAt;
+
+	private volatile boolean crowded;
+
+	private volatile boolean slowly;
+
+	private volatile String last = "";
+
+	/**
+	 * Creates a bulkhead.
+	 * @param settings the settings of the circuit breaker
+	 * @param timeout the timeout of an operation in nanoseconds; a quarter of it, or half
+	 * a second, counts as slow
+	 * @param clock returns nanoseconds
+	 */
+	public NodeBulkhead(HealthSettings settings, long timeout, LongSupplier clock) {
+		this.circuit = new CircuitBreaker(settings);
+		this.clock = clock;
+		this.timeout = timeout;
+		this.slow = Math.min(SLOW, timeout / 4);
+		this.most = settings.maxInFlight();
+		this.few = Math.max(1, this.most / SLOW_PART);
+		long now = clock.getAsLong();
+		this.answeredAt = now;
+		this.crowdedAt = now;
+	}
+
+	/** Whether the circuit breaker is open. */
+	public boolean open() {
+		return this.open;
+	}
+
+	/**
+	 * Acquires the permission for an operation, which {@link #releasePermission()}
+	 * returns.
+	 * @return whether it may be sent
+	 */
+	public boolean tryAcquirePermission() {
+		if (this.open) {
+			return false;
+		}
+		int now = this.inFlight.incrementAndGet();
+		if (now <= this.few || bears(now)) {
+			return true;
+		}
+		this.inFlight.decrementAndGet();
+		return false;
+	}
+
+	private boolean bears(int operations) {
+		long now = this.clock.getAsLong();
+		if (!this.crowded) {
+			this.crowdedAt = now;
+			this.crowded = true;
+		}
+		boolean silent = now - this.answeredAt > this.slow && now - this.crowdedAt > this.slow;
+		return operations <= this.most && !silent && !this.slowly;
+	}
+
+	/**
+	 * Releases the permission of an operation that can no longer have an effect on the
+	 * node.
+	 */
+	public void releasePermission() {
+		if (this.inFlight.decrementAndGet() < this.few && this.crowded) {
+			this.crowded = false;
+		}
+	}
+
+	/** Returns the number of operations in flight to the node. */
+	public int inFlight() {
+		return this.inFlight.get();
+	}
+
+	/** Returns the reason why operations are currently rejected. */
+	public String reason() {
+		return this.open
+				? failures() + " operations in a row failed (last error: " + this.last + "); probing until it recovers"
+				: this.inFlight.get() + " operations are already in flight";
+	}
+
+	private synchronized int failures() {
+		return this.circuit.failures();
+	}
+
+	/** Records the success of an operation. */
+	public void onSuccess(long took, long now) {
+		this.answeredAt = now;
+		boolean late = took > this.slow;
+		if (late != this.slowly) {
+			this.slowly = late;
+		}
+		if (this.failing) {
+			synchronized (this) {
+				this.circuit.answered();
+				this.failing = this.circuit.failures() > 0;
+			}
+		}
+	}
+
+	/**
+	 * Records the failure of an operation.
+	 * @param why the error of the node, or that it did not respond
+	 * @return whether this opened the circuit breaker
+	 */
+	public synchronized boolean onError(String why, long now) {
+		this.last = why;
+		this.failing = true;
+		boolean opened = this.circuit.failed(now);
+		this.open = this.circuit.state() != CircuitBreaker.State.CLOSED;
+		return opened;
+	}
+
+	/** Records the error of the last probe. */
+	void onProbeError(String why) {
+		this.last = why;
+	}
+
+	/** Whether to start probing the node; returns {@code true} only once. */
+	synchronized boolean watch() {
+		boolean first = this.open && !this.watched;
+		this.watched |= this.open;
+		return first;
+	}
+
+	/** Whether to continue to probe the node. */
+	synchronized boolean watched() {
+		this.watched = this.open;
+		return this.open;
+	}
+
+	/** Whether to probe the node now. */
+	synchronized boolean tick(long now) {
+		return this.circuit.tick(now);
+	}
+
+	/**
+	 * Records the result of a probe.
+	 * @return whether this has closed the circuit breaker
+	 */
+	synchronized boolean probed(boolean answered, long took, long now) {
+		boolean wasOpen = this.open;
+		this.circuit.probed(answered && took <= this.timeout / 2, now);
+		this.open = this.circuit.state() != CircuitBreaker.State.CLOSED;
+		this.failing = this.circuit.failures() > 0;
+		return wasOpen && !this.open;
+	}
+
+	/** Returns when to check next whether to probe the node. */
+	synchronized long wakeUpAt() {
+		return this.circuit.wakeUpAt();
+	}
+
+}

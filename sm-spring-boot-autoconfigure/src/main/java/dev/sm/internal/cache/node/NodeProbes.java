@@ -1,0 +1,72 @@
+package dev.sm.internal.cache.node;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import dev.sm.storage.NodeCommand;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Health checks of nodes whose circuit breaker is open, so that no operation has to test
+ * whether they have recovered.
+ *
+ * @param pool the pool
+ * @param later schedules tasks
+ * @param clock returns nanoseconds
+ * @param timeout the timeout of a probe in nanoseconds
+ * @param closed whether the pool is closed
+ * @param returned receives nodes that have recovered
+ */
+public record NodeProbes(String pool, Scheduler later, LongSupplier clock, long timeout, BooleanSupplier closed,
+		Consumer<PoolNode> returned) {
+
+	private static final Logger logger = LoggerFactory.getLogger(NodeProbes.class);
+
+	/** Starts to probe a node whose circuit breaker has opened. */
+	public void watch(PoolNode node) {
+		if (node.health().watch()) {
+			schedule(node);
+		}
+	}
+
+	private void schedule(PoolNode node) {
+		long wait = node.health().wakeUpAt() - this.clock.getAsLong();
+		this.later.run(Math.max(1, wait), () -> tick(node));
+	}
+
+	private void tick(PoolNode node) {
+		if (this.closed.getAsBoolean() || !node.health().watched()) {
+			return;
+		}
+		long sent = this.clock.getAsLong();
+		if (!node.health().tick(sent)) {
+			schedule(node);
+			return;
+		}
+		CompletableFuture<Boolean> probe = node.send(new NodeCommand.Ping(), null).thenApply(Function.identity());
+		this.later.unlessDone(probe, this.timeout, () -> probe.completeExceptionally(new TimeoutException()));
+		probe.whenComplete((answer, failure) -> {
+			if (failure != null) {
+				node.health().onProbeError(Failures.why(failure));
+			}
+			probed(node, Failures.answered(failure), sent);
+			tick(node);
+		});
+	}
+
+	/** Records the result of a probe, or of an operation that counts as one. */
+	public void probed(PoolNode node, boolean answered, long sent) {
+		long now = this.clock.getAsLong();
+		node.up(answered);
+		if (node.health().probed(answered, now - sent, now)) {
+			logger.info("Node '{}' of pool '{}' has recovered. Closed its circuit breaker", node.id(), this.pool);
+			this.returned.accept(node);
+		}
+	}
+
+}

@@ -1,0 +1,41 @@
+package dev.sm.internal.cache.node;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Scheduler of short tasks. */
+@FunctionalInterface
+public interface Scheduler {
+
+	/**
+	 * Runs a task once, after a delay.
+	 * @param nanos the delay in nanoseconds
+	 * @param task the task; must not block
+	 */
+	void run(long nanos, Runnable task);
+
+	/**
+	 * Waits without a thread.
+	 * @param nanos the delay in nanoseconds
+	 * @return completes after the delay
+	 */
+	default CompletableFuture<Boolean> pause(long nanos) {
+		CompletableFuture<Boolean> paused = new CompletableFuture<>();
+		run(nanos, () -> paused.complete(true));
+		return paused;
+	}
+
+	/**
+	 * Runs a task after a delay, unless a future has completed by then.
+	 * @param future the future
+	 * @param nanos the delay in nanoseconds
+	 * @param task the task; must not block
+	 */
+	default void unlessDone(CompletableFuture<?> future, long nanos, Runnable task) {
+		run(nanos, () -> {
+			if (!future.isDone()) {
+				task.run();
+			}
+		});
+	}
+
+}

@@ -1,0 +1,392 @@
+package dev.sm.internal.cache.pool;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import dev.sm.cache.CacheCodecException;
+import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.CacheListener.Outcome;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.node.NodeCircuitOpenException;
+import dev.sm.internal.cache.node.NodeProbes;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.replication.ReadReplicaRouter;
+import dev.sm.internal.cache.replication.ReplicaFactory;
+import dev.sm.internal.cache.replication.Replicas;
+import dev.sm.internal.cache.topology.MigratingRequest;
+import dev.sm.internal.cache.topology.OperationCounter;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.cache.topology.TopologyHistory;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.TimeoutQueue;
+import dev.sm.internal.concurrent.TimeoutScheduler;
+import dev.sm.internal.storage.CallerReadFuture;
+import dev.sm.storage.Fence;
+import dev.sm.storage.NodeCommand;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Dispatcher that sends requests to nodes, for blocking and asynchronous callers. The
+ * caller's own thread decodes the value.
+ */
+public final class CommandDispatcher {
+
+	private static final Logger logger = LoggerFactory.getLogger(CommandDispatcher.class);
+
+	private final String pool;
+
+	private final long timeout;
+
+	private final Failures failures;
+
+	private final TimeoutDriver deadlines;
+
+	private final CacheListener listener;
+
+	private volatile boolean closed;
+
+	private final MigratingRequest.Context moving;
+
+	private final NodeProbes probes;
+
+	private final @Nullable Replicas replicas;
+
+	private volatile @Nullable FailoverPool gutter;
+
+	private final ReadReplicaRouter copies;
+
+	private final AtomicBoolean unreadable = new AtomicBoolean();
+
+	private final MultiRunner multi = new MultiRunner(this);
+
+	public CommandDispatcher(String pool, Duration timeout, TimeoutDriver deadlines, CacheListener listener,
+			MigratingRequest.Context moving, @Nullable ReplicaFactory replicas) {
+		this.moving = moving;
+		this.pool = pool;
+		this.timeout = timeout.toNanos();
+		this.failures = new Failures(pool, timeout);
+		this.deadlines = deadlines;
+		this.listener = listener;
+		this.copies = new ReadReplicaRouter(this.timeout, deadlines.clock(), this::recordNode);
+		this.probes = new NodeProbes(pool, deadlines.later(), deadlines.clock(), this.timeout, () -> this.closed,
+				this::returned);
+		this.replicas = (replicas != null) ? replicas.make(deadlines, () -> this.closed, this::recordNode, listener)
+				: null;
+	}
+
+	/**
+	 * Returns the failover pool, or {@code null} if there is none.
+	 */
+	public @Nullable FailoverPool gutter() {
+		return this.gutter;
+	}
+
+	/** Sets the failover pool. */
+	void gutter(PoolSettings settings, FailoverCommands target, List<PoolNode> nodes) {
+		FailoverPool made = FailoverPool.create(settings, target, this.deadlines, () -> this.closed, this::recordNode,
+				this.listener);
+		this.gutter = made;
+		made.start(nodes);
+	}
+
+	public Failures failures() {
+		return this.failures;
+	}
+
+	/** Returns the runner of requests for several keys. */
+	public MultiRunner multi() {
+		return this.multi;
+	}
+
+	/** Returns the timeout of an operation, in nanoseconds. */
+	long timeout() {
+		return this.timeout;
+	}
+
+	TopologyHistory topologies() {
+		return this.moving.topologies();
+	}
+
+	/** Sends a request and waits for the response. */
+	public <R, T> T await(Request<R, T> request) {
+		Failures.checkMayWait(request::describe);
+		long started = clock();
+		InFlightRequest<R> sent = send(request, true);
+		try {
+			sent.read();
+			return await(request, sent.node(), sent.future(), started);
+		}
+		finally {
+			sent.settle();
+		}
+	}
+
+	private <R, T> T await(Request<R, T> request, PoolNode node, CompletableFuture<R> sent, long started) {
+		try {
+			R answer = sent.get((sent instanceof CallerReadFuture) ? started + this.timeout - clock() : this.timeout,
+					TimeUnit.NANOSECONDS);
+			record(node, request.verb(), null, started);
+			return request.answer().apply(answer);
+		}
+		catch (ExecutionException ex) {
+			record(node, request.verb(), ex, started);
+			throw this.failures.translate(request.describe(), node.id(), ex);
+		}
+		catch (TimeoutException ex) {
+			record(node, request.verb(), ex, started);
+			throw this.failures.timedOut(request.describe(), node.id());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw this.failures.interrupted(request.describe(), node.id());
+		}
+	}
+
+	/** Waits until a node knows the epoch of an ownership, if there is one. */
+	public void raise(String key, PoolNode node, @Nullable Fence fence) {
+		if (this.closed) {
+			throw this.failures.closed();
+		}
+		CompletableFuture<Boolean> announced = (fence != null) ? node.announceEpoch(fence) : null;
+		if (fence != null && announced != null) {
+			NodeCommand.RaiseFence command = new NodeCommand.RaiseFence(fence);
+			await(Request.to("execute", key, node, command, fence, (answer) -> answer), node, announced, clock());
+		}
+	}
+
+	/** Sends a request without waiting for the response. */
+	public <R, T> CompletableFuture<T> async(Request<R, T> request) {
+		long started = this.deadlines.clock().getAsLong();
+		InFlightRequest<R> sent = send(request);
+		PendingRequest<R, T> pending = new PendingRequest<>(this, request, sent, started);
+		sent.future().whenComplete(pending);
+		track(pending);
+		return pending;
+	}
+
+	/**
+	 * Returns the deadline of an operation that started now, early enough for the next
+	 * check of deadlines.
+	 */
+	long deadline(long started) {
+		return started + Math.max(this.timeout - TimeoutScheduler.TICK, this.timeout / 2);
+	}
+
+	/** Returns the time in nanoseconds. */
+	public long clock() {
+		return this.deadlines.clock().getAsLong();
+	}
+
+	/** Runs a task after a delay, on a thread that must not be blocked. */
+	public void later(long nanos, Runnable task) {
+		this.deadlines.later(nanos, task);
+	}
+
+	/**
+	 * Records the result of a command. Replicas record it for each node, and failover
+	 * pools for their own nodes.
+	 */
+	void record(PoolNode node, String verb, @Nullable Throwable failure, long started) {
+		boolean own = "ping".equals(verb) || "scan".equals(verb);
+		if (own || (this.replicas == null && !ReadReplicaRouter.concerns(node, verb) && !standsIn(node))) {
+			recordNode(node, verb, failure, started);
+		}
+	}
+
+	private void recordNode(PoolNode node, String verb, @Nullable Throwable failure, long started) {
+		Outcome outcome = (failure != null) ? Failures.outcome(failure) : Outcome.SUCCESS;
+		long now = clock();
+		if (outcome == Outcome.UNAVAILABLE) {
+			unanswered(node, Failures.why(Objects.requireNonNull(failure)), now);
+		}
+		else if (outcome != Outcome.REFUSED) {
+			node.up(true);
+			node.health().onSuccess(now - started, now);
+		}
+		if (this.listener != CacheListener.NONE) {
+			this.listener.onCommand(this.pool, node.id(), verb, outcome, now - started);
+		}
+	}
+
+	private void unanswered(PoolNode node, String why, long now) {
+		node.up(false);
+		if (!this.closed && node.health().onError(why, now)) {
+			logger.warn("Opened the circuit breaker of node '{}' in pool '{}': {}", node.id(), this.pool,
+					node.health().reason());
+			this.listener.onEvent(this.pool, node.id(), Event.OPENED);
+			if (this.replicas != null) {
+				this.replicas.left(node);
+			}
+			if (this.gutter != null) {
+				this.gutter.left(node);
+			}
+			this.probes.watch(node);
+		}
+	}
+
+	private void returned(PoolNode node) {
+		this.listener.onEvent(this.pool, node.id(), Event.CLOSED);
+		if (this.replicas != null) {
+			this.replicas.returned(node);
+		}
+		if (this.gutter != null) {
+			this.gutter.returned(node);
+		}
+	}
+
+	private boolean standsIn(PoolNode node) {
+		FailoverPool failover = this.gutter;
+		return failover != null && failover.standsInFor(node);
+	}
+
+	/** Returns the replicas, if the pool is replicated. */
+	public @Nullable Replicas replicas() {
+		return this.replicas;
+	}
+
+	/**
+	 * Pings a node. An error response also counts as a response; the future never fails.
+	 */
+	CompletableFuture<Boolean> probe(PoolNode node) {
+		long started = clock();
+		return async(Request.to("ping", "", node, new NodeCommand.Ping(), null, (answer) -> answer))
+			.exceptionally((failure) -> isErrorResponse(Futures.unwrap(failure).getCause()))
+			.whenComplete((answered, failure) -> this.probes.probed(node, answered, started));
+	}
+
+	private static boolean isErrorResponse(@Nullable Throwable cause) {
+		return cause != null && Failures.answered(cause);
+	}
+
+	void track(TimeoutQueue.Expiring expiring) {
+		if (!expiring.isDone()) {
+			this.deadlines.add(expiring);
+		}
+	}
+
+	/**
+	 * Records a value that this version of the application cannot decode and reloads.
+	 */
+	public void unreadable(String node, CacheCodecException reason) {
+		this.listener.onEvent(this.pool, node, Event.UNREADABLE);
+		if (this.unreadable.compareAndSet(false, true)) {
+			logger.info(
+					"Pool '{}' has values that this release cannot read, and reloads them"
+							+ " (logged once; see 'unreadable' in sm.cache.node.events): {}",
+					this.pool, reason.getMessage());
+		}
+	}
+
+	/** Rejects all requests from now on. */
+	void close() {
+		this.closed = true;
+	}
+
+	public <R> InFlightRequest<R> send(Request<R, ?> request) {
+		return send(request, false);
+	}
+
+	private <R> InFlightRequest<R> send(Request<R, ?> request, boolean blocking) {
+		Topology topology = this.moving.topologies().acquire();
+		try {
+			PoolNode node = request.node(topology);
+			byte[] placed = request.placed();
+			if (placed == null) {
+				return direct(node, request.verb(), request.command(), request.fence(), topology.inFlight(), blocking);
+			}
+			boolean moves = this.replicas == null
+					&& this.moving.topologies().needsMigrationCheck(topology, placed, node);
+			return send(node, moves ? placed : null, request.verb(), request.command(), request.fence(),
+					topology.inFlight(), blocking);
+		}
+		catch (RuntimeException ex) {
+			topology.inFlight().end();
+			throw ex;
+		}
+	}
+
+	/**
+	 * Sends a command to the node of its keys, or to all replicas.
+	 * @param moving the key, if it may be on two nodes, or {@code null}
+	 * @param inFlight counts the command until it can no longer have an effect
+	 * @param blocking whether the caller blocks until the response
+	 */
+	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] moving, String verb, NodeCommand<R> command,
+			@Nullable Fence fence, OperationCounter inFlight, boolean blocking) {
+		if (this.replicas != null && !this.closed) {
+			inFlight.end();
+			return new InFlightRequest<>(node, this.replicas.execute(verb, node, command, fence), null);
+		}
+		if (moving != null && !this.closed) {
+			inFlight.end();
+			return new InFlightRequest<>(node, moving(node, moving, command, fence), null);
+		}
+		return direct(node, verb, command, fence, inFlight, blocking);
+	}
+
+	private <R> CompletableFuture<R> moving(PoolNode node, byte[] placed, NodeCommand<R> command,
+			@Nullable Fence fence) {
+		if (node.health().open()) {
+			return refused(node);
+		}
+		long deadline = this.deadlines.clock().getAsLong() + this.timeout;
+		return new MigratingRequest<>(this.moving, placed, command, fence, deadline).start();
+	}
+
+	/** Sends a command to a node, its read replicas or its failover pool. */
+	private <R> InFlightRequest<R> direct(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence,
+			OperationCounter inFlight, boolean blocking) {
+		if (this.closed) {
+			inFlight.end();
+			return new InFlightRequest<>(node, CompletableFuture.failedFuture(this.failures.closed()), null);
+		}
+		if (command instanceof NodeCommand.Ping) {
+			inFlight.end();
+			return new InFlightRequest<>(node, node.send(command, fence), null);
+		}
+		FailoverPool failover = this.gutter;
+		if (failover != null && failover.standsInFor(node) && !(command instanceof NodeCommand.Scan)) {
+			inFlight.end();
+			return new InFlightRequest<>(node, failover.execute(node, verb, command, fence), null);
+		}
+		if (ReadReplicaRouter.concerns(node, verb)) {
+			CompletableFuture<R> read = this.copies.read(node, verb, command, fence, () -> asked(node, command, fence));
+			read.whenComplete((answer, failure) -> inFlight.end());
+			return new InFlightRequest<>(node, read, null);
+		}
+		if (!node.health().tryAcquirePermission()) {
+			inFlight.end();
+			return new InFlightRequest<>(node, refused(node), null);
+		}
+		if (failover != null) {
+			return new InFlightRequest<>(node, failover.direct(node, command, (direct) -> node.send(direct, fence)),
+					inFlight);
+		}
+		return new InFlightRequest<>(node, blocking ? node.sendBlocking(command, fence) : node.send(command, fence),
+				inFlight);
+	}
+
+	private static <R> CompletableFuture<R> asked(PoolNode node, NodeCommand<R> command, @Nullable Fence fence) {
+		if (!node.health().tryAcquirePermission()) {
+			return refused(node);
+		}
+		return node.send(command, fence).whenComplete((answer, failure) -> node.health().releasePermission());
+	}
+
+	private static <R> CompletableFuture<R> refused(PoolNode node) {
+		return CompletableFuture.failedFuture(new NodeCircuitOpenException(node.health().reason()));
+	}
+
+}

@@ -1,0 +1,198 @@
+package dev.sm.internal.cache.pool;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.ReplicaSettings;
+import dev.sm.internal.cache.node.NodeCircuitOpenException;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.replication.MissedWriteRepair;
+import dev.sm.internal.cache.replication.PendingWrites;
+import dev.sm.internal.cache.replication.Replica;
+import dev.sm.internal.cache.replication.ReplicaContext;
+import dev.sm.internal.cache.replication.ReplicaFactory;
+import dev.sm.storage.Fence;
+import dev.sm.storage.NodeCommand;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Failover pool for nodes whose circuit breaker is open, which stores their keys with a
+ * short TTL. The node has missed what this instance wrote there. So a recovered node is
+ * not used before all such keys have been removed from it. While the failover pool may
+ * contain outdated values, a write to the node also removes the key there, because the
+ * circuit breaker may open again. Thread-safe.
+ */
+public final class FailoverPool {
+
+	private final FailoverCommands gutter;
+
+	private final ReplicaContext context;
+
+	private final MissedWriteRepair catchUp;
+
+	private final Function<PoolNode, PendingWrites> writes;
+
+	private final Map<PoolNode, StandIn> nodes = new ConcurrentHashMap<>();
+
+	/**
+	 * Creates a failover pool.
+	 * @param gutter sends commands to the failover pool
+	 * @param context the context that the pool's nodes share
+	 * @param writes creates the pending writes of a node
+	 */
+	public FailoverPool(FailoverCommands gutter, ReplicaContext context, Function<PoolNode, PendingWrites> writes) {
+		this.gutter = gutter;
+		this.context = context;
+		this.writes = writes;
+		this.catchUp = new MissedWriteRepair(context);
+	}
+
+	/** Creates the failover pool of a sharded pool. */
+	static FailoverPool create(PoolSettings settings, FailoverCommands target, TimeoutDriver deadlines,
+			BooleanSupplier closed, ReplicaContext.Record record, CacheListener listener) {
+		ReplicaSettings repair = settings.replicas();
+		ReplicaContext context = new ReplicaContext(settings.name(),
+				settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
+				new ReplicaSettings(repair.write(), 0, false, repair.repairTtl(), Duration.ZERO, repair.maxMissed(),
+						repair.directory()),
+				settings.timeout().toNanos(), deadlines.later(), deadlines.clock(), closed, record, listener);
+		return new FailoverPool(target, context, ReplicaFactory.pendingWrites(settings));
+	}
+
+	/** Starts to remove the keys of writes that were missed before the last restart. */
+	void start(List<PoolNode> all) {
+		all.stream()
+			.map(this::of)
+			.filter((failover) -> failover.replica.stage() != Replica.Stage.SERVING)
+			.forEach((failover) -> this.catchUp.begin(failover.replica));
+	}
+
+	/** Whether the failover pool serves a node's keys. */
+	public boolean standsInFor(PoolNode node) {
+		return node.health().open() || stage(node) == Replica.Stage.CATCHING_UP || !of(node).replica.writes().settled();
+	}
+
+	Replica.Stage stage(PoolNode node) {
+		return of(node).replica.stage(this.context.clock().getAsLong());
+	}
+
+	/** Whether the failover pool can serve all keys. */
+	public boolean serves() {
+		return this.gutter.target().describe().unserved() == 0;
+	}
+
+	/** Executes a command instead of a node. */
+	<R> CompletableFuture<R> execute(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence) {
+		if (fence != null) {
+			return refused(node, "only the key's own node can check the epoch");
+		}
+		if (!FailoverCommands.can(verb, command)) {
+			return refused(node, "only the key's own node can execute " + verb);
+		}
+		StandIn failover = of(node);
+		if (failover.unsure(this.context.clock().getAsLong())) {
+			return refused(node, "it may have old values, because it recovered a moment ago");
+		}
+		return FailoverCommands.reads(command) ? this.gutter.execute(verb, command) : write(failover, verb, command);
+	}
+
+	private <R> CompletableFuture<R> write(StandIn failover, String verb, NodeCommand<R> command) {
+		List<byte[]> keys = command.keys();
+		PendingWrites open = failover.replica.writes();
+		long[] numbers = new long[keys.size()];
+		for (int i = 0; i < numbers.length; i++) {
+			numbers[i] = open.begun(keys.get(i));
+		}
+		return this.gutter.execute(verb, command).whenComplete((done, failure) -> {
+			failover.lingers(this.context.clock().getAsLong() + this.gutter.ttl().toNanos());
+			for (int i = 0; i < numbers.length; i++) {
+				open.ended(keys.get(i), numbers[i], false);
+			}
+			this.context.event(failover.replica, Event.MISSED);
+			this.catchUp.begin(failover.replica);
+		});
+	}
+
+	private <R> CompletableFuture<R> refused(PoolNode node, String reason) {
+		String why = node.health().open() ? node.health().reason() : "it is still removing outdated values";
+		return CompletableFuture.failedFuture(new NodeCircuitOpenException(why + "; pool '"
+				+ this.gutter.target().name() + "', its failover pool, cannot execute this: " + reason));
+	}
+
+	/**
+	 * Sends a write to a node, after removing its keys from the failover pool.
+	 * @param send sends the write
+	 */
+	<R> CompletableFuture<R> direct(PoolNode node, NodeCommand<R> command,
+			Function<NodeCommand<R>, CompletableFuture<R>> send) {
+		StandIn failover = of(node);
+		long now = this.context.clock().getAsLong();
+		if (!failover.lingering(now) || FailoverCommands.reads(command)) {
+			return send.apply(command);
+		}
+		List<byte[]> keys = command.keys();
+		return keys.isEmpty() ? send.apply(command) : this.gutter.delete("delete", keys).handle((done, failure) -> {
+			if (failure != null) {
+				failover.unsureUntil = now + this.gutter.ttl().toNanos();
+			}
+			return true;
+		}).thenCompose((done) -> send.apply(command));
+	}
+
+	/** Called when a node's circuit breaker has opened. */
+	void left(PoolNode node) {
+		of(node).replica.away();
+	}
+
+	void returned(PoolNode node) {
+		this.catchUp.begin(of(node).replica);
+	}
+
+	private StandIn of(PoolNode node) {
+		StandIn known = this.nodes.get(node);
+		return (known != null) ? known : this.nodes.computeIfAbsent(node,
+				(added) -> new StandIn(new Replica(added, this.writes.apply(added), false)));
+	}
+
+	/** State of a node that the failover pool may replace. */
+	private static final class StandIn {
+
+		private final Replica replica;
+
+		private volatile @Nullable Long lingersUntil;
+
+		private volatile @Nullable Long unsureUntil;
+
+		StandIn(Replica replica) {
+			this.replica = replica;
+		}
+
+		void lingers(long until) {
+			this.lingersUntil = until;
+		}
+
+		/** Whether the failover pool may still contain values. */
+		boolean lingering(long now) {
+			Long until = this.lingersUntil;
+			return until != null && until - now > 0;
+		}
+
+		/** Whether values in the failover pool may be older than those on the node. */
+		boolean unsure(long now) {
+			Long until = this.unsureUntil;
+			return until != null && until - now > 0;
+		}
+
+	}
+
+}

@@ -1,0 +1,136 @@
+package dev.sm.internal.cache.pool;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+import dev.sm.internal.cache.command.KeyGroup;
+import dev.sm.internal.cache.command.MultiRequest;
+import dev.sm.internal.cache.command.NodeAnswer;
+import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.cache.topology.TopologyHistory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatcher of requests for several keys, which are sent to all nodes in parallel, for
+ * blocking and asynchronous callers.
+ */
+public final class MultiRunner {
+
+	private final CommandDispatcher runner;
+
+	MultiRunner(CommandDispatcher runner) {
+		this.runner = runner;
+	}
+
+	/** Sends a request and waits for the responses of all nodes. */
+	public <R, T> T await(MultiRequest<R, T> request) {
+		return start(request).get();
+	}
+
+	/**
+	 * Sends a request without waiting.
+	 * @return a supplier that waits for the responses; call it once, on the thread that
+	 * has sent the request
+	 */
+	public <R, T> Supplier<T> start(MultiRequest<R, T> request) {
+
+		Failures.checkMayWait(request::verb);
+		long started = this.runner.clock();
+		List<InFlightRequest<R>> sent = new ArrayList<>();
+		List<MultiRequest.Part<R>> parts = send(request, sent, true);
+		return () -> {
+			sent.forEach(InFlightRequest::read);
+			List<NodeAnswer<R>> answers = new ArrayList<>(sent.size());
+			for (int i = 0; i < sent.size(); i++) {
+				answers.add(await(request, parts.get(i).group(), sent.get(i).future(), started));
+				sent.get(i).settle();
+			}
+			return request.merge().apply(answers);
+		};
+	}
+
+	private <R> NodeAnswer<R> await(MultiRequest<R, ?> request, KeyGroup group, CompletableFuture<R> sent,
+			long started) {
+		try {
+			long left = started + this.runner.timeout() - this.runner.clock();
+			return answered(request, group, sent.get(Math.max(0, left), TimeUnit.NANOSECONDS), null, started);
+		}
+		catch (ExecutionException ex) {
+			return answered(request, group, null, ex, started);
+		}
+		catch (TimeoutException ex) {
+			return timedOut(request, group, started);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return new NodeAnswer<>(group, null,
+					this.runner.failures().interrupted(request.what(group), group.node().id()));
+		}
+	}
+
+	/** Sends a request without waiting for the responses. */
+	public <R, T> CompletableFuture<T> async(MultiRequest<R, T> request) {
+		long started = this.runner.clock();
+		List<InFlightRequest<R>> sent = new ArrayList<>();
+		List<MultiRequest.Part<R>> parts = send(request, sent, false);
+		PendingMultiRequest<R, T> pending = new PendingMultiRequest<>(this, request, parts, started);
+		for (int i = 0; i < sent.size(); i++) {
+			int index = i;
+			InFlightRequest<R> part = sent.get(i);
+			part.future().whenComplete((answer, failure) -> {
+				part.end();
+				pending.answered(index, answer, failure);
+			});
+		}
+		this.runner.track(pending);
+		return pending;
+	}
+
+	<R> NodeAnswer<R> answered(MultiRequest<R, ?> request, KeyGroup group, @Nullable R answer,
+			@Nullable Throwable failure, long started) {
+		PoolNode node = group.node();
+		this.runner.record(node, request.verb(), failure, started);
+		return new NodeAnswer<>(group, answer,
+				(failure != null) ? this.runner.failures().translate(request.what(group), node.id(), failure) : null);
+	}
+
+	<R> NodeAnswer<R> timedOut(MultiRequest<R, ?> request, KeyGroup group, long started) {
+		this.runner.record(group.node(), request.verb(), new TimeoutException(), started);
+		return new NodeAnswer<>(group, null, this.runner.failures().timedOut(request.what(group), group.node().id()));
+	}
+
+	/**
+	 * Returns the deadline of an operation that started now, early enough for the next
+	 * check of deadlines.
+	 */
+	long deadline(long started) {
+		return this.runner.deadline(started);
+	}
+
+	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<InFlightRequest<R>> sent,
+			boolean blocking) {
+		TopologyHistory topologies = this.runner.topologies();
+		Topology topology = topologies.acquire();
+		try {
+			List<MultiRequest.Part<R>> parts = request.parts(topology, topologies.scripted(),
+					this.runner.replicas() != null);
+			for (MultiRequest.Part<R> part : parts) {
+				topology.inFlight().begin();
+				sent.add(this.runner.send(part.group().node(), part.group().placed(), request.verb(), part.command(),
+						request.fence(), topology.inFlight(), blocking));
+			}
+			return parts;
+		}
+		finally {
+			topology.inFlight().end();
+		}
+	}
+
+}

@@ -1,0 +1,68 @@
+package dev.sm.internal.cache.pool;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+
+import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.concurrent.TimeoutQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Future result of an asynchronous request.
+ *
+ * @param <R> the type of the node's response
+ * @param <T> the type of the result
+ */
+final class PendingRequest<R, T> extends CompletableFuture<T>
+		implements BiConsumer<@Nullable R, @Nullable Throwable>, TimeoutQueue.Expiring {
+
+	private final CommandDispatcher runner;
+
+	private final Request<R, T> request;
+
+	private final InFlightRequest<R> sent;
+
+	private final long started;
+
+	PendingRequest(CommandDispatcher runner, Request<R, T> request, InFlightRequest<R> sent, long started) {
+		this.sent = sent;
+		this.runner = runner;
+		this.request = request;
+		this.started = started;
+	}
+
+	@Override
+	public void accept(@Nullable R answer, @Nullable Throwable failure) {
+		this.sent.end();
+		if (isDone()) {
+			return;
+		}
+		PoolNode node = this.sent.node();
+		this.runner.record(node, this.request.verb(), failure, this.started);
+		if (failure != null) {
+			completeExceptionally(this.runner.failures().translate(this.request.describe(), node.id(), failure));
+			return;
+		}
+		try {
+			complete(this.request.answer().apply(answer));
+		}
+		catch (RuntimeException ex) {
+			completeExceptionally(ex);
+		}
+	}
+
+	@Override
+	public long deadline() {
+		return this.runner.deadline(this.started);
+	}
+
+	@Override
+	public void expire() {
+		PoolNode node = this.sent.node();
+		this.runner.record(node, this.request.verb(), new TimeoutException(), this.started);
+		completeExceptionally(this.runner.failures().timedOut(this.request.describe(), node.id()));
+	}
+
+}

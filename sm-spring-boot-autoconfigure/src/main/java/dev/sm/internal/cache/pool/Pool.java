@@ -1,0 +1,173 @@
+package dev.sm.internal.cache.pool;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.PoolDescription;
+import dev.sm.internal.cache.FailoverSettings;
+import dev.sm.internal.cache.NearCache;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.command.ValueSerializer;
+import dev.sm.internal.cache.node.ConfiguredNodes;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.KeyEncoder;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.cache.topology.TopologyHistory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Running pool with its nodes, topology and dispatcher. The topology is an immutable
+ * value that is read once per operation and replaced atomically.
+ */
+public final class Pool {
+
+	private static final Logger logger = LoggerFactory.getLogger(Pool.class);
+
+	private final PoolSettings settings;
+
+	private final CommandDispatcher runner;
+
+	private final KeyEncoder keys;
+
+	private final RequestFactory requests;
+
+	private final InFlightLoads loads;
+
+	private final Executor loadExecutor;
+
+	private final TopologyHistory topologies;
+
+	private volatile @Nullable ConfiguredNodes configured;
+
+	private volatile @Nullable NearCache near;
+
+	public Pool(PoolSettings settings, TopologyHistory topologies, CacheCodec codec, CommandDispatcher runner,
+			InFlightLoads loads, Executor loadExecutor) {
+		this.settings = settings;
+		this.topologies = topologies;
+		this.runner = runner;
+		this.loads = loads;
+		this.loadExecutor = loadExecutor;
+		this.keys = new KeyEncoder(settings.keyPrefix());
+		this.requests = new RequestFactory(settings.name(), this.keys, new ValueSerializer(codec, settings.values()),
+				this::topology, settings.defaultTtl());
+	}
+
+	public String name() {
+		return this.settings.name();
+	}
+
+	public PoolSettings settings() {
+		ConfiguredNodes now = this.configured;
+		return (now != null) ? now.settings() : this.settings;
+	}
+
+	/**
+	 * Returns the settings and nodes that may change at runtime, or {@code null} if none
+	 * may.
+	 */
+	public @Nullable ConfiguredNodes configured() {
+		return this.configured;
+	}
+
+	/** Returns the near cache, or {@code null} if there is none. */
+	public @Nullable NearCache near() {
+		return this.near;
+	}
+
+	public void near(@Nullable NearCache caching) {
+		this.near = caching;
+	}
+
+	public void configured(ConfiguredNodes nodes) {
+		this.configured = nodes;
+	}
+
+	public Topology topology() {
+		return this.topologies.current();
+	}
+
+	public TopologyHistory topologies() {
+		return this.topologies;
+	}
+
+	public CommandDispatcher runner() {
+		return this.runner;
+	}
+
+	public KeyEncoder keys() {
+		return this.keys;
+	}
+
+	/** Returns the factory of requests without an epoch. */
+	public RequestFactory requests() {
+		return this.requests;
+	}
+
+	public InFlightLoads loads() {
+		return this.loads;
+	}
+
+	public Executor loadExecutor() {
+		return this.loadExecutor;
+	}
+
+	/** Finds the failover pool among all pools. */
+	public void failoverPools(Map<String, Pool> all) {
+		FailoverSettings gutter = this.settings.gutter();
+		Pool target = (gutter != null) ? all.get(gutter.pool()) : null;
+		if (gutter != null && target != null) {
+			this.runner.gutter(this.settings, FailoverCommands.of(name(), target, gutter.ttl()), topology().nodes());
+		}
+	}
+
+	/**
+	 * Starts to connect every node, without waiting.
+	 * @return completes when all have answered or failed, or their time is over
+	 */
+	public CompletableFuture<Boolean> warmUp() {
+		return CompletableFuture
+			.allOf(topology().nodes().stream().map(PoolNode::warmUp).toArray(CompletableFuture<?>[]::new))
+			.thenApply((all) -> true)
+			.completeOnTimeout(false, this.settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
+	}
+
+	/** Describes the pool without a request to its nodes. */
+	public PoolDescription describe() {
+		return PoolStatus.describe(this);
+	}
+
+	/** Pings every node; the future never fails. */
+	public CompletableFuture<Void> probe() {
+		List<CompletableFuture<Boolean>> pings = new ArrayList<>();
+		for (PoolNode node : topology().nodes()) {
+			pings.add(this.runner.probe(node));
+		}
+		return CompletableFuture.allOf(pings.toArray(new CompletableFuture<?>[0]));
+	}
+
+	public void close() {
+		this.runner.close();
+		for (PoolNode node : topology().nodes()) {
+			close(node);
+		}
+	}
+
+	private void close(PoolNode node) {
+		try {
+			node.close();
+		}
+		catch (RuntimeException ex) {
+			logger.warn("Node '{}' of pool '{}' could not be closed", node.id(), name(), ex);
+		}
+	}
+
+}

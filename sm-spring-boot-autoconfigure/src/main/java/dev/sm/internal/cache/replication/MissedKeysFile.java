@@ -1,0 +1,108 @@
+package dev.sm.internal.cache.replication;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+import dev.sm.internal.cache.topology.PoolNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * File with one missed key per line, which survives the process but is not synced to
+ * disk. Lines that cannot be read count as dropped keys. Not thread-safe; its owner
+ * synchronizes access.
+ */
+final class MissedKeysFile implements Hints {
+
+	private static final Logger logger = LoggerFactory.getLogger(MissedKeysFile.class);
+
+	private static final String OVERFLOW = "!";
+
+	private final Path file;
+
+	private boolean broken;
+
+	private boolean written;
+
+	MissedKeysFile(Path directory, String pool, String node) {
+		this.file = directory.resolve("missed-" + PoolNames.encode(pool) + "-" + PoolNames.encode(node) + ".keys");
+	}
+
+	@Override
+	public Content read() {
+		List<String> keys = new ArrayList<>();
+		boolean overflowed = false;
+		try {
+			Files.createDirectories(this.file.toAbsolutePath().getParent());
+			if (!Files.exists(this.file)) {
+				return new Content(List.of(), false);
+			}
+			this.written = true;
+			String text = Files.readString(this.file, StandardCharsets.ISO_8859_1);
+			for (String line : text.lines().toList()) {
+				overflowed |= !keys.addAll(key(line));
+			}
+			overflowed |= !text.isEmpty() && !text.endsWith("\n");
+		}
+		catch (IOException ex) {
+			logger.warn("Cannot read '{}'. Its node will be cleared before it serves reads", this.file, ex);
+			overflowed = true;
+		}
+		return new Content(keys, overflowed);
+	}
+
+	private static List<String> key(String line) {
+		try {
+			return (line.equals(OVERFLOW)) ? List.of()
+					: List.of(new String(Base64.getDecoder().decode(line), StandardCharsets.ISO_8859_1));
+		}
+		catch (IllegalArgumentException ex) {
+			return List.of();
+		}
+	}
+
+	@Override
+	public void add(String key) {
+		append(Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.ISO_8859_1)));
+	}
+
+	@Override
+	public void overflow() {
+		append(OVERFLOW);
+	}
+
+	private void append(String line) {
+		try {
+			Files.writeString(this.file, line + "\n", StandardCharsets.ISO_8859_1, StandardOpenOption.CREATE,
+					StandardOpenOption.APPEND);
+			this.written = true;
+		}
+		catch (IOException ex) {
+			if (!this.broken) {
+				logger.warn("Cannot write '{}'. Missed writes will not survive a restart", this.file, ex);
+			}
+			this.broken = true;
+		}
+	}
+
+	@Override
+	public void clear() {
+		if (!this.written) {
+			return;
+		}
+		try {
+			Files.deleteIfExists(this.file);
+			this.written = false;
+		}
+		catch (IOException ex) {
+			logger.warn("Cannot delete '{}'. Its keys will be removed from the node again", this.file, ex);
+		}
+	}
+
+}

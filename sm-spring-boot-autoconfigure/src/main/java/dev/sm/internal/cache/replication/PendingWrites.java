@@ -1,0 +1,320 @@
+package dev.sm.internal.cache.replication;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Registry of the keys whose state on one node is unknown, because a write is in progress
+ * or was missed. Writes of one key are registered in the order in which they are sent to
+ * the node. The number of missed keys is limited; beyond it, the node must be cleared.
+ * Thread-safe.
+ */
+public final class PendingWrites {
+
+	/** State of a key on the node. */
+	enum State {
+
+		/** The node has executed all writes. */
+		KNOWN,
+
+		/** The node has executed all writes that have ended; others are in progress. */
+		WRITTEN,
+
+		/** The node has missed a write. */
+		MISSED
+
+	}
+
+	/** Result of a write on the node. */
+	enum End {
+
+		/** The node has executed it. */
+		DONE,
+
+		/** The node may not have executed it. */
+		MISSED,
+
+		/** No node has executed it. */
+		VOID
+
+	}
+
+	private final Map<String, Entry> entries = new LinkedHashMap<>();
+
+	private final int maxMissed;
+
+	private final Hints missedKeys;
+
+	private int missed;
+
+	private boolean overflowed;
+
+	private volatile boolean empty = true;
+
+	PendingWrites(int maxMissed, Hints missedKeys) {
+		this.maxMissed = maxMissed;
+		this.missedKeys = missedKeys;
+		Hints.Content content = missedKeys.read();
+		this.overflowed = content.overflowed();
+		content.keys().forEach((key) -> {
+			if (this.missed < maxMissed) {
+				this.missed += this.entries.computeIfAbsent(key, (any) -> new Entry()).miss(1);
+			}
+			else {
+				this.overflowed = true;
+			}
+		});
+		this.empty = this.entries.isEmpty() && !this.overflowed;
+	}
+
+	/**
+	 * Registers a write that is being sent.
+	 * @return its number, for {@link #ended(byte[], long, boolean)}
+	 */
+	public synchronized long begun(byte[] key) {
+		this.empty = false;
+		Entry entry = this.entries.computeIfAbsent(name(key), (any) -> new Entry());
+		entry.pending++;
+		return ++entry.last;
+	}
+
+	/**
+	 * Records the result of a write.
+	 * @return whether the node has missed it, so that the key must be removed there
+	 */
+	public boolean ended(byte[] key, long number, boolean done) {
+		return ended(key, number, done ? End.DONE : End.MISSED);
+	}
+
+	/**
+	 * Records the result of a write.
+	 * @return whether the node has missed it, so that the key must be removed there
+	 */
+	boolean ended(byte[] key, long number, End end) {
+		List<Wait> over = new ArrayList<>(0);
+		boolean missed = ended(name(key), number, end, over);
+		// waiting callers continue without the lock
+		over.forEach((wait) -> wait.complete(null));
+		return missed;
+	}
+
+	private synchronized boolean ended(String name, long number, End end, List<Wait> over) {
+		Entry entry = this.entries.get(name);
+		if (entry == null) {
+			return false;
+		}
+		entry.pending--;
+		entry.waits.removeIf((wait) -> wait.ended(number) && over.add(wait));
+		boolean wasMissed = entry.missed;
+		this.missed += switch (end) {
+			case DONE -> entry.done(number);
+			case MISSED -> entry.miss(number);
+			case VOID -> 0;
+		};
+		if (entry.missed && !wasMissed) {
+			this.missedKeys.add(name);
+			bound();
+		}
+		forget(name, entry);
+		return entry.missed;
+	}
+
+	private void bound() {
+		for (Iterator<Map.Entry<String, Entry>> iterator = this.entries.entrySet()
+			.iterator(); this.missed > this.maxMissed && iterator.hasNext();) {
+			Entry oldest = iterator.next().getValue();
+			if (oldest.missed) {
+				oldest.missed = false;
+				this.missed--;
+				overflow();
+				if (oldest.pending == 0) {
+					iterator.remove();
+				}
+			}
+		}
+	}
+
+	private void overflow() {
+		if (!this.overflowed) {
+			this.overflowed = true;
+			this.missedKeys.overflow();
+		}
+	}
+
+	private void forget(String name, Entry entry) {
+		if (entry.pending == 0 && !entry.missed) {
+			this.entries.remove(name);
+			if (this.missed == 0 && !this.overflowed) {
+				this.missedKeys.clear();
+			}
+		}
+		this.empty = this.entries.isEmpty() && !this.overflowed;
+	}
+
+	/** Whether the state of every key is known. */
+	public boolean settled() {
+		return this.empty;
+	}
+
+	/** Whether the state of a key is unknown. */
+	boolean unsure(byte[] key) {
+		return state(key) != State.KNOWN;
+	}
+
+	/** Returns the state of a key. */
+	State state(byte[] key) {
+		if (this.empty) {
+			return State.KNOWN;
+		}
+		synchronized (this) {
+			Entry entry = this.entries.get(name(key));
+			return (this.overflowed || (entry != null && entry.missed)) ? State.MISSED
+					: (entry != null) ? State.WRITTEN : State.KNOWN;
+		}
+	}
+
+	/**
+	 * Waits for the writes of keys.
+	 * @return a future that completes when all writes of the keys that are now in
+	 * progress have ended
+	 */
+	CompletableFuture<?> settled(List<byte[]> keys) {
+		if (this.empty) {
+			return CompletableFuture.completedFuture(null);
+		}
+		List<CompletableFuture<?>> waits = new ArrayList<>();
+		synchronized (this) {
+			for (byte[] key : keys) {
+				Entry entry = this.entries.get(name(key));
+				if (entry != null && entry.pending > 0) {
+					waits.add(entry.await());
+				}
+			}
+		}
+		return CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new));
+	}
+
+	/** Starts to remove missed keys without a write in progress, up to a limit. */
+	synchronized List<Removal> removals(int most) {
+		List<Removal> removals = new ArrayList<>();
+		for (Map.Entry<String, Entry> each : this.entries.entrySet()) {
+			Entry entry = each.getValue();
+			if (removals.size() < most && entry.missed && entry.pending == 0) {
+				entry.pending++;
+				removals.add(new Removal(each.getKey().getBytes(StandardCharsets.ISO_8859_1), ++entry.last));
+			}
+		}
+		return removals;
+	}
+
+	/**
+	 * Whether some missed keys were dropped, so that any value on the node may be
+	 * outdated.
+	 */
+	synchronized boolean overflowed() {
+		return this.overflowed;
+	}
+
+	/** Called when the node has been cleared. */
+	synchronized void emptied() {
+		this.overflowed = false;
+		this.empty = this.entries.isEmpty();
+		if (this.missed == 0) {
+			this.missedKeys.clear();
+		}
+	}
+
+	/** Returns the number of keys to remove from the node. */
+	public synchronized int missed() {
+		return this.missed;
+	}
+
+	private static String name(byte[] key) {
+		return new String(key, StandardCharsets.ISO_8859_1);
+	}
+
+	/**
+	 * Removal of a missed key.
+	 *
+	 * @param key the key
+	 * @param number the number of the removal
+	 */
+	record Removal(byte[] key, long number) {
+
+	}
+
+	/**
+	 * Future that completes when all writes of a key that were in progress at its
+	 * creation have ended.
+	 */
+	private static final class Wait extends CompletableFuture<Object> {
+
+		private final long last;
+
+		private int open;
+
+		private Wait(long last, int open) {
+			this.last = last;
+			this.open = open;
+		}
+
+		/** Whether the end of this write completes the future. */
+		private boolean ended(long number) {
+			return number <= this.last && --this.open == 0;
+		}
+
+	}
+
+	/** Writes of one key. */
+	private static final class Entry {
+
+		private int pending;
+
+		private long last;
+
+		private long lastDone;
+
+		private long lastMissed;
+
+		private boolean missed;
+
+		private List<Wait> waits = Collections.emptyList();
+
+		private Wait await() {
+			Wait wait = new Wait(this.last, this.pending);
+			if (this.waits.isEmpty()) {
+				this.waits = new ArrayList<>();
+			}
+			this.waits.add(wait);
+			return wait;
+		}
+
+		/** Returns the change of the number of missed keys. */
+		private int done(long number) {
+			this.lastDone = Math.max(this.lastDone, number);
+			if (this.missed && this.lastMissed <= number) {
+				this.missed = false;
+				return -1;
+			}
+			return 0;
+		}
+
+		private int miss(long number) {
+			this.last = Math.max(this.last, number);
+			this.lastMissed = Math.max(this.lastMissed, number);
+			if (this.missed || number < this.lastDone) {
+				return 0;
+			}
+			this.missed = true;
+			return 1;
+		}
+
+	}
+
+}

@@ -1,0 +1,41 @@
+package dev.sm.internal.cache.replication;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.ReplicaSettings;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.node.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Context that all components for the nodes of a replicated pool share.
+ *
+ * @param pool the pool
+ * @param prefix the prefix of its keys
+ * @param settings the settings for writes and reads
+ * @param timeout the timeout of an operation in nanoseconds
+ * @param later schedules tasks
+ * @param clock returns nanoseconds
+ * @param closed whether the pool is closed
+ * @param record receives the result of a command
+ * @param listener receives events
+ */
+public record ReplicaContext(String pool, byte[] prefix, ReplicaSettings settings, long timeout, Scheduler later,
+		LongSupplier clock, BooleanSupplier closed, Record record, CacheListener listener) {
+
+	public void event(Replica replica, Event event) {
+		this.listener.onEvent(this.pool, replica.node().id(), event);
+	}
+
+	/** Listener for the result of a command. */
+	@FunctionalInterface
+	public interface Record {
+
+		void done(PoolNode node, String verb, @Nullable Throwable failure, long started);
+
+	}
+
+}

@@ -1,0 +1,89 @@
+package dev.sm.internal.cache.replication;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.Fence;
+import dev.sm.storage.FencedOffException;
+import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeUnavailableException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Write in progress, which is sent to every node and ends when {@link WriteQuorum}
+ * decides.
+ *
+ * @param <R> the type of the response
+ */
+final class ReplicaPut<R> extends CompletableFuture<R> {
+
+	private final Replicas replicas;
+
+	private final String verb;
+
+	private final NodeCommand<R> command;
+
+	private final List<byte[]> keys;
+
+	private final @Nullable Fence fence;
+
+	private final WriteQuorum<R> write;
+
+	ReplicaPut(Replicas replicas, String verb, NodeCommand<R> command, List<byte[]> keys, @Nullable Fence fence) {
+		this.replicas = replicas;
+		this.verb = verb;
+		this.command = command;
+		this.keys = keys;
+		this.fence = fence;
+		int nodes = replicas.all().size();
+		this.write = new WriteQuorum<>(nodes, replicas.context().settings().write().needed(nodes));
+	}
+
+	ReplicaPut<R> begin() {
+		List<CompletableFuture<R>> sent = new ArrayList<>();
+		WriteOutcome effect = new WriteOutcome(this.replicas.all().size(), this.keys.size() == 1);
+		synchronized (this.replicas.turn()) {
+			for (Replica replica : this.replicas.all()) {
+				sent.add(this.replicas.write(replica, this.verb, this.command, this.keys, this.fence, effect));
+			}
+		}
+		// waiting callers continue only now, when others can write again
+		sent.forEach((each) -> each.whenComplete(this::ended));
+		return this;
+	}
+
+	private void ended(@Nullable R answer, @Nullable Throwable failure) {
+		synchronized (this.write) {
+			if (failure == null) {
+				this.write.answered(Objects.requireNonNull(answer));
+			}
+			else {
+				Throwable cause = Futures.unwrap(failure);
+				this.write.failed(cause, cause instanceof FencedOffException);
+			}
+		}
+		settle();
+	}
+
+	private void settle() {
+		WriteQuorum.State state;
+		R answer;
+		Throwable failure;
+		synchronized (this.write) {
+			state = this.write.state();
+			answer = this.write.answer();
+			failure = this.write.failure();
+		}
+		if (state == WriteQuorum.State.DONE) {
+			complete(answer);
+		}
+		else if (state == WriteQuorum.State.FAILED) {
+			completeExceptionally(
+					(failure != null) ? failure : new NodeUnavailableException("too few nodes stored it", null));
+		}
+	}
+
+}

@@ -1,0 +1,236 @@
+package dev.sm.internal.cache.replication;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.ReplicaSettings;
+import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.node.NodeCircuitOpenException;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.Fence;
+import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+
+/**
+ * Nodes of a replicated pool, each of which has every key. Writes go to all of them,
+ * reads to the best. What each may have missed is recorded. Thread-safe.
+ */
+public final class Replicas {
+
+	/** The prefix of sm's internal keys. */
+	private static final byte[] RESERVED = { 's', 'm', ':' };
+
+	private final ReplicaContext context;
+
+	private final List<Replica> all;
+
+	private final Object turn = new Object();
+
+	private final HedgeBudget budget;
+
+	private final RecentLatencies latencies;
+
+	private final MissedWriteRepair catchUp;
+
+	private final ReplicaCopy copies = new ReplicaCopy(this);
+
+	Replicas(ReplicaContext context, List<Replica> all) {
+		this.context = context;
+		this.all = List.copyOf(all);
+		this.budget = new HedgeBudget(context.settings().hedgeBudget());
+		this.latencies = new RecentLatencies(context.timeout() / 4);
+		this.catchUp = new MissedWriteRepair(context);
+	}
+
+	ReplicaContext context() {
+		return this.context;
+	}
+
+	HedgeBudget budget() {
+		return this.budget;
+	}
+
+	RecentLatencies latencies() {
+		return this.latencies;
+	}
+
+	/** Starts to remove the keys of writes that were missed before the last restart. */
+	public void start() {
+		this.all.stream().filter((replica) -> replica.stage() != Replica.Stage.SERVING).forEach(this.catchUp::begin);
+	}
+
+	/** Executes a command on as many nodes as necessary. */
+	@SuppressWarnings("unchecked")
+	public <R> CompletableFuture<R> execute(String verb, PoolNode first, NodeCommand<R> command,
+			@Nullable Fence fence) {
+		if (fence != null && this.context.settings().write() == ReplicaSettings.Write.ASYNC) {
+			return refused(verb + " under an ownership", "one node is enough for a write, so a former owner's"
+					+ " could succeed; set 'write' to majority or all");
+		}
+		if (command instanceof NodeCommand.Increment || "setIfAbsent".equals(verb)) {
+			return refused(verb, "nodes could return different results; use a sharded pool");
+		}
+		List<byte[]> keys = command.keys();
+		if (keys.isEmpty() || command instanceof NodeCommand.Look || isReserved(keys.get(0))) {
+			return ask(nearest(keys, first).nodes().get(0), verb, command, fence);
+		}
+		if (command instanceof NodeCommand.Get get) {
+			return (CompletableFuture<R>) read(verb, get, nearest(keys, first), fence);
+		}
+		return new ReplicaPut<>(this, verb, command, keys, fence).begin();
+	}
+
+	/**
+	 * Reads from the near cache first, if it has values of the best node. Cached values
+	 * are never copied to nodes, which may have newer ones.
+	 */
+	private CompletableFuture<List<byte @Nullable []>> read(String verb, NodeCommand.Get get, Order nodes,
+			@Nullable Fence fence) {
+		Replica best = nodes.nodes().get(0);
+		NearRead near = NearRead.of(get.keys(), (fence == null && best.distance(get.keys()) <= Replica.GOOD)
+				? best.node().getIfPresent(get.keys()) : List.of());
+		return near.isComplete() ? CompletableFuture.completedFuture(near.values())
+				: near.with(new ReplicaGet(this, verb, new NodeCommand.Get(near.missing()), nodes, fence).begin());
+	}
+
+	private <R> CompletableFuture<R> refused(String what, String reason) {
+		return CompletableFuture.failedFuture(new InvalidDataAccessApiUsageException(
+				what + " is not supported in pool '" + this.context.pool() + "', which is replicated: " + reason));
+	}
+
+	private static boolean isReserved(byte[] key) {
+		return key.length >= RESERVED.length && key[0] == RESERVED[0] && key[1] == RESERVED[1] && key[2] == RESERVED[2];
+	}
+
+	public List<Replica> all() {
+		return this.all;
+	}
+
+	public Replica of(PoolNode node) {
+		return this.all.stream().filter((replica) -> replica.node() == node).findFirst().orElseThrow();
+	}
+
+	/** Returns the nodes to read from, the best first. */
+	private Order nearest(List<byte[]> keys, PoolNode first) {
+		List<Ranked> ranked = new ArrayList<>(this.all.size());
+		int start = this.all.indexOf(of(first));
+		for (int i = 0; i < this.all.size(); i++) {
+			Replica replica = this.all.get((start + i) % this.all.size());
+			ranked.add(new Ranked(replica, replica.distance(keys)));
+		}
+		ranked.sort(Comparator.comparingInt(Ranked::distance));
+		int best = Math.max(Replica.FILLED, ranked.get(0).distance());
+		return new Order(ranked.stream()
+			.filter((each) -> each.distance() <= Math.max(best, Replica.AWAY - 1))
+			.map(Ranked::replica)
+			.toList(), (int) ranked.stream().filter((each) -> each.distance() <= best).count());
+	}
+
+	/**
+	 * Whether the values of a node may be returned, now that no write is in progress
+	 * there. Only with a majority may others have acknowledged a write that the node has
+	 * missed. If all nodes must acknowledge, the write was not acknowledged; if one is
+	 * enough, that one has failed.
+	 */
+	boolean answers(Replica replica, List<byte[]> keys) {
+		return this.context.settings().write() != ReplicaSettings.Write.MAJORITY
+				|| replica.distance(keys) != Replica.MISSED;
+	}
+
+	/** Sends a command to a node, if its bulkhead permits it. */
+	@SuppressWarnings("unchecked")
+	<R> CompletableFuture<R> ask(Replica replica, String verb, NodeCommand<R> command, @Nullable Fence fence) {
+		PoolNode node = replica.node();
+		if (command instanceof NodeCommand.RaiseFence && fence != null && !node.health().open()) {
+			CompletableFuture<Boolean> told = node.announceEpoch(fence);
+			return (CompletableFuture<R>) ((told != null) ? told : CompletableFuture.completedFuture(true));
+		}
+		if (!node.health().tryAcquirePermission()) {
+			NodeCircuitOpenException refusal = new NodeCircuitOpenException(node.health().reason());
+			this.context.record().done(node, verb, refusal, 0);
+			return CompletableFuture.failedFuture(refusal);
+		}
+		long started = this.context.clock().getAsLong();
+		return node.send(command, fence).whenComplete((answer, failure) -> {
+			node.health().releasePermission();
+			this.context.record().done(node, verb, failure, started);
+		});
+	}
+
+	/** Sends a write to a node, and repairs the node if it misses the write. */
+	<R> CompletableFuture<R> write(Replica replica, String verb, NodeCommand<R> command, List<byte[]> keys,
+			@Nullable Fence fence, WriteOutcome effect) {
+		long[] numbers = new long[keys.size()];
+		for (int i = 0; i < numbers.length; i++) {
+			numbers[i] = replica.writes().begun(keys.get(i));
+		}
+		return ask(replica, verb, command, fence)
+			.whenComplete((answer, failure) -> effect.ended(failure, (end) -> ended(replica, keys, numbers, end)));
+	}
+
+	private void ended(Replica replica, List<byte[]> keys, long[] numbers, PendingWrites.End end) {
+		boolean missed = false;
+		for (int i = 0; i < numbers.length; i++) {
+			missed |= replica.writes().ended(keys.get(i), numbers[i], end);
+		}
+		if (missed) {
+			this.context.event(replica, Event.MISSED);
+			this.catchUp.begin(replica);
+		}
+	}
+
+	/**
+	 * Returns the lock that writes hold while they are sent, so that all nodes receive
+	 * them in the same order.
+	 */
+	Object turn() {
+		return this.turn;
+	}
+
+	/** Returns the read repair. */
+	ReplicaCopy copies() {
+		return this.copies;
+	}
+
+	/** Returns the number of nodes that must lack a key before it counts as absent. */
+	int missesNeeded() {
+		return this.context.settings().write().missesNeeded(this.all.size());
+	}
+
+	/** Called when a node's circuit breaker has opened. */
+	public void left(PoolNode node) {
+		of(node).away();
+	}
+
+	public void returned(PoolNode node) {
+		this.catchUp.begin(of(node));
+	}
+
+	/** Whether a failure is final, whatever other nodes respond. */
+	static boolean isFinal(Throwable failure) {
+		return Futures.unwrap(failure) instanceof NodeException && Failures.answered(failure);
+	}
+
+	/** Replica with its distance. */
+	private record Ranked(Replica replica, int distance) {
+
+	}
+
+	/**
+	 * Order in which nodes are read.
+	 *
+	 * @param nodes the nodes, the best first
+	 * @param first how many of them are as good as the first
+	 */
+	record Order(List<Replica> nodes, int first) {
+
+	}
+
+}

@@ -1,0 +1,166 @@
+package dev.sm.internal.cache.template;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.NodeCommand;
+import dev.sm.storage.ReservedKeys;
+import dev.sm.storage.ScanPage;
+import dev.sm.storage.SurveyPage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lazy iterator over the keys of a pool, which reads one page of one node at a time. It
+ * returns only keys on the node where they belong, because others could not be read.
+ * <p>
+ * While keys move, it scans all old nodes first, including marks, and then the new ones.
+ * Keys only move in this direction, so each is found on one of the two. If the direction
+ * changes in the meantime, the scan restarts. Like streams, it is not thread-safe.
+ */
+final class KeyScan implements Iterator<String> {
+
+	/** The approximate number of keys that a node scans for one page. */
+	static final int PAGE = 1_000;
+
+	private final Pool pool;
+
+	private final RequestFactory requests;
+
+	private final String prefix;
+
+	private final byte[] stored;
+
+	private final ArrayDeque<String> page = new ArrayDeque<>();
+
+	private Topology topology;
+
+	private Iterator<Look> looks;
+
+	private @Nullable Look look;
+
+	private String cursor = ScanPage.START;
+
+	private KeyScan(Pool pool, RequestFactory requests, String prefix) {
+		if (prefix == null) {
+			throw new IllegalArgumentException("'prefix' must not be null");
+		}
+		this.pool = pool;
+		this.requests = requests;
+		this.prefix = prefix;
+		this.stored = requests.stored(prefix);
+		this.topology = pool.topology();
+		this.looks = looks(pool, this.topology);
+		this.look = this.looks.hasNext() ? this.looks.next() : null;
+	}
+
+	private static Iterator<Look> looks(Pool pool, Topology topology) {
+		List<Look> looks = new ArrayList<>();
+		boolean replicated = pool.runner().replicas() != null;
+		topology.nodes()
+			.stream()
+			.filter((node) -> topology.weight(node) > 0 && !(replicated && node.health().open()))
+			.forEach((node) -> looks.add(new Look(node, false)));
+		if (topology.isMigrating()) {
+			topology.nodes().stream().filter(topology::holds).forEach((node) -> looks.add(new Look(node, true)));
+		}
+		return looks.iterator();
+	}
+
+	static Stream<String> stream(Pool pool, RequestFactory requests, String prefix) {
+		KeyScan scan = new KeyScan(pool, requests, prefix);
+		return StreamSupport
+			.stream(Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED | Spliterator.NONNULL), false)
+			.onClose(scan::close);
+	}
+
+	@Override
+	public boolean hasNext() {
+		while (this.page.isEmpty() && this.look != null) {
+			read(this.look);
+		}
+		return !this.page.isEmpty();
+	}
+
+	@Override
+	public String next() {
+		if (!hasNext()) {
+			throw new NoSuchElementException();
+		}
+		return this.page.remove();
+	}
+
+	private void read(Look current) {
+		SurveyPage answer = (this.topology.isMigrating() && !current.target()) ? survey(current.node())
+				: page(current.node());
+		Topology now = this.pool.topology();
+		if (now != this.topology) {
+			this.topology = now;
+			this.looks = looks(this.pool, now);
+			this.look = this.looks.hasNext() ? this.looks.next() : null;
+			this.cursor = ScanPage.START;
+			return;
+		}
+		answer.keys().forEach((key) -> add(key, current));
+		answer.moved().forEach((mark) -> add(mark.key(), current));
+		this.cursor = answer.cursor();
+		if (!answer.more()) {
+			this.look = this.looks.hasNext() ? this.looks.next() : null;
+			this.cursor = ScanPage.START;
+		}
+	}
+
+	private void add(byte[] found, Look current) {
+		String key = this.pool.keys().user(found);
+		byte[] placed = ReservedKeys.subject(found);
+		PoolNode owner = this.topology.owner(placed);
+		PoolNode place = current.target() ? this.topology.destination(placed, owner) : owner;
+		if (key != null && (place == current.node() || this.pool.runner().replicas() != null)) {
+			this.page.add(key);
+		}
+	}
+
+	private SurveyPage survey(PoolNode node) {
+		return ask(node,
+				new MigrationCommand.Survey(PoolNames.encode(this.pool.name()), this.cursor, this.stored, PAGE));
+	}
+
+	private SurveyPage page(PoolNode node) {
+		ScanPage page = ask(node, new NodeCommand.Scan(this.cursor, this.stored, PAGE));
+		return new SurveyPage(page.cursor(), page.keys(), List.of(), List.of());
+	}
+
+	private <R> R ask(PoolNode node, NodeCommand<R> command) {
+		return this.pool.runner()
+			.await(Request.to("scan", this.prefix, node, command, this.requests.fence(), (found) -> found));
+	}
+
+	private void close() {
+		this.look = null;
+		this.page.clear();
+	}
+
+	/**
+	 * Scan of one node.
+	 *
+	 * @param node the node
+	 * @param target whether the node is scanned as the new place of keys
+	 */
+	private record Look(PoolNode node, boolean target) {
+
+	}
+
+}

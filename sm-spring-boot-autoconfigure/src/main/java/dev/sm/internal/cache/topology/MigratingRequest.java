@@ -1,0 +1,183 @@
+package dev.sm.internal.cache.topology;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.node.Scheduler;
+import dev.sm.internal.concurrent.ExponentialBackoff;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.Fence;
+import dev.sm.storage.MigrationCommand.Guard;
+import dev.sm.storage.MigrationCommand.Operation;
+import dev.sm.storage.MigrationCommand.Place;
+import dev.sm.storage.MigrationCommand.Step;
+import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeException;
+import dev.sm.storage.NodeUnavailableException;
+import dev.sm.storage.PhaseMismatchException;
+import dev.sm.storage.StepAnswer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Request for one key that may be on its old or on its new node during a migration. It
+ * always goes to the old node first, which executes it or redirects it to the new node,
+ * with the token under which the key has moved. Only the last command has an effect. So a
+ * node in another phase of the migration causes a retry, but never a second effect. A
+ * command without a response is not sent again.
+ *
+ * @param <R> the type of the response
+ */
+public final class MigratingRequest<R> extends CompletableFuture<R> {
+
+	private static final long FIRST_PAUSE = 2_000_000;
+
+	private static final long MAX_PAUSE = 50_000_000;
+
+	private final Context context;
+
+	private final byte[] placed;
+
+	private final NodeCommand<R> command;
+
+	private final @Nullable Fence fence;
+
+	private final long deadline;
+
+	private int attempts;
+
+	/**
+	 * Creates a request.
+	 * @param context the context that all requests of the pool share
+	 * @param placed the stored key
+	 * @param command a command for one key
+	 * @param fence the ownership whose epoch the nodes must know first, or {@code null}
+	 * @param deadline the time after which no further command may be sent
+	 */
+	public MigratingRequest(Context context, byte[] placed, NodeCommand<R> command, @Nullable Fence fence,
+			long deadline) {
+		this.context = context;
+		this.placed = placed;
+		this.command = command;
+		this.fence = fence;
+		this.deadline = deadline;
+	}
+
+	public MigratingRequest<R> start() {
+		attempt();
+		return this;
+	}
+
+	private void attempt() {
+		if (isDone()) {
+			return;
+		}
+		if (late()) {
+			tooLate(null);
+			return;
+		}
+		Topology topology = this.context.topologies().acquire();
+		attempt(topology).whenComplete((answer, failure) -> {
+			topology.inFlight().end();
+			settle(answer, failure);
+		});
+	}
+
+	private CompletableFuture<R> attempt(Topology topology) {
+		try {
+			PoolNode source = topology.owner(this.placed);
+			PoolNode target = topology.destination(this.placed, source);
+			if (target == null) {
+				return this.context.topologies().scripted()
+						? told(source).thenCompose((told) -> last(topology, source, null))
+						: source.send(this.command, this.fence);
+			}
+			return told(source).thenCompose((told) -> told(target))
+				.thenCompose((told) -> step(topology, source, Place.SOURCE, null))
+				.thenCompose((answer) -> followed(topology, source, target, answer));
+		}
+		catch (RuntimeException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	private CompletableFuture<R> followed(Topology topology, PoolNode source, PoolNode target, StepAnswer answer) {
+		if (answer.kind() == StepAnswer.Kind.GO) {
+			return late() ? CompletableFuture.failedFuture(unanswered(null)) : last(topology, target, answer.token());
+		}
+		if (answer.kind() == StepAnswer.Kind.DONE) {
+			this.context.topologies()
+				.hooks()
+				.used(new Operation(this.command, null).key(), source, target, topology.migrationId());
+		}
+		return result(answer);
+	}
+
+	private CompletableFuture<R> last(Topology topology, PoolNode node, @Nullable String token) {
+		return step(topology, node, Place.TARGET, token).thenCompose(this::result);
+	}
+
+	private CompletableFuture<StepAnswer> step(Topology topology, PoolNode node, Place place, @Nullable String token) {
+		Step step = new Step(new Guard(this.context.pool(), topology.migrationId()), place,
+				List.of(new Operation(this.command, token)));
+		return node.send(step, null).thenApply((answers) -> answers.get(0));
+	}
+
+	private CompletableFuture<R> result(StepAnswer answer) {
+		NodeException failure = answer.failure();
+		return (failure != null) ? CompletableFuture.failedFuture(failure)
+				: CompletableFuture.completedFuture(answer.answer());
+	}
+
+	private CompletableFuture<Boolean> told(PoolNode node) {
+		CompletableFuture<Boolean> told = (this.fence != null) ? node.announceEpoch(this.fence) : null;
+		return (told != null) ? told : CompletableFuture.completedFuture(true);
+	}
+
+	private void settle(@Nullable R answer, @Nullable Throwable failure) {
+		if (failure == null) {
+			complete(answer);
+			return;
+		}
+		Throwable cause = Futures.unwrap(failure);
+		if (!(cause instanceof PhaseMismatchException)) {
+			completeExceptionally(cause);
+			return;
+		}
+		if (late()) {
+			tooLate(cause);
+			return;
+		}
+		this.context.topologies().hooks().refused();
+		this.context.later().run(ExponentialBackoff.delay(FIRST_PAUSE, MAX_PAUSE, this.attempts++), this::attempt);
+	}
+
+	private boolean late() {
+		return this.context.clock().getAsLong() - this.deadline >= 0;
+	}
+
+	private void tooLate(@Nullable Throwable cause) {
+		completeExceptionally(unanswered(cause));
+	}
+
+	private static NodeUnavailableException unanswered(@Nullable Throwable cause) {
+		TimeoutException timeout = new TimeoutException("timed out while waiting for the migration of the pool");
+		timeout.initCause(cause);
+		return new NodeUnavailableException(String.valueOf(timeout.getMessage()), timeout);
+	}
+
+	/**
+	 * Context that all requests of a pool share.
+	 *
+	 * @param pool the encoded name of the pool
+	 * @param topologies the topologies of the pool
+	 * @param later schedules retries
+	 * @param clock returns nanoseconds
+	 */
+	public record Context(String pool, TopologyHistory topologies, Scheduler later, LongSupplier clock) {
+
+	}
+
+}

@@ -1,0 +1,55 @@
+package dev.sm.internal.cache.topology;
+
+import java.util.concurrent.CompletableFuture;
+
+import dev.sm.internal.cache.node.PoolNode;
+
+/**
+ * Callbacks from requests to the migration of a pool. Thread-safe; must not block.
+ */
+public interface MigrationHooks {
+
+	/** Hooks without migration support. */
+	MigrationHooks NONE = new MigrationHooks() {
+
+		@Override
+		public void refused() {
+		}
+
+		@Override
+		public void used(byte[] key, PoolNode source, PoolNode target, long m) {
+		}
+
+		@Override
+		public CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long m) {
+			return CompletableFuture.failedFuture(new IllegalStateException("nothing moves"));
+		}
+
+	};
+
+	/**
+	 * Called when a node has rejected a request because it is in another phase of the
+	 * migration.
+	 */
+	void refused();
+
+	/**
+	 * Called when a key was used on its old node.
+	 * @param key the stored key
+	 * @param source its old node
+	 * @param target its new node
+	 * @param m the id of the migration
+	 */
+	void used(byte[] key, PoolNode source, PoolNode target, long m);
+
+	/**
+	 * Moves a key now.
+	 * @param key the stored key
+	 * @param source its old node
+	 * @param target its new node
+	 * @param m the id of the migration
+	 * @return the result
+	 */
+	CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long m);
+
+}

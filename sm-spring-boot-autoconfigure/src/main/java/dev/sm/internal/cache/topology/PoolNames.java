@@ -1,0 +1,72 @@
+package dev.sm.internal.cache.topology;
+
+import java.nio.charset.StandardCharsets;
+
+import dev.sm.coordination.Keys;
+
+/**
+ * Names of a pool in the coordination store and on its nodes. On nodes and in the names
+ * of connections, the pool's name is percent-encoded, so that a colon ends it.
+ *
+ * @param root the key prefix of the pool's documents
+ * @param encoded the encoded name of the pool
+ */
+public record PoolNames(String root, String encoded) {
+
+	public static PoolNames of(String prefix, String pool) {
+		return new PoolNames(Keys.child(Keys.child(prefix, "pools"), pool), encode(pool));
+	}
+
+	/** Returns the key of the migration's phase. */
+	public String phase() {
+		return Keys.child(this.root, "phase");
+	}
+
+	/**
+	 * Returns the key of the weights, which always match the phase; they are for
+	 * operators and older versions.
+	 */
+	public String weights() {
+		return Keys.child(this.root, "weights");
+	}
+
+	/** Returns the key of the placement, which describes how the pool places keys. */
+	public String placement() {
+		return Keys.child(this.root, "placement");
+	}
+
+	/** Returns the key of the progress of copying. */
+	public String progress() {
+		return Keys.child(this.root, "progress");
+	}
+
+	/** Returns the key of the elected instance that executes migrations. */
+	public String controller() {
+		return Keys.child(this.root, "controller");
+	}
+
+	/** Returns the key prefix under which participants confirm phases. */
+	public String participants() {
+		return Keys.child(this.root, "participants");
+	}
+
+	/** Returns the prefix of the names of all connections of the pool. */
+	public String connections() {
+		return "sm:" + this.encoded + ":";
+	}
+
+	public static String encode(String text) {
+		StringBuilder encoded = new StringBuilder();
+		for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
+			char ch = (char) (b & 0xff);
+			if (ch < 0x80 && (Character.isLetterOrDigit(ch) || ch == '.' || ch == '_' || ch == '-')) {
+				encoded.append(ch);
+			}
+			else {
+				encoded.append('%').append(Character.forDigit(ch >> 4, 16)).append(Character.forDigit(ch & 15, 16));
+			}
+		}
+		return encoded.toString();
+	}
+
+}

@@ -1,0 +1,130 @@
+package dev.sm.internal.cache.topology;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import dev.sm.continuum.Continuum;
+import dev.sm.internal.cache.node.PoolNode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Topology of a pool: the nodes and the continuum that places keys on them. Immutable; a
+ * pool replaces its topology atomically.
+ */
+public final class Topology {
+
+	private final Continuum continuum;
+
+	private final List<PoolNode> nodes;
+
+	private final Map<String, Integer> weights;
+
+	private final Map<String, PoolNode> byName;
+
+	private final long migrationId;
+
+	private final @Nullable Continuum target;
+
+	private final Map<String, Integer> targetWeights;
+
+	private final OperationCounter inFlight = new OperationCounter();
+
+	/**
+	 * Creates a topology in which each key is on one node.
+	 * @param continuum the continuum, which names nodes by their
+	 * {@link PoolNode#continuumName()}
+	 * @param nodes all nodes, each at its {@link PoolNode#position()}
+	 * @param weights the weight of each node by id
+	 */
+	public Topology(Continuum continuum, List<PoolNode> nodes, Map<String, Integer> weights) {
+		this(0, continuum, null, nodes, weights, weights);
+	}
+
+	/**
+	 * Creates a topology.
+	 * @param m the id of the migration
+	 * @param continuum the current continuum, or the old one while keys move
+	 * @param target the new continuum while keys move, or {@code null}
+	 * @param nodes all nodes
+	 * @param weights the weight of each node by id
+	 * @param targetWeights the weight of each node by id after the migration
+	 */
+	public Topology(long m, Continuum continuum, @Nullable Continuum target, List<PoolNode> nodes,
+			Map<String, Integer> weights, Map<String, Integer> targetWeights) {
+		this.migrationId = m;
+		this.target = target;
+		this.targetWeights = new LinkedHashMap<>(targetWeights);
+		this.continuum = continuum;
+		this.nodes = List.copyOf(nodes);
+		this.weights = new LinkedHashMap<>(weights);
+		this.byName = new HashMap<>();
+		nodes.forEach((node) -> this.byName.put(node.continuumName(), node));
+	}
+
+	public Continuum continuum() {
+		return this.continuum;
+	}
+
+	public List<PoolNode> nodes() {
+		return this.nodes;
+	}
+
+	public Map<String, Integer> weights() {
+		return this.weights;
+	}
+
+	public int weight(PoolNode node) {
+		return this.weights.getOrDefault(node.id(), 0);
+	}
+
+	/** Returns the id of the migration that commands belong to. */
+	public long migrationId() {
+		return this.migrationId;
+	}
+
+	/** Whether keys may be on their old or on their new node. */
+	public boolean isMigrating() {
+		return this.target != null;
+	}
+
+	/** Returns the counter of operations that started under this topology. */
+	public OperationCounter inFlight() {
+		return this.inFlight;
+	}
+
+	/** Whether a node holds keys before or after the migration. */
+	public boolean holds(PoolNode node) {
+		return weight(node) > 0 || this.targetWeights.getOrDefault(node.id(), 0) > 0;
+	}
+
+	/**
+	 * Returns the new node of a key, if the key moves.
+	 * @param key the stored key
+	 * @param owner its old node
+	 * @return the node, or {@code null} if the key stays
+	 */
+	public @Nullable PoolNode destination(byte[] key, PoolNode owner) {
+		if (this.target == null) {
+			return null;
+		}
+		PoolNode node = named(this.target.nodeFor(key));
+		return (node != owner) ? node : null;
+	}
+
+	/** Returns the node of a stored key before it moves. */
+	public PoolNode owner(byte[] key) {
+		return named(this.continuum.nodeFor(key));
+	}
+
+	public PoolNode named(String continuumName) {
+		PoolNode node = this.byName.get(continuumName);
+		if (node == null) {
+			throw new IllegalStateException(
+					"the continuum names a node '" + continuumName + "' that is not configured");
+		}
+		return node;
+	}
+
+}

@@ -1,0 +1,34 @@
+package dev.sm.internal.concurrent;
+
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * Factory of daemon threads, which do not keep the JVM alive.
+ */
+public final class DaemonThreads {
+
+	private DaemonThreads() {
+	}
+
+	/**
+	 * Returns a factory whose threads all have the same name.
+	 * @param name the name of the threads
+	 * @return the factory
+	 */
+	public static ThreadFactory named(String name) {
+		return (task) -> create(name, task);
+	}
+
+	/**
+	 * Creates a thread, which the caller starts.
+	 * @param name the name of the thread
+	 * @param task what the thread runs
+	 * @return the thread
+	 */
+	public static Thread create(String name, Runnable task) {
+		Thread thread = new Thread(task, name);
+		thread.setDaemon(true);
+		return thread;
+	}
+
+}

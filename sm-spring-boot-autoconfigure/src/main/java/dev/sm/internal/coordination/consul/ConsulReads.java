@@ -1,0 +1,58 @@
+package dev.sm.internal.coordination.consul;
+
+import java.util.List;
+
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Snapshot;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reader of keys in Consul's consistent mode.
+ */
+final class ConsulReads {
+
+	private final ConsulCalls calls;
+
+	ConsulReads(ConsulCalls calls) {
+		this.calls = calls;
+	}
+
+	@Nullable Entry get(String key) {
+		ConsulAnswer answer = this.calls.ask("get", true, (api) -> api.get(ConsulKeys.encode(key)));
+		if (!answer.isOk() && !answer.isAbsent()) {
+			throw this.calls.refused("get", answer);
+		}
+		List<Entry> found = ConsulJson.entries(answer, key);
+		return found.isEmpty() ? null : found.get(0);
+	}
+
+	/**
+	 * Reads all keys below a prefix. Consul returns the index of the last change below
+	 * the prefix, not that of the store. So the index of the store is read first, and no
+	 * change up to it can be missing.
+	 * @param prefix the prefix
+	 * @return the keys
+	 */
+	Snapshot list(String prefix) {
+		long revision = revision(prefix);
+		ConsulAnswer answer = this.calls.ask("list", true, (api) -> api.list(ConsulKeys.encode(prefix)));
+		if (!answer.isOk() && !answer.isAbsent()) {
+			throw this.calls.refused("list", answer);
+		}
+		return new Snapshot(Math.max(revision, answer.index()), ConsulJson.entries(answer, prefix));
+	}
+
+	/**
+	 * Reads the revision of the store, which Consul returns for an absent key.
+	 * @param key a key that may be read
+	 * @return the revision
+	 */
+	long revision(String key) {
+		ConsulAnswer answer = this.calls.ask("read revision", true, (api) -> api.get(ConsulKeys.absentBelow(key)));
+		if (!answer.isAbsent()) {
+			throw this.calls.refused("read revision", answer);
+		}
+		return Math.max(1, answer.index());
+	}
+
+}

@@ -1,0 +1,34 @@
+package dev.sm.internal.coordination.consul;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+import dev.sm.coordination.Session;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Consul session with the check that it is bound to. Thread-safe.
+ *
+ * @param driver sends its requests
+ * @param id its id
+ * @param check the check, or {@code null} for none
+ * @param ttl its TTL
+ */
+record ConsulSession(ConsulDriver driver, String id, @Nullable String check, Duration ttl) implements Session {
+
+	@Override
+	public CompletionStage<Void> renew() {
+		return this.driver.submit((calls) -> new ConsulSessions(this.driver).renew(calls, this));
+	}
+
+	@Override
+	public CompletionStage<Void> close() {
+		return this.driver.submit((calls) -> new ConsulSessions(this.driver).close(calls, this));
+	}
+
+	@Override
+	public String toString() {
+		return "session '" + this.id + "'";
+	}
+
+}

@@ -1,0 +1,266 @@
+package dev.sm.internal.coordination.etcd;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.SessionLostException;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.concurrent.DaemonThreads;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Driver of the jetcd client, which adds a timeout to every request and replaces a client
+ * whose server does not respond. By default, jetcd keeps a dead connection for 10 s and
+ * more, and waits up to two minutes before it looks for another server. Thread-safe, and
+ * never blocks.
+ */
+final class EtcdConnection {
+
+	private static final Logger logger = LoggerFactory.getLogger(EtcdConnection.class);
+
+	private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+	private static final Duration QUIET = Duration.ofSeconds(5);
+
+	private final EtcdCoordinationStore.Settings settings;
+
+	private final Set<EtcdWatch> watches = ConcurrentHashMap.newKeySet();
+
+	/** The requests in progress, which jetcd does not complete when it is closed. */
+	private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+
+	private final ScheduledThreadPoolExecutor timer;
+
+	private Deadline replaceAfter;
+
+	private volatile Client client;
+
+	/** Whether etcd works without authentication, although a user is configured. */
+	private volatile boolean anonymous;
+
+	/**
+	 * Until when a missing response is not logged: the first requests during a busy start
+	 * are slow.
+	 */
+	private volatile @Nullable Deadline quiet;
+
+	private volatile boolean silent;
+
+	private volatile boolean closed;
+
+	EtcdConnection(EtcdCoordinationStore.Settings settings) {
+		this.settings = settings;
+		this.client = EtcdClients.open(settings, false);
+		this.replaceAfter = deadline();
+		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-etcd"));
+		// the client needs about a second to load, which overlaps with the application's
+		// start
+		this.timer.execute(this::warmUp);
+		long tick = settings.requestTimeout().toMillis();
+		this.timer.scheduleWithFixedDelay(() -> this.watches.forEach(EtcdWatch::probe), tick, tick,
+				TimeUnit.MILLISECONDS);
+	}
+
+	private void warmUp() {
+		Context.current()
+			.withValue(EtcdCalls.DEADLINE, deadline())
+			.run(() -> this.client.getKVClient().get(ByteSequence.from(new byte[] { '/' })));
+	}
+
+	private Deadline deadline() {
+		return Deadline.after(this.settings.requestTimeout().toNanos(), TimeUnit.NANOSECONDS);
+	}
+
+	<T> CompletableFuture<T> send(EtcdRequest<T> request) {
+		CompletableFuture<T> result = new CompletableFuture<>();
+		this.pending.add(result);
+		result.whenComplete((answer, failure) -> this.pending.remove(result));
+		attempt(request, deadline(), result);
+		return result;
+	}
+
+	private <T> void attempt(EtcdRequest<T> request, Deadline deadline, CompletableFuture<T> result) {
+		if (this.closed) {
+			result.completeExceptionally(closedException());
+			return;
+		}
+		Client asked = this.client;
+		Context.current().withValue(EtcdCalls.DEADLINE, deadline).run(() -> {
+			try {
+				request.call().apply(asked).whenComplete((answer, failure) -> {
+					if (failure == null) {
+						answered();
+						result.complete(answer);
+					}
+					else {
+						failed(request, deadline, result, asked, EtcdFailure.of(failure));
+					}
+				});
+			}
+			catch (SessionLostException ex) {
+				result.completeExceptionally(ex);
+			}
+			catch (RuntimeException ex) {
+				failed(request, deadline, result, asked, EtcdFailure.of(ex));
+			}
+		});
+	}
+
+	private void answered() {
+		this.quiet = null;
+		if (this.silent) {
+			this.silent = false;
+			logger.info("Connected to etcd at {} again", this.settings.endpoints());
+		}
+	}
+
+	private <T> void failed(EtcdRequest<T> request, Deadline deadline, CompletableFuture<T> result, Client asked,
+			EtcdFailure failure) {
+		boolean otherLogin = needsOtherLogin(failure);
+		if (otherLogin) {
+			replace(asked);
+		}
+		else if (failure.isTimeout()) {
+			leave(asked, failure);
+		}
+		boolean again = otherLogin || (request.repeatable() && failure.isUnavailable());
+		if (!again || deadline.timeRemaining(TimeUnit.NANOSECONDS) < 2 * RETRY_DELAY.toNanos()
+				|| !later(RETRY_DELAY, () -> attempt(request, deadline, result))) {
+			result.completeExceptionally(exception(request, failure));
+		}
+	}
+
+	private boolean needsOtherLogin(EtcdFailure failure) {
+		if (this.settings.username() == null) {
+			return false;
+		}
+		if (failure.isAuthenticationDisabled()) {
+			this.anonymous = true;
+			return true;
+		}
+		if (failure.isTokenRefused()) {
+			this.anonymous = false;
+			return true;
+		}
+		return false;
+	}
+
+	/**
+	 * Replaces a client whose server does not respond, unless it is still new.
+	 * @param unanswered the client
+	 * @param failure the failure of its request
+	 */
+	void leave(Client unanswered, EtcdFailure failure) {
+		if (this.client != unanswered || this.closed) {
+			return;
+		}
+		synchronized (this) {
+			if (!this.replaceAfter.isExpired()) {
+				return;
+			}
+		}
+		warnIfSilent(failure);
+		replace(unanswered);
+	}
+
+	private void warnIfSilent(EtcdFailure failure) {
+		Deadline quiet = this.quiet;
+		if (quiet == null) {
+			this.quiet = Deadline.after(QUIET.toNanos(), TimeUnit.NANOSECONDS);
+		}
+		else if (quiet.isExpired() && !this.silent) {
+			this.silent = true;
+			logger.warn("etcd at {} does not respond. Retrying ({})", this.settings.endpoints(), failure);
+		}
+	}
+
+	/** Replaces a client. Its running requests may still finish. */
+	private void replace(Client left) {
+		synchronized (this) {
+			if (this.closed || this.client != left) {
+				return;
+			}
+			this.client = EtcdClients.open(this.settings, this.anonymous);
+			this.replaceAfter = deadline();
+		}
+		this.watches.forEach(EtcdWatch::restart);
+		if (!later(this.settings.requestTimeout(), left::close)) {
+			left.close();
+		}
+	}
+
+	private RuntimeException exception(EtcdRequest<?> request, EtcdFailure failure) {
+		if (this.closed) {
+			return closedException();
+		}
+		if (request.sessionId() != null && failure.isLeaseNotFound()) {
+			return new SessionLostException(request.sessionId());
+		}
+		String what = failure.isTimeout() ? "did not respond to '" + request.name() + "' within "
+				+ this.settings.requestTimeout().toMillis() + " ms" : "failed '" + request.name() + "'";
+		String who = failure.isLoginRefused() ? "user '" + this.settings.username() + "' was refused: " : "";
+		String message = "etcd at " + this.settings.endpoints() + " " + what + ": " + who + failure;
+		RuntimeException cause = failure.status().asRuntimeException();
+		return failure.isAccessRefused() ? new StoreAccessException(message, cause)
+				: new CoordinationException(message, cause);
+	}
+
+	private CoordinationException closedException() {
+		return new CoordinationException("the etcd store of " + this.settings.endpoints() + " is closed");
+	}
+
+	/**
+	 * Runs a task later, even if the store is closed meanwhile.
+	 * @param delay the delay
+	 * @param task the task
+	 * @return whether it will run: not if the store is closed already
+	 */
+	boolean later(Duration delay, Runnable task) {
+		try {
+			this.timer.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+			return true;
+		}
+		catch (RejectedExecutionException ex) {
+			return false;
+		}
+	}
+
+	Client client() {
+		return this.client;
+	}
+
+	void register(EtcdWatch watch) {
+		this.watches.add(watch);
+		if (this.closed) {
+			watch.close();
+		}
+	}
+
+	void forget(EtcdWatch watch) {
+		this.watches.remove(watch);
+	}
+
+	void close() {
+		synchronized (this) {
+			this.closed = true;
+		}
+		this.watches.forEach(EtcdWatch::close);
+		this.client.close();
+		// not at once: a client that was left must still be closed
+		this.timer.shutdown();
+		this.pending.forEach((result) -> result.completeExceptionally(closedException()));
+	}
+
+}

@@ -1,0 +1,208 @@
+package dev.sm.internal.coordination.etcd;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import javax.net.ssl.SSLContext;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Operation;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.Transaction;
+import dev.sm.coordination.Watch;
+import dev.sm.coordination.WatchListener;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.options.GetOption;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordination store on etcd 3.4 or newer. Sessions are leases, and revisions are etcd's.
+ * etcd counts a lease's TTL in seconds and rounds it up to about twice its election
+ * timeout at least. The store connects in the background and keeps retrying while it is
+ * open. Without a connection, calls wait for one until the request timeout, and are not
+ * sent after that. A long list takes one request for each page. Thread-safe.
+ */
+public final class EtcdCoordinationStore implements CoordinationStore {
+
+	private static final long MAX_ELECTION_SECONDS = 60;
+
+	private static final int PAGE_SIZE = 512;
+
+	private final Settings settings;
+
+	private final EtcdConnection driver;
+
+	/**
+	 * Opens the store, without waiting for a connection.
+	 * @param settings the connection settings
+	 */
+	public EtcdCoordinationStore(Settings settings) {
+		this.settings = settings;
+		this.driver = new EtcdConnection(settings);
+	}
+
+	@Override
+	public CompletionStage<Session> openSession(Duration ttl) {
+		long seconds = Session.checkTtl(ttl).plusNanos(999_999_999).toSeconds();
+		// not repeatable: if the response is lost, a second lease would exist besides
+		// this
+		return this.driver
+			.send(new EtcdRequest<>("open session", false, null, (client) -> client.getLeaseClient().grant(seconds)))
+			.thenApply((granted) -> session(granted.getID(), granted.getTTL(), seconds));
+	}
+
+	/**
+	 * Creates the session of a lease. etcd extends a short TTL because of its election
+	 * timeout, which is a minute at most.
+	 */
+	private Session session(long id, long granted, long asked) {
+		if (id == 0 || granted < 1 || granted > asked + MAX_ELECTION_SECONDS * 3) {
+			throw new CoordinationException("etcd granted a lease that cannot be used: id " + id + " for " + granted
+					+ " s (asked for " + asked + " s)");
+		}
+		return new EtcdSession(this.driver, id, Duration.ofSeconds(granted));
+	}
+
+	@Override
+	@SuppressWarnings("NullAway") // does not follow @Nullable type arguments
+	public CompletionStage<@Nullable Entry> get(String key) {
+		ByteSequence bytes = EtcdMessages.bytes(Keys.check(key));
+		return this.driver.send(new EtcdRequest<>("get", true, null, (client) -> client.getKVClient().get(bytes)))
+			.thenApply((found) -> found.getKvs().isEmpty() ? null : EtcdMessages.entry(found.getKvs().get(0)));
+	}
+
+	@Override
+	public CompletionStage<Snapshot> list(String prefix) {
+		return page(Keys.check(prefix), EtcdMessages.bytes(prefix), 0, new ArrayList<>());
+	}
+
+	private CompletionStage<Snapshot> page(String prefix, ByteSequence from, long revision, List<Entry> entries) {
+		GetOption option = GetOption.builder()
+			.withRange(EtcdMessages.end(prefix))
+			.withRevision(revision)
+			.withLimit(PAGE_SIZE)
+			.build();
+		return this.driver
+			.send(new EtcdRequest<>("list", true, null, (client) -> client.getKVClient().get(from, option)))
+			.thenCompose((page) -> {
+				long at = (revision != 0) ? revision : page.getHeader().getRevision();
+				page.getKvs()
+					.stream()
+					.map(EtcdMessages::entry)
+					.filter((entry) -> Keys.covers(prefix, entry.key()))
+					.forEach(entries::add);
+				if (page.isMore()) {
+					return page(prefix, next(page.getKvs(), from), at, entries);
+				}
+				// etcd orders by bytes, the SPI by characters: not the same above U+FFFF
+				entries.sort(Comparator.comparing(Entry::key));
+				return CompletableFuture.completedFuture(new Snapshot(at, entries));
+			});
+	}
+
+	private static ByteSequence next(List<KeyValue> page, ByteSequence from) {
+		ByteSequence last = page.isEmpty() ? null : page.get(page.size() - 1).getKey();
+		if (last == null || Arrays.compareUnsigned(last.getBytes(), from.getBytes()) < 0) {
+			throw new CoordinationException("etcd returned a page of 'list' that does not continue the previous one");
+		}
+		return last.concat(ByteSequence.from(new byte[1]));
+	}
+
+	@Override
+	public CompletionStage<CommitResult> commit(Transaction transaction) {
+		return this.driver
+			.send(new EtcdRequest<>("commit", false, sessionOf(transaction),
+					(client) -> EtcdMessages.fill(client.getKVClient().txn(), transaction).commit()))
+			.thenApply((done) -> new CommitResult(done.isSucceeded(), done.getHeader().getRevision()));
+	}
+
+	private static @Nullable String sessionOf(Transaction transaction) {
+		for (Operation operation : transaction.operations()) {
+			if (operation instanceof Operation.Put put && put.sessionId() != null) {
+				return put.sessionId();
+			}
+		}
+		return null;
+	}
+
+	@Override
+	public Watch watch(String prefix, long afterRevision, WatchListener listener) {
+		EtcdWatch watch = new EtcdWatch(this.driver, prefix, afterRevision, listener);
+		watch.start();
+		return watch;
+	}
+
+	@Override
+	public void close() {
+		this.driver.close();
+	}
+
+	@Override
+	public String toString() {
+		return "etcd at " + this.settings.endpoints();
+	}
+
+	/**
+	 * Connection settings for etcd.
+	 *
+	 * @param endpoints the URLs of its members, {@code http} or {@code https} with host
+	 * and port; requests go to any of them
+	 * @param username the user, or {@code null} for none
+	 * @param password the password of the user
+	 * @param sslContext the keys and trust for {@code https}, or {@code null} for those
+	 * of the JVM
+	 * @param requestTimeout the timeout of one request, including the connection; should
+	 * be shorter than the interval of session renewals
+	 */
+	public record Settings(List<URI> endpoints, @Nullable String username, @Nullable String password,
+			@Nullable SSLContext sslContext, Duration requestTimeout) {
+
+		public Settings {
+			endpoints = List.copyOf(endpoints);
+			if (endpoints.isEmpty()) {
+				throw new IllegalArgumentException("'endpoints' of etcd must not be empty");
+			}
+			endpoints.forEach(Settings::check);
+			if ((username == null) != (password == null)) {
+				throw new IllegalArgumentException("'username' and 'password' of etcd must be given together");
+			}
+			if (requestTimeout.compareTo(Duration.ofMillis(100)) < 0
+					|| requestTimeout.compareTo(Duration.ofMinutes(1)) > 0) {
+				throw new IllegalArgumentException(
+						"'requestTimeout' of etcd must be between 100 ms and 1 minute (was " + requestTimeout + ")");
+			}
+		}
+
+		private static void check(URI endpoint) {
+			boolean http = "http".equals(endpoint.getScheme()) || "https".equals(endpoint.getScheme());
+			if (endpoint.getUserInfo() != null) {
+				throw new IllegalArgumentException("endpoint of etcd at host '" + endpoint.getHost()
+						+ "' must not contain a user: set 'username' and 'password'");
+			}
+			if (!http || endpoint.getHost() == null || endpoint.getPort() < 0) {
+				throw new IllegalArgumentException(
+						"endpoint '" + endpoint + "' of etcd must be a URL with scheme http or https, host and port");
+			}
+		}
+
+		@Override
+		public String toString() {
+			return "Settings[endpoints=" + this.endpoints + ", username=" + this.username + ", requestTimeout="
+					+ this.requestTimeout + "]";
+		}
+
+	}
+
+}

@@ -1,0 +1,177 @@
+package dev.sm.internal.coordination.jdbc;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.Transaction;
+import dev.sm.coordination.WatchEvent;
+import dev.sm.internal.coordination.Change;
+import dev.sm.internal.coordination.polling.PollingBackend;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polling backend that reads and writes the tables of a relational database. A
+ * transaction that changes keys locks the one row of {@code SM_STORE} first, so that
+ * revisions become visible in their order. Reads take no locks and are one statement
+ * each.
+ */
+final class JdbcBackend implements PollingBackend {
+
+	private static final String ENTRY = "k.entry_key, k.entry_value, k.revision, k.session_id";
+
+	private final JdbcRequests requests;
+
+	JdbcBackend(JdbcCoordinationStore.Settings settings) {
+		this.requests = new JdbcRequests(settings);
+	}
+
+	@Override
+	public void openSession(String id, Duration ttl, Deadline deadline) {
+		this.requests.transaction(deadline, (tables) -> tables
+			.update("insert into SM_SESSION (id, ttl_millis, renewals) values (?, ?, 0)", id, ttl.toMillis()));
+	}
+
+	@Override
+	public boolean renewSession(String id, Deadline deadline) {
+		return this.requests.statement(deadline,
+				(tables) -> tables.update("update SM_SESSION set renewals = renewals + 1 where id = ?", id)) > 0;
+	}
+
+	@Override
+	public void closeSession(String id, Deadline deadline) {
+		this.requests.transaction(deadline, (tables) -> {
+			LockedStore store = new LockedStore(tables);
+			if (tables.update("delete from SM_SESSION where id = ?", id) > 0) {
+				store.unbind(id);
+			}
+			return store.save();
+		});
+	}
+
+	@Override
+	public void expireSession(SessionState seen, Deadline deadline) {
+		this.requests.transaction(deadline, (tables) -> {
+			LockedStore store = new LockedStore(tables);
+			if (store.isServer(seen.server()) && tables.update("delete from SM_SESSION where id = ? and renewals = ?",
+					seen.id(), seen.renewals()) > 0) {
+				store.unbind(seen.id());
+			}
+			return store.save();
+		});
+	}
+
+	@Override
+	public List<SessionState> sessions(Deadline deadline) {
+		return this.requests.statement(deadline, (tables) -> tables.query(
+				"select t.server, s.id, s.ttl_millis, s.renewals from SM_STORE t cross join SM_SESSION s where t.id = 1",
+				(row, number) -> new SessionState(row.getString("id"), Duration.ofMillis(row.getLong("ttl_millis")),
+						row.getLong("renewals"), row.getString("server"))));
+	}
+
+	@Override
+	public @Nullable Entry get(String key, Deadline deadline) {
+		List<Entry> found = this.requests.statement(deadline,
+				(tables) -> tables.query(
+						"select " + ENTRY + " from SM_KEY k where k.entry_key = ? and k.entry_value is not null",
+						(row, number) -> entry(row, bytes(row, "entry_value")), bytes(key)));
+		return found.isEmpty() ? null : found.get(0);
+	}
+
+	@Override
+	public Snapshot list(String prefix, Deadline deadline) {
+		return this.requests.statement(deadline, (tables) -> {
+			List<Entry> entries = new ArrayList<>();
+			long[] revision = new long[1];
+			// '0' is the character after '/'
+			tables.query("select t.revision as present, " + ENTRY + " from SM_STORE t left join SM_KEY k"
+					+ " on k.entry_value is not null and (k.entry_key = ? or (k.entry_key > ? and k.entry_key < ?))"
+					+ " where t.id = 1", (row) -> {
+						revision[0] = row.getLong("present");
+						byte[] value = row.getBytes("entry_value");
+						if (value != null) {
+							entries.add(entry(row, value));
+						}
+					}, bytes(prefix), bytes(prefix + "/"), bytes(prefix + "0"));
+			entries.sort(Comparator.comparing(Entry::key));
+			return new Snapshot(revision[0], entries);
+		});
+	}
+
+	@Override
+	public CommitResult commit(Transaction transaction, Deadline deadline) {
+		return this.requests.transaction(deadline, (tables) -> {
+			LockedStore store = new LockedStore(tables);
+			if (!store.hold(transaction)) {
+				return new CommitResult(false, store.save());
+			}
+			store.apply(transaction.operations());
+			return new CommitResult(true, store.save());
+		});
+	}
+
+	@Override
+	public Changes changesAfter(long after, Deadline deadline) {
+		return this.requests.statement(deadline, (tables) -> {
+			long[] store = new long[2];
+			TreeMap<Long, List<WatchEvent>> events = new TreeMap<>();
+			tables.query("select t.revision as present, t.oldest, " + ENTRY
+					+ " from SM_STORE t left join SM_KEY k on k.revision > ? where t.id = 1", (row) -> {
+						store[0] = row.getLong("present");
+						store[1] = row.getLong("oldest");
+						if (row.getBytes("entry_key") != null) {
+							WatchEvent event = event(row);
+							events.computeIfAbsent(event.revision(), (revision) -> new ArrayList<>()).add(event);
+						}
+					}, after);
+			return new Changes(store[0], store[1],
+					events.entrySet()
+						.stream()
+						.map((change) -> new Change(change.getKey(), change.getValue()))
+						.toList());
+		});
+	}
+
+	@Override
+	public void listen(Runnable changed) {
+		this.requests.listen(changed);
+	}
+
+	private static WatchEvent event(ResultSet row) throws SQLException {
+		byte[] value = row.getBytes("entry_value");
+		return new WatchEvent(text(bytes(row, "entry_key")), row.getLong("revision"),
+				(value != null) ? entry(row, value) : null);
+	}
+
+	private static Entry entry(ResultSet row, byte[] value) throws SQLException {
+		return new Entry(text(bytes(row, "entry_key")), text(value), row.getLong("revision"),
+				row.getString("session_id"));
+	}
+
+	private static byte[] bytes(ResultSet row, String column) throws SQLException {
+		byte[] bytes = row.getBytes(column);
+		return (bytes != null) ? bytes : new byte[0];
+	}
+
+	static byte[] bytes(String text) {
+		return text.getBytes(StandardCharsets.UTF_8);
+	}
+
+	static String text(byte[] bytes) {
+		return new String(bytes, StandardCharsets.UTF_8);
+	}
+
+	@Override
+	public void close() {
+		this.requests.close();
+	}
+
+}

@@ -1,0 +1,213 @@
+package dev.sm.internal.coordination.jdbc;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import dev.sm.coordination.Compare;
+import dev.sm.coordination.Operation;
+import dev.sm.coordination.SessionLostException;
+import dev.sm.coordination.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * View of the store for the transaction that has locked it. A removed key stays as a row
+ * without a value, so that others see the removal.
+ * <p>
+ * The row of the store has the id of the server start that wrote last. If the id has
+ * changed, the server may lack the last writes, because it was restarted or a replica
+ * took over. Then the next revisions are far above all that may have been used.
+ */
+final class LockedStore {
+
+	/** More revisions than a failed server can have lost. */
+	private static final long JUMP = 1L << 30;
+
+	/** The minimum number of revisions for which removed keys are kept. */
+	private static final long REMEMBERED = 10_000;
+
+	private static final long CLEANUP_INTERVAL = 1_000;
+
+	private final Tables tables;
+
+	private final Head head;
+
+	private final Map<String, Row> rows = new HashMap<>();
+
+	private final long next;
+
+	private boolean changed;
+
+	LockedStore(Tables tables) {
+		this.tables = tables;
+		this.head = lock();
+		this.next = (this.head.isMoved() ? jumped() : this.head.revision()) + 1;
+	}
+
+	private Head lock() {
+		Head read = read();
+		if (read.present().isEmpty()) {
+			// the first transaction since H2 was started
+			this.tables.update("insert into SM_START (id) values (random_uuid())");
+			return read();
+		}
+		return read;
+	}
+
+	private Head read() {
+		List<Head> read = this.tables.query(this.tables.database().lock(),
+				(row, number) -> new Head(row.getLong("revision"), row.getLong("oldest"), row.getString("server"),
+						row.getString("present")));
+		if (read.isEmpty()) {
+			throw new IllegalStateException(
+					"table " + this.tables.prefix() + "STORE has no row: execute the schema script again");
+		}
+		return read.get(0);
+	}
+
+	/**
+	 * Returns the next revision after a server change. Two servers that lack the same
+	 * writes continue at different revisions.
+	 */
+	private long jumped() {
+		return this.head.revision() + JUMP + (this.head.present().hashCode() & (JUMP - 1));
+	}
+
+	/**
+	 * Whether all writes since a server was read are still there.
+	 * @param server the server start that was read
+	 */
+	boolean isServer(String server) {
+		return !this.head.isMoved() && this.head.server().equals(server);
+	}
+
+	/** Whether all compares of a transaction hold. */
+	boolean hold(Transaction transaction) {
+		Set<String> keys = new LinkedHashSet<>();
+		transaction.compares().forEach((compare) -> keys.add(compare.key()));
+		transaction.operations().forEach((operation) -> keys.add(operation.key()));
+		if (keys.isEmpty()) {
+			return true;
+		}
+		this.tables
+			.query("select entry_key, revision, case when entry_value is null then 0 else 1 end as present from SM_KEY"
+					+ " where entry_key in (" + marks(keys.size()) + ")", (row) -> {
+						this.rows.put(JdbcBackend.text(row.getBytes("entry_key")),
+								new Row(row.getLong("revision"), row.getInt("present") == 1));
+					}, keys.stream().map(JdbcBackend::bytes).toArray());
+		return transaction.compares().stream().allMatch(this::holds);
+	}
+
+	private boolean holds(Compare compare) {
+		Row row = this.rows.get(compare.key());
+		return ((row != null && row.present()) ? row.revision() : 0) == compare.revision();
+	}
+
+	private boolean isPresent(String key) {
+		Row row = this.rows.get(key);
+		return row != null && row.present();
+	}
+
+	/** Writes the keys that {@link #hold} has read. */
+	void apply(List<Operation> operations) {
+		checkSessions(operations);
+		List<Object[]> created = new ArrayList<>();
+		List<Object[]> replaced = new ArrayList<>();
+		List<Object[]> removed = new ArrayList<>();
+		for (Operation operation : operations) {
+			byte[] key = JdbcBackend.bytes(operation.key());
+			if (operation instanceof Operation.Put put) {
+				List<Object[]> rows = this.rows.containsKey(put.key()) ? replaced : created;
+				rows.add(new @Nullable Object[] { JdbcBackend.bytes(put.value()), put.sessionId(), this.next, key });
+			}
+			else if (isPresent(operation.key())) {
+				removed.add(new Object[] { this.next, key });
+			}
+		}
+		this.tables.updateAll("insert into SM_KEY (entry_value, session_id, revision, entry_key) values (?, ?, ?, ?)",
+				created);
+		this.tables.updateAll("update SM_KEY set entry_value = ?, session_id = ?, revision = ? where entry_key = ?",
+				replaced);
+		this.tables.updateAll(
+				"update SM_KEY set entry_value = null, session_id = null, revision = ? where entry_key = ?", removed);
+		this.changed |= created.size() + replaced.size() + removed.size() > 0;
+	}
+
+	private void checkSessions(List<Operation> operations) {
+		Set<String> bound = new LinkedHashSet<>();
+		for (Operation operation : operations) {
+			if (operation instanceof Operation.Put put && put.sessionId() != null) {
+				bound.add(put.sessionId());
+			}
+		}
+		if (!bound.isEmpty()) {
+			this.tables
+				.query("select id from SM_SESSION where id in (" + marks(bound.size()) + ")",
+						(row, number) -> row.getString("id"), bound.toArray())
+				.forEach(bound::remove);
+		}
+		if (!bound.isEmpty()) {
+			throw new SessionLostException(bound.iterator().next());
+		}
+	}
+
+	private static String marks(int count) {
+		return String.join(", ", Collections.nCopies(count, "?"));
+	}
+
+	/** Removes the keys that are bound to a session. */
+	void unbind(String session) {
+		this.changed |= this.tables.update(
+				"update SM_KEY set entry_value = null, session_id = null, revision = ? where session_id = ?", this.next,
+				session) > 0;
+	}
+
+	/**
+	 * Writes the revision.
+	 * @return the revision of the store
+	 */
+	long save() {
+		if (!this.changed && !this.head.isMoved()) {
+			return this.head.revision();
+		}
+		long oldest = this.head.isMoved() ? this.next - 1 : this.head.oldest();
+		if (this.next % CLEANUP_INTERVAL == 0 && this.next - REMEMBERED > oldest) {
+			oldest = this.next - REMEMBERED;
+			this.tables.update("delete from SM_KEY where entry_value is null and revision <= ?", oldest);
+		}
+		this.tables.update("update SM_STORE set revision = ?, oldest = ?, server = ? where id = 1", this.next, oldest,
+				this.head.present());
+		return this.next;
+	}
+
+	/**
+	 * Row of the store.
+	 *
+	 * @param revision the last revision
+	 * @param oldest the oldest revision from which a watch can start
+	 * @param server the server start that wrote last
+	 * @param present the current server start
+	 */
+	private record Head(long revision, long oldest, String server, String present) {
+
+		boolean isMoved() {
+			return !this.server.equals(this.present);
+		}
+
+	}
+
+	/**
+	 * Row of a key.
+	 *
+	 * @param revision its last revision
+	 * @param present whether it has a value
+	 */
+	private record Row(long revision, boolean present) {
+
+	}
+
+}

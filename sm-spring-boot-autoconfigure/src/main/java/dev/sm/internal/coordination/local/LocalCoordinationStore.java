@@ -1,0 +1,137 @@
+package dev.sm.internal.coordination.local;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.Transaction;
+import dev.sm.coordination.Watch;
+import dev.sm.coordination.WatchListener;
+import dev.sm.internal.coordination.HistoryWatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordination store in the memory of this JVM. All callers that use the same name share
+ * one store, and each closes its own view. The store disappears when all views are closed
+ * and no session is left. A new store of the same name is empty, and reuses neither
+ * revisions nor session ids. Every stage is complete when it is returned. Thread-safe.
+ */
+public final class LocalCoordinationStore implements CoordinationStore {
+
+	private final String name;
+
+	private final SharedLocalStore driver;
+
+	private boolean closed;
+
+	private LocalCoordinationStore(String name) {
+		this.name = name;
+		this.driver = SharedLocalStore.acquire(name);
+	}
+
+	/**
+	 * Opens a view of the store with a name, which is created if there is none.
+	 * @param name the name
+	 * @return the view, to be closed
+	 */
+	public static LocalCoordinationStore shared(String name) {
+		return new LocalCoordinationStore(name);
+	}
+
+	@Override
+	public CompletionStage<Session> openSession(Duration ttl) {
+		Session.checkTtl(ttl);
+		return call((state, now) -> {
+			String id = this.driver.newSessionId();
+			state.openSession(id, ttl.toNanos(), now);
+			return new View(this, id, ttl);
+		});
+	}
+
+	@Override
+	public CompletionStage<@Nullable Entry> get(String key) {
+		Keys.check(key);
+		return call((state, now) -> state.get(key, now));
+	}
+
+	@Override
+	public CompletionStage<Snapshot> list(String prefix) {
+		Keys.check(prefix);
+		return call((state, now) -> state.list(prefix, now));
+	}
+
+	@Override
+	public CompletionStage<CommitResult> commit(Transaction transaction) {
+		return call((state, now) -> state.commit(transaction, now));
+	}
+
+	@Override
+	public synchronized Watch watch(String prefix, long afterRevision, WatchListener listener) {
+		HistoryWatch watch = new HistoryWatch(this.driver, prefix, afterRevision, listener);
+		if (!this.closed) {
+			this.driver.watch(this, watch);
+		}
+		return watch;
+	}
+
+	@Override
+	public synchronized void close() {
+		if (!this.closed) {
+			this.closed = true;
+			this.driver.release(this);
+		}
+	}
+
+	private synchronized <T> CompletionStage<T> call(SharedLocalStore.Action<T> action) {
+		if (this.closed) {
+			return CompletableFuture
+				.failedStage(new CoordinationException("the local store '" + this.name + "' is closed"));
+		}
+		try {
+			return CompletableFuture.completedStage(this.driver.locked(action));
+		}
+		catch (CoordinationException ex) {
+			return CompletableFuture.failedStage(ex);
+		}
+	}
+
+	@Override
+	public String toString() {
+		return "local store '" + this.name + "'";
+	}
+
+	/**
+	 * View of a session for the caller that opened it.
+	 *
+	 * @param store the store
+	 * @param id its id
+	 * @param ttl its TTL
+	 */
+	private record View(LocalCoordinationStore store, String id, Duration ttl) implements Session {
+
+		@Override
+		public CompletionStage<Void> renew() {
+			return this.store.call((state, now) -> {
+				state.renewSession(this.id, now);
+				return null;
+			});
+		}
+
+		@Override
+		public CompletionStage<Void> close() {
+			return this.store.call((state, now) -> {
+				state.closeSession(this.id, now);
+				return null;
+			});
+		}
+
+	}
+
+}

@@ -1,0 +1,200 @@
+package dev.sm.internal.coordination.local;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+
+import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.coordination.Change;
+import dev.sm.internal.coordination.HistoryWatch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Driver of one {@link LocalState}, which has its lock, clock and threads, and is shared
+ * by name. It exists while a view of it is open or a session has not expired yet.
+ * Thread-safe; no callback ever runs under the lock.
+ */
+final class SharedLocalStore implements HistoryWatch.Source {
+
+	private static final Logger logger = LoggerFactory.getLogger(SharedLocalStore.class);
+
+	/**
+	 * The revisions of all stores, so that a store that is created again does not reuse
+	 * any.
+	 */
+	private static final AtomicLong REVISIONS = new AtomicLong();
+
+	private static final int HISTORY_CAPACITY = 8 * 1024 * 1024;
+
+	private static final Map<String, SharedLocalStore> STORES = new HashMap<>();
+
+	private final String name;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	private final LocalState state = new LocalState(REVISIONS::incrementAndGet, HISTORY_CAPACITY);
+
+	/** The watches, each with the view that started it. */
+	private final Map<HistoryWatch, Object> watches = new ConcurrentHashMap<>();
+
+	private final ScheduledThreadPoolExecutor timer;
+
+	private final ExecutorService deliveries;
+
+	private int views;
+
+	private @Nullable ScheduledFuture<?> wakeUp;
+
+	private long wakeUpAt;
+
+	private SharedLocalStore(String name) {
+		this.name = name;
+		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-local-timer-" + name));
+		this.timer.setRemoveOnCancelPolicy(true);
+		this.deliveries = Executors.newCachedThreadPool(DaemonThreads.named("sm-local-watch-" + name));
+	}
+
+	static SharedLocalStore acquire(String name) {
+		synchronized (STORES) {
+			SharedLocalStore driver = STORES.computeIfAbsent(name, SharedLocalStore::new);
+			driver.views++;
+			return driver;
+		}
+	}
+
+	/**
+	 * Ends a view's use of this store and its watches.
+	 * @param view the view
+	 */
+	void release(Object view) {
+		this.watches.forEach((watch, of) -> {
+			if (of == view) {
+				watch.close();
+			}
+		});
+		synchronized (STORES) {
+			this.views--;
+			dropIfUnused();
+		}
+	}
+
+	/** Whether a store of this name exists, for tests. */
+	static boolean exists(String name) {
+		synchronized (STORES) {
+			return STORES.containsKey(name);
+		}
+	}
+
+	private void dropIfUnused() {
+		if (this.views > 0 || Boolean.TRUE.equals(locked((state, now) -> state.hasSessions()))) {
+			return;
+		}
+		STORES.remove(this.name, this);
+		this.timer.shutdownNow();
+		this.deliveries.shutdown();
+	}
+
+	/**
+	 * Runs an action on the state at the current time, and wakes the watches if that
+	 * changed it.
+	 * @param action a quick action that calls no listener
+	 * @param <T> the type of the result
+	 * @return the result of the action
+	 */
+	<T> @Nullable T locked(Action<T> action) {
+		this.lock.lock();
+		long before = this.state.revision();
+		try {
+			return action.apply(this.state, System.nanoTime());
+		}
+		finally {
+			scheduleWakeUp();
+			if (this.state.revision() != before) {
+				this.watches.keySet().forEach(HistoryWatch::signal);
+			}
+			this.lock.unlock();
+		}
+	}
+
+	String newSessionId() {
+		return UUID.randomUUID().toString();
+	}
+
+	void watch(Object view, HistoryWatch watch) {
+		this.watches.put(watch, view);
+		watch.signal();
+	}
+
+	@Override
+	public void forget(HistoryWatch watch) {
+		this.watches.remove(watch);
+	}
+
+	@Override
+	public @Nullable List<Change> changesAfter(long revision) {
+		return locked((state, now) -> state.changesAfter(revision));
+	}
+
+	@Override
+	public void deliver(Runnable delivery) {
+		try {
+			this.deliveries.execute(delivery);
+		}
+		catch (RejectedExecutionException ex) {
+			logger.debug("A watch ends with {}", this, ex);
+		}
+	}
+
+	private void scheduleWakeUp() {
+		OptionalLong next = this.state.wakeUp();
+		if (next.isEmpty() || (this.wakeUp != null && this.wakeUpAt - next.getAsLong() <= 0)) {
+			return;
+		}
+		if (this.wakeUp != null) {
+			this.wakeUp.cancel(false);
+		}
+		this.wakeUpAt = next.getAsLong();
+		this.wakeUp = this.timer.schedule(this::expire, this.wakeUpAt - System.nanoTime(), TimeUnit.NANOSECONDS);
+	}
+
+	private void expire() {
+		locked((state, now) -> {
+			this.wakeUp = null;
+			state.expire(now);
+			return state.revision();
+		});
+		synchronized (STORES) {
+			dropIfUnused();
+		}
+	}
+
+	@Override
+	public String toString() {
+		return "the local store";
+	}
+
+	/**
+	 * Action on the state.
+	 *
+	 * @param <T> the type of the result
+	 */
+	interface Action<T> {
+
+		@Nullable T apply(LocalState state, long now);
+
+	}
+
+}

@@ -1,0 +1,156 @@
+package dev.sm.internal.coordination.polling;
+
+import java.time.Duration;
+import java.util.List;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.Change;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Client of the server behind a {@link PollingCoordinationStore}. Each method sends a
+ * request and blocks until the response or its deadline, and throws a
+ * {@link CoordinationException} without a response. Implementations are thread-safe.
+ * <p>
+ * The server never expires sessions, and its clock does not matter. It counts the
+ * renewals of each session, and instances watch that count with their own monotonic
+ * clocks.
+ */
+public interface PollingBackend extends AutoCloseable {
+
+	/**
+	 * Stores a session.
+	 * @param id its id, never used before
+	 * @param ttl its TTL
+	 * @param deadline the time limit
+	 */
+	void openSession(String id, Duration ttl, Deadline deadline);
+
+	/**
+	 * Counts a renewal.
+	 * @param id the session
+	 * @param deadline the time limit
+	 * @return whether the session still exists
+	 */
+	boolean renewSession(String id, Deadline deadline);
+
+	/**
+	 * Removes a session and the keys that are bound to it, if it exists.
+	 * @param id the session
+	 * @param deadline the time limit
+	 */
+	void closeSession(String id, Deadline deadline);
+
+	/**
+	 * Removes a session as {@link #closeSession} does, unless it was renewed since, or
+	 * the server was restarted or replaced since and may have lost a renewal.
+	 * @param seen the session as it was read
+	 * @param deadline the time limit
+	 */
+	void expireSession(SessionState seen, Deadline deadline);
+
+	/**
+	 * Reads all sessions.
+	 * @param deadline the time limit
+	 * @return the sessions
+	 */
+	List<SessionState> sessions(Deadline deadline);
+
+	/**
+	 * Reads a key, linearizably.
+	 * @param key the key
+	 * @param deadline the time limit
+	 * @return the entry, or {@code null} if the key is absent
+	 */
+	@Nullable Entry get(String key, Deadline deadline);
+
+	/**
+	 * Reads the keys below a prefix, linearizably and at one revision.
+	 * @param prefix the prefix, without trailing slash
+	 * @param deadline the time limit
+	 * @return the entries, ordered by key
+	 */
+	Snapshot list(String prefix, Deadline deadline);
+
+	/**
+	 * Applies a transaction, or nothing of it.
+	 * @param transaction the transaction
+	 * @param deadline the time after which no request is sent
+	 * @return whether it was applied
+	 */
+	CommitResult commit(Transaction transaction, Deadline deadline);
+
+	/**
+	 * Reads the changes after a revision, in one consistent read.
+	 * @param revision the revision
+	 * @param deadline the time limit
+	 * @return the changes
+	 */
+	Changes changesAfter(long revision, Deadline deadline);
+
+	/**
+	 * Registers a callback for changes, if the server supports notifications.
+	 * Notifications may be lost, so polling continues at a longer interval.
+	 * @param changed returns at once
+	 */
+	default void listen(Runnable changed) {
+	}
+
+	/**
+	 * Closes connections. Returns within seconds even if the server is unavailable.
+	 */
+	@Override
+	void close();
+
+	/**
+	 * State of a session on the server.
+	 *
+	 * @param id the id
+	 * @param ttl the TTL
+	 * @param renewals how often the session was renewed
+	 * @param server identifies one start of one server: a restart or a failover changes
+	 * it
+	 */
+	record SessionState(String id, Duration ttl, long renewals, String server) {
+
+	}
+
+	/**
+	 * Changes after some revision.
+	 *
+	 * @param revision the revision of the store
+	 * @param oldest the oldest revision after which no change was discarded
+	 * @param changes the changes in order
+	 */
+	record Changes(long revision, long oldest, List<Change> changes) {
+
+		public Changes {
+			changes = List.copyOf(changes);
+		}
+
+	}
+
+	/**
+	 * Time limit of one request.
+	 */
+	interface Deadline {
+
+		/**
+		 * Returns the remaining time.
+		 * @return the time, negative once the deadline has passed
+		 */
+		Duration left();
+
+		/**
+		 * Waits briefly before a retry.
+		 * @return whether there is time for one
+		 */
+		boolean pause();
+
+	}
+
+}

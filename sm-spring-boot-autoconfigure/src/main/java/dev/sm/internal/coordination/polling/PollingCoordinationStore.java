@@ -1,0 +1,126 @@
+package dev.sm.internal.coordination.polling;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.SessionLostException;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.Transaction;
+import dev.sm.coordination.Watch;
+import dev.sm.coordination.WatchListener;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Base class for coordination stores on a server without sessions and watches, such as a
+ * database, which instances poll. Thread-safe.
+ * <p>
+ * The expiry of a session does not depend on the time of day. Each instance reads how
+ * often the sessions were renewed, and removes a session whose count has not changed for
+ * its TTL by the instance's own monotonic clock.
+ */
+public abstract class PollingCoordinationStore implements CoordinationStore {
+
+	private final PollingBackend backend;
+
+	private final StorePoller driver;
+
+	/**
+	 * Opens the store, without waiting for a connection.
+	 * @param name the name of the store in messages
+	 * @param backend sends requests to the server, and is closed with the store
+	 * @param requestTimeout the timeout of one request
+	 * @param pollInterval how often an idle instance looks for changes, or {@code null}
+	 * for an interval that grows with the number of instances
+	 */
+	protected PollingCoordinationStore(String name, PollingBackend backend, Duration requestTimeout,
+			@Nullable Duration pollInterval) {
+		this.backend = backend;
+		this.driver = new StorePoller(name, backend, requestTimeout, pollInterval);
+	}
+
+	@Override
+	public CompletionStage<Session> openSession(Duration ttl) {
+		Session.checkTtl(ttl);
+		return this.driver.request("open session", (deadline) -> {
+			String id = this.driver.newSessionId();
+			this.backend.openSession(id, ttl, deadline);
+			this.driver.wake();
+			return new PolledSession(this, id, ttl);
+		});
+	}
+
+	@Override
+	@SuppressWarnings("NullAway") // does not follow @Nullable type arguments
+	public CompletionStage<@Nullable Entry> get(String key) {
+		Keys.check(key);
+		return this.driver.request("get", (deadline) -> this.backend.get(key, deadline));
+	}
+
+	@Override
+	public CompletionStage<Snapshot> list(String prefix) {
+		Keys.check(prefix);
+		return this.driver.request("list", (deadline) -> this.backend.list(prefix, deadline));
+	}
+
+	@Override
+	public CompletionStage<CommitResult> commit(Transaction transaction) {
+		return this.driver.request("commit", (deadline) -> {
+			CommitResult result = this.backend.commit(transaction, deadline);
+			this.driver.wake();
+			return result;
+		});
+	}
+
+	@Override
+	public Watch watch(String prefix, long afterRevision, WatchListener listener) {
+		return this.driver.watch(prefix, afterRevision, listener);
+	}
+
+	@Override
+	public void close() {
+		this.driver.close();
+	}
+
+	@Override
+	public String toString() {
+		return this.driver.toString();
+	}
+
+	/**
+	 * View of a session for the instance that opened it.
+	 *
+	 * @param store the store
+	 * @param id its id
+	 * @param ttl its TTL
+	 */
+	private record PolledSession(PollingCoordinationStore store, String id, Duration ttl) implements Session {
+
+		@Override
+		@SuppressWarnings("NullAway") // the only value of Void
+		public CompletionStage<Void> renew() {
+			return this.store.driver.renewal((deadline) -> {
+				if (!this.store.backend.renewSession(this.id, deadline)) {
+					throw new SessionLostException(this.id);
+				}
+				return null;
+			});
+		}
+
+		@Override
+		@SuppressWarnings("NullAway") // the only value of Void
+		public CompletionStage<Void> close() {
+			return this.store.driver.request("close session", (deadline) -> {
+				this.store.backend.closeSession(this.id, deadline);
+				this.store.driver.wake();
+				return null;
+			});
+		}
+
+	}
+
+}

@@ -1,0 +1,316 @@
+package dev.sm.internal.coordination.polling;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.Watch;
+import dev.sm.coordination.WatchListener;
+import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.coordination.HistoryWatch;
+import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
+import dev.sm.internal.coordination.polling.PollingBackend.SessionState;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Driver of a polled store, which has its threads and clock. Renewals have a thread of
+ * their own, so that no other request can delay them. Thread-safe.
+ */
+final class StorePoller {
+
+	/** The maximum number of concurrent requests, besides a renewal and a poll. */
+	private static final int REQUESTS = 2;
+
+	private static final Logger logger = LoggerFactory.getLogger(StorePoller.class);
+
+	private static final long RETRY = TimeUnit.MILLISECONDS.toNanos(50);
+
+	/** The poll interval per instance that shares the store. */
+	private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(10);
+
+	private static final long MIN_POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
+
+	private static final long MAX_POLL_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+
+	/** The poll interval while the server sends notifications. */
+	private static final long NOTIFIED_POLL_INTERVAL = TimeUnit.SECONDS.toNanos(5);
+
+	/**
+	 * How long polls are more frequent after a change, because changes often come in
+	 * series.
+	 */
+	private static final long BUSY = TimeUnit.SECONDS.toNanos(1);
+
+	private static final int BUSY_FACTOR = 5;
+
+	/** How long reads must fail before a warning: 2 s. Most succeed when repeated. */
+	private static final long WARN_AFTER = TimeUnit.SECONDS.toNanos(2);
+
+	private final String name;
+
+	private final PollingBackend backend;
+
+	private final Duration timeout;
+
+	private final @Nullable Duration pollInterval;
+
+	private final ThreadPoolExecutor requests;
+
+	private final ThreadPoolExecutor renewals;
+
+	private final ExecutorService threads;
+
+	private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+
+	private final ChangeFeed feed;
+
+	private final SessionExpiry expiry = new SessionExpiry(System.nanoTime());
+
+	private final Semaphore wakeUps = new Semaphore(0);
+
+	/** Whether the server has sent a notification since the last poll. */
+	private final AtomicBoolean notified = new AtomicBoolean();
+
+	/** Read and written by the poll only. */
+	private long changedAt = System.nanoTime() - BUSY;
+
+	private volatile boolean closed;
+
+	StorePoller(String name, PollingBackend backend, Duration timeout, @Nullable Duration pollInterval) {
+		this.name = name;
+		this.backend = backend;
+		this.timeout = timeout;
+		this.pollInterval = pollInterval;
+		this.requests = lane(REQUESTS, "sm-store-request");
+		this.renewals = lane(1, "sm-store-renewal");
+		this.threads = Executors.newCachedThreadPool(DaemonThreads.named("sm-store-watch"));
+		this.feed = new ChangeFeed(name, this::deliver);
+		this.threads.execute(this::poll);
+		backend.listen(() -> {
+			this.notified.set(true);
+			wake();
+		});
+	}
+
+	private static ThreadPoolExecutor lane(int size, String name) {
+		ThreadPoolExecutor lane = new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(),
+				DaemonThreads.named(name));
+		lane.allowCoreThreadTimeOut(true);
+		return lane;
+	}
+
+	String newSessionId() {
+		return UUID.randomUUID().toString();
+	}
+
+	<T> CompletableFuture<T> request(String what, Request<T> request) {
+		return submit(this.requests, what, request);
+	}
+
+	<T> CompletableFuture<T> renewal(Request<T> request) {
+		return submit(this.renewals, "renew", request);
+	}
+
+	private <T> CompletableFuture<T> submit(ThreadPoolExecutor lane, String what, Request<T> request) {
+		CompletableFuture<T> result = new CompletableFuture<>();
+		this.pending.add(result);
+		result.whenComplete((value, error) -> this.pending.remove(result));
+		RequestDeadline deadline = new RequestDeadline();
+		try {
+			lane.execute(() -> run(request, deadline, result));
+			CompletableFuture.delayedExecutor(this.timeout.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+				.execute(() -> result.completeExceptionally(new CoordinationException(
+						this.name + " did not respond to '" + what + "' within " + this.timeout.toMillis() + " ms")));
+		}
+		catch (RejectedExecutionException ex) {
+			result.completeExceptionally(closedException());
+		}
+		return result;
+	}
+
+	private <T> void run(Request<T> request, RequestDeadline deadline, CompletableFuture<T> result) {
+		if (result.isDone()) {
+			return;
+		}
+		try {
+			result.complete(request.run(deadline));
+		}
+		catch (RuntimeException ex) {
+			result.completeExceptionally(this.closed ? closedException() : ex);
+		}
+	}
+
+	Watch watch(String prefix, long afterRevision, WatchListener listener) {
+		HistoryWatch watch = new HistoryWatch(this.feed, prefix, afterRevision, listener);
+		if (!this.closed) {
+			this.feed.join(watch);
+			wake();
+		}
+		return watch;
+	}
+
+	private void deliver(Runnable delivery) {
+		try {
+			this.threads.execute(delivery);
+		}
+		catch (RejectedExecutionException ex) {
+			logger.debug("A watch ends with {}", this.name, ex);
+		}
+	}
+
+	/** Polls at once, because there are new changes. */
+	void wake() {
+		this.wakeUps.release();
+	}
+
+	private void poll() {
+		long interval = MIN_POLL_INTERVAL;
+		long pollAt = System.nanoTime();
+		boolean woken = false;
+		boolean reached = true;
+		boolean warned = false;
+		long failingSince = pollAt;
+		while (!this.closed) {
+			try {
+				if (System.nanoTime() - this.expiry.nextRead() >= 0) {
+					readSessions();
+				}
+				if (woken || System.nanoTime() - pollAt >= 0) {
+					interval = pollChanges(interval);
+					pollAt = System.nanoTime() + interval;
+				}
+				reached = true;
+				warned = false;
+				long now = System.nanoTime();
+				woken = rest(Math.min(this.expiry.nextRead() - now, pollAt - now));
+			}
+			catch (RuntimeException ex) {
+				failingSince = reached ? System.nanoTime() : failingSince;
+				reached = false;
+				if (!warned && !this.closed && System.nanoTime() - failingSince >= WARN_AFTER) {
+					logger.warn("Cannot read {}. Failed instances are not detected until this works: {}", this.name,
+							ex.getMessage());
+					warned = true;
+				}
+				woken = rest(MIN_POLL_INTERVAL);
+			}
+		}
+	}
+
+	/**
+	 * Reads the changes.
+	 * @param before the interval until now
+	 * @return how long to wait before the next poll
+	 */
+	private long pollChanges(long before) {
+		boolean notified = this.notified.getAndSet(false);
+		boolean changed = this.feed.poll((revision) -> this.backend.changesAfter(revision, new RequestDeadline()));
+		if (changed) {
+			this.changedAt = System.nanoTime();
+		}
+		if (notified || (before == NOTIFIED_POLL_INTERVAL && !changed)) {
+			return NOTIFIED_POLL_INTERVAL;
+		}
+		long interval = (this.pollInterval != null) ? this.pollInterval.toNanos()
+				: Math.min(Math.max(POLL_INTERVAL * this.expiry.size(), MIN_POLL_INTERVAL), MAX_POLL_INTERVAL);
+		return (System.nanoTime() - this.changedAt < BUSY) ? interval / BUSY_FACTOR : interval;
+	}
+
+	private void readSessions() {
+		this.expiry.see(this.backend.sessions(new RequestDeadline()), System.nanoTime());
+		for (SessionState session : this.expiry.takeOverdue(System.nanoTime())) {
+			request("end session", (deadline) -> {
+				this.backend.expireSession(session, deadline);
+				wake();
+				return session;
+			});
+		}
+	}
+
+	/** Whether something has woken the poll. */
+	private boolean rest(long nanos) {
+		try {
+			boolean woken = this.wakeUps.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+			this.wakeUps.drainPermits();
+			return woken;
+		}
+		catch (InterruptedException ex) {
+			// the store is being closed
+			Thread.currentThread().interrupt();
+			return false;
+		}
+	}
+
+	private CoordinationException closedException() {
+		return new CoordinationException(this.name + " is closed");
+	}
+
+	void close() {
+		this.closed = true;
+		this.feed.close();
+		this.requests.shutdown();
+		this.renewals.shutdown();
+		this.threads.shutdownNow();
+		this.pending.forEach((result) -> result.completeExceptionally(closedException()));
+		this.backend.close();
+	}
+
+	@Override
+	public String toString() {
+		return this.name;
+	}
+
+	/**
+	 * Request to the server.
+	 *
+	 * @param <T> the type of the result
+	 */
+	interface Request<T> {
+
+		T run(Deadline deadline);
+
+	}
+
+	/**
+	 * Deadline that starts with the request.
+	 */
+	private final class RequestDeadline implements Deadline {
+
+		private final long end = System.nanoTime() + StorePoller.this.timeout.toNanos();
+
+		@Override
+		public Duration left() {
+			return Duration.ofNanos(this.end - System.nanoTime());
+		}
+
+		@Override
+		public boolean pause() {
+			if (StorePoller.this.closed || left().toNanos() <= 2 * RETRY) {
+				return false;
+			}
+			try {
+				TimeUnit.NANOSECONDS.sleep(RETRY);
+				return !StorePoller.this.closed;
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				return false;
+			}
+		}
+
+	}
+
+}

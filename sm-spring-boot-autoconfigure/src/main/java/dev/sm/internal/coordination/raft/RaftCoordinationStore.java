@@ -1,0 +1,306 @@
+package dev.sm.internal.coordination.raft;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.SessionLostException;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.Transaction;
+import dev.sm.coordination.Watch;
+import dev.sm.coordination.WatchListener;
+import dev.sm.internal.concurrent.Futures;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordination store embedded in the instances, which form a Raft group. Each member has
+ * the whole state in memory and its log on disk. Writes and reads need a majority of the
+ * members. Sessions expire by the clock of the log; after a change of leader, each gets
+ * its full TTL again.
+ * <p>
+ * A member with an empty data directory founds the group together with a majority of the
+ * configured members if none of them belongs to one, and joins the group otherwise. It
+ * does so in the background and keeps retrying while it is open; until then, calls wait
+ * up to the request timeout. While this member cannot write its log, its calls fail, so
+ * that other instances take over its shards. Thread-safe.
+ */
+public final class RaftCoordinationStore implements CoordinationStore {
+
+	private final RaftRequestExecutor driver;
+
+	private volatile boolean closed;
+
+	/**
+	 * Opens the store: locks the data directory, binds the address, and continues in the
+	 * background.
+	 * @param settings the settings of this member
+	 * @throws RefusedException if the directory or the address cannot be used
+	 */
+	public RaftCoordinationStore(Settings settings) {
+		this(RaftRequestExecutor.open(settings));
+	}
+
+	private RaftCoordinationStore(RaftRequestExecutor driver) {
+		this.driver = driver;
+	}
+
+	/**
+	 * Opens another view of this member, which runs until all are closed.
+	 * @return the view, to be closed
+	 */
+	RaftCoordinationStore share() {
+		return new RaftCoordinationStore(this.driver.retain());
+	}
+
+	@Override
+	public CompletionStage<Session> openSession(Duration ttl) {
+		Session.checkTtl(ttl);
+		String id = this.driver.newSessionId();
+		return Futures.map(write("open session", new Command.Open(id, ttl.toNanos())), (outcome) -> session(id, ttl));
+	}
+
+	/**
+	 * Returns a session that another instance has opened.
+	 * @param id its id
+	 * @param ttl its TTL
+	 * @return the session, which may have ended
+	 */
+	public Session session(String id, Duration ttl) {
+		return new RaftSessionHandle(this, id, ttl);
+	}
+
+	/**
+	 * Returns the remaining time of a session unless it is renewed.
+	 * @param id its id
+	 * @return the time; {@code null} if it has ended
+	 */
+	public CompletionStage<@Nullable Duration> timeToLive(String id) {
+		// a read lets time pass first
+		return read((state) -> {
+			Long nanos = state.remaining(id);
+			return (nanos != null) ? Duration.ofNanos(nanos) : null;
+		});
+	}
+
+	@Override
+	public CompletionStage<@Nullable Entry> get(String key) {
+		Keys.check(key);
+		return read((state) -> state.get(key));
+	}
+
+	@Override
+	public CompletionStage<Snapshot> list(String prefix) {
+		Keys.check(prefix);
+		return read((state) -> state.list(prefix));
+	}
+
+	/**
+	 * Reads all keys below a prefix from this member's replica, without a request to the
+	 * others. This never blocks and needs no majority, but the result may be stale.
+	 * @param prefix the prefix, without trailing slash
+	 * @return the entries and the revision of this replica
+	 */
+	public Snapshot listStale(String prefix) {
+		Keys.check(prefix);
+		return this.driver.replica().read((state) -> state.list(prefix));
+	}
+
+	@Override
+	public CompletionStage<CommitResult> commit(Transaction transaction) {
+		if (this.closed) {
+			return CompletableFuture.failedStage(this.driver.closedException());
+		}
+		return Futures.map(this.driver.commit(transaction),
+				(outcome) -> new CommitResult(accepted(outcome).kind() == CommandResult.Kind.APPLIED,
+						outcome.revision()));
+	}
+
+	@Override
+	public Watch watch(String prefix, long afterRevision, WatchListener listener) {
+		return this.driver.watch(this, prefix, afterRevision, listener, this.closed);
+	}
+
+	/**
+	 * Adds a member to the group, which must be running and waiting for it. A member that
+	 * starts with another member's address in its peers does so itself.
+	 * @param member the new member, as {@code host:port} or {@code id@host:port}
+	 * @return completes when it can vote
+	 */
+	public CompletionStage<Void> add(String member) {
+		return this.driver.group().add(MemberAddress.of("member", member));
+	}
+
+	/**
+	 * Removes a member from the group; has no effect if it is not a member. It can join
+	 * again after a restart.
+	 * @param id its id
+	 * @return completes when it can no longer vote
+	 */
+	public CompletionStage<Void> remove(String id) {
+		return this.driver.group().remove(id);
+	}
+
+	/**
+	 * Returns the id of this member.
+	 * @return its id
+	 */
+	public String memberId() {
+		return this.driver.self().id();
+	}
+
+	/**
+	 * Returns the members of the group as this member sees it.
+	 * @return its members, as {@code host:port} or {@code id@host:port}; empty until this
+	 * member belongs to a group
+	 */
+	public List<String> members() {
+		return this.driver.members();
+	}
+
+	/**
+	 * Returns the leader of the group, as far as this member knows.
+	 * @return its id, or {@code null}
+	 */
+	public @Nullable String leader() {
+		var leader = this.driver.leader();
+		return (leader != null) ? leader.toString() : null;
+	}
+
+	@Nullable String obstacle() {
+		return this.driver.obstacle();
+	}
+
+	void snapshot() throws IOException {
+		this.driver.group().snapshot();
+	}
+
+	CompletionStage<CommandResult> write(String name, Command command) {
+		if (this.closed) {
+			return CompletableFuture.failedStage(this.driver.closedException());
+		}
+		return Futures.map(this.driver.write(name, command), this::accepted);
+	}
+
+	private CommandResult accepted(CommandResult outcome) {
+		if (outcome.kind() == CommandResult.Kind.SESSION_LOST) {
+			throw new SessionLostException(outcome.text());
+		}
+		if (outcome.kind() == CommandResult.Kind.REFUSED) {
+			throw new CoordinationException(this.driver + " refused a request: " + outcome.text());
+		}
+		return outcome;
+	}
+
+	private <T extends @Nullable Object> CompletionStage<T> read(Function<RaftState, T> reader) {
+		if (this.closed) {
+			return CompletableFuture.failedStage(this.driver.closedException());
+		}
+		return Futures.map(this.driver.read(reader), (value) -> value);
+	}
+
+	@Override
+	public void close() {
+		synchronized (this) {
+			if (this.closed) {
+				return;
+			}
+			this.closed = true;
+		}
+		this.driver.release(this);
+	}
+
+	@Override
+	public String toString() {
+		return this.driver.toString();
+	}
+
+	/**
+	 * Thrown when the data directory or the address of a member cannot be used.
+	 */
+	@SuppressWarnings("serial")
+	public static final class RefusedException extends CoordinationException {
+
+		RefusedException(String message, @Nullable Throwable cause) {
+			super(message, cause);
+		}
+
+	}
+
+	/**
+	 * Keys and trust for mutual TLS between members.
+	 *
+	 * @param keyManager the certificate of this member
+	 * @param trustManager the trusted certificates
+	 */
+	public record Tls(KeyManager keyManager, TrustManager trustManager) {
+
+	}
+
+	/**
+	 * Settings of a group member.
+	 *
+	 * @param self this member: {@code host:port} on which it listens and others reach it,
+	 * or {@code id@host:port}
+	 * @param peers the members that found the group, in the same form, including this
+	 * one; or, to join an existing group, some of its members
+	 * @param dataDir the data directory of this member, for it alone
+	 * @param tls keys and trust, or {@code null} for no TLS
+	 * @param insecure whether members on other hosts may connect without TLS
+	 * @param requestTimeout the timeout of one request; should be shorter than the
+	 * interval of session renewals
+	 * @param electionTimeout the minimum time without a leader after which a member
+	 * starts an election; the maximum is twice that
+	 */
+	public record Settings(String self, List<String> peers, Path dataDir, @Nullable Tls tls, boolean insecure,
+			Duration requestTimeout, Duration electionTimeout) {
+
+		public Settings {
+			peers = List.copyOf(peers);
+			if (peers.isEmpty()) {
+				throw new IllegalArgumentException("'peers' of raft must not be empty");
+			}
+			checkBetween("requestTimeout", requestTimeout, Duration.ofMillis(100), Duration.ofMinutes(1));
+			checkBetween("electionTimeout", electionTimeout, Duration.ofMillis(100), Duration.ofMinutes(1));
+			List<MemberAddress> all = new ArrayList<>(MemberAddress.all("peers", peers));
+			all.add(MemberAddress.of("address", self));
+			for (MemberAddress member : all) {
+				if (tls == null && !insecure && !member.isLoopback()) {
+					throw new IllegalArgumentException("member '" + member
+							+ "' of raft is on another host, which requires TLS: set an SSL bundle, "
+							+ "or set 'insecure' to true if the network is trusted");
+				}
+			}
+		}
+
+		private static void checkBetween(String name, Duration value, Duration min, Duration max) {
+			if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+				throw new IllegalArgumentException(
+						"'" + name + "' of raft must be between " + min + " and " + max + " (was " + value + ")");
+			}
+		}
+
+		MemberAddress member() {
+			return MemberAddress.of("address", this.self);
+		}
+
+		List<MemberAddress> members() {
+			return MemberAddress.all("peers", this.peers);
+		}
+
+	}
+
+}

@@ -1,0 +1,165 @@
+package dev.sm.internal.coordination.session;
+
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.internal.concurrent.DaemonThreads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Event loop with the thread and the clock of the state machines. It runs one task at a
+ * time, in the order of submission. Tasks must not block. An exception is logged and does
+ * not affect other tasks. Thread-safe.
+ */
+public final class EventLoop implements Executor, AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(EventLoop.class);
+
+	private final FirstOccurrenceLogger failures = new FirstOccurrenceLogger(logger);
+
+	private final ScheduledThreadPoolExecutor executor;
+
+	private volatile @Nullable Thread thread;
+
+	/**
+	 * Creates a loop; its thread starts with the first task.
+	 * @param threadName the name of the thread, which is a daemon
+	 */
+	public EventLoop(String threadName) {
+		this.executor = new ScheduledThreadPoolExecutor(1, (task) -> {
+			Thread thread = DaemonThreads.create(threadName, task);
+			this.thread = thread;
+			return thread;
+		}, new ThreadPoolExecutor.DiscardPolicy());
+		this.executor.setRemoveOnCancelPolicy(true);
+		this.executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+	}
+
+	/**
+	 * Returns the monotonic time.
+	 * @return nanoseconds since an arbitrary instant
+	 */
+	public long now() {
+		return System.nanoTime();
+	}
+
+	/**
+	 * Runs a task on the loop, unless the loop is closed.
+	 * @param task the task
+	 */
+	@Override
+	public void execute(Runnable task) {
+		this.executor.execute(() -> run(task));
+	}
+
+	/**
+	 * Runs a task on the loop after a delay, unless the loop is closed.
+	 * @param nanos the delay in nanoseconds
+	 * @param task the task
+	 */
+	public void later(long nanos, Runnable task) {
+		execute(() -> wakeUp(task).set(OptionalLong.of(now() + nanos), 0));
+	}
+
+	/**
+	 * Whether the caller runs on the loop, and must not wait for it.
+	 * @return whether this is the loop's thread
+	 */
+	public boolean isCurrent() {
+		return Thread.currentThread() == this.thread;
+	}
+
+	/**
+	 * Creates a timer that is not set.
+	 * @param task the task to run on the loop when the time has come
+	 * @return the timer
+	 */
+	public WakeUp wakeUp(Runnable task) {
+		return new WakeUp(task);
+	}
+
+	/**
+	 * Ends the loop after all submitted tasks, and waits for them.
+	 * @param nanos the maximum time to wait
+	 */
+	public void close(long nanos) {
+		this.executor.shutdown();
+		try {
+			this.executor.awaitTermination(nanos, TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	@Override
+	public void close() {
+		close(0);
+	}
+
+	private void run(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (Throwable ex) {
+			this.failures.report("A task of the loop", ex);
+		}
+	}
+
+	/**
+	 * Timer that runs a task at one instant, which can be changed. To be used on the loop
+	 * only.
+	 */
+	public final class WakeUp {
+
+		private final Runnable task;
+
+		private @Nullable ScheduledFuture<?> scheduled;
+
+		private long at;
+
+		private WakeUp(Runnable task) {
+			this.task = task;
+		}
+
+		/**
+		 * Sets or clears the instant.
+		 * @param instant when to run the task, in nanoseconds of {@link #now()}; empty to
+		 * clear it
+		 * @param minDelay the minimum delay from now, in nanoseconds
+		 */
+		public void set(OptionalLong instant, long minDelay) {
+			if (instant.isEmpty()) {
+				cancel();
+				return;
+			}
+			long now = now();
+			long due = now + Math.max(instant.getAsLong() - now, minDelay);
+			if (this.scheduled == null || this.at != due) {
+				cancel();
+				this.at = due;
+				this.scheduled = EventLoop.this.executor.schedule(this::fire, due - now, TimeUnit.NANOSECONDS);
+			}
+		}
+
+		private void cancel() {
+			if (this.scheduled != null) {
+				this.scheduled.cancel(false);
+				this.scheduled = null;
+			}
+		}
+
+		private void fire() {
+			this.scheduled = null;
+			EventLoop.this.run(this.task);
+		}
+
+	}
+
+}

@@ -1,0 +1,39 @@
+package dev.sm.internal.coordination.session;
+
+import dev.sm.coordination.StoreAccessException;
+
+/**
+ * Listener for the sessions of this instance. It is called on the event loop of the
+ * {@link SessionDriver}, and must not block.
+ */
+public interface MembershipListener {
+
+	/**
+	 * Called when a session has begun.
+	 * @param incarnation the session
+	 */
+	void began(SessionValidity incarnation);
+
+	/**
+	 * Called when the store rejects this instance, and retries cannot help.
+	 * @param refusal the error of the store
+	 */
+	default void refused(StoreAccessException refusal) {
+	}
+
+	/**
+	 * Called as soon as a session has ended, on the thread of renewals, because the event
+	 * loop may be busy. {@link #ended} follows on the loop.
+	 * @param incarnation the session
+	 */
+	default void expired(SessionValidity incarnation) {
+	}
+
+	/**
+	 * Called on the event loop when a session has ended.
+	 * @param incarnation the session
+	 * @param reason the reason, for messages
+	 */
+	void ended(SessionValidity incarnation, String reason);
+
+}

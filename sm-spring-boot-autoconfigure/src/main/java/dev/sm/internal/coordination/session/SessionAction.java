@@ -1,0 +1,59 @@
+package dev.sm.internal.coordination.session;
+
+import java.time.Duration;
+
+/**
+ * Action that the state machine of a session requests from its driver.
+ */
+public sealed interface SessionAction {
+
+	/**
+	 * Request to open a session, answered with {@link SessionEvent.Opened} or
+	 * {@link SessionEvent.OpenFailed}.
+	 *
+	 * @param ttl its TTL
+	 */
+	record Open(Duration ttl) implements SessionAction {
+
+	}
+
+	/**
+	 * Request to renew a session, answered with {@link SessionEvent.Renewed},
+	 * {@link SessionEvent.RenewFailed} or {@link SessionEvent.Lost}. Renewals may
+	 * overlap.
+	 *
+	 * @param sessionId the session
+	 */
+	record Renew(String sessionId) implements SessionAction {
+
+	}
+
+	/**
+	 * Request to close a session, which needs no response.
+	 *
+	 * @param sessionId the session
+	 */
+	record Close(String sessionId) implements SessionAction {
+
+	}
+
+	/**
+	 * Request to notify all services that a session has begun.
+	 *
+	 * @param incarnation the session
+	 */
+	record Began(SessionValidity incarnation) implements SessionAction {
+
+	}
+
+	/**
+	 * Request to notify all services that a session has ended.
+	 *
+	 * @param incarnation the session
+	 * @param reason the reason, for messages
+	 */
+	record Ended(SessionValidity incarnation, String reason) implements SessionAction {
+
+	}
+
+}

@@ -1,0 +1,313 @@
+package dev.sm.internal.coordination.session;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.SessionLostException;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.concurrent.Futures;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Driver of this instance's session. It executes the actions of
+ * {@link SessionStateMachine} and notifies listeners when a session begins and ends.
+ * Thread-safe.
+ * <p>
+ * Renewals have a thread of their own, so they never wait for listeners or for logging.
+ * But if the event loop hangs, other instances must get the shards: after
+ * {@link #STUCK_AFTER} (or three times the TTL, if that is longer) the driver ends the
+ * session until the loop responds again.
+ */
+public final class SessionDriver {
+
+	private static final Logger logger = LoggerFactory.getLogger(SessionDriver.class);
+
+	private static final long MIN_WAKE_UP = TimeUnit.MILLISECONDS.toNanos(1);
+
+	private static final long WAKE_UP_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(200);
+
+	/** How long the event loop may be busy before the session is ended. */
+	public static final Duration STUCK_AFTER = Duration.ofMinutes(1);
+
+	private final CoordinationStore store;
+
+	private final EventLoop loop;
+
+	private final long stuckAfter;
+
+	private final EventLoop renewals = new EventLoop("sm-session");
+
+	private final SessionStateMachine machine;
+
+	private final EventLoop.WakeUp wakeUp;
+
+	private final FirstOccurrenceLogger failures = new FirstOccurrenceLogger(logger);
+
+	private final List<MembershipListener> listeners = new CopyOnWriteArrayList<>();
+
+	private final Map<String, Session> sessions = new ConcurrentHashMap<>();
+
+	private final AtomicReference<@Nullable CompletableFuture<Void>> stopped = new AtomicReference<>();
+
+	private CompletableFuture<?> opening = CompletableFuture.completedFuture(null);
+
+	private CompletableFuture<Void> closing = CompletableFuture.completedFuture(null);
+
+	private boolean stopping;
+
+	private boolean ended;
+
+	private @Nullable Long askedAt;
+
+	private boolean stuck;
+
+	private volatile MembershipStatus status = new MembershipStatus(false, null, "not started");
+
+	private volatile @Nullable SessionValidity incarnation;
+
+	private volatile @Nullable Long answeredAt;
+
+	/**
+	 * Creates a driver that does nothing before it is started.
+	 * @param store the coordination store; it is not closed
+	 * @param ttl the session TTL
+	 * @param loop the thread on which listeners are called; it is not closed
+	 */
+	public SessionDriver(CoordinationStore store, Duration ttl, EventLoop loop) {
+		this(store, ttl, loop, STUCK_AFTER);
+	}
+
+	SessionDriver(CoordinationStore store, Duration ttl, EventLoop loop, Duration stuckAfter) {
+		this.store = store;
+		this.loop = loop;
+		this.stuckAfter = Math.max(stuckAfter.toNanos(), 3 * ttl.toNanos());
+		this.machine = new SessionStateMachine(ttl);
+		this.wakeUp = this.renewals.wakeUp(() -> step(new SessionEvent.Tick()));
+	}
+
+	/**
+	 * Adds a listener. It is notified at once if there is a session.
+	 * @param listener the listener
+	 */
+	public void addListener(MembershipListener listener) {
+		this.renewals.execute(() -> {
+			this.listeners.add(listener);
+			this.machine.incarnation()
+				.filter((life) -> life.validAt(this.loop.now()))
+				.ifPresent((life) -> this.loop.execute(() -> notifySafely(listener, (each) -> each.began(life))));
+		});
+	}
+
+	/**
+	 * Opens a session and renews it; opens a new one whenever it ends.
+	 */
+	public void start() {
+		post(new SessionEvent.Start());
+	}
+
+	/**
+	 * Closes the session and opens no other.
+	 * @return completes when the store has responded
+	 */
+	public CompletionStage<Void> stop() {
+		CompletableFuture<Void> stopped = new CompletableFuture<>();
+		CompletableFuture<Void> before = this.stopped.compareAndExchange(null, stopped);
+		if (before != null) {
+			return before;
+		}
+		this.renewals.execute(() -> {
+			this.stopping = true;
+			step(new SessionEvent.Stop());
+			// a session that is being opened must be closed too
+			this.opening.whenComplete(
+					(opened, ignored) -> this.renewals.execute(() -> this.closing.whenComplete((result, error) -> {
+						stopped.complete(null);
+						this.renewals.close();
+					})));
+		});
+		return stopped;
+	}
+
+	/**
+	 * Returns the current state of the session.
+	 * @return the state
+	 */
+	public MembershipStatus status() {
+		MembershipStatus known = this.status;
+		SessionValidity life = this.incarnation;
+		boolean valid = life != null && life.validAt(this.loop.now());
+		Long answeredAt = this.answeredAt;
+		return new MembershipStatus(valid, known.incarnation(), known.lastError(),
+				(answeredAt != null) ? Duration.ofNanos(this.loop.now() - answeredAt) : null);
+	}
+
+	private void post(SessionEvent event) {
+		this.renewals.execute(() -> step(event));
+	}
+
+	private void step(SessionEvent event) {
+		long minDelay = MIN_WAKE_UP;
+		List<SessionAction> actions = List.of();
+		try {
+			actions = this.machine.on(event, this.loop.now());
+		}
+		catch (RuntimeException ex) {
+			this.failures.report("The session's machine", ex);
+			minDelay = WAKE_UP_AFTER_FAILURE;
+		}
+		this.incarnation = this.machine.incarnation().orElse(null);
+		this.status = this.machine.status(this.loop.now());
+		actions.forEach(this::performSafely);
+		this.wakeUp.set(this.machine.wakeUpAt(), minDelay);
+		if (this.incarnation != null) {
+			watchLoop();
+		}
+	}
+
+	/**
+	 * Checks with every step whether the event loop responds, and ends the session if it
+	 * does not for too long.
+	 */
+	private void watchLoop() {
+		long now = this.loop.now();
+		if (this.askedAt == null) {
+			this.askedAt = now;
+			this.loop.execute(() -> this.renewals.execute(this::loopAnswered));
+		}
+		else if (now - this.askedAt - this.stuckAfter >= 0) {
+			this.stuck = true;
+			step(new SessionEvent.Suspend("the thread of this instance's ownership has not answered for "
+					+ TimeUnit.NANOSECONDS.toSeconds(now - this.askedAt) + " s"));
+		}
+	}
+
+	private void loopAnswered() {
+		this.askedAt = null;
+		if (this.stuck && !this.stopping) {
+			step(new SessionEvent.Start());
+		}
+		this.stuck = false;
+	}
+
+	private void performSafely(SessionAction action) {
+		try {
+			perform(action);
+		}
+		catch (RuntimeException ex) {
+			this.failures.report("The session's action " + action.getClass().getSimpleName(), ex);
+		}
+	}
+
+	private void perform(SessionAction action) {
+		if (action instanceof SessionAction.Open open) {
+			open(open.ttl());
+		}
+		else if (action instanceof SessionAction.Renew renew) {
+			renew(renew.sessionId());
+		}
+		else if (action instanceof SessionAction.Close close) {
+			close(close.sessionId());
+		}
+		else if (action instanceof SessionAction.Began began) {
+			began(began.incarnation());
+		}
+		else if (action instanceof SessionAction.Ended ended) {
+			ended(ended.incarnation(), ended.reason());
+		}
+	}
+
+	private void began(SessionValidity life) {
+		this.sessions.keySet().retainAll(Set.of(life.id()));
+		List<MembershipListener> current = List.copyOf(this.listeners);
+		boolean again = this.ended;
+		this.loop.execute(() -> {
+			logger.atLevel(again ? Level.INFO : Level.DEBUG)
+				.log("Session '{}' began{}", life.id(), again ? ": the coordination store has recovered" : "");
+			current.forEach((listener) -> notifySafely(listener, (each) -> each.began(life)));
+		});
+	}
+
+	private void ended(SessionValidity life, String reason) {
+		this.ended = true;
+		List<MembershipListener> current = List.copyOf(this.listeners);
+		current.forEach((listener) -> notifySafely(listener, (each) -> each.expired(life)));
+		Level level = this.stopping ? Level.DEBUG : Level.WARN;
+		Long answeredAt = this.answeredAt;
+		Object silence = (answeredAt != null) ? TimeUnit.NANOSECONDS.toMillis(this.loop.now() - answeredAt) : "?";
+		this.loop.execute(() -> {
+			logger.atLevel(level)
+				.log("Session '{}' has ended: {}; the coordination store last responded {} ms ago", life.id(), reason,
+						silence);
+			current.forEach((listener) -> notifySafely(listener, (each) -> each.ended(life, reason)));
+		});
+	}
+
+	private void open(Duration ttl) {
+		long sentAt = this.loop.now();
+		this.opening = StoreFutures.send(() -> this.store.openSession(ttl)).whenComplete((session, error) -> {
+			if (error == null) {
+				this.answeredAt = this.loop.now();
+				this.sessions.put(session.id(), session);
+				post(new SessionEvent.Opened(session.id(), session.ttl(), sentAt));
+			}
+			else {
+				if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
+					this.listeners.forEach((listener) -> notifySafely(listener, (each) -> each.refused(refusal)));
+				}
+				post(new SessionEvent.OpenFailed(StoreFutures.reason(error)));
+			}
+		}).toCompletableFuture();
+	}
+
+	private void renew(String sessionId) {
+		Session session = this.sessions.get(sessionId);
+		if (session == null) {
+			post(new SessionEvent.Lost(sessionId));
+			return;
+		}
+		long sentAt = this.loop.now();
+		StoreFutures.send(session::renew).whenComplete((result, error) -> {
+			if (error == null) {
+				this.answeredAt = this.loop.now();
+				post(new SessionEvent.Renewed(sessionId, sentAt));
+			}
+			else if (Futures.unwrap(error) instanceof SessionLostException) {
+				post(new SessionEvent.Lost(sessionId));
+			}
+			else {
+				post(new SessionEvent.RenewFailed(sessionId, StoreFutures.reason(error)));
+			}
+		});
+	}
+
+	private void close(String sessionId) {
+		Session session = this.sessions.remove(sessionId);
+		if (session != null) {
+			this.closing = StoreFutures.send(session::close).toCompletableFuture();
+		}
+	}
+
+	private void notifySafely(MembershipListener listener, Consumer<MembershipListener> call) {
+		try {
+			call.accept(listener);
+		}
+		catch (RuntimeException ex) {
+			this.failures.report("A session listener", ex);
+		}
+	}
+
+}

@@ -1,0 +1,236 @@
+package dev.sm.internal.coordination.session;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import dev.sm.internal.concurrent.ExponentialBackoff;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State machine for the one session of this instance. It is passive: it receives events
+ * together with the monotonic time, and returns actions and the time of the next
+ * {@link SessionEvent.Tick}. Not thread-safe.
+ * <p>
+ * All safety depends on this rule: a session is valid until the time at which the last
+ * <em>confirmed</em> renewal was <em>sent</em>, plus its TTL, less a margin. The store
+ * counts from the time when it processed that renewal, which is later. So it expires the
+ * session later, as long as both clocks run at rates within one percent. Two percent of
+ * margin are enough for that, and the rest is for the time between a check and the
+ * following action. An ended session never becomes valid again, even if a late response
+ * arrives.
+ * <p>
+ * A renewal is sent every quarter of the TTL, whether or not earlier ones were confirmed;
+ * a failed one is retried sooner.
+ */
+public final class SessionStateMachine {
+
+	/** The margin that is subtracted from the TTL: 10 percent. */
+	public static final double MARGIN = 0.1;
+
+	private static final int RENEWALS = 4;
+
+	private static final int RETRIES = 16;
+
+	private static final long MAX_BACKOFF = Duration.ofSeconds(2).toNanos();
+
+	private final Duration ttl;
+
+	private final double margin;
+
+	private final List<SessionAction> actions = new ArrayList<>();
+
+	private boolean wanted;
+
+	private boolean opening;
+
+	private int failures;
+
+	private long openAt;
+
+	private long renewedAt;
+
+	private long renewAt;
+
+	private long granted;
+
+	private @Nullable SessionValidity incarnation;
+
+	/** When the store lost a session that was renewed in time. */
+	private @Nullable Long lostAt;
+
+	private @Nullable String lastError;
+
+	/**
+	 * Creates a state machine that waits for {@link SessionEvent.Start}.
+	 * @param ttl the requested TTL
+	 */
+	public SessionStateMachine(Duration ttl) {
+		this(ttl, MARGIN);
+	}
+
+	SessionStateMachine(Duration ttl, double margin) {
+		this.ttl = ttl;
+		this.margin = margin;
+	}
+
+	/**
+	 * Processes an event.
+	 * @param event the event
+	 * @param now the monotonic time in nanoseconds
+	 * @return the actions, in order
+	 */
+	public List<SessionAction> on(SessionEvent event, long now) {
+		this.actions.clear();
+		if (this.incarnation != null && !this.incarnation.validAt(now)) {
+			end("it was not renewed in time", now, true);
+		}
+		take(event, now);
+		proceed(now);
+		return List.copyOf(this.actions);
+	}
+
+	private void take(SessionEvent event, long now) {
+		if (event instanceof SessionEvent.Start) {
+			this.wanted = true;
+			this.openAt = now;
+		}
+		else if (event instanceof SessionEvent.Suspend suspend) {
+			this.wanted = false;
+			end(suspend.reason(), now, true);
+			this.lastError = suspend.reason();
+		}
+		else if (event instanceof SessionEvent.Stop) {
+			this.wanted = false;
+			end("this instance stops", now, true);
+		}
+		else if (event instanceof SessionEvent.Opened opened) {
+			opened(opened, now);
+		}
+		else if (event instanceof SessionEvent.OpenFailed failed) {
+			this.opening = false;
+			retryOpen(failed.reason(), now);
+		}
+		else if (event instanceof SessionEvent.Renewed renewed) {
+			renewed(renewed);
+		}
+		else if (event instanceof SessionEvent.RenewFailed failed) {
+			renewFailed(failed);
+		}
+		else if (event instanceof SessionEvent.Lost lost && isCurrent(lost.sessionId())) {
+			this.lostAt = now;
+			end("it expired in the store", now, false);
+		}
+	}
+
+	private void opened(SessionEvent.Opened opened, long now) {
+		this.opening = false;
+		long validUntil = validUntil(opened.sentAt(), opened.ttl().toNanos());
+		if (!this.wanted || this.incarnation != null || now - validUntil >= 0) {
+			this.actions.add(new SessionAction.Close(opened.sessionId()));
+			retryOpen("the session was opened too late", now);
+			return;
+		}
+		this.failures = 0;
+		this.lastError = null;
+		this.granted = opened.ttl().toNanos();
+		boolean afterLoss = this.lostAt != null && now - this.lostAt - this.granted < 0;
+		this.incarnation = new SessionValidity(opened.sessionId(), opened.ttl(), validUntil, afterLoss);
+		this.renewedAt = opened.sentAt();
+		this.renewAt = opened.sentAt() + this.granted / RENEWALS;
+		this.actions.add(new SessionAction.Began(this.incarnation));
+	}
+
+	private void renewed(SessionEvent.Renewed renewed) {
+		if (this.incarnation != null && isCurrent(renewed.sessionId())) {
+			this.incarnation.extendTo(validUntil(renewed.sentAt(), this.granted));
+			this.lastError = null;
+		}
+	}
+
+	private void renewFailed(SessionEvent.RenewFailed failed) {
+		if (isCurrent(failed.sessionId())) {
+			this.lastError = failed.reason();
+			long soon = this.renewedAt + this.granted / RETRIES;
+			if (soon - this.renewAt < 0) {
+				this.renewAt = soon;
+			}
+		}
+	}
+
+	private void proceed(long now) {
+		if (this.incarnation != null && now - this.renewAt >= 0) {
+			this.renewedAt = now;
+			this.renewAt = now + this.granted / RENEWALS;
+			this.actions.add(new SessionAction.Renew(this.incarnation.id()));
+		}
+		if (this.wanted && this.incarnation == null && !this.opening && now - this.openAt >= 0) {
+			this.opening = true;
+			this.actions.add(new SessionAction.Open(this.ttl));
+		}
+	}
+
+	private void retryOpen(String reason, long now) {
+		this.lastError = reason;
+		long backoff = ExponentialBackoff.delay(this.ttl.toNanos() / RETRIES, MAX_BACKOFF, this.failures);
+		this.failures++;
+		this.openAt = now + backoff;
+	}
+
+	private void end(String reason, long now, boolean close) {
+		SessionValidity ended = this.incarnation;
+		if (ended == null) {
+			return;
+		}
+		this.incarnation = null;
+		this.openAt = now;
+		ended.end();
+		this.actions.add(new SessionAction.Ended(ended, reason));
+		if (close) {
+			this.actions.add(new SessionAction.Close(ended.id()));
+		}
+	}
+
+	private boolean isCurrent(String sessionId) {
+		return this.incarnation != null && this.incarnation.id().equals(sessionId);
+	}
+
+	private long validUntil(long sentAt, long ttlNanos) {
+		return sentAt + (long) (ttlNanos * (1 - this.margin));
+	}
+
+	/**
+	 * Returns the time at which the state machine needs the next tick.
+	 * @return an instant of the monotonic clock, in nanoseconds
+	 */
+	public OptionalLong wakeUpAt() {
+		if (this.incarnation != null) {
+			long validUntil = this.incarnation.validUntil();
+			return OptionalLong.of((validUntil - this.renewAt < 0) ? validUntil : this.renewAt);
+		}
+		return (this.wanted && !this.opening) ? OptionalLong.of(this.openAt) : OptionalLong.empty();
+	}
+
+	/**
+	 * Returns the current session, if there is one; it may have ended by the clock
+	 * already.
+	 * @return the session
+	 */
+	public Optional<SessionValidity> incarnation() {
+		return Optional.ofNullable(this.incarnation);
+	}
+
+	/**
+	 * Returns the status of the session.
+	 * @param now the monotonic time in nanoseconds
+	 * @return the status
+	 */
+	public MembershipStatus status(long now) {
+		SessionValidity current = this.incarnation;
+		boolean valid = current != null && current.validAt(now);
+		return new MembershipStatus(valid, (current != null) ? current.id() : null, this.lastError);
+	}
+
+}

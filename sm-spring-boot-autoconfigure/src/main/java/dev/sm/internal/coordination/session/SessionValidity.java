@@ -1,0 +1,100 @@
+package dev.sm.internal.coordination.session;
+
+import java.time.Duration;
+
+/**
+ * Validity of one session, by this instance's own clock. Once it has ended, it never
+ * becomes valid again, even if a late response arrives. Thread-safe; a check costs two
+ * volatile reads.
+ */
+public final class SessionValidity {
+
+	private final String id;
+
+	private final Duration ttl;
+
+	private final boolean afterLoss;
+
+	private volatile long validUntil;
+
+	private volatile boolean over;
+
+	SessionValidity(String id, Duration ttl, long validUntil, boolean afterLoss) {
+		this.id = id;
+		this.ttl = ttl;
+		this.validUntil = validUntil;
+		this.afterLoss = afterLoss;
+	}
+
+	/**
+	 * Returns the id of the session.
+	 * @return the id
+	 */
+	public String id() {
+		return this.id;
+	}
+
+	/**
+	 * Returns the TTL of the session in the store after each renewal. This instance uses
+	 * a shorter one.
+	 * @return the TTL that the store has granted
+	 */
+	public Duration ttl() {
+		return this.ttl;
+	}
+
+	/**
+	 * Returns when the session becomes invalid unless it is renewed.
+	 * @return an instant of the instance's monotonic clock, in nanoseconds
+	 */
+	public long validUntil() {
+		return this.validUntil;
+	}
+
+	/**
+	 * Returns the earliest time at which the store may expire the session. Until then no
+	 * other instance takes over the shards of this one.
+	 * @return an instant of the instance's monotonic clock, in nanoseconds
+	 */
+	public long goneAt() {
+		return this.validUntil + (long) (this.ttl.toNanos() * SessionStateMachine.MARGIN);
+	}
+
+	/**
+	 * Whether the store has lost an earlier session of this instance that was renewed in
+	 * time, less than one TTL ago. Then it may have lost everything.
+	 * @return whether it has
+	 */
+	public boolean afterLoss() {
+		return this.afterLoss;
+	}
+
+	/**
+	 * Whether the session is valid. Once this method has returned {@code false}, it
+	 * always does, even if a response arrives at the very instant of the end.
+	 * @param now an instant of the instance's monotonic clock, in nanoseconds
+	 * @return whether it is valid
+	 */
+	public boolean validAt(long now) {
+		if (now - this.validUntil >= 0) {
+			this.over = true;
+		}
+		return !this.over;
+	}
+
+	void extendTo(long validUntil) {
+		if (!this.over && validUntil - this.validUntil > 0) {
+			this.validUntil = validUntil;
+		}
+	}
+
+	void end() {
+		this.over = true;
+	}
+
+	@Override
+	public String toString() {
+		return this.id;
+	}
+
+}

@@ -1,0 +1,201 @@
+package dev.sm.internal.handler;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.document.EncodedId;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateBuffer;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shard callback that calls the methods of a handler bean. Scheduled methods and the
+ * resources that the handler has returned start after it has added the shard, and stop
+ * before it drops the shard.
+ */
+final class BeanShardCallback implements ShardCallback {
+
+	private final String service;
+
+	private final String description;
+
+	private final StateMethods stateMethods;
+
+	private final Map<HandlerEvent, HandlerMethod> methods;
+
+	private final List<ScheduledMethod> scheduled;
+
+	private final Supplier<Scheduling> scheduling;
+
+	private final ShardStates states;
+
+	private final Map<String, Life> lives = new ConcurrentHashMap<>();
+
+	BeanShardCallback(String service, String description, HandlerMethods methods, Supplier<Scheduling> scheduling,
+			ShardStates states) {
+		this.description = description;
+		this.methods = methods.byEvent();
+		this.scheduled = methods.scheduled();
+		this.scheduling = scheduling;
+		this.states = states;
+		this.service = service;
+		this.stateMethods = new StateMethods(methods, states);
+	}
+
+	/** Opens no port for a handler whose state may never need one. */
+	@Override
+	public HandoffSupport handoffSupport() {
+		boolean offers = hasSnapshots() || this.stateMethods.leavesState() && this.states.offers().isListening();
+		return new HandoffSupport(this.stateMethods.takesState() || this.methods.containsKey(HandlerEvent.PREPARE),
+				offers ? this.states.offers().open(this.service, this::offer) : null);
+	}
+
+	private byte[] offer(String shardId, boolean download) throws Exception {
+		Life life = this.lives.get(shardId);
+		ShardSnapshots snapshots = (life != null) ? life.snapshots() : null;
+		return (snapshots != null) ? snapshots.offer(download && this.stateMethods.isIncremental()) : new byte[0];
+	}
+
+	@Override
+	public @Nullable Collection<ShardSpec> shards() throws Exception {
+		HandlerMethod ids = this.methods.get(HandlerEvent.IDS);
+		return (ids != null) ? specs(ids.invoke(null, null)) : null;
+	}
+
+	/**
+	 * Converts the results of the handler to specs. Other values than specs are ids: a
+	 * string, a number, a UUID.
+	 */
+	private Collection<ShardSpec> specs(@Nullable Object ids) {
+		if (!(ids instanceof Collection<?> several)) {
+			throw new IllegalStateException(
+					"@ShardIds of " + this.description + " must return a collection (was null)");
+		}
+		return several.stream()
+			.map((id) -> (id instanceof ShardSpec spec) ? spec : ShardSpec.of(EncodedId.encode(String.valueOf(id))))
+			.toList();
+	}
+
+	@Override
+	public void prepare(Shard shard) throws Exception {
+		this.stateMethods.prepare(shard);
+	}
+
+	@Override
+	public void add(Shard shard) throws Exception {
+		addWith(shard, null);
+	}
+
+	@Override
+	public void add(Shard shard, byte[] state) throws Exception {
+		addWith(shard, state);
+	}
+
+	private void addWith(Shard shard, byte @Nullable [] handed) throws Exception {
+		begin(shard, this.stateMethods.add(shard, handed));
+		this.states.taken(shard, handed);
+		if (this.stateMethods.takesState() && (!hasSnapshots() || this.states.kept().snapshotInterval().isZero())) {
+			this.states.kept().outdate(shard);
+		}
+	}
+
+	private boolean hasSnapshots() {
+		return this.methods.containsKey(HandlerEvent.SNAPSHOT);
+	}
+
+	private void begin(Shard shard, @Nullable Object returned) throws Exception {
+		ShardResources companions = new ShardResources();
+		companions.start(returned);
+		try {
+			ShardTasks tasks = this.scheduled.isEmpty() ? ShardTasks.NONE
+					: ShardTasks.start(this.scheduled, EncodedId.decode(shard), this.scheduling.get());
+			ShardSnapshots snapshots = hasSnapshots()
+					? new ShardSnapshots(shard,
+							(target) -> this.stateMethods.write(HandlerEvent.SNAPSHOT, shard, target), this.states)
+					: null;
+			this.lives.put(shard.id(), new Life(companions, tasks, snapshots));
+			if (snapshots != null) {
+				snapshots.start(this.scheduling.get().scheduler());
+			}
+		}
+		catch (RuntimeException ex) {
+			companions.stop();
+			throw ex;
+		}
+	}
+
+	@Override
+	public byte @Nullable [] release(Shard shard) throws Exception {
+		Life life = this.lives.remove(shard.id());
+		if (life == null) {
+			this.stateMethods.drop(shard);
+			return null;
+		}
+		return this.stateMethods.release(shard, life.end());
+	}
+
+	@Override
+	public boolean keep(Shard shard, byte[] state) throws Exception {
+		return this.states.keep(shard, state);
+	}
+
+	@Override
+	public void drop(Shard shard) throws Exception {
+		Life life = this.lives.remove(shard.id());
+		StateBuffer offered = (life != null) ? life.end() : null;
+		if (offered != null) {
+			this.states.withdraw(offered);
+		}
+		this.stateMethods.drop(shard);
+	}
+
+	/** Calls the handler only if it was called to prepare the shard. */
+	@Override
+	public void discard(Shard shard) throws Exception {
+		if (this.stateMethods.isPrepared(shard)) {
+			drop(shard);
+		}
+		this.states.passed(shard);
+	}
+
+	@Override
+	public ShardLoad load(Shard shard) throws Exception {
+		Object load = call(HandlerEvent.LOAD, shard);
+		if (load instanceof Number number) {
+			return ShardLoad.of(number.doubleValue());
+		}
+		return (load instanceof ShardLoad metrics) ? metrics : ShardLoad.none();
+	}
+
+	private @Nullable Object call(HandlerEvent event, Shard shard) throws Exception {
+		HandlerMethod method = this.methods.get(event);
+		return (method != null) ? method.invoke(EncodedId.decode(shard), null) : null;
+	}
+
+	@Override
+	public String toString() {
+		return this.description;
+	}
+
+	/** Resources that exist as long as a shard is owned. */
+	private record Life(ShardResources companions, ShardTasks tasks, @Nullable ShardSnapshots snapshots) {
+
+		/** Stops everything, and returns the snapshot that a next owner may have. */
+		@Nullable StateBuffer end() {
+			StateBuffer offered = (this.snapshots != null) ? this.snapshots.stop() : null;
+			this.tasks.stop();
+			this.companions.stop();
+			return offered;
+		}
+
+	}
+
+}

@@ -1,0 +1,108 @@
+package dev.sm.internal.handler;
+
+import java.io.OutputStream;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.concurrent.Future;
+
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.OnShardDrop;
+import dev.sm.handler.OnShardLoad;
+import dev.sm.handler.OnShardPrepare;
+import dev.sm.handler.OnShardSnapshot;
+import dev.sm.handler.ShardIds;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardLoad;
+
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Event for which sm calls a handler's method.
+ */
+enum HandlerEvent {
+
+	PREPARE(OnShardPrepare.class),
+
+	ADD(OnShardAdd.class),
+
+	DROP(OnShardDrop.class),
+
+	SNAPSHOT(OnShardSnapshot.class),
+
+	LOAD(OnShardLoad.class),
+
+	IDS(ShardIds.class);
+
+	private final Class<? extends Annotation> annotation;
+
+	HandlerEvent(Class<? extends Annotation> annotation) {
+		this.annotation = annotation;
+	}
+
+	boolean accepts(Class<?> returnType) {
+		return switch (this) {
+			case LOAD -> isLoad(ClassUtils.resolvePrimitiveIfNecessary(returnType));
+			case DROP, SNAPSHOT ->
+				!AutoCloseable.class.isAssignableFrom(returnType) && !Future.class.isAssignableFrom(returnType);
+			case ADD -> returnType == void.class || ShardResources.accepts(returnType);
+			case IDS -> Collection.class.isAssignableFrom(returnType);
+			default -> returnType == void.class;
+		};
+	}
+
+	/** Whether a method has valid parameters for this event. */
+	boolean takes(Class<?>[] parameters) {
+		return switch (parameters.length) {
+			case 0 -> true;
+			case 1 -> this != IDS && isShard(parameters[0]);
+			case 2 -> isShard(parameters[0]) && takesState(parameters[1]);
+			default -> false;
+		};
+	}
+
+	String expectedParameters() {
+		if (this == IDS) {
+			return "nothing";
+		}
+		return "a dev.sm.shard.Shard, its id as a String, or nothing" + ((this == ADD || this == PREPARE)
+				? "; after the shard, the last owner's state as an InputStream, a byte[], a String or a value"
+				: (this == DROP || this == SNAPSHOT) ? "; after the shard, an OutputStream for its state" : "");
+	}
+
+	String expectedReturn() {
+		return switch (this) {
+			case LOAD -> "a number, such as double, or a dev.sm.shard.ShardLoad";
+			case DROP, SNAPSHOT -> "nothing, or the state for the next owner as a byte[], a String or a value";
+			case ADD ->
+				"nothing, or a resource for the time of the ownership: an AutoCloseable, a Lifecycle, a DisposableBean or a"
+						+ " Collection of these";
+			case IDS -> "a Collection of ids or of dev.sm.shard.ShardSpec";
+			default -> "nothing";
+		};
+	}
+
+	boolean isOn(Method method) {
+		return AnnotatedElementUtils.hasAnnotation(method, this.annotation);
+	}
+
+	@Override
+	public String toString() {
+		return "@" + this.annotation.getSimpleName();
+	}
+
+	private static boolean isShard(Class<?> type) {
+		return type == Shard.class || type == String.class;
+	}
+
+	private boolean takesState(Class<?> type) {
+		return (this == ADD || this == PREPARE) && type != OutputStream.class && !type.isPrimitive()
+				|| (this == DROP || this == SNAPSHOT) && type == OutputStream.class;
+	}
+
+	private static boolean isLoad(Class<?> type) {
+		return Number.class.isAssignableFrom(type) || type == ShardLoad.class;
+	}
+
+}

@@ -1,0 +1,93 @@
+package dev.sm.internal.handler;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.lang.reflect.UndeclaredThrowableException;
+
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Method of a handler bean, which sm calls with the arguments that it declares.
+ *
+ * @param bean the handler, or its proxy
+ * @param method the method
+ */
+record HandlerMethod(Object bean, Method method) {
+
+	HandlerMethod {
+		ReflectionUtils.makeAccessible(method);
+	}
+
+	/**
+	 * Calls the method.
+	 * @param shard the shard, or {@code null} if the method takes none
+	 * @param state the argument after the shard, or {@code null}
+	 * @return the result
+	 */
+	@Nullable Object invoke(@Nullable Shard shard, @Nullable Object state) throws Exception {
+		try {
+			return this.method.invoke(this.bean, arguments(shard, state));
+		}
+		catch (InvocationTargetException ex) {
+			throw unwrap(ex);
+		}
+	}
+
+	/** Calls the method for a shard and ignores the result. */
+	void run(Shard shard) {
+		try {
+			invoke(shard, null);
+		}
+		catch (RuntimeException ex) {
+			throw ex;
+		}
+		catch (Exception ex) {
+			throw new UndeclaredThrowableException(ex, name() + " failed: " + ex);
+		}
+	}
+
+	/** The type of the state parameter, or {@code null} if there is none. */
+	@Nullable Type stateType() {
+		return (this.method.getParameterCount() > 1) ? this.method.getGenericParameterTypes()[1] : null;
+	}
+
+	/** Whether the method returns or writes a state. */
+	boolean leavesState() {
+		return this.method.getReturnType() != void.class || stateType() != null;
+	}
+
+	String name() {
+		return AopUtils.getTargetClass(this.bean).getName() + "." + this.method.getName();
+	}
+
+	private @Nullable Object[] arguments(@Nullable Shard shard, @Nullable Object state) {
+		Class<?>[] types = this.method.getParameterTypes();
+		@Nullable Object[] arguments = new @Nullable Object[types.length];
+		if (types.length > 0) {
+			arguments[0] = (types[0] == String.class && shard != null) ? shard.id() : shard;
+		}
+		if (types.length > 1) {
+			arguments[1] = state;
+		}
+		return arguments;
+	}
+
+	private static Exception unwrap(InvocationTargetException ex) {
+		Throwable target = ex.getTargetException();
+		if (target instanceof Error error) {
+			throw error;
+		}
+		return (target instanceof Exception exception) ? exception : ex;
+	}
+
+	@Override
+	public String toString() {
+		return this.method.toString();
+	}
+
+}

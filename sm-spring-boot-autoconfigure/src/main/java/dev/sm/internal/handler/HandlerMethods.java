@@ -1,0 +1,161 @@
+package dev.sm.internal.handler;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+import dev.sm.handler.ShardScheduled;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+
+/**
+ * Validated methods of one handler. It finds the annotations on the bean's own class, and
+ * calls the methods through its proxy, if there is one.
+ */
+final class HandlerMethods {
+
+	private final Class<?> type;
+
+	private final Object bean;
+
+	private final Map<HandlerEvent, HandlerMethod> byEvent;
+
+	private final List<ScheduledMethod> scheduled;
+
+	/**
+	 * Finds the methods.
+	 * @param type the handler's own class
+	 * @param bean the handler, or its proxy
+	 * @param resolver resolves placeholders
+	 * @throws InvalidShardHandlerException if a method is invalid
+	 */
+	HandlerMethods(Class<?> type, Object bean, UnaryOperator<@Nullable String> resolver) {
+		this.type = type;
+		this.bean = bean;
+		this.byEvent = findByEvent();
+		this.scheduled = findScheduled(resolver);
+		checkIncremental();
+	}
+
+	/** A handler that takes a snapshot and misses the changes since would lose them. */
+	private void checkIncremental() {
+		HandlerMethod prepare = this.byEvent.get(HandlerEvent.PREPARE);
+		HandlerMethod add = this.byEvent.get(HandlerEvent.ADD);
+		HandlerMethod drop = this.byEvent.get(HandlerEvent.DROP);
+		boolean complete = this.byEvent.containsKey(HandlerEvent.SNAPSHOT) && drop != null && drop.leavesState()
+				&& add != null && add.stateType() != null;
+		if (prepare != null && prepare.stateType() != null && !complete) {
+			throw invalid(prepare.method(), "takes a snapshot, so the handler must have @OnShardSnapshot, "
+					+ "@OnShardDrop must leave the changes since, and @OnShardAdd must take them");
+		}
+	}
+
+	Map<HandlerEvent, HandlerMethod> byEvent() {
+		return this.byEvent;
+	}
+
+	/** Whether the handler returns or writes a state when it drops a shard. */
+	boolean leaveState() {
+		HandlerMethod drop = this.byEvent.get(HandlerEvent.DROP);
+		return this.byEvent.containsKey(HandlerEvent.SNAPSHOT) || drop != null && drop.leavesState();
+	}
+
+	List<ScheduledMethod> scheduled() {
+		return this.scheduled;
+	}
+
+	private Map<HandlerEvent, HandlerMethod> findByEvent() {
+		Map<HandlerEvent, HandlerMethod> methods = new EnumMap<>(HandlerEvent.class);
+		for (HandlerEvent event : HandlerEvent.values()) {
+			List<Method> found = annotatedWith(event::isOn);
+			if (found.size() > 1) {
+				throw invalid(found.get(1),
+						"must not be " + event + " beside '" + describe(found.get(0)) + "'; one method takes an event");
+			}
+			found.forEach((method) -> methods.put(event, checked(event, method)));
+		}
+		return methods;
+	}
+
+	private List<ScheduledMethod> findScheduled(UnaryOperator<@Nullable String> resolver) {
+		List<ScheduledMethod> methods = new ArrayList<>();
+		for (Method method : annotatedWith((each) -> AnnotatedElementUtils.hasAnnotation(each, ShardScheduled.class))) {
+			HandlerMethod handler = callable(method);
+			if (!HandlerEvent.LOAD.takes(method.getParameterTypes())) {
+				throw invalid(method, "must take " + HandlerEvent.LOAD.expectedParameters());
+			}
+			ShardScheduled annotation = AnnotatedElementUtils.findMergedAnnotation(method, ShardScheduled.class);
+			try {
+				Schedule schedule = (annotation != null) ? Schedule.of(annotation, resolver) : null;
+				if (annotation != null && schedule != null) {
+					methods.add(new ScheduledMethod(handler, schedule, annotation.missed()));
+				}
+			}
+			catch (IllegalArgumentException ex) {
+				throw invalid(method, "@ShardScheduled " + ex.getMessage());
+			}
+		}
+		return List.copyOf(methods);
+	}
+
+	private List<Method> annotatedWith(MethodFilter filter) {
+		return MethodIntrospector.selectMethods(this.type, filter)
+			.stream()
+			.sorted(Comparator.comparing(HandlerMethods::describe))
+			.toList();
+	}
+
+	private HandlerMethod checked(HandlerEvent event, Method method) {
+		HandlerMethod callable = callable(method);
+		if (!event.takes(method.getParameterTypes())) {
+			throw invalid(method, "must take " + event.expectedParameters());
+		}
+		if (!event.accepts(method.getReturnType())) {
+			throw invalid(method, event + " must return " + event.expectedReturn() + " (was "
+					+ method.getReturnType().getSimpleName() + ")");
+		}
+		return callable;
+	}
+
+	private HandlerMethod callable(Method method) {
+		int modifiers = method.getModifiers();
+		if (Modifier.isPrivate(modifiers) || Modifier.isStatic(modifiers)) {
+			throw invalid(method, "must not be " + (Modifier.isPrivate(modifiers) ? "private" : "static"));
+		}
+		if (AopUtils.isCglibProxy(this.bean) && Modifier.isFinal(modifiers)) {
+			throw invalid(method, "must not be final, since the bean is proxied");
+		}
+		return new HandlerMethod(this.bean, invocable(method));
+	}
+
+	private Method invocable(Method method) {
+		try {
+			return AopUtils.selectInvocableMethod(method, this.bean.getClass());
+		}
+		catch (IllegalStateException ex) {
+			throw invalid(method, "must be on an interface of the bean, which has a JDK proxy: " + ex.getMessage());
+		}
+	}
+
+	private InvalidShardHandlerException invalid(Method method, String reason) {
+		return new InvalidShardHandlerException(this.type, describe(method), reason);
+	}
+
+	private static String describe(Method method) {
+		return method.getName() + Arrays.stream(method.getParameterTypes())
+			.map(Class::getSimpleName)
+			.collect(Collectors.joining(", ", "(", ")"));
+	}
+
+}

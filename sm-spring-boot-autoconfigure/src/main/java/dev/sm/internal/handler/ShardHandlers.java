@@ -1,0 +1,147 @@
+package dev.sm.internal.handler;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardIds;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.state.ShardStates;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.scheduling.config.Task;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+
+/**
+ * Registry of the {@link ShardHandler} beans, with a shard callback for each.
+ * Thread-safe.
+ */
+public final class ShardHandlers {
+
+	private final Map<String, ShardCallback> callbacks;
+
+	private final List<Task> scheduledTasks;
+
+	private ShardHandlers(Map<String, ShardCallback> callbacks, List<Task> scheduledTasks) {
+		this.callbacks = Collections.unmodifiableMap(callbacks);
+		this.scheduledTasks = List.copyOf(scheduledTasks);
+	}
+
+	/**
+	 * Finds handlers that have no scheduled methods.
+	 * @param beanFactory the bean factory
+	 * @param defaultService the service of handlers that name none
+	 * @return the handlers
+	 */
+	public static ShardHandlers of(ListableBeanFactory beanFactory, String defaultService) {
+		return of(beanFactory, defaultService, (service) -> {
+			throw new IllegalStateException("service '" + service + "' must have a scheduler for @ShardScheduled");
+		}, ShardStates.small());
+	}
+
+	/**
+	 * Finds the handlers of a bean factory, including lazy ones, and creates those that
+	 * do not exist yet. Call it when the singletons exist. For a lazy bean of a factory
+	 * method, the return type must have the annotation.
+	 * @param beanFactory the bean factory
+	 * @param defaultService the service of handlers that name none
+	 * @param scheduling the environment of scheduled methods, by service
+	 * @param states hands states to the next owners
+	 * @return the handlers
+	 * @throws InvalidShardHandlerException if a handler has an invalid method
+	 * @throws DuplicateShardHandlerException if a service has two handlers
+	 */
+	public static ShardHandlers of(ListableBeanFactory beanFactory, String defaultService,
+			Function<String, Scheduling> scheduling, ShardStates states) {
+		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
+		Map<String, ShardCallback> callbacks = new TreeMap<>();
+		List<Task> scheduledTasks = new ArrayList<>();
+		for (String name : beans.names()) {
+			Object bean = beans.bean(name);
+			Class<?> type = beans.type(bean);
+			String description = "bean '" + name + "' of class " + type.getName();
+			String service = beans.service(name, type, defaultService);
+			HandlerMethods methods = new HandlerMethods(type, bean, beans::resolve);
+			ShardCallback callback = new BeanShardCallback(service, description, methods,
+					() -> scheduling.apply(service), states);
+			ShardCallback other = callbacks.put(service, callback);
+			if (other != null) {
+				throw new DuplicateShardHandlerException(service, List.of(other.toString(), description));
+			}
+			if (methods.leaveState()) {
+				states.kept().use(service);
+			}
+			methods.scheduled().forEach((method) -> scheduledTasks.add(method.task()));
+		}
+		return new ShardHandlers(callbacks, scheduledTasks);
+	}
+
+	/**
+	 * Whether there is a handler, without creating a bean.
+	 * @param beanFactory the bean factory
+	 * @return whether there is one
+	 */
+	public static boolean anyIn(ListableBeanFactory beanFactory) {
+		return !new ShardHandlerBeans(beanFactory).names().isEmpty();
+	}
+
+	/**
+	 * Whether a handler defines the shards, so that its service has no fixed ones.
+	 * @param type the handler's class
+	 * @return whether it has a method with {@link ShardIds}
+	 */
+	public static boolean namesShards(Class<?> type) {
+		return !MethodIntrospector.selectMethods(type, (MethodFilter) HandlerEvent.IDS::isOn).isEmpty();
+	}
+
+	/**
+	 * Returns the services whose handlers define the shards, without creating a bean.
+	 * @param beanFactory the bean factory
+	 * @param defaultService the service of handlers that name none
+	 * @return the names of the services
+	 */
+	public static Set<String> servicesWithNamedShards(ListableBeanFactory beanFactory, String defaultService) {
+		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
+		Set<String> services = new TreeSet<>();
+		for (String name : beans.names()) {
+			Class<?> type = beanFactory.getType(name, false);
+			if (type != null && namesShards(ClassUtils.getUserClass(type))) {
+				services.add(beans.service(name, ClassUtils.getUserClass(type), defaultService));
+			}
+		}
+		return services;
+	}
+
+	/**
+	 * Returns the services that have a handler.
+	 * @return their names, ordered
+	 */
+	public Set<String> services() {
+		return this.callbacks.keySet();
+	}
+
+	/**
+	 * Returns the callbacks of the handlers.
+	 * @return a callback by service, ordered
+	 */
+	public Map<String, ShardCallback> callbacks() {
+		return this.callbacks;
+	}
+
+	/**
+	 * Returns the scheduled methods of all handlers.
+	 * @return a task for each, which has the result of its last run
+	 */
+	public List<Task> scheduledTasks() {
+		return this.scheduledTasks;
+	}
+
+}

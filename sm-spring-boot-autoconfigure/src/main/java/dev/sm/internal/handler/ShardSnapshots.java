@@ -1,0 +1,208 @@
+package dev.sm.internal.handler;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.ScheduledFuture;
+
+import dev.sm.handler.OnShardSnapshot;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateBuffer;
+import dev.sm.internal.state.StateParts;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * Snapshots of one shard's state, from its add to its drop: for the state store, for the
+ * next owner, and to learn early whether the state can be written. They never overlap.
+ * Thread-safe.
+ */
+final class ShardSnapshots {
+
+	private static final Logger logger = LoggerFactory.getLogger(OnShardSnapshot.class);
+
+	/** The interval of checks, and the time for which a snapshot is offered. */
+	private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+	/** The time for which a check answers repeated requests. */
+	private static final Duration RECENT = Duration.ofSeconds(5);
+
+	private final Shard shard;
+
+	private final Writer writer;
+
+	private final ShardStates states;
+
+	private @Nullable ScheduledFuture<?> runs;
+
+	/** The handler's latest snapshot, if it was offered to a next owner. */
+	private @Nullable StateBuffer offered;
+
+	private Instant offeredUntil = Instant.MIN;
+
+	private Instant checkedUntil = Instant.MIN;
+
+	private boolean stopped;
+
+	ShardSnapshots(Shard shard, Writer writer, ShardStates states) {
+		this.shard = shard;
+		this.writer = writer;
+		this.states = states;
+	}
+
+	synchronized void start(TaskScheduler scheduler) {
+		Duration interval = this.states.kept().snapshotInterval();
+		this.runs = interval.isZero() ? scheduler.scheduleWithFixedDelay(() -> run(false),
+				scheduler.getClock().instant().plus(INTERVAL), INTERVAL)
+				: scheduler.scheduleWithFixedDelay(() -> run(true), interval);
+	}
+
+	private synchronized void run(boolean save) {
+		try {
+			if (!isActive()) {
+				return;
+			}
+			if (save) {
+				save();
+			}
+			else if (!isOffered()) {
+				check();
+			}
+		}
+		catch (Exception ex) {
+			logger.debug("A snapshot of shard '{}' failed", this.shard.id(), ex);
+		}
+	}
+
+	private void save() throws Exception {
+		StateBuffer state = spool();
+		try {
+			StateParts.whole(state).finish();
+			this.states.kept().put(this.shard, state);
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.warn("Could not save a snapshot of shard '{}' of service '{}'. Retrying later", this.shard.id(),
+					this.shard.service(), ex);
+		}
+		finally {
+			state.delete();
+		}
+	}
+
+	/**
+	 * Checks for a next owner that the state can be written.
+	 * @param download whether the next owner wants the snapshot
+	 * @return the reference to the snapshot, or no bytes
+	 */
+	synchronized byte[] offer(boolean download) throws Exception {
+		if (isActive() && download) {
+			if (this.offered == null || !isOffered()) {
+				this.offered = spool();
+				this.offeredUntil = Instant.now().plus(INTERVAL);
+			}
+			return this.states.offer(this.shard, this.offered);
+		}
+		// this next owner could not apply changes
+		withdraw();
+		if (isActive() && Instant.now().isAfter(this.checkedUntil)) {
+			check();
+			this.checkedUntil = Instant.now().plus(RECENT);
+		}
+		return new byte[0];
+	}
+
+	private boolean isActive() {
+		return !this.stopped && this.shard.held();
+	}
+
+	private boolean isOffered() {
+		return this.offered != null && !this.offered.isDeleted() && Instant.now().isBefore(this.offeredUntil);
+	}
+
+	private void check() throws Exception {
+		Counter counter = new Counter();
+		write(counter);
+		this.states.report().measured(this.shard, counter.bytes);
+	}
+
+	private StateBuffer spool() throws Exception {
+		StateBuffer state = new StateBuffer();
+		try {
+			write(state);
+		}
+		catch (Exception ex) {
+			state.delete();
+			throw ex;
+		}
+		this.states.report().measured(this.shard, state.length());
+		return state;
+	}
+
+	private void write(OutputStream target) throws Exception {
+		// from now on, the handler's changes refer to the new snapshot
+		withdraw();
+		try {
+			this.writer.write(target);
+		}
+		catch (Exception ex) {
+			this.states.report()
+				.blocked(this.shard, "@OnShardSnapshot fails with " + ex.getClass().getSimpleName()
+						+ ". A restart would lose the state", ex);
+			throw ex;
+		}
+	}
+
+	private void withdraw() {
+		if (this.offered != null) {
+			this.states.withdraw(this.offered);
+			this.offered = null;
+		}
+	}
+
+	/**
+	 * Waits for a snapshot in progress, and takes no further one.
+	 * @return the handler's latest snapshot if a next owner may have it, or {@code null}
+	 */
+	synchronized @Nullable StateBuffer stop() {
+		this.stopped = true;
+		if (this.runs != null) {
+			this.runs.cancel(false);
+		}
+		if (!isOffered()) {
+			withdraw();
+		}
+		StateBuffer latest = this.offered;
+		this.offered = null;
+		return latest;
+	}
+
+	/** Callback that takes one snapshot. */
+	interface Writer {
+
+		void write(OutputStream target) throws Exception;
+
+	}
+
+	/** Stream that only counts its bytes. */
+	private static final class Counter extends OutputStream {
+
+		private long bytes;
+
+		@Override
+		public void write(int b) {
+			this.bytes++;
+		}
+
+		@Override
+		public void write(byte[] source, int offset, int count) {
+			this.bytes += count;
+		}
+
+	}
+
+}

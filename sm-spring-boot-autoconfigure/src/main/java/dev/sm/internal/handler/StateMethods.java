@@ -1,0 +1,233 @@
+package dev.sm.internal.handler;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.sm.internal.ownership.HandoffBlockedException;
+import dev.sm.internal.ownership.document.EncodedId;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateBuffer;
+import dev.sm.internal.state.StateParts;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caller of the handler methods that take or leave state. If the prepare method takes a
+ * state, the handler is incremental: that method gets a snapshot, and drop and add pass
+ * the changes since. Thread-safe for different shards.
+ */
+final class StateMethods {
+
+	private final Map<HandlerEvent, HandlerMethod> methods;
+
+	private final ShardStates states;
+
+	private final boolean leavesState;
+
+	/**
+	 * The checksums of the snapshots that were prepared and not changed since, by shard.
+	 */
+	private final Map<String, String> prepared = new ConcurrentHashMap<>();
+
+	StateMethods(HandlerMethods methods, ShardStates states) {
+		this.methods = methods.byEvent();
+		this.leavesState = methods.leaveState();
+		this.states = states;
+	}
+
+	boolean leavesState() {
+		return this.leavesState;
+	}
+
+	boolean takesState() {
+		return stateType(HandlerEvent.ADD) != null;
+	}
+
+	boolean isIncremental() {
+		return stateType(HandlerEvent.PREPARE) != null;
+	}
+
+	void prepare(Shard shard) throws Exception {
+		try {
+			StateBuffer snapshot = takesState() ? this.states.offers().ask(shard, isIncremental()) : null;
+			if (snapshot != null) {
+				prepareOrBlock(shard, snapshot);
+			}
+			this.states.report().clear(shard);
+			if (snapshot == null) {
+				prepareWith(shard, null);
+			}
+		}
+		catch (HandoffBlockedException ex) {
+			this.states.report().blocked(shard, String.valueOf(ex.getMessage()), ex.getCause());
+			throw ex;
+		}
+	}
+
+	private void prepareOrBlock(Shard shard, StateBuffer snapshot) throws HandoffBlockedException {
+		try {
+			prepareWith(shard, StateParts.whole(snapshot));
+		}
+		catch (Exception ex) {
+			throw new HandoffBlockedException(
+					"@OnShardPrepare fails with " + ex.getClass().getSimpleName() + " for its snapshot", ex);
+		}
+	}
+
+	private void prepareWith(Shard shard, @Nullable StateParts parts) throws Exception {
+		if (this.methods.containsKey(HandlerEvent.PREPARE)) {
+			this.prepared.put(shard.id(), "");
+			read(HandlerEvent.PREPARE, shard, (parts != null && parts.snapshotLength() > 0) ? parts.snapshot() : null);
+			this.prepared.put(shard.id(), (parts != null) ? parts.snapshotChecksum() : "");
+		}
+	}
+
+	/**
+	 * Whether the handler may have loaded something for a shard that it has not added.
+	 */
+	boolean isPrepared(Shard shard) {
+		return this.prepared.containsKey(shard.id());
+	}
+
+	/** Adds a shard, and returns the result of the handler. */
+	@Nullable Object add(Shard shard, byte @Nullable [] handed) throws Exception {
+		StateBuffer state = takesState() ? this.states.take(shard, handed) : null;
+		try {
+			Object result = addWith(shard, (state != null) ? StateParts.of(state) : null);
+			if (takesState()) {
+				this.states.report().measured(shard, (state != null) ? state.length() : 0);
+			}
+			return result;
+		}
+		catch (Exception ex) {
+			if (state != null && handed != null) {
+				rescue(shard, state, ex);
+			}
+			throw ex;
+		}
+		finally {
+			this.prepared.remove(shard.id());
+		}
+	}
+
+	private @Nullable Object addWith(Shard shard, @Nullable StateParts parts) throws Exception {
+		InputStream changes = (parts != null) ? parts.changes() : null;
+		if (isIncremental()) {
+			if (parts == null || !parts.snapshotChecksum().equals(this.prepared.get(shard.id()))) {
+				prepareWith(shard, parts);
+			}
+			return read(HandlerEvent.ADD, shard, changes);
+		}
+		if (changes != null) {
+			throw new IllegalStateException("the state of shard '" + shard.id()
+					+ "' is a snapshot with changes, so @OnShardPrepare must take the snapshot");
+		}
+		return read(HandlerEvent.ADD, shard, (parts != null) ? parts.snapshot() : null);
+	}
+
+	/** Saves a state that could not be added, because all instances may fail alike. */
+	private void rescue(Shard shard, StateBuffer state, Exception failure) {
+		this.states.report()
+			.blocked(shard,
+					"@OnShardAdd fails with " + failure.getClass().getSimpleName() + (this.states.kept().possible() ? ""
+							: ". Without 'sm.shards.state-store', it is lost if all instances fail"),
+					null);
+		try {
+			if (shard.held()) {
+				this.states.kept().put(shard, state);
+			}
+		}
+		catch (IOException ex) {
+			failure.addSuppressed(ex);
+		}
+	}
+
+	/**
+	 * Drops a shard that was added.
+	 * @param offered the latest snapshot, if a next owner may have it
+	 * @return the bytes for the next owner, or {@code null}
+	 */
+	byte @Nullable [] release(Shard shard, @Nullable StateBuffer offered) throws Exception {
+		if (!this.leavesState) {
+			drop(shard);
+			return null;
+		}
+		StateBuffer state = (offered != null) ? offered : new StateBuffer();
+		try {
+			StateParts parts = (offered != null) ? appendChanges(shard, state) : writeAll(shard, state);
+			if (parts == null) {
+				return null;
+			}
+			parts.finish();
+			return this.states.leave(shard, state);
+		}
+		catch (Exception ex) {
+			this.states.withdraw(state);
+			this.states.report().lost(shard, "writing it failed with " + ex.getClass().getSimpleName());
+			throw ex;
+		}
+		finally {
+			this.states.passed(shard);
+		}
+	}
+
+	private StateParts appendChanges(Shard shard, StateBuffer snapshot) throws Exception {
+		StateParts parts = StateParts.whole(snapshot);
+		write(HandlerEvent.DROP, shard, snapshot);
+		return parts;
+	}
+
+	private @Nullable StateParts writeAll(Shard shard, StateBuffer state) throws Exception {
+		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
+		boolean returned;
+		if (drop != null && drop.leavesState() && !isIncremental()) {
+			returned = write(HandlerEvent.DROP, shard, state);
+		}
+		else {
+			try {
+				returned = write(HandlerEvent.SNAPSHOT, shard, state);
+			}
+			finally {
+				drop(shard);
+			}
+		}
+		return (returned || state.length() > 0) ? StateParts.whole(state) : null;
+	}
+
+	/** Drops a shard, and ignores the state that the handler leaves. */
+	void drop(Shard shard) throws Exception {
+		this.prepared.remove(shard.id());
+		this.states.passed(shard);
+		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
+		if (drop != null) {
+			drop.invoke(EncodedId.decode(shard), OutputStream.nullOutputStream());
+		}
+	}
+
+	/** Calls a method that leaves state, and returns whether it returned a value. */
+	boolean write(HandlerEvent event, Shard shard, OutputStream target) throws Exception {
+		HandlerMethod method = this.methods.get(event);
+		Object returned = (method != null) ? method.invoke(EncodedId.decode(shard), target) : null;
+		if (returned != null) {
+			this.states.values().write(returned, target);
+		}
+		return returned != null;
+	}
+
+	private @Nullable Object read(HandlerEvent event, Shard shard, @Nullable InputStream state) throws Exception {
+		HandlerMethod method = this.methods.get(event);
+		Type type = stateType(event);
+		Object value = (type != null) ? this.states.values().read(state, type) : null;
+		return (method != null) ? method.invoke(EncodedId.decode(shard), value) : null;
+	}
+
+	private @Nullable Type stateType(HandlerEvent event) {
+		HandlerMethod method = this.methods.get(event);
+		return (method != null) ? method.stateType() : null;
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * Checks the epoch of a shard inside a transaction of the application's own database.
+ */
+@NullMarked
+package dev.sm.internal.handler.fence;
+
+import org.jspecify.annotations.NullMarked;

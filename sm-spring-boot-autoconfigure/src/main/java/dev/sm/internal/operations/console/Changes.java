@@ -1,0 +1,139 @@
+package dev.sm.internal.operations.console;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+
+import dev.sm.cache.PoolDescription;
+import dev.sm.internal.cache.PrefixRule;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceDescription.ParticipantInfo;
+import dev.sm.manager.ServiceDescription.ShardInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Difference between two views of the console, for browsers that have received the first
+ * one.
+ */
+final class Changes {
+
+	/**
+	 * The part of the shards above which all shards are sent: more than a quarter have
+	 * changed.
+	 */
+	private static final int PART = 4;
+
+	private Changes() {
+	}
+
+	static List<Message> between(ConsoleView before, ConsoleView after) {
+		List<Message> messages = new ArrayList<>();
+		after.services().forEach((name, service) -> {
+			ServiceDescription seen = before.services().get(name);
+			if (seen != service) {
+				service(messages, seen, service);
+			}
+		});
+		if (!after.pools().equals(before.pools())) {
+			messages.add(new Message("pools", PoolState.of(after.pools())));
+		}
+		if (after.prefixes() != null && !after.prefixes().equals(before.prefixes())) {
+			messages.add(
+					new Message("prefixes", new PrefixState(after.prefixes().defaultPool(), after.prefixes().rules())));
+		}
+		return messages;
+	}
+
+	private static void service(List<Message> messages, @Nullable ServiceDescription seen, ServiceDescription now) {
+		if (seen == null || seen.generation() != now.generation()
+				|| !Objects.equals(seen.controller(), now.controller())
+				|| !seen.participants().equals(now.participants())) {
+			messages.add(new Message("service",
+					new ServiceState(now.service(), now.generation(), now.controller(), now.participants())));
+		}
+		ShardChanges changes = (seen != null) ? changes(seen, now) : null;
+		if (changes == null || changes.rows().size() > now.shards().size() / PART) {
+			messages.add(new Message("shards", new AllShards(now.service(), ShardRows.of(now.shards()))));
+		}
+		else if (!changes.rows().isEmpty() || !changes.gone().isEmpty()) {
+			messages.add(new Message("changes", changes));
+		}
+	}
+
+	private static ShardChanges changes(ServiceDescription seen, ServiceDescription now) {
+		Map<String, ShardInfo> before = new HashMap<>();
+		seen.shards().forEach((shard) -> before.put(shard.id(), shard));
+		List<ShardRow> rows = new ArrayList<>();
+		for (ShardInfo shard : now.shards()) {
+			ShardInfo known = before.remove(shard.id());
+			if (!shard.equals(known)) {
+				ShardRow row = ShardRow.of(shard);
+				if (known == null || !row.equals(ShardRow.of(known))) {
+					rows.add(row);
+				}
+			}
+		}
+		return new ShardChanges(now.service(), rows, List.copyOf(new TreeSet<>(before.keySet())));
+	}
+
+	/**
+	 * State of a service without its shards.
+	 *
+	 * @param service its name
+	 * @param generation the generation of its assignment
+	 * @param controller the participant that computes the assignment
+	 * @param participants its participants
+	 */
+	record ServiceState(String service, long generation, @Nullable String controller,
+			List<ParticipantInfo> participants) {
+
+	}
+
+	/**
+	 * Message with all shards of a service.
+	 *
+	 * @param service its name
+	 * @param shards its shards
+	 */
+	record AllShards(String service, ShardRows shards) {
+
+	}
+
+	/**
+	 * Message with the changed shards of a service.
+	 *
+	 * @param service its name
+	 * @param rows the new or changed shards
+	 * @param gone the ids of the removed shards
+	 */
+	record ShardChanges(String service, List<ShardRow> rows, List<String> gone) {
+
+	}
+
+	/**
+	 * Message with the rules that route keys to pools.
+	 *
+	 * @param defaultPool the pool for keys that match no rule
+	 * @param rules the rules in the order of their prefixes
+	 */
+	record PrefixState(String defaultPool, List<PrefixRule> rules) {
+
+	}
+
+	/**
+	 * Message with all pools.
+	 *
+	 * @param pools the pools in the order of their names
+	 */
+	record PoolState(List<PoolDescription> pools) {
+
+		static PoolState of(Map<String, PoolDescription> pools) {
+			return new PoolState(List.copyOf(pools.values()));
+		}
+
+	}
+
+}

@@ -1,0 +1,159 @@
+package dev.sm.internal.operations.console;
+
+import java.io.IOException;
+import java.time.Clock;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.internal.concurrent.DaemonThreads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.http.MediaType;
+import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
+
+/**
+ * Driver of the console: it reads the state once a second, and sends the changes to
+ * browsers. Each browser has a thread that compares the last sent state with the current
+ * one. So a slow browser gets fewer updates and does not delay others. Thread-safe.
+ */
+public final class ConsoleDriver implements AutoCloseable {
+
+	/** The maximum number of connected browsers. */
+	static final int MAX_VIEWERS = 20;
+
+	private static final Logger logger = LoggerFactory.getLogger(ConsoleDriver.class);
+
+	private static final long KEEP_ALIVE_MILLIS = 10_000;
+
+	private final ConsoleSource source;
+
+	private final Object hello;
+
+	private final Clock clock;
+
+	private final Samples samples = new Samples();
+
+	private final MigrationFlows flows = new MigrationFlows();
+
+	private final ScheduledExecutorService looker = Executors
+		.newSingleThreadScheduledExecutor(DaemonThreads.named("sm-console"));
+
+	private final ExecutorService writers = Executors.newCachedThreadPool(DaemonThreads.named("sm-console-viewer"));
+
+	private final Set<SseEmitter> viewers = ConcurrentHashMap.newKeySet();
+
+	private final Object turn = new Object();
+
+	private Frame frame = Frame.NOTHING;
+
+	private volatile boolean closed;
+
+	/**
+	 * Creates a driver, which starts to read the state at once.
+	 * @param source supplies the state
+	 * @param hello the first message to a browser, for JSON
+	 * @param clock supplies the time of the samples
+	 */
+	public ConsoleDriver(ConsoleSource source, Object hello, Clock clock) {
+		this.source = source;
+		this.hello = hello;
+		this.clock = clock;
+		this.looker.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
+	}
+
+	private void look() {
+		try {
+			ConsoleView view = this.source.view();
+			this.samples.add(view, this.clock.millis());
+			show(new Frame(view, this.flows.of(view), this.samples.latest()));
+		}
+		catch (RuntimeException ex) {
+			logger.warn("The console could not read the current state", ex);
+		}
+	}
+
+	private void show(Frame next) {
+		synchronized (this.turn) {
+			this.frame = next;
+			this.turn.notifyAll();
+		}
+	}
+
+	/**
+	 * Starts to send updates to a browser: first the whole state, then changes.
+	 * @return the stream of updates
+	 * @throws TooManyViewersException if there are too many browsers, or the application
+	 * is stopping
+	 */
+	SseEmitter open() {
+		SseEmitter viewer = new SseEmitter(0L);
+		this.viewers.add(viewer);
+		if (this.viewers.size() > MAX_VIEWERS || this.closed) {
+			this.viewers.remove(viewer);
+			throw new TooManyViewersException(this.closed ? "the application is stopping"
+					: "at most " + MAX_VIEWERS + " browsers can use the console at the same time");
+		}
+		viewer.onCompletion(() -> this.viewers.remove(viewer));
+		viewer.onError((failure) -> this.viewers.remove(viewer));
+		this.writers.execute(() -> push(viewer));
+		return viewer;
+	}
+
+	private void push(SseEmitter viewer) {
+		try {
+			send(viewer, new Message("hello", this.hello));
+			Frame seen = Frame.NOTHING;
+			while (this.viewers.contains(viewer)) {
+				Frame now = next(seen);
+				for (Message message : now.after(seen)) {
+					send(viewer, message);
+				}
+				// signals the end to the browser, and checks whether it is still
+				// connected
+				send(viewer, new Message("time", this.clock.millis()));
+				seen = now;
+			}
+			viewer.complete();
+		}
+		catch (IOException | IllegalStateException ex) {
+			// the browser is gone
+			this.viewers.remove(viewer);
+		}
+		catch (InterruptedException ex) {
+			viewer.complete();
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private static void send(SseEmitter viewer, Message message) throws IOException {
+		viewer.send(SseEmitter.event().name(message.name()).data(message.data(), MediaType.APPLICATION_JSON));
+	}
+
+	/** Waits until there is another frame to show, or some time has passed. */
+	private Frame next(Frame seen) throws InterruptedException {
+		synchronized (this.turn) {
+			if (this.frame == seen && !this.closed) {
+				this.turn.wait(KEEP_ALIVE_MILLIS);
+			}
+			return this.frame;
+		}
+	}
+
+	/**
+	 * Ends the streams of all browsers, so that the web server can stop without waiting
+	 * for them.
+	 */
+	@Override
+	public void close() {
+		this.closed = true;
+		this.looker.shutdownNow();
+		this.viewers.clear();
+		this.writers.shutdownNow();
+	}
+
+}

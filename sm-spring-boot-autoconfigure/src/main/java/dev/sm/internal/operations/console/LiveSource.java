@@ -1,0 +1,139 @@
+package dev.sm.internal.operations.console;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import dev.sm.cache.MigrationStatus;
+import dev.sm.cache.PoolDescription;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.PrefixTemplate;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Source that reads the state of the running application. It checks the nodes in the
+ * background, and returns their last result meanwhile. Not thread-safe.
+ */
+public final class LiveSource implements ConsoleSource {
+
+	/** The interval at which commands are counted: 5 s. */
+	private static final long STEP = 5000;
+
+	private final Supplier<SessionState> session;
+
+	private final Supplier<Map<String, ShardManager>> services;
+
+	private final ShardedTemplates templates;
+
+	private final @Nullable PoolMigrations migrations;
+
+	private final @Nullable PrefixTemplate byPrefix;
+
+	private final Timeline timeline;
+
+	private final NodeTraffic traffic;
+
+	private final Map<String, String> addresses;
+
+	private final LongSupplier clock;
+
+	private final Map<String, CompletableFuture<PoolDescription>> probes = new HashMap<>();
+
+	private final Map<String, PoolDescription> answers = new HashMap<>();
+
+	private List<NodeFigures> nodes = List.of();
+
+	private long countedAt;
+
+	/**
+	 * Creates a source.
+	 * @param session returns the state of this instance's session
+	 * @param services supplies the managers of the services by name
+	 * @param templates the pools
+	 * @param migrations their migrations, or {@code null} if there are none
+	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
+	 * @param timeline has the latest changes
+	 * @param traffic counts the commands of nodes
+	 * @param addresses the address of each node, by {@code pool/node}, without secrets
+	 * @param clock supplies the time in milliseconds since 1970
+	 */
+	public LiveSource(Supplier<SessionState> session, Supplier<Map<String, ShardManager>> services,
+			ShardedTemplates templates, @Nullable PoolMigrations migrations, @Nullable PrefixTemplate byPrefix,
+			Timeline timeline, NodeTraffic traffic, Map<String, String> addresses, LongSupplier clock) {
+		this.session = session;
+		this.services = services;
+		this.templates = templates;
+		this.migrations = migrations;
+		this.byPrefix = byPrefix;
+		this.timeline = timeline;
+		this.traffic = traffic;
+		this.addresses = Map.copyOf(addresses);
+		this.clock = clock;
+	}
+
+	@Override
+	public ConsoleView view() {
+		SessionState session = this.session.get();
+		this.timeline.session(session.valid(), (session.error() != null) ? session.error() : "");
+		Map<String, ServiceDescription> described = new LinkedHashMap<>();
+		this.services.get().forEach((name, manager) -> described.put(name, manager.describe()));
+		Map<String, PoolDescription> pools = new LinkedHashMap<>();
+		Map<String, MigrationStatus> states = new LinkedHashMap<>();
+		for (String name : this.templates.names()) {
+			PoolDescription pool = pool(this.templates.get(name));
+			if (pool != null) {
+				pools.put(name, pool);
+			}
+			if (this.migrations != null) {
+				states.put(name, this.migrations.status(name));
+			}
+		}
+		count(pools);
+		return new ConsoleView(session, described, pools, states,
+				(this.byPrefix != null) ? this.byPrefix.rules() : null, this.nodes, this.timeline.entries(),
+				this.timeline.handoffs());
+	}
+
+	/**
+	 * Returns the last state of a pool's nodes, or {@code null} before the first result.
+	 */
+	private @Nullable PoolDescription pool(ShardedTemplate template) {
+		PoolDescription described = template.describe();
+		CompletableFuture<PoolDescription> probe = this.probes.get(described.name());
+		if (probe == null || probe.isDone()) {
+			if (probe != null && !probe.isCompletedExceptionally()) {
+				this.answers.put(described.name(), probe.join());
+			}
+			this.probes.put(described.name(), template.probe());
+		}
+		return this.answers.get(described.name());
+	}
+
+	private void count(Map<String, PoolDescription> pools) {
+		long now = this.clock.getAsLong();
+		double seconds = (now - this.countedAt) / 1000.0;
+		if (seconds < STEP / 1000.0) {
+			return;
+		}
+		List<NodeFigures> nodes = new ArrayList<>();
+		pools.forEach((pool, description) -> description.nodes().forEach((node) -> {
+			NodeTraffic.Taken taken = this.traffic.take(pool, node.name());
+			double rate = (this.countedAt == 0) ? 0 : taken.commands() / seconds;
+			nodes.add(new NodeFigures(pool, node.name(), this.addresses.get(pool + "/" + node.name()), null,
+					Math.round(rate * 10) / 10.0, taken.slow()));
+		}));
+		this.countedAt = now;
+		this.nodes = nodes;
+	}
+
+}

@@ -1,0 +1,64 @@
+package dev.sm.internal.operations.console;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+import dev.sm.internal.operations.event.Timeline.Handoffs;
+
+/**
+ * Metrics of the last 15 minutes, as a series of samples. Not thread-safe.
+ */
+final class Samples {
+
+	/** The interval of the samples: 5 s. */
+	static final long STEP = 5000;
+
+	private static final int MAX = 180;
+
+	private final Deque<Sample> samples = new ArrayDeque<>();
+
+	private long count = -1;
+
+	private long gap;
+
+	private double unserved;
+
+	private long next;
+
+	void add(ConsoleView view, long now) {
+		Handoffs handoffs = view.handoffs();
+		this.gap = Math.max(this.gap, handoffs.longestGap());
+		this.unserved = Math.max(this.unserved,
+				view.pools().values().stream().mapToDouble((pool) -> pool.unserved()).max().orElse(0));
+		if (now < this.next) {
+			return;
+		}
+		this.next = now + STEP;
+		long moved = (this.count < 0) ? 0 : handoffs.count() - this.count;
+		this.samples.addLast(new Sample(now, moved, this.gap, 1 - this.unserved));
+		if (this.samples.size() > MAX) {
+			this.samples.removeFirst();
+		}
+		this.count = handoffs.count();
+		this.gap = 0;
+		this.unserved = 0;
+	}
+
+	/** The samples, the oldest first. */
+	List<Sample> latest() {
+		return List.copyOf(this.samples);
+	}
+
+	/**
+	 * Sample of five seconds.
+	 *
+	 * @param at their end, in milliseconds since 1970
+	 * @param handoffs the number of handoffs
+	 * @param gap the longest time that a shard had no owner, in milliseconds
+	 * @param served the share of the cached keys that could be read: 0 to 1
+	 */
+	record Sample(long at, long handoffs, long gap, double served) {
+	}
+
+}

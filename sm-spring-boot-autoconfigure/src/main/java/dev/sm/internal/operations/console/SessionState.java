@@ -1,0 +1,30 @@
+package dev.sm.internal.operations.console;
+
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State of this instance's session with the coordination store. Immutable.
+ *
+ * @param participant the id of this instance
+ * @param store the type of the store, such as {@code etcd}
+ * @param valid whether its session is valid
+ * @param answeredAt when the store last responded, in milliseconds since 1970; 0 while it
+ * responds, or if it never has
+ * @param error the last error, or {@code null}
+ * @param affinity whether shards are served without a session
+ */
+public record SessionState(String participant, String store, boolean valid, long answeredAt, @Nullable String error,
+		boolean affinity) {
+
+	private static final Pattern NOISE = Pattern.compile(": [A-Z_]{6,}: .*", Pattern.DOTALL);
+
+	public SessionState {
+		error = (error != null) ? NOISE.matcher(error).replaceFirst("") : null;
+	}
+
+	/** The state of an instance without further information. */
+	static final SessionState UNKNOWN = new SessionState("", "", true, 0, null, false);
+
+}

@@ -1,0 +1,13 @@
+package dev.sm.internal.operations.console;
+
+/**
+ * Thrown when too many browsers are connected to the console.
+ */
+@SuppressWarnings("serial")
+final class TooManyViewersException extends RuntimeException {
+
+	TooManyViewersException(String message) {
+		super(message);
+	}
+
+}

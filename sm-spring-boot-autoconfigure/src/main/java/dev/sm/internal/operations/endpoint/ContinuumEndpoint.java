@@ -1,0 +1,168 @@
+package dev.sm.internal.operations.endpoint;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.cache.Placement;
+import dev.sm.cache.PoolDescription;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.PrefixTemplate;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * Actuator endpoint that shows the pools with their nodes, and the placement of a key.
+ * Thread-safe.
+ */
+@Endpoint(id = "continuum", defaultAccess = Access.READ_ONLY)
+public class ContinuumEndpoint {
+
+	private static final long PROBE_SECONDS = 5;
+
+	private final ShardedTemplates templates;
+
+	private final @Nullable PrefixTemplate byPrefix;
+
+	/**
+	 * Creates the endpoint.
+	 * @param templates the pools
+	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
+	 */
+	public ContinuumEndpoint(ShardedTemplates templates, @Nullable PrefixTemplate byPrefix) {
+		this.templates = templates;
+		this.byPrefix = byPrefix;
+	}
+
+	/**
+	 * Returns all pools, or the placement of a key by the prefix rules. Sends a probe to
+	 * the nodes.
+	 * @param key the key, or {@code null} for the pools
+	 * @return the placement of the key; without a key, the pools
+	 */
+	@ReadOperation
+	public WebEndpointResponse<OperationResponseBody> continua(@Nullable String key) {
+		return EndpointResponses.of(() -> {
+			if (key == null) {
+				return pools();
+			}
+			if (this.byPrefix == null) {
+				throw new IllegalArgumentException("'key' requires a pool, as in continuum/POOL?key=KEY,"
+						+ " because there are no rules below 'sm.cache.prefixes'");
+			}
+			return KeyPlacement.of(this.byPrefix.explain(key));
+		});
+	}
+
+	private Continua pools() {
+		Map<String, CompletableFuture<PoolDescription>> probes = new LinkedHashMap<>();
+		for (String name : new TreeSet<>(this.templates.names())) {
+			probes.put(name, probe(this.templates.get(name)));
+		}
+		Map<String, Pool> pools = new LinkedHashMap<>();
+		probes.forEach((name, probe) -> pools.put(name, Pool.of(probe.join())));
+		return new Continua(pools);
+	}
+
+	/**
+	 * Returns one pool, or its placement of a key.
+	 * @param pool the name of the pool
+	 * @param key the key, or {@code null} for the pool
+	 * @return the placement of the key; without a key, the pool
+	 */
+	@ReadOperation
+	public WebEndpointResponse<OperationResponseBody> placement(@Selector String pool, @Nullable String key) {
+		return EndpointResponses.of(() -> {
+			if (!this.templates.names().contains(pool)) {
+				throw EndpointResponses.unknown("pool", pool, this.templates.names());
+			}
+			ShardedTemplate template = this.templates.get(pool);
+			return (key != null) ? placed(template, key) : Pool.of(probe(template).join());
+		});
+	}
+
+	/** Places the key, and adds a note if the rules route it to another pool. */
+	private KeyPlacement placed(ShardedTemplate template, String key) {
+		Placement placement = template.explain(key);
+		if (this.byPrefix != null) {
+			String pool = this.byPrefix.poolFor(key);
+			Map<String, Object> why = new LinkedHashMap<>(placement.why());
+			why.put("poolByPrefix", pool);
+			return new KeyPlacement(placement.key(), placement.node(), placement.nodes(), why);
+		}
+		return KeyPlacement.of(placement);
+	}
+
+	private static CompletableFuture<PoolDescription> probe(ShardedTemplate template) {
+		return template.probe()
+			.completeOnTimeout(template.describe(), PROBE_SECONDS, TimeUnit.SECONDS)
+			.exceptionally((any) -> template.describe());
+	}
+
+	/**
+	 * Response with all pools.
+	 *
+	 * @param continua the pools by name
+	 */
+	public record Continua(Map<String, Pool> continua) implements OperationResponseBody {
+
+	}
+
+	/**
+	 * Response for a pool.
+	 *
+	 * @param algorithm the algorithm that places keys
+	 * @param nodes its nodes
+	 */
+	public record Pool(String algorithm, List<Node> nodes) implements OperationResponseBody {
+
+		private static Pool of(PoolDescription pool) {
+			return new Pool(pool.algorithm(),
+					pool.nodes()
+						.stream()
+						.map((node) -> new Node(node.name(), node.weight(), node.share(), node.up()))
+						.toList());
+		}
+
+	}
+
+	/**
+	 * Node of a pool.
+	 *
+	 * @param name its id
+	 * @param weight its weight
+	 * @param share its share of the key space: 0 to 1
+	 * @param up whether it responded
+	 */
+	public record Node(String name, int weight, double share, boolean up) {
+
+	}
+
+	/**
+	 * Placement of a key.
+	 *
+	 * @param key the key
+	 * @param node its node
+	 * @param nodes the nodes in the order of preference
+	 * @param why the details of the decision
+	 */
+	public record KeyPlacement(String key, String node, List<String> nodes,
+			Map<String, Object> why) implements OperationResponseBody {
+
+		private static KeyPlacement of(Placement placement) {
+			return new KeyPlacement(placement.key(), placement.node(), placement.nodes(), placement.why());
+		}
+
+	}
+
+}

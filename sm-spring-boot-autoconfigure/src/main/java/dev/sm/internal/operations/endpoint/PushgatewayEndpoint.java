@@ -1,0 +1,72 @@
+package dev.sm.internal.operations.endpoint;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import dev.sm.internal.services.pushgateway.GroupKey;
+import dev.sm.internal.services.pushgateway.PushgatewayRouter;
+import dev.sm.internal.services.pushgateway.PushgatewayStatus;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * Actuator endpoint that shows the active Pushgateways, and the one for a group of
+ * metrics.
+ */
+@Endpoint(id = "pushgateway", defaultAccess = Access.READ_ONLY)
+public class PushgatewayEndpoint {
+
+	private final PushgatewayRouter router;
+
+	private final Supplier<PushgatewayStatus> status;
+
+	/**
+	 * Creates the endpoint.
+	 * @param router selects the gateways of groups
+	 * @param status supplies the status of the gateways
+	 */
+	public PushgatewayEndpoint(PushgatewayRouter router, Supplier<PushgatewayStatus> status) {
+		this.router = router;
+		this.status = status;
+	}
+
+	/**
+	 * Returns all gateways, or the one for a group.
+	 * @param path a path such as {@code /metrics/job/backup}, or {@code null} for the
+	 * gateways
+	 * @return the gateways, or the group and its gateway
+	 */
+	@ReadOperation
+	public WebEndpointResponse<Map<String, Object>> gateways(@Nullable String path) {
+		if (path == null) {
+			PushgatewayStatus present = this.status.get();
+			Map<String, Object> body = new LinkedHashMap<>();
+			body.put("cleaning", present.cleaning());
+			body.put("gateways", present.gateways());
+			body.put("duplicates", present.duplicates());
+			body.put("misplaced", present.misplaced());
+			body.put("removed", present.removed());
+			return new WebEndpointResponse<>(body);
+		}
+		try {
+			GroupKey key = GroupKey.parse(path);
+			List<String> nodes = this.router.nodesFor(key, 3);
+			Map<String, Object> body = new LinkedHashMap<>();
+			body.put("labels", key.labels());
+			body.put("key", key.canonical());
+			body.put("node", nodes.isEmpty() ? null : nodes.get(0));
+			body.put("nodes", nodes);
+			return new WebEndpointResponse<>(body);
+		}
+		catch (IllegalArgumentException ex) {
+			return new WebEndpointResponse<>(Map.of("error", "'path': " + ex.getMessage()), 400);
+		}
+	}
+
+}

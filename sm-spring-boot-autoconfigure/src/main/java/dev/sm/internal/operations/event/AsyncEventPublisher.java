@@ -1,0 +1,118 @@
+package dev.sm.internal.operations.event;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+import dev.sm.event.SmEvent;
+import dev.sm.internal.concurrent.DaemonThreads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Driver that publishes events on a thread, which exists only while there are events.
+ * Thread-safe.
+ */
+public final class AsyncEventPublisher implements AutoCloseable {
+
+	/** The maximum number of queued events, enough to move the most shards at once. */
+	static final int MAX_WAITING = 200_000;
+
+	private static final Logger logger = LoggerFactory.getLogger(AsyncEventPublisher.class);
+
+	private static final int KEEP_SECONDS = 10;
+
+	private final List<Consumer<? super SmEvent>> listeners = new CopyOnWriteArrayList<>();
+
+	private final AtomicLong lost = new AtomicLong();
+
+	private final ThreadPoolExecutor thread = thread("sm-events");
+
+	/** The thread that finds out what has changed; listeners cannot delay it. */
+	private final ThreadPoolExecutor work = thread("sm-timeline");
+
+	/**
+	 * Creates a driver.
+	 * @param listeners receive each event
+	 */
+	public AsyncEventPublisher(List<Consumer<? super SmEvent>> listeners) {
+		this.listeners.addAll(listeners);
+	}
+
+	private static ThreadPoolExecutor thread(String name) {
+		ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, KEEP_SECONDS, TimeUnit.SECONDS,
+				new LinkedBlockingQueue<>(MAX_WAITING), DaemonThreads.named(name));
+		thread.allowCoreThreadTimeOut(true);
+		return thread;
+	}
+
+	/**
+	 * Runs a task that finds out what has changed: one task after the other, never on the
+	 * caller's thread. After the driver was closed, no task runs.
+	 * @param task the task
+	 * @param delay the delay in milliseconds
+	 */
+	void execute(Runnable task, long delay) {
+		Executor executor = (later) -> {
+			if (!this.work.isShutdown()) {
+				this.work.execute(later);
+			}
+		};
+		((delay > 0) ? CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, executor) : executor)
+			.execute(() -> {
+				try {
+					task.run();
+				}
+				catch (RuntimeException ex) {
+					logger.warn("Could not publish events of shards", ex);
+				}
+			});
+	}
+
+	/**
+	 * Publishes an event without waiting for its listeners.
+	 * @param event the event
+	 */
+	public void publish(SmEvent event) {
+		try {
+			this.thread.execute(() -> deliver(event));
+		}
+		catch (RejectedExecutionException ex) {
+			if (!this.thread.isShutdown() && this.lost.getAndIncrement() == 0) {
+				logger.warn("The event queue is full ({} events). Dropping further events (logged once)", MAX_WAITING);
+			}
+		}
+	}
+
+	private void deliver(SmEvent event) {
+		for (Consumer<? super SmEvent> listener : this.listeners) {
+			try {
+				listener.accept(event);
+			}
+			catch (RuntimeException ex) {
+				logger.warn("An event listener failed for {}", event, ex);
+			}
+		}
+	}
+
+	/** Publishes the queued events for a short time, and none afterwards. */
+	@Override
+	public void close() {
+		this.work.shutdown();
+		this.thread.shutdown();
+		try {
+			this.thread.awaitTermination(1, TimeUnit.SECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+}

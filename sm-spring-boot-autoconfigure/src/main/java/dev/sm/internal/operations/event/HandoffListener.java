@@ -1,0 +1,22 @@
+package dev.sm.internal.operations.event;
+
+/**
+ * Listener for the controller's view of a service, for metrics. Called by one thread;
+ * must not block.
+ */
+public interface HandoffListener {
+
+	/**
+	 * Called when a shard has a new owner.
+	 * @param service its service
+	 * @param gap how long it had no owner, in milliseconds
+	 */
+	void handedOver(String service, long gap);
+
+	/**
+	 * Called when a participant's session has expired while it had shards.
+	 * @param service the service
+	 */
+	void lost(String service);
+
+}

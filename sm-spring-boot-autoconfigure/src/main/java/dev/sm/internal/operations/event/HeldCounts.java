@@ -1,0 +1,81 @@
+package dev.sm.internal.operations.event;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import dev.sm.event.ShardEvent;
+
+/**
+ * Counter of the shards that this instance gains and loses, so that many changes are
+ * logged as one. Thread-safe.
+ */
+final class HeldCounts {
+
+	/** The time without a change after which counts are logged: 1 s. */
+	private static final long QUIET = 1000;
+
+	private final Map<String, Count> services = new TreeMap<>();
+
+	synchronized void count(ShardEvent event, long now) {
+		Count count = this.services.computeIfAbsent(event.service(), (any) -> new Count());
+		if (event.kind() == ShardEvent.Kind.ACQUIRED) {
+			count.taken++;
+			count.held.add(event.shard());
+		}
+		else {
+			count.dropped++;
+			count.held.remove(event.shard());
+		}
+		count.changedAt = now;
+	}
+
+	/**
+	 * Returns the messages to log now.
+	 * @param now the time in milliseconds
+	 */
+	synchronized List<String> news(long now) {
+		List<String> news = new ArrayList<>();
+		this.services.forEach((service, count) -> {
+			if (count.isUnlogged() && now - count.changedAt >= QUIET) {
+				String changes = Stream
+					.of((count.taken > 0) ? "took " + count.taken : "",
+							(count.dropped > 0) ? "handed over " + count.dropped : "")
+					.filter((change) -> !change.isEmpty())
+					.collect(Collectors.joining(", "));
+				news.add("Service '" + service + "': this instance holds " + Cause.shards(count.held.size()) + " ("
+						+ changes + ")");
+				count.taken = 0;
+				count.dropped = 0;
+			}
+		});
+		return news;
+	}
+
+	synchronized boolean isBusy() {
+		return this.services.values().stream().anyMatch(Count::isUnlogged);
+	}
+
+	/** Counted changes of one service. */
+	private static final class Count {
+
+		private final Set<String> held = new HashSet<>();
+
+		private int taken;
+
+		private int dropped;
+
+		private long changedAt;
+
+		private boolean isUnlogged() {
+			return this.taken + this.dropped > 0;
+		}
+
+	}
+
+}

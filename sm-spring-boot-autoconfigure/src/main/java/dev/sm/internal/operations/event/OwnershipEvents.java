@@ -1,0 +1,162 @@
+package dev.sm.internal.operations.event;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import dev.sm.event.ShardEvent;
+import dev.sm.event.SmEvent;
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardManager;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Observer of all services, which publishes their events as this instance sees them. It
+ * also keeps the {@link Timeline}, and logs one line for each cause. Thread-safe.
+ */
+public final class OwnershipEvents implements ShardCallInterceptor {
+
+	private static final Logger logger = LoggerFactory.getLogger(OwnershipEvents.class);
+
+	/** The interval at which entries are checked that end after some time: 500 ms. */
+	private static final long PAUSE = 500;
+
+	private final String participantId;
+
+	private final Supplier<Map<String, ShardManager>> services;
+
+	private final AsyncEventPublisher events;
+
+	private final Timeline timeline;
+
+	private final LongSupplier clock;
+
+	private final HeldCounts held = new HeldCounts();
+
+	private final Map<String, ServiceChanges> changes = new TreeMap<>();
+
+	private final List<HandoffListener> listeners;
+
+	private final AtomicBoolean waiting = new AtomicBoolean();
+
+	/**
+	 * Creates an observer.
+	 * @param participantId identifies this instance
+	 * @param services supplies the managers of the services by name
+	 * @param events publishes the events, and runs slow tasks
+	 * @param timeline stores the causes
+	 * @param clock supplies the time in milliseconds since 1970
+	 * @param listeners receive the observations of this instance while it is the
+	 * controller
+	 */
+	public OwnershipEvents(String participantId, Supplier<Map<String, ShardManager>> services,
+			AsyncEventPublisher events, Timeline timeline, LongSupplier clock, List<HandoffListener> listeners) {
+		this.participantId = participantId;
+		this.services = services;
+		this.events = events;
+		this.timeline = timeline;
+		this.clock = clock;
+		this.listeners = List.copyOf(listeners);
+	}
+
+	/**
+	 * Notes that the managers may have new data. Returns at once; another thread finds
+	 * out what has changed.
+	 */
+	public void changed() {
+		Map<String, ServiceDescription> known = new LinkedHashMap<>();
+		this.services.get().forEach((name, manager) -> manager.known().ifPresent((one) -> known.put(name, one)));
+		if (!known.isEmpty()) {
+			this.events.execute(() -> known.values().forEach(this::compare), 0);
+		}
+	}
+
+	private void compare(ServiceDescription known) {
+		ServiceChanges changes = this.changes.computeIfAbsent(known.service(),
+				(service) -> new ServiceChanges(this.participantId));
+		List<SmEvent> events = changes.next(known);
+		List<Long> gaps = this.timeline.observe(events, changes, known);
+		if (this.participantId.equals(known.controller())) {
+			this.listeners.forEach((listener) -> gaps.forEach((gap) -> listener.handedOver(known.service(), gap)));
+		}
+		events.forEach(this.events::publish);
+		settle();
+	}
+
+	private void settle() {
+		this.timeline.settle().stream().filter((entry) -> isLoggedHere(entry.service())).forEach((entry) -> {
+			log(entry);
+			if (entry.isLoss()) {
+				this.listeners.forEach((listener) -> listener.lost(entry.service()));
+			}
+		});
+		this.held.news(this.clock.getAsLong()).forEach(logger::info);
+		if (this.timeline.isBusy() || this.held.isBusy()) {
+			settleLater();
+		}
+	}
+
+	private void settleLater() {
+		if (this.waiting.compareAndSet(false, true)) {
+			this.events.execute(() -> {
+				this.waiting.set(false);
+				settle();
+			}, PAUSE);
+		}
+	}
+
+	/**
+	 * Whether this instance logs the events of a whole service, which only its controller
+	 * does.
+	 */
+	private boolean isLoggedHere(String service) {
+		ShardManager manager = this.services.get().get(service);
+		return manager != null && manager.controller().filter(this.participantId::equals).isPresent();
+	}
+
+	private static void log(TimelineEntry entry) {
+		boolean warn = entry.level() != TimelineEntry.Level.INFO && entry.until() == 0;
+		logger.atLevel(warn ? Level.WARN : Level.INFO)
+			.log("Service '{}': {}{}{}", entry.service(), entry.title(), entry.text().isEmpty() ? "" : ". ",
+					entry.text());
+	}
+
+	/** Publishes an event after a shard was added or dropped. */
+	@Override
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		try {
+			byte[] state = call.proceed();
+			if (event == Event.ADD) {
+				publish(shard, ShardEvent.Kind.ACQUIRED, "");
+			}
+			else if (event == Event.DROP) {
+				publish(shard, ShardEvent.Kind.RELEASED, "");
+			}
+			return state;
+		}
+		catch (Exception ex) {
+			if (event == Event.DROP) {
+				// it counts as dropped all the same
+				publish(shard, ShardEvent.Kind.RELEASED, String.valueOf(ex));
+			}
+			throw ex;
+		}
+	}
+
+	private void publish(Shard shard, ShardEvent.Kind kind, String reason) {
+		ShardEvent event = new ShardEvent(shard.service(), shard.id(), shard.epoch(), kind, reason);
+		this.held.count(event, this.clock.getAsLong());
+		this.events.publish(event);
+		settleLater();
+	}
+
+}

@@ -1,0 +1,36 @@
+package dev.sm.internal.operations.event;
+
+import dev.sm.event.OperatorAction;
+import dev.sm.event.OperatorLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import org.springframework.context.ApplicationEventPublisher;
+
+/**
+ * Log of operators' actions that also publishes them as application events. Thread-safe.
+ */
+public final class PublishedOperatorLog implements OperatorLog {
+
+	private static final Logger logger = LoggerFactory.getLogger(OperatorLog.class);
+
+	private final ApplicationEventPublisher publisher;
+
+	/**
+	 * Creates a log.
+	 * @param publisher publishes the events
+	 */
+	public PublishedOperatorLog(ApplicationEventPublisher publisher) {
+		this.publisher = publisher;
+	}
+
+	@Override
+	public void record(OperatorAction action) {
+		logger.atLevel((action.outcome() == OperatorAction.Outcome.DONE) ? Level.INFO : Level.WARN)
+			.log("Operator '{}' by {}: {} {}: {}{}", action.who(), action.where(), action.action(), action.details(),
+					action.outcome(), action.reason().isEmpty() ? "" : ": " + action.reason());
+		this.publisher.publishEvent(action);
+	}
+
+}

@@ -1,0 +1,19 @@
+package dev.sm.internal.operations.event;
+
+import dev.sm.manager.ServiceDescription.ShardInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Change of a shard, with its state before and after. Immutable.
+ *
+ * @param before the state before, or {@code null} if the shard is new
+ * @param after the state after
+ */
+record ShardChange(@Nullable ShardInfo before, ShardInfo after) {
+
+	/** Whether its owner serves the shard, which it also does until it has dropped it. */
+	static boolean isServed(ShardInfo shard) {
+		return shard.owner() != null && (shard.state().equals("HELD") || shard.state().equals("DROPPING"));
+	}
+
+}

@@ -1,0 +1,53 @@
+package dev.sm.internal.operations.metrics;
+
+import java.util.Locale;
+
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.shard.Shard;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Metrics of the duration and failures of shard handlers' calls. It records nothing
+ * before it is bound, so handlers can run before there are registries. Thread-safe.
+ */
+public class HandlerMetrics implements MeterBinder, ShardCallInterceptor {
+
+	private final Registries<TimedCall> timers = new Registries<>(HandlerMetrics::timer);
+
+	@Override
+	public void bindTo(MeterRegistry registry) {
+		this.timers.add(registry);
+	}
+
+	@Override
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		long start = System.nanoTime();
+		String outcome = "failure";
+		try {
+			byte[] state = call.proceed();
+			outcome = "success";
+			return state;
+		}
+		finally {
+			this.timers.record(new TimedCall(shard.service(), event, outcome), System.nanoTime() - start);
+		}
+	}
+
+	private static Timer timer(TimedCall call, MeterRegistry registry) {
+		return Timer.builder("sm.handler")
+			.description("Calls of shard handlers")
+			.tag(OwnershipMetrics.SERVICE, call.service)
+			.tag("event", call.event.name().toLowerCase(Locale.ROOT))
+			.tag("outcome", call.outcome)
+			.register(registry);
+	}
+
+	/** Key of the timer for a call. */
+	private record TimedCall(String service, Event event, String outcome) {
+
+	}
+
+}

@@ -1,0 +1,137 @@
+package dev.sm.internal.operations.metrics;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+
+import dev.sm.internal.coordination.session.MembershipStatus;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardManager;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
+/**
+ * Metrics of ownership, tagged by service. If the whole service is known, they include
+ * its number of shards, in total and by state. None is tagged by shard or participant, so
+ * their number stays small. Thread-safe.
+ */
+public class OwnershipMetrics implements MeterBinder {
+
+	/**
+	 * The tag for the service. It is not {@code service}, because monitoring systems set
+	 * that themselves.
+	 */
+	static final String SERVICE = "sm.service";
+
+	private final String participantId;
+
+	private final Supplier<MembershipStatus> membership;
+
+	private final List<String> services;
+
+	private final Function<String, ShardManager> managers;
+
+	private final ToDoubleFunction<String> lateDrops;
+
+	/**
+	 * Creates the metrics; nothing is measured before they are bound.
+	 * @param participantId identifies this instance
+	 * @param services the names of its services
+	 * @param membership supplies the status of its session
+	 * @param managers returns the manager of a service
+	 * @param lateDrops returns how many shards of a service were dropped too late
+	 */
+	public OwnershipMetrics(String participantId, List<String> services, Supplier<MembershipStatus> membership,
+			Function<String, ShardManager> managers, ToDoubleFunction<String> lateDrops) {
+		this.participantId = participantId;
+		this.membership = membership;
+		this.services = List.copyOf(services);
+		this.managers = managers;
+		this.lateDrops = lateDrops;
+	}
+
+	@Override
+	public void bindTo(MeterRegistry registry) {
+		Gauge.builder("sm.session.valid", this.membership, (membership) -> membership.get().valid() ? 1 : 0)
+			.description("Whether the session of this instance is valid: 1 or 0")
+			.strongReference(true)
+			.register(registry);
+		this.services.forEach((name) -> new Service(registry, name).bind());
+	}
+
+	/** Metrics of one service. */
+	private final class Service {
+
+		private final MeterRegistry registry;
+
+		private final Tags tags;
+
+		private final String name;
+
+		private Service(MeterRegistry registry, String name) {
+			this.registry = registry;
+			this.tags = Tags.of(SERVICE, name);
+			this.name = name;
+		}
+
+		private void bind() {
+			gauge("sm.shards.held", "Shards that this instance owns", (manager) -> manager.held().size());
+			FunctionCounter.builder("sm.shards.dropped.late", this.name, OwnershipMetrics.this.lateDrops)
+				.description("Shards that this instance dropped so late that another instance may have owned them")
+				.tags(this.tags)
+				.register(this.registry);
+			gauge("sm.shards", "Shards of the service",
+					(manager) -> known(manager, (service) -> service.shards().size()));
+			gauge("sm.shards.assigned", "Shards that have an owner",
+					(manager) -> count(manager, (shard) -> shard.owner() != null));
+			gauge("sm.shards.unplaced", "Shards that no participant can own",
+					(manager) -> count(manager, (shard) -> shard.state().equals("UNPLACED")));
+			gauge("sm.shards.quarantined", "Shards whose handler failed too often",
+					(manager) -> count(manager, (shard) -> shard.state().equals("QUARANTINED")));
+			gauge("sm.participants", "Participants of the service",
+					(manager) -> known(manager, (service) -> service.participants().size()));
+			gauge("sm.generation", "Generation of the assignment",
+					(manager) -> known(manager, ServiceDescription::generation));
+			gauge("sm.controller", "Whether this instance is the controller: 1 or 0",
+					(manager) -> (isCurrent() && manager.known().filter(this::isController).isPresent()) ? 1 : 0);
+		}
+
+		private double count(ShardManager manager, Predicate<ServiceDescription.ShardInfo> counted) {
+			return known(manager, (service) -> service.shards().stream().filter(counted).count());
+		}
+
+		/**
+		 * Returns a value of the service, or NaN if the service is known in part only, or
+		 * the data is outdated.
+		 */
+		private double known(ShardManager manager, ToDoubleFunction<ServiceDescription> value) {
+			return isCurrent() ? manager.known().map((service) -> value.applyAsDouble(service)).orElse(Double.NaN)
+					: Double.NaN;
+		}
+
+		private boolean isCurrent() {
+			return OwnershipMetrics.this.membership.get().valid();
+		}
+
+		private boolean isController(ServiceDescription service) {
+			return OwnershipMetrics.this.participantId.equals(service.controller());
+		}
+
+		private void gauge(String name, String description, ToDoubleFunction<ShardManager> value) {
+			Gauge
+				.builder(name, this.name,
+						(service) -> value.applyAsDouble(OwnershipMetrics.this.managers.apply(service)))
+				.description(description)
+				.tags(this.tags)
+				.strongReference(true)
+				.register(this.registry);
+		}
+
+	}
+
+}

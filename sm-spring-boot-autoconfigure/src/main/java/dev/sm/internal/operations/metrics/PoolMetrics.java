@@ -1,0 +1,128 @@
+package dev.sm.internal.operations.metrics;
+
+import java.util.function.ToDoubleFunction;
+
+import dev.sm.cache.MigrationStatus;
+import dev.sm.cache.PoolDescription.NodeInfo;
+import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.NearCache.Counts;
+import dev.sm.internal.cache.bootstrap.Pools;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Metrics of the pools' nodes, as last known: reading them sends no request to a node.
+ * Thread-safe.
+ */
+public class PoolMetrics implements MeterBinder {
+
+	private final ShardedTemplates templates;
+
+	private final @Nullable PoolMigrations migrations;
+
+	/**
+	 * Creates the metrics; nothing is measured before they are bound.
+	 * @param templates the pools
+	 * @param migrations their migrations, or {@code null} if there are none
+	 */
+	public PoolMetrics(ShardedTemplates templates, @Nullable PoolMigrations migrations) {
+		this.templates = templates;
+		this.migrations = migrations;
+	}
+
+	/** Unused pools have no metrics, because these would create the pools. */
+	@Override
+	public void bindTo(MeterRegistry registry) {
+		if (this.templates instanceof Pools pools) {
+			pools.whenInitialized(() -> bindNodes(registry));
+		}
+		else {
+			bindNodes(registry);
+		}
+	}
+
+	private void bindNodes(MeterRegistry registry) {
+		for (String pool : this.templates.names()) {
+			ShardedTemplate template = this.templates.get(pool);
+			for (NodeInfo node : template.describe().nodes()) {
+				gauge(registry, template, node.name(), "sm.cache.node.up",
+						"Whether the node responded to the last command: 1 or 0", (info) -> info.up() ? 1 : 0);
+				gauge(registry, template, node.name(), "sm.cache.node.serving",
+						"Whether the node receives operations: 1 or 0",
+						(info) -> (info.state() == NodeState.SERVING) ? 1 : 0);
+				gauge(registry, template, node.name(), "sm.cache.node.share", "Share of the keys: 0 to 1",
+						NodeInfo::share);
+				gauge(registry, template, node.name(), "sm.cache.node.weight", "Weight of the node", NodeInfo::weight);
+			}
+			template.near().ifPresent((counts) -> near(registry, template));
+			if (this.migrations != null) {
+				migration(registry, this.migrations, pool);
+			}
+		}
+	}
+
+	private static void migration(MeterRegistry registry, PoolMigrations migrations, String pool) {
+		Gauge
+			.builder("sm.cache.migration.running", migrations,
+					(all) -> all.status(pool).phase().equals("STABLE") ? 0 : 1)
+			.description("Whether a migration is running: 1 or 0")
+			.tag("pool", pool)
+			.strongReference(true)
+			.register(registry);
+		Gauge.builder("sm.cache.migration.remaining", migrations, (all) -> {
+			MigrationStatus status = all.status(pool);
+			Long remaining = status.remaining();
+			return status.phase().equals("STABLE") ? 0 : (remaining != null) ? remaining : Double.NaN;
+		})
+			.description("Keys that still have to move; NaN while unknown")
+			.tag("pool", pool)
+			.strongReference(true)
+			.register(registry);
+	}
+
+	private static void near(MeterRegistry registry, ShardedTemplate template) {
+		String reads = "Reads of a pool with a near cache";
+		count(registry, template, "sm.cache.near.reads", reads, Tags.of("result", "hit"), Counts::hits);
+		count(registry, template, "sm.cache.near.reads", reads, Tags.of("result", "miss"), Counts::misses);
+		count(registry, template, "sm.cache.near.invalidations", "Keys that nodes invalidated", Tags.empty(),
+				Counts::invalidations);
+		count(registry, template, "sm.cache.near.losses", "How often all cached values of a node were dropped",
+				Tags.empty(), Counts::losses);
+	}
+
+	private static void count(MeterRegistry registry, ShardedTemplate template, String name, String description,
+			Tags tags, ToDoubleFunction<Counts> value) {
+		FunctionCounter
+			.builder(name, template, (pool) -> pool.near().map((counts) -> value.applyAsDouble(counts)).orElse(0.0))
+			.description(description)
+			.tag("pool", template.name())
+			.tags(tags)
+			.register(registry);
+	}
+
+	private static void gauge(MeterRegistry registry, ShardedTemplate template, String node, String name,
+			String description, ToDoubleFunction<NodeInfo> value) {
+		Gauge
+			.builder(name, template,
+					(pool) -> pool.describe()
+						.nodes()
+						.stream()
+						.filter((info) -> info.name().equals(node))
+						.mapToDouble(value)
+						.findFirst()
+						.orElse(0))
+			.description(description)
+			.tag("pool", template.name())
+			.tag("node", node)
+			.strongReference(true)
+			.register(registry);
+	}
+
+}

@@ -1,0 +1,154 @@
+package dev.sm.internal.operations.metrics;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.SessionLostException;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.Transaction;
+import dev.sm.coordination.Watch;
+import dev.sm.coordination.WatchListener;
+import dev.sm.internal.concurrent.Futures;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Metrics of the requests to the coordination store for ownership. It records nothing
+ * before it is bound. Thread-safe.
+ */
+public class StoreMetrics implements MeterBinder {
+
+	private final Registries<Request> timers = new Registries<>(StoreMetrics::timer);
+
+	@Override
+	public void bindTo(MeterRegistry registry) {
+		this.timers.add(registry);
+	}
+
+	/**
+	 * Decorates a store so that its requests are timed.
+	 * @param store the store
+	 * @return the decorated store
+	 */
+	public CoordinationStore timed(CoordinationStore store) {
+		return new TimedStore(store);
+	}
+
+	private <T> CompletionStage<T> timed(String operation, Supplier<CompletionStage<T>> request) {
+		long start = System.nanoTime();
+		try {
+			return request.get().whenComplete((result, failure) -> record(operation, start, failure));
+		}
+		catch (RuntimeException ex) {
+			record(operation, start, ex);
+			throw ex;
+		}
+	}
+
+	private void record(String operation, long start, @Nullable Throwable failure) {
+		Throwable cause = (failure != null) ? Futures.unwrap(failure) : null;
+		Outcome outcome = (cause == null) ? Outcome.SUCCESS
+				: (cause instanceof SessionLostException) ? Outcome.SESSION_LOST : Outcome.ERROR;
+		this.timers.record(new Request(operation, outcome), System.nanoTime() - start);
+	}
+
+	private static Timer timer(Request request, MeterRegistry registry) {
+		return Timer.builder("sm.store.requests")
+			.description("Requests to the coordination store")
+			.tag("operation", request.operation)
+			.tag("outcome", request.outcome.name().toLowerCase(Locale.ROOT))
+			.register(registry);
+	}
+
+	/** Outcome of a request. */
+	private enum Outcome {
+
+		SUCCESS, SESSION_LOST, ERROR
+
+	}
+
+	/** Key of the timer for a request. */
+	private record Request(String operation, Outcome outcome) {
+	}
+
+	/** Coordination store whose requests are timed. */
+	private final class TimedStore implements CoordinationStore {
+
+		private final CoordinationStore delegate;
+
+		private TimedStore(CoordinationStore delegate) {
+			this.delegate = delegate;
+		}
+
+		@Override
+		public CompletionStage<Session> openSession(Duration ttl) {
+			return timed("open", () -> this.delegate.openSession(ttl)).thenApply(TimedSession::new);
+		}
+
+		@Override
+		public CompletionStage<@Nullable Entry> get(String key) {
+			return timed("get", () -> this.delegate.get(key));
+		}
+
+		@Override
+		public CompletionStage<Snapshot> list(String prefix) {
+			return timed("list", () -> this.delegate.list(prefix));
+		}
+
+		@Override
+		public CompletionStage<CommitResult> commit(Transaction transaction) {
+			return timed("commit", () -> this.delegate.commit(transaction));
+		}
+
+		@Override
+		public Watch watch(String prefix, long afterRevision, WatchListener listener) {
+			return this.delegate.watch(prefix, afterRevision, listener);
+		}
+
+		@Override
+		public void close() {
+			this.delegate.close();
+		}
+
+	}
+
+	/** Session whose requests are timed. */
+	private final class TimedSession implements Session {
+
+		private final Session delegate;
+
+		private TimedSession(Session delegate) {
+			this.delegate = delegate;
+		}
+
+		@Override
+		public String id() {
+			return this.delegate.id();
+		}
+
+		@Override
+		public Duration ttl() {
+			return this.delegate.ttl();
+		}
+
+		@Override
+		public CompletionStage<Void> renew() {
+			return timed("renew", this.delegate::renew);
+		}
+
+		@Override
+		public CompletionStage<Void> close() {
+			return this.delegate.close();
+		}
+
+	}
+
+}

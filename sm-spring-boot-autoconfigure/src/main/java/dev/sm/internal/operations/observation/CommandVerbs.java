@@ -1,0 +1,31 @@
+package dev.sm.internal.operations.observation;
+
+import java.util.Map;
+
+import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.NodeCommand;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names of the observed commands. Internal commands, such as probes and batches of
+ * migrations, have no name, so that they do not hide the others.
+ */
+final class CommandVerbs {
+
+	private static final Map<Class<?>, String> VERBS = Map.of(NodeCommand.Get.class, "get", NodeCommand.GetTimed.class,
+			"get", NodeCommand.Look.class, "get", NodeCommand.Put.class, "set", NodeCommand.PutIfAbsent.class,
+			"setIfAbsent", NodeCommand.Delete.class, "delete", NodeCommand.Increment.class, "increment",
+			NodeCommand.Expire.class, "expire", NodeCommand.Replace.class, "replace", NodeCommand.RaiseFence.class,
+			"raiseFence");
+
+	private CommandVerbs() {
+	}
+
+	static @Nullable String of(NodeCommand<?> command) {
+		if (command instanceof MigrationCommand.Step step) {
+			return step.operations().isEmpty() ? null : of(step.operations().get(0).command());
+		}
+		return (command instanceof NodeCommand.Scan) ? "scan" : VERBS.get(command.getClass());
+	}
+
+}

@@ -1,0 +1,63 @@
+package dev.sm.internal.operations.observation;
+
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.shard.Shard;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Interceptor that creates an observation {@code sm.handler.call} for each call of a
+ * shard handler, but at most 500 in ten seconds: thousands of shards would flood the
+ * tracer, and wait for it. Thread-safe.
+ */
+public final class ObservedHandlers implements ShardCallInterceptor {
+
+	private static final int MAX_CALLS = 500;
+
+	private static final long PERIOD = TimeUnit.SECONDS.toNanos(10);
+
+	private final ObservationRegistry registry;
+
+	private long periodStart = System.nanoTime();
+
+	private int calls;
+
+	/**
+	 * Creates an interceptor.
+	 * @param registry the registry of the observations
+	 */
+	public ObservedHandlers(ObservationRegistry registry) {
+		this.registry = registry;
+	}
+
+	@Override
+	@SuppressWarnings("NullAway") // the observed call may return null, although its type
+									// excludes that
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		if (!hasRoom()) {
+			return call.proceed();
+		}
+		String name = event.name().toLowerCase(Locale.ROOT);
+		return Observation.createNotStarted("sm.handler.call", this.registry)
+			.contextualName(name + " shard of " + shard.service())
+			.lowCardinalityKeyValue("sm.service", shard.service())
+			.lowCardinalityKeyValue("event", name)
+			.highCardinalityKeyValue("shard", shard.id())
+			.highCardinalityKeyValue("epoch", Long.toString(shard.epoch()))
+			.observeChecked(call::proceed);
+	}
+
+	private synchronized boolean hasRoom() {
+		long now = System.nanoTime();
+		if (now - this.periodStart >= PERIOD) {
+			this.periodStart = now;
+			this.calls = 0;
+		}
+		return this.calls++ < MAX_CALLS;
+	}
+
+}

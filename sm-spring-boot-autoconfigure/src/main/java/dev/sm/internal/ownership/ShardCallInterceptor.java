@@ -1,0 +1,77 @@
+package dev.sm.internal.ownership;
+
+import java.util.function.Consumer;
+
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Interceptor of the calls to shard callbacks, except for those that only ask something.
+ */
+@FunctionalInterface
+public interface ShardCallInterceptor {
+
+	/**
+	 * Intercepts a call.
+	 * @param event the event that the callback is told
+	 * @param shard its shard
+	 * @param call calls the next interceptor or the callback
+	 * @return what the call returned: the state for the shard's next owner, if any
+	 * @throws Exception if the call failed
+	 */
+	byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception;
+
+	/**
+	 * Wraps a callback.
+	 * @param callback the callback
+	 * @return a callback whose calls this interceptor gets first
+	 */
+	default ShardCallback around(ShardCallback callback) {
+		return new InterceptedCallback(callback, this);
+	}
+
+	/**
+	 * Creates an interceptor that acts before each shard is added.
+	 * @param action the action; if it throws, the shard is not added
+	 * @return the interceptor
+	 */
+	static ShardCallInterceptor beforeAdd(Consumer<Shard> action) {
+		return (event, shard, call) -> {
+			if (event == Event.ADD) {
+				action.accept(shard);
+			}
+			return call.proceed();
+		};
+	}
+
+	/** Event in the life of a shard on one participant. */
+	enum Event {
+
+		/** The participant will own the shard soon, or keeps a copy. */
+		PREPARE,
+
+		/** The participant owns the shard from now on. */
+		ADD,
+
+		/** The participant stops owning the shard. */
+		DROP,
+
+		/** The prepared shard is no longer needed. */
+		DISCARD
+
+	}
+
+	/** Rest of an intercepted call. */
+	@FunctionalInterface
+	interface Call {
+
+		/**
+		 * Continues with the call.
+		 * @return the state for the shard's next owner, if any
+		 * @throws Exception if the call failed
+		 */
+		byte @Nullable [] proceed() throws Exception;
+
+	}
+
+}

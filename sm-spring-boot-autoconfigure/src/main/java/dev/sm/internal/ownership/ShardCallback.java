@@ -1,0 +1,123 @@
+package dev.sm.internal.ownership;
+
+import java.util.Collection;
+
+import dev.sm.manager.ShardManager;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Callback for the shards of a service. Calls for one shard are ordered and never
+ * overlap; calls for different shards run in parallel. A call may take as long as the
+ * service's handler timeout, may be interrupted, and may throw.
+ */
+public interface ShardCallback {
+
+	/** The maximum size of the state that an owner hands to the next one, in bytes. */
+	int MAX_STATE_BYTES = 32 * 1024;
+
+	/**
+	 * Returns all shards of the service, if this callback knows them. The controller
+	 * calls this method periodically, and {@link ShardManager#refresh()} calls it at
+	 * once.
+	 * @return all shards, or {@code null} if the settings and {@link ShardManager#add}
+	 * define them
+	 * @throws Exception if they are currently unknown; the shards stay unchanged
+	 */
+	default @Nullable Collection<ShardSpec> shards() throws Exception {
+		return null;
+	}
+
+	/**
+	 * Prepares a shard that this participant will own soon, or keeps a copy of: loads its
+	 * data, without acting on it.
+	 * @param shard the shard, not held, with epoch 0
+	 * @throws HandoffBlockedException if the shard should stay with its owner for now
+	 * @throws Exception if it cannot be prepared; it is added all the same
+	 */
+	default void prepare(Shard shard) throws Exception {
+	}
+
+	/**
+	 * Adds a shard, which this participant owns from now on.
+	 * @param shard the shard, held
+	 * @throws Exception if it cannot be added; sm retries, then tries another participant
+	 */
+	void add(Shard shard) throws Exception;
+
+	/**
+	 * Adds a shard together with the state that its last owner handed over.
+	 * @param shard the shard, held
+	 * @param state the value that {@link #release(Shard)} returned there
+	 * @throws Exception if it cannot be added; sm retries, then tries another
+	 * participant, with the same state
+	 */
+	default void add(Shard shard, byte[] state) throws Exception {
+		add(shard);
+	}
+
+	/**
+	 * Drops a shard and returns state for its next owner. This participant owns the shard
+	 * until the method returns. The state reaches the next owner if this participant
+	 * lives until the store has saved it. It is lost if the drop fails or times out, or
+	 * if no participant can take the shard.
+	 * @param shard the shard, possibly no longer held
+	 * @return at most {@link #MAX_STATE_BYTES} for the next owner, or {@code null}
+	 * @throws Exception if dropping failed; the shard counts as dropped all the same
+	 */
+	default byte @Nullable [] release(Shard shard) throws Exception {
+		drop(shard);
+		return null;
+	}
+
+	/**
+	 * Saves state that {@link #release(Shard)} returned and that has no next owner,
+	 * because no other participant is running or the session has ended. This is the last
+	 * chance to save it.
+	 * @param shard the shard, no longer held
+	 * @param state the returned state
+	 * @return whether a later owner will find the state
+	 * @throws Exception if it could not be saved
+	 */
+	default boolean keep(Shard shard, byte[] state) throws Exception {
+		return false;
+	}
+
+	/**
+	 * Drops a shard. This participant owns the shard until the method returns.
+	 * @param shard the shard, possibly no longer held
+	 * @throws Exception if dropping failed; the shard counts as dropped all the same
+	 */
+	void drop(Shard shard) throws Exception;
+
+	/**
+	 * Discards what was loaded for a shard that was prepared but never added, and is no
+	 * longer needed here.
+	 * @param shard the shard, not held, with epoch 0
+	 * @throws Exception if that failed; the shard counts as discarded all the same
+	 */
+	default void discard(Shard shard) throws Exception {
+	}
+
+	/**
+	 * Measures the current load of a shard. This call may overlap other calls for the
+	 * shard, also its drop.
+	 * @param shard the shard
+	 * @return the load; one without metrics if it is not measured
+	 * @throws Exception if it is unknown; the last known load stays valid for a while
+	 */
+	default ShardLoad load(Shard shard) throws Exception {
+		return ShardLoad.none();
+	}
+
+	/**
+	 * Describes how this participant hands shards over. Called once, at the start.
+	 * @return the description
+	 */
+	default HandoffSupport handoffSupport() {
+		return HandoffSupport.DEFAULT;
+	}
+
+}

@@ -1,0 +1,291 @@
+package dev.sm.internal.ownership.controller;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.document.AssignmentDocumentBuilder;
+import dev.sm.internal.ownership.document.DocumentCodec;
+import dev.sm.internal.ownership.document.HandoffStateDocument;
+import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builder of one transaction of the controller, with as many changes of the assignment as
+ * fit. The transaction compares every key that the decisions were based on. So stale
+ * reads cause a rejected transaction and never two owners.
+ */
+public final class AssignmentTransaction {
+
+	/** Operations for the term and the epoch, which are compared and written. */
+	private static final int FIXED = 3;
+
+	/** Compares for a document and its registration. */
+	private static final int PER_DOCUMENT = 2;
+
+	/** Compares for a document that is only read. */
+	private static final int PER_READ = 1;
+
+	/** Operations for a move, which is compared and removed. */
+	private static final int PER_MOVE = 2;
+
+	/**
+	 * The number of shards in a row that may not fit before the transaction counts as
+	 * full.
+	 */
+	private static final int REFUSED = 100;
+
+	private final ServiceState state;
+
+	private final SafetyInvariants rules;
+
+	private final long term;
+
+	private final long firstEpoch;
+
+	private final Map<String, AssignmentDocumentBuilder> drafts = new TreeMap<>();
+
+	private final Map<String, AssignmentDocumentBuilder> unchanged = new TreeMap<>();
+
+	/**
+	 * Participants whose documents must not have changed since they were read, whether
+	 * they are written or not.
+	 */
+	private final Set<String> read = new TreeSet<>();
+
+	private final Set<String> moves = new TreeSet<>();
+
+	private long epoch;
+
+	private int refused;
+
+	/**
+	 * Starts a transaction.
+	 * @param term the revision of the controller key while this instance is controller
+	 * @param lastEpoch the last epoch that was assigned
+	 */
+	public AssignmentTransaction(ServiceState state, SafetyInvariants rules, long term, long lastEpoch) {
+		this.state = state;
+		this.rules = rules;
+		this.term = term;
+		this.firstEpoch = lastEpoch;
+		this.epoch = lastEpoch;
+	}
+
+	/**
+	 * Assigns a shard to a registered participant, and removes all other entries of the
+	 * shard.
+	 * @return whether it fitted
+	 */
+	boolean give(String shard, String participant, String incarnation) {
+		Set<String> touched = new HashSet<>();
+		for (String other : this.state.index().participants(shard)) {
+			Item item = this.state.item(other, shard);
+			if (item == null || item.mark() != Mark.STANDBY) {
+				touched.add(other);
+			}
+		}
+		touched.add(participant);
+		Versioned<String> move = this.state.moves().get(shard);
+		boolean overruled = move != null && !move.value().equals(participant);
+		if (!fits(shard, touched, null, overruled ? 1 : 0)) {
+			return false;
+		}
+		long state = stateEpoch(shard);
+		touched.forEach((other) -> draft(other).remove(shard));
+		AssignmentDocumentBuilder target = draft(participant);
+		target.address(incarnation);
+		target.put(shard, new Item(Mark.OWN, ++this.epoch, null, state));
+		if (overruled) {
+			this.moves.add(shard);
+		}
+		return true;
+	}
+
+	/** Orders a participant to prepare a shard. */
+	boolean prepare(String shard, String participant, String incarnation) {
+		return put(shard, participant, incarnation, new Item(Mark.PREPARE, 0));
+	}
+
+	/** Orders a participant to keep a copy of a shard. */
+	boolean standBy(String shard, String participant, String incarnation) {
+		return put(shard, participant, incarnation, new Item(Mark.STANDBY, 0));
+	}
+
+	private boolean put(String shard, String participant, String incarnation, Item item) {
+		if (!fits(shard, Set.of(participant), null, 0)) {
+			return false;
+		}
+		AssignmentDocumentBuilder target = draft(participant);
+		target.address(incarnation);
+		target.put(shard, item);
+		return true;
+	}
+
+	/**
+	 * The epoch of the owner whose handoff state no later owner has added: that of the
+	 * last owner, or of the one before if the last failed before it added the shard.
+	 */
+	private long stateEpoch(String shard) {
+		Versioned<HandoffStateDocument> state = this.state.states().get(shard);
+		for (String participant : this.state.index().participants(shard)) {
+			Item item = this.state.item(participant, shard);
+			if (state != null && item != null && item.owns() && (item.stateEpoch() == state.value().epoch()
+					|| this.rules.handsOn(state.value().epoch(), item.epoch()))) {
+				return state.value().epoch();
+			}
+		}
+		return 0;
+	}
+
+	/**
+	 * Orders an owner to drop a shard and hand it to another participant, whose document
+	 * must not have changed. The entry stays until the owner has dropped it.
+	 * @return whether it fitted
+	 */
+	boolean take(String shard, String participant, String nextOwner, String incarnation) {
+		Item item = this.state.item(participant, shard);
+		if (item == null || !fits(shard, Set.of(participant), nextOwner, 0)) {
+			return false;
+		}
+		this.read.add(nextOwner);
+		AssignmentDocumentBuilder draft = draft(participant);
+		Item taken = this.rules.taken(item, new NextOwner(nextOwner, incarnation, this.rules.reserved(this.epoch + 1)));
+		if (taken == null || !draft.hasRoomFor(shard, taken)) {
+			draft.set(shard, this.rules.taken(item));
+			return true;
+		}
+		this.epoch++;
+		draft.put(shard, taken);
+		return true;
+	}
+
+	/**
+	 * Orders an owner to drop a shard. The entry stays until the owner has dropped it.
+	 */
+	public boolean take(String shard, String participant) {
+		Item item = this.state.item(participant, shard);
+		if (item == null || !fits(shard, Set.of(participant), null, 0)) {
+			return false;
+		}
+		draft(participant).set(shard, this.rules.taken(item));
+		return true;
+	}
+
+	/**
+	 * Removes entries of a shard that make no participant its owner.
+	 * @param owner the owner, which must not have been ordered to hand the shard to one
+	 * of these participants
+	 * @return whether it fitted
+	 */
+	boolean forget(String shard, Set<String> participants, @Nullable String owner) {
+		if (!fits(shard, participants, owner, 0)) {
+			return false;
+		}
+		if (owner != null) {
+			this.read.add(owner);
+		}
+		participants.forEach((participant) -> draft(participant).remove(shard));
+		return true;
+	}
+
+	boolean hasRoomFor(String shard, String participant, String incarnation) {
+		return known(participant).hasRoomFor(shard, incarnation);
+	}
+
+	/**
+	 * Whether changes of a shard's entries fit into these documents and the transaction.
+	 */
+	private boolean fits(String shard, Set<String> touched, @Nullable String read, int moves) {
+		long size = FIXED + (long) PER_MOVE * (this.moves.size() + moves);
+		size += PER_READ * (this.read.size() + ((read != null && !this.read.contains(read)) ? 1L : 0L));
+		long bytes = 0;
+		for (String participant : touched) {
+			AssignmentDocumentBuilder draft = known(participant);
+			size += PER_DOCUMENT + draft.putsWith(shard);
+			bytes += draft.bytesWith(shard);
+		}
+		for (Map.Entry<String, AssignmentDocumentBuilder> entry : this.drafts.entrySet()) {
+			if (!touched.contains(entry.getKey())) {
+				size += PER_DOCUMENT + entry.getValue().puts();
+				bytes += entry.getValue().bytes();
+			}
+		}
+		boolean fits = size <= Transaction.MAX_SIZE && bytes + size * Keys.MAX_KEY_BYTES <= Transaction.MAX_BYTES;
+		this.refused = fits ? 0 : this.refused + 1;
+		return fits;
+	}
+
+	/** Whether the transaction has no room for more shards. */
+	boolean isFull() {
+		return this.refused >= REFUSED && !this.drafts.isEmpty();
+	}
+
+	/**
+	 * The builder of a participant's document, which is written only if it is changed.
+	 */
+	private AssignmentDocumentBuilder known(String participant) {
+		AssignmentDocumentBuilder draft = this.drafts.get(participant);
+		return (draft != null) ? draft : this.unchanged.computeIfAbsent(participant, this.state::draft);
+	}
+
+	private AssignmentDocumentBuilder draft(String participant) {
+		return this.drafts.computeIfAbsent(participant, this.state::draft);
+	}
+
+	public @Nullable Transaction build() {
+		if (this.drafts.values().stream().noneMatch(AssignmentDocumentBuilder::changed)) {
+			return null;
+		}
+		ServiceKeys keys = this.state.keys();
+		Transaction.Builder transaction = Transaction.builder();
+		this.rules.compareTerm(transaction, keys.controller(), this.term);
+		if (this.epoch > this.firstEpoch) {
+			this.rules.compareEpoch(transaction, keys.epoch(), this.state.epochRevision());
+			transaction.put(keys.epoch(), DocumentCodec.epoch(this.epoch));
+		}
+		this.drafts.forEach((participant, draft) -> write(transaction, participant, draft));
+		this.read.forEach((participant) -> compare(transaction, participant));
+		for (String shard : this.moves) {
+			Versioned<String> move = this.state.moves().get(shard);
+			if (move != null) {
+				transaction.ifUnchanged(keys.move(shard), move.revision()).delete(keys.move(shard));
+			}
+		}
+		return transaction.build();
+	}
+
+	private void compare(Transaction.Builder transaction, String participant) {
+		AssignmentDocumentBuilder draft = known(participant);
+		if (!draft.changed()) {
+			this.rules.compareRead(transaction, this.state.keys().assignment(participant), draft.revision());
+		}
+	}
+
+	private void write(Transaction.Builder transaction, String participant, AssignmentDocumentBuilder draft) {
+		if (!draft.changed()) {
+			return;
+		}
+		ServiceKeys keys = this.state.keys();
+		this.rules.compareDocument(transaction, keys.assignment(participant), draft.revision());
+		this.rules.compareRegistration(transaction, keys.participant(participant),
+				this.state.registrationRevision(participant));
+		if (draft.isEmpty() && this.state.incarnation(participant) == null) {
+			transaction.delete(keys.assignment(participant));
+		}
+		else {
+			draft.write(transaction, keys.assignment(participant));
+		}
+	}
+
+}

@@ -1,0 +1,67 @@
+package dev.sm.internal.ownership.controller;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.ShardMap;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracker of the shards whose entries in assignment documents have changed since the last
+ * call. It reads only changed documents, so the cost does not grow with the number of
+ * shards.
+ */
+final class ChangedEntries {
+
+	private final ServiceState state;
+
+	private final Map<String, Versioned<AssignmentDocument>> seen = new HashMap<>();
+
+	ChangedEntries(ServiceState state) {
+		this.state = state;
+	}
+
+	/** Starts again: all shards in documents count as changed next time. */
+	void reset() {
+		this.seen.clear();
+	}
+
+	/**
+	 * Returns the shards whose entries have changed.
+	 * @return the shards; the caller may modify the set
+	 */
+	Set<String> next() {
+		Set<String> touched = new HashSet<>();
+		this.state.assignments().forEach((id, document) -> {
+			Versioned<AssignmentDocument> before = this.seen.put(id, document);
+			if (before != document) {
+				touch(touched, items(before), items(document));
+			}
+		});
+		if (this.seen.size() > this.state.assignments().size()) {
+			this.seen.entrySet().removeIf((entry) -> {
+				boolean gone = !this.state.assignments().containsKey(entry.getKey());
+				if (gone) {
+					touch(touched, items(entry.getValue()), AssignmentDocument.NOTHING);
+				}
+				return gone;
+			});
+		}
+		return touched;
+	}
+
+	private static ShardMap<Item> items(@Nullable Versioned<AssignmentDocument> document) {
+		return (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
+	}
+
+	private static void touch(Set<String> touched, ShardMap<Item> before, ShardMap<Item> after) {
+		after.differences(before, (shard, was, is) -> touched.add(shard));
+	}
+
+}

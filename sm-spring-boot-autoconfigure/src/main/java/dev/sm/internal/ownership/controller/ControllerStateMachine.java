@@ -1,0 +1,386 @@
+package dev.sm.internal.ownership.controller;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.Election;
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.DocumentCodec;
+import dev.sm.internal.ownership.document.ReportDocument;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.ShardCount;
+import dev.sm.internal.ownership.planner.Plan;
+import dev.sm.internal.ownership.state.ActionQueue;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.RetryTimer;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceCache;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State machine for the controller of one service. It takes part in the election, reads
+ * all documents after it has won, computes a plan whenever relevant data changes, and
+ * executes the plan one transaction after the other. Each transaction compares the term.
+ */
+public final class ControllerStateMachine {
+
+	/** How long to wait for the watch event of a known write by another instance. */
+	private static final long OVERTAKEN = Duration.ofMillis(50).toNanos();
+
+	private static final long LOAD_INTERVAL = Duration.ofSeconds(30).toNanos();
+
+	/**
+	 * Bits that the wall clock is shifted by. Milliseconds since 1970 times 1024 stay
+	 * below 2^53 until the year 2248.
+	 */
+	private static final int WALL_SHIFT = 10;
+
+	private final String id;
+
+	private final ServiceState state;
+
+	private final ServiceCache cache;
+
+	private final ActionQueue out;
+
+	private final SafetyInvariants rules;
+
+	private final PlanRequestFactory planning;
+
+	private final RebalanceExecutor steps;
+
+	private final ShardCountAgreement count;
+
+	private final RecoveryGracePeriod awaited;
+
+	private final Election election;
+
+	private final OrphanedRegistrations overwritten;
+
+	private final StoreLossGuard storeLoss;
+
+	private final FirstAssignment first;
+
+	private final Map<String, String> moved = new HashMap<>();
+
+	private final Map<String, String> copied = new HashMap<>();
+
+	private final RetryTimer backoff = new RetryTimer();
+
+	private boolean busy;
+
+	private long overtakenVersion = -1;
+
+	private long overtakenUntil;
+
+	private @Nullable String session;
+
+	private long wallMillis;
+
+	private long wallAt;
+
+	private boolean read;
+
+	private @Nullable Plan plan;
+
+	private Set<String> planAwaited = Set.of();
+
+	private long planVersion = -1;
+
+	private long plannedAt;
+
+	private long followedVersion = -1;
+
+	private long actedVersion = -1;
+
+	private long actedAt;
+
+	private OptionalLong dueAt = OptionalLong.empty();
+
+	public ControllerStateMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state,
+			ServiceCache cache, ActionQueue out, SafetyInvariants rules) {
+		this.id = settings.participantId();
+		this.state = state;
+		this.cache = cache;
+		this.out = out;
+		this.rules = rules;
+		this.planning = new PlanRequestFactory(service, state);
+		this.count = new ShardCountAgreement(state, rules, service.count());
+		this.awaited = new RecoveryGracePeriod(state, service.recoveryGrace().toNanos());
+		this.election = new Election(state.keys().controller());
+		this.overwritten = new OrphanedRegistrations(state, rules);
+		this.storeLoss = new StoreLossGuard(state, rules);
+		this.first = new FirstAssignment(state);
+		this.steps = new RebalanceExecutor(state, rules, service.handlerTimeout().toNanos(),
+				service.maxMovesInFlight());
+	}
+
+	public void begin(SessionValidity incarnation, long wallMillis, long now) {
+		this.session = incarnation.id();
+		this.election.begin(incarnation.id());
+		this.wallMillis = wallMillis;
+		this.wallAt = now;
+		long ttl = incarnation.ttl().toNanos();
+		this.storeLoss.begin(ttl, incarnation.afterLoss());
+		this.overwritten.begin(ttl * 5 / 2);
+	}
+
+	public void end() {
+		this.session = null;
+		this.election.end();
+		forget();
+	}
+
+	private void forget() {
+		this.read = false;
+		this.plan = null;
+		this.planVersion = -1;
+		this.actedVersion = -1;
+		this.planning.forget();
+		this.steps.reset();
+	}
+
+	/** Whether this instance is the controller, as far as it knows. */
+	public boolean isController() {
+		return this.election.isElected();
+	}
+
+	public long term() {
+		return this.election.term();
+	}
+
+	public boolean isBusy() {
+		return this.busy;
+	}
+
+	public void advance(boolean candidate, long now) {
+		boolean was = isController();
+		if (this.election.see(this.state.controller())) {
+			termChanged(was);
+		}
+		if (this.busy || !this.cache.synced() || this.backoff.waiting(now) || overtaken(now)) {
+			return;
+		}
+		if (isController()) {
+			this.read |= this.election.isReadInTerm(this.cache.listRevision());
+			boolean due = this.dueAt.isPresent() && now - this.dueAt.getAsLong() >= 0;
+			boolean changed = this.actedVersion != this.state.version() && now - this.actedAt - this.steps.pause() >= 0;
+			if (this.read && (due || changed)) {
+				this.actedVersion = this.state.version();
+				this.actedAt = now;
+				control(now);
+				this.dueAt = dueAt(now);
+			}
+		}
+		else if (candidate && this.session != null && this.election.isVacant()) {
+			elect(this.session);
+		}
+	}
+
+	private void termChanged(boolean was) {
+		if (was) {
+			this.out.detail("is no longer the controller");
+			forget();
+		}
+		if (isController()) {
+			this.out.detail("is controller, term " + term());
+			this.read = !this.rules.readsAgain();
+			if (!this.read) {
+				this.cache.refresh();
+			}
+		}
+	}
+
+	private void elect(String session) {
+		ServiceKeys keys = this.state.keys();
+		commit(this.election.claim(DocumentCodec.controller(session, this.id))
+			.ifUnchanged(keys.participant(this.id), this.state.registrationRevision(this.id))
+			.build());
+	}
+
+	private void control(long now) {
+		Transaction removal = this.overwritten.removal(term(), now);
+		if (removal != null) {
+			commit(removal);
+			return;
+		}
+		if (this.storeLoss.begins()) {
+			this.out
+				.warn("the store has lost its data; no shards are assigned until all earlier sessions have expired");
+		}
+		if (this.storeLoss.lasts(now)) {
+			return;
+		}
+		Transaction count = this.count.next(term());
+		if (count != null) {
+			commit(count);
+			return;
+		}
+		if (this.first.waits(fixedShards(), now)) {
+			return;
+		}
+		replan(now);
+		AssignmentTransaction change = new AssignmentTransaction(this.state, this.rules, term(), lastEpoch(now));
+		this.steps.take(change, now);
+		Transaction transaction = change.build();
+		if (transaction != null) {
+			commit(transaction);
+		}
+		else {
+			report();
+		}
+	}
+
+	private int fixedShards() {
+		ShardCount count = this.state.count();
+		return (count != null) ? count.assignable() : 0;
+	}
+
+	private OptionalLong dueAt(long now) {
+		NextDeadline due = new NextDeadline(now);
+		this.first.wake(due);
+		this.steps.wake(due, now);
+		this.awaited.wake(due, now);
+		this.overwritten.wake(due);
+		this.storeLoss.wake(due);
+		due.at(this.plannedAt + LOAD_INTERVAL);
+		return due.get();
+	}
+
+	private void replan(long now) {
+		Set<String> missing = this.awaited.at(now);
+		boolean stale = this.planVersion != this.state.planVersion() || !missing.equals(this.planAwaited)
+				|| now - this.plannedAt - LOAD_INTERVAL >= 0;
+		if (this.plan != null && !stale) {
+			if (this.followedVersion != this.state.assignmentVersion()) {
+				this.followedVersion = this.state.assignmentVersion();
+				this.steps.catchUp(missing);
+			}
+			return;
+		}
+		Plan fresh = this.planning.plan(missing, now);
+		this.planVersion = this.state.planVersion();
+		this.planAwaited = missing;
+		this.plannedAt = now;
+		this.moved.keySet().retainAll(fresh.targets().keySet());
+		fresh.moves().forEach((move) -> this.moved.put(move.shardId(), move.reason()));
+		this.copied.keySet().retainAll(fresh.standbys().keySet());
+		fresh.copies().forEach((copy) -> this.copied.put(copy.shardId(), copied(copy)));
+		if (this.plan == null || !fresh.moves().equals(this.plan.moves())) {
+			this.out.detail("plans " + fresh.moves().size() + " moves, " + fresh.unplaced().size()
+					+ " shards cannot be placed");
+		}
+		this.plan = fresh;
+		follow(fresh, missing);
+	}
+
+	private static String copied(Plan.Move copy) {
+		String to = (copy.to() != null) ? "standby on '" + copy.to() + "'" : "no standby";
+		return to + ((copy.from() != null) ? " instead of '" + copy.from() + "': " : ": ") + copy.reason();
+	}
+
+	/** Why shards, and their copies, were moved. */
+	private Map<String, String> changes() {
+		if (this.copied.isEmpty()) {
+			return this.moved;
+		}
+		Map<String, String> changes = new HashMap<>(this.moved);
+		this.copied.forEach((shard, reason) -> changes.merge(shard, reason, (first, second) -> first + "; " + second));
+		return changes;
+	}
+
+	private void follow(Plan plan, Set<String> missing) {
+		this.followedVersion = this.state.assignmentVersion();
+		this.steps.follow(plan, missing);
+	}
+
+	/**
+	 * Returns the epoch after which new ones start. A store may have lost its counter, or
+	 * the last epochs: it was cleared or restored, or a replica without the last writes
+	 * took over. So new epochs are above the counter, above all epochs that this instance
+	 * has seen, and above the wall clock.
+	 */
+	private long lastEpoch(long now) {
+		Long last = this.rules.lastEpoch(this.state);
+		long wall = this.wallMillis + Duration.ofNanos(now - this.wallAt).toMillis();
+		return Math.max(Math.max((last != null) ? last : 0, wall << WALL_SHIFT), this.rules.highestSeen(this.state));
+	}
+
+	private void report() {
+		Plan current = this.plan;
+		if (current == null || this.steps.pause() > 0) {
+			return;
+		}
+		Map<String, String> refused = new HashMap<>(this.steps.refused());
+		this.planning.givenUp().forEach((shard, reason) -> {
+			if (current.unplaced().containsKey(shard)) {
+				refused.put(shard, reason);
+			}
+		});
+		ReportDocument report = ReportDocument.of(current, refused, changes());
+		if (!report.equals(this.state.report())) {
+			Transaction.Builder transaction = Transaction.builder();
+			this.rules.compareTerm(transaction, this.state.keys().controller(), term());
+			commit(transaction.put(this.state.keys().report(), report.encode()).build());
+			return;
+		}
+		if (this.steps.isMoving()) {
+			return;
+		}
+		Transaction leftovers = new StaleKeyCleanup(this.state, current.targets().keySet())
+			.transaction((transaction) -> this.rules.compareTerm(transaction, this.state.keys().controller(), term()));
+		if (leftovers != null) {
+			commit(leftovers);
+		}
+	}
+
+	private void commit(Transaction transaction) {
+		this.busy = true;
+		this.out.commit(transaction, (outcome, reason, now) -> {
+			this.busy = false;
+			this.actedVersion = -1;
+			this.dueAt = OptionalLong.of(now);
+			boolean again = this.overtakenVersion >= 0;
+			this.overtakenVersion = -1;
+			if (outcome == ActionQueue.Outcome.APPLIED) {
+				this.backoff.succeeded();
+				return;
+			}
+			if (outcome == ActionQueue.Outcome.REFUSED && !again) {
+				this.overtakenVersion = this.state.version();
+				this.overtakenUntil = now + OVERTAKEN;
+				return;
+			}
+			this.backoff.failed(now);
+			this.cache.refresh();
+		});
+	}
+
+	/**
+	 * Whether the watch event that explains a rejected transaction is still outstanding.
+	 */
+	private boolean overtaken(long now) {
+		return this.overtakenVersion == this.state.version() && now - this.overtakenUntil < 0;
+	}
+
+	public void wake(NextDeadline wakeUp, long now) {
+		this.backoff.wake(wakeUp, now);
+		if (this.overtakenVersion >= 0) {
+			wakeUp.at(this.overtakenUntil);
+		}
+		if (this.read && !this.busy) {
+			this.dueAt.ifPresent(wakeUp::at);
+			if (this.actedVersion != this.state.version()) {
+				wakeUp.at(this.actedAt + this.steps.pause());
+			}
+		}
+	}
+
+}

@@ -1,0 +1,80 @@
+package dev.sm.internal.ownership.controller;
+
+import java.time.Duration;
+
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delay before the first assignment of many shards. Instances that start together then
+ * get their shares at once, instead of moving most shards a moment later.
+ */
+final class FirstAssignment {
+
+	/** The number of shards that move so quickly that nobody has to wait. */
+	private static final int FEW = 5000;
+
+	/** How long to wait for a second instance. */
+	private static final long ALONE = Duration.ofSeconds(3).toNanos();
+
+	/**
+	 * How long to wait for each further one, whose late start would move fewer shards.
+	 */
+	private static final long TOGETHER = Duration.ofMillis(250).toNanos();
+
+	/** How long to wait at most if others keep joining. */
+	private static final long MAX = 2 * ALONE;
+
+	private final ServiceState state;
+
+	private int participants;
+
+	private @Nullable Long since;
+
+	private @Nullable Long joinedAt;
+
+	FirstAssignment(ServiceState state) {
+		this.state = state;
+	}
+
+	/**
+	 * Whether to wait for more instances.
+	 * @param shards the number of shards to assign
+	 */
+	boolean waits(int shards, long now) {
+		if (shards <= FEW || isAssigned()) {
+			this.since = null;
+			this.joinedAt = null;
+			return false;
+		}
+		if (this.since == null) {
+			this.since = now;
+		}
+		if (this.joinedAt == null || this.participants != this.state.registrations().size()) {
+			this.participants = this.state.registrations().size();
+			this.joinedAt = now;
+		}
+		return now - this.joinedAt - delay() < 0 && now - this.since - MAX < 0;
+	}
+
+	private long delay() {
+		return (this.participants > 1) ? TOGETHER : ALONE;
+	}
+
+	/** Whether a running instance has shards already. */
+	private boolean isAssigned() {
+		return this.state.assignments()
+			.entrySet()
+			.stream()
+			.anyMatch((document) -> !document.getValue().value().entries().isEmpty()
+					&& document.getValue().value().incarnation().equals(this.state.incarnation(document.getKey())));
+	}
+
+	void wake(NextDeadline wakeUp) {
+		if (this.joinedAt != null) {
+			wakeUp.at(this.joinedAt + delay());
+		}
+	}
+
+}

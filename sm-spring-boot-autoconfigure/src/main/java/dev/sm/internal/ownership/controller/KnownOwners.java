@@ -1,0 +1,144 @@
+package dev.sm.internal.ownership.controller;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.ownership.planner.Participant;
+import dev.sm.internal.ownership.planner.Plan;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Index of the current and next owners of all shards, which keeps the controller from
+ * starting a handoff twice. It processes only changes since the last call and returns the
+ * differences in the planner's terms. So the cost does not grow with the number of
+ * shards.
+ */
+public final class KnownOwners {
+
+	private final ServiceState state;
+
+	private final ChangedEntries changed;
+
+	private final Map<String, String> owners = new HashMap<>();
+
+	private final Map<String, Long> movedAt = new HashMap<>();
+
+	private Set<String> takers = Set.of();
+
+	private @Nullable Plan plan;
+
+	private final Set<String> differing = new HashSet<>();
+
+	public KnownOwners(ServiceState state) {
+		this.state = state;
+		this.changed = new ChangedEntries(state);
+	}
+
+	/**
+	 * Updates the owners.
+	 * @param participants the participants that are registered
+	 * @param now the time
+	 */
+	public void look(Map<String, Participant> participants, long now) {
+		Set<String> touched = this.changed.next();
+		touchPrepared(touched, participants);
+		touched.forEach((shard) -> update(shard, participants, now));
+	}
+
+	/**
+	 * Checks handoffs in progress: they count only while the preparing participant is
+	 * registered.
+	 */
+	private void touchPrepared(Set<String> touched, Map<String, Participant> participants) {
+		Set<String> taking = new HashSet<>();
+		participants.forEach((id, participant) -> {
+			if (!participant.draining() && this.state.incarnation(id) != null) {
+				taking.add(id);
+			}
+		});
+		Set<String> changed = new HashSet<>(taking);
+		changed.addAll(this.takers);
+		changed.removeIf((id) -> taking.contains(id) && this.takers.contains(id));
+		if (!changed.isEmpty()) {
+			this.state.assignments()
+				.values()
+				.forEach((document) -> document.value().entries().forEach((shard, item) -> {
+					if (item.mark() == Mark.PREPARE || item.nextOwner() != null) {
+						touched.add(shard);
+					}
+				}));
+		}
+		this.takers = taking;
+	}
+
+	private void update(String shard, Map<String, Participant> participants, long now) {
+		String owner = owner(shard);
+		String before = (owner != null) ? this.owners.put(shard, owner) : this.owners.remove(shard);
+		if (Objects.equals(before, owner)) {
+			return;
+		}
+		if (this.plan != null) {
+			this.differing.add(shard);
+		}
+		if (before != null && owner != null && participants.containsKey(before)) {
+			this.movedAt.put(shard, now);
+		}
+	}
+
+	private @Nullable String owner(String shard) {
+		String owner = null;
+		String next = null;
+		for (String participant : this.state.index().participants(shard)) {
+			Item item = this.state.item(participant, shard);
+			if (item != null && item.mark() == Mark.PREPARE && this.takers.contains(participant)) {
+				next = participant;
+			}
+			else if (owner == null && item != null && item.owns()) {
+				NextOwner named = item.nextOwner();
+				owner = (named != null && this.takers.contains(named.participant())) ? named.participant()
+						: participant;
+			}
+		}
+		return (next != null) ? next : owner;
+	}
+
+	/**
+	 * Returns the owners for a plan request.
+	 * @return by shard
+	 */
+	public Map<String, String> owners() {
+		return (this.plan != null) ? this.plan.targetsBut(this.differing, this.owners) : this.owners;
+	}
+
+	/**
+	 * Returns the shards that have moved recently.
+	 * @param coolDown how long a move counts as recent
+	 * @param now the time
+	 * @return the shards
+	 */
+	public Set<String> resting(long coolDown, long now) {
+		this.movedAt.values().removeIf((at) -> now - at - coolDown >= 0);
+		return this.movedAt.keySet();
+	}
+
+	/**
+	 * Stores the plan that was computed from these owners.
+	 * @param planned the plan, or {@code null} to start again
+	 */
+	public void planned(@Nullable Plan planned) {
+		this.plan = planned;
+		this.differing.clear();
+		if (planned != null) {
+			planned.moves().forEach((move) -> this.differing.add(move.shardId()));
+			this.differing.addAll(planned.unplaced().keySet());
+		}
+	}
+
+}

@@ -1,0 +1,91 @@
+package dev.sm.internal.ownership.controller;
+
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limit for the number of planned handoffs in progress.
+ */
+final class MoveBudget {
+
+	private static final int MIN = 8;
+
+	/** The largest default, because each step looks at all handoffs in progress. */
+	private static final int MAX = 20_000;
+
+	/**
+	 * The number of shards above which the participants limit their handler calls
+	 * themselves.
+	 */
+	private static final int MANY = 2000;
+
+	private final ServiceState state;
+
+	private final SafetyInvariants rules;
+
+	private final @Nullable Integer configured;
+
+	private final BiPredicate<String, String> released;
+
+	private int left;
+
+	/**
+	 * Creates a budget.
+	 * @param configured the limit, or {@code null} for one that grows with the shards
+	 * @param released whether a participant no longer holds a shard
+	 */
+	MoveBudget(ServiceState state, SafetyInvariants rules, @Nullable Integer configured,
+			BiPredicate<String, String> released) {
+		this.state = state;
+		this.rules = rules;
+		this.configured = configured;
+		this.released = released;
+	}
+
+	/**
+	 * Counts the handoffs in progress.
+	 * @param started the shards whose handoff has started
+	 * @param shards the number of all shards, fixed and added
+	 */
+	void count(Stream<String> started, int shards) {
+		int byDefault = (shards > MANY) ? Math.min(MAX, shards / 2) : Math.max(MIN, shards / MIN);
+		this.left = this.rules.budget((this.configured != null) ? this.configured : byDefault);
+		use((int) started.filter(this::isMoving).count());
+	}
+
+	boolean hasRoom() {
+		return this.left > 0;
+	}
+
+	void use(int handoffs) {
+		this.left -= handoffs;
+	}
+
+	private boolean isMoving(String shard) {
+		boolean held = false;
+		boolean begun = false;
+		for (String participant : this.state.index().participants(shard)) {
+			Item item = this.state.item(participant, shard);
+			if (item != null) {
+				held |= item.owns() && !this.released.test(participant, shard);
+				begun |= item.mark() == Mark.DROP || item.mark() == Mark.PREPARE && isAddressed(participant);
+			}
+		}
+		return held && begun;
+	}
+
+	/** Whether a participant's document is meant for its registered session. */
+	private boolean isAddressed(String participant) {
+		Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
+		return document != null && document.value().incarnation().equals(this.state.incarnation(participant));
+	}
+
+}

@@ -1,0 +1,88 @@
+package dev.sm.internal.ownership.controller;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracker of documents that owners are about to write to hand shards to their next
+ * owners. The controller briefly leaves these documents unchanged, so that the owners'
+ * writes succeed.
+ */
+final class PendingHandoffs {
+
+	private static final long MOMENT = Duration.ofMillis(50).toNanos();
+
+	/** What owners need longer where there are many shards. */
+	private static final long PER_SHARD = Duration.ofNanos(50_000).toNanos();
+
+	private final ServiceState state;
+
+	private final Map<String, Long> since = new HashMap<>();
+
+	private final Set<String> busy = new HashSet<>();
+
+	private long moment = MOMENT;
+
+	PendingHandoffs(ServiceState state) {
+		this.state = state;
+	}
+
+	void reset() {
+		this.since.clear();
+		this.busy.clear();
+	}
+
+	/**
+	 * Updates the handoffs in progress.
+	 * @param shards the shards that are not on their planned owner
+	 * @param now the time
+	 */
+	void look(Collection<String> shards, long now) {
+		this.busy.clear();
+		this.moment = MOMENT + PER_SHARD * this.state.index().shards().size();
+		Set<String> underWay = new HashSet<>();
+		for (String shard : shards) {
+			for (String participant : this.state.index().participants(shard)) {
+				AssignmentDocument.Item item = this.state.item(participant, shard);
+				NextOwner nextOwner = (item != null) ? item.nextOwner() : null;
+				if (nextOwner != null) {
+					underWay.add(shard);
+					if (now - this.since.computeIfAbsent(shard, (any) -> now) - this.moment < 0) {
+						this.busy.add(participant);
+						this.busy.add(nextOwner.participant());
+					}
+				}
+			}
+		}
+		this.since.keySet().retainAll(underWay);
+	}
+
+	/** Whether the controller can write documents without a conflict with an owner. */
+	boolean leaves(Collection<String> participants) {
+		return participants.stream().noneMatch(this.busy::contains);
+	}
+
+	/** Whether the documents of all participants are about to be written. */
+	boolean leavesNone() {
+		return !this.busy.isEmpty() && this.busy.containsAll(this.state.registrations().keySet());
+	}
+
+	boolean leaves(String owner, @Nullable String target) {
+		return !this.busy.contains(owner) && !this.busy.contains(target);
+	}
+
+	void wake(NextDeadline wakeUp) {
+		this.since.values().forEach((from) -> wakeUp.at(from + this.moment));
+	}
+
+}

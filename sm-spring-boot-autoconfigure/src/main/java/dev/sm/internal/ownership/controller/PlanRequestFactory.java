@@ -1,0 +1,260 @@
+package dev.sm.internal.ownership.controller;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.ShardCount;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.planner.Participant;
+import dev.sm.internal.ownership.planner.Plan;
+import dev.sm.internal.ownership.planner.PlanRequest;
+import dev.sm.internal.ownership.planner.Planner;
+import dev.sm.internal.ownership.state.ServiceState;
+import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Factory for the planner's requests, made from what is known of a service. It also
+ * remembers participants that have just left, so that their shards can wait for them, and
+ * results that need not be computed again.
+ */
+final class PlanRequestFactory {
+
+	/**
+	 * The number of participants on which a shard may fail before sm stops trying others.
+	 */
+	private static final int MAX_TRIED = 3;
+
+	/** How long a new controller may miss some loads: 30 s. */
+	private static final long LEARNING = Duration.ofSeconds(30).toNanos();
+
+	private final ServiceSettings settings;
+
+	private final ServiceState state;
+
+	private final Planner planner = new Planner();
+
+	private final Map<String, Participant> lastSeen = new HashMap<>();
+
+	private final KnownOwners owners;
+
+	private final ShardLoadTracker loads;
+
+	private List<ShardSpec> specs = List.of();
+
+	private long specVersion = -1;
+
+	private OptionalLong learningUntil = OptionalLong.empty();
+
+	PlanRequestFactory(ServiceSettings settings, ServiceState state) {
+		this.settings = settings;
+		this.state = state;
+		this.owners = new KnownOwners(state);
+		this.loads = new ShardLoadTracker(state, settings.loads());
+	}
+
+	/**
+	 * Computes a plan.
+	 * @param awaited participants that have left, but may come back
+	 * @param now the time
+	 * @return the planned owner of each shard; an awaited participant keeps its shards
+	 * and gets no others
+	 */
+	Plan plan(Set<String> awaited, long now) {
+		Map<String, String> kept = kept(awaited);
+		Map<String, Participant> participants = participants(awaited, kept.values());
+		List<ShardSpec> shards = specs();
+		this.owners.look(participants, now);
+		Map<String, ShardLoad> loads = this.loads.at(now);
+		Plan plan = this.planner.plan(new PlanRequest(shards, List.copyOf(participants.values()), this.owners.owners(),
+				standbys(), preferred(kept), loads, resting(participants.values(), now), excluded(),
+				this.settings.planOptions()));
+		this.owners.planned(plan);
+		return plan;
+	}
+
+	/** Forgets everything, because another instance is the controller. */
+	void forget() {
+		this.learningUntil = OptionalLong.empty();
+	}
+
+	/**
+	 * Returns the shards that load balancing must not move. A new controller does not
+	 * know the loads of shards that have just moved, for example because the previous
+	 * controller has stopped, and would swap shards because of wrong loads. Participants
+	 * without shards get some all the same.
+	 */
+	private Set<String> resting(Collection<Participant> participants, long now) {
+		if (this.learningUntil.isEmpty()) {
+			this.learningUntil = OptionalLong.of(now + LEARNING);
+		}
+		Map<String, String> owners = this.owners.owners();
+		boolean learning = now - this.learningUntil.getAsLong() < 0 && this.loads.arePartial();
+		return (learning && holdSomething(participants, owners)) ? owners.keySet()
+				: this.owners.resting(this.settings.loads().coolDown().toNanos(), now);
+	}
+
+	private static boolean holdSomething(Collection<Participant> participants, Map<String, String> owners) {
+		Set<String> holders = new HashSet<>(owners.values());
+		return participants.stream().allMatch((each) -> each.draining() || holders.contains(each.id()));
+	}
+
+	/**
+	 * Returns all shards that should have an owner: the fixed ones, unless their spec was
+	 * replaced, and those that were added.
+	 * @return the specs, the same list as long as they are unchanged
+	 */
+	List<ShardSpec> specs() {
+		if (this.specVersion != this.state.specVersion()) {
+			this.specVersion = this.state.specVersion();
+			this.specs = readSpecs();
+			this.owners.planned(null);
+		}
+		return this.specs;
+	}
+
+	private List<ShardSpec> readSpecs() {
+		ShardCount known = this.state.count();
+		int count = (known != null) ? known.assignable() : this.settings.count();
+		List<ShardSpec> specs = new ArrayList<>(count + this.state.specs().size());
+		for (int i = 0; i < count; i++) {
+			String id = Integer.toString(i);
+			if (!this.state.specs().containsKey(id) && !this.state.frozen().contains(id)) {
+				specs.add(ShardSpec.of(id));
+			}
+		}
+		this.state.specs().forEach((id, spec) -> {
+			if (known == null || !known.drops(id)) {
+				specs.add(spec);
+			}
+		});
+		return List.copyOf(specs);
+	}
+
+	/** The shards of awaited participants that no other participant is about to own. */
+	private Map<String, String> kept(Set<String> awaited) {
+		Map<String, String> kept = new HashMap<>();
+		for (String id : awaited) {
+			Versioned<AssignmentDocument> document = this.state.assignments().get(id);
+			if (document != null) {
+				document.value().entries().forEach((shard, item) -> {
+					if (item.mark() == AssignmentDocument.Mark.OWN) {
+						kept.put(shard, id);
+					}
+				});
+			}
+		}
+		return kept;
+	}
+
+	private Map<String, Participant> participants(Set<String> awaited, Collection<String> keepers) {
+		Map<String, Participant> participants = new TreeMap<>();
+		this.state.registrations()
+			.forEach((id, registration) -> participants.put(id,
+					registration.value().participant(id, this.state.drains().contains(id))));
+		this.lastSeen.putAll(participants);
+		this.lastSeen.keySet().retainAll(new HashSet<>(union(participants.keySet(), awaited)));
+		for (String id : awaited) {
+			participants.computeIfAbsent(id, (gone) -> full(gone, this.lastSeen.get(gone), keepers));
+		}
+		return participants;
+	}
+
+	/**
+	 * A participant that can own the shards that it owns; its earlier registration may be
+	 * unknown.
+	 */
+	private Participant full(String gone, @Nullable Participant known, Collection<String> keepers) {
+		Set<String> tags = new HashSet<>();
+		if (known == null) {
+			this.state.specs().values().forEach((spec) -> tags.addAll(spec.tags()));
+		}
+		return new Participant(gone, (known != null) ? known.zone() : "", (known != null) ? known.weight() : 1,
+				Collections.frequency(keepers, gone), (known != null) ? known.tags() : tags, false);
+	}
+
+	private static Set<String> union(Set<String> left, Set<String> right) {
+		Set<String> union = new HashSet<>(left);
+		union.addAll(right);
+		return union;
+	}
+
+	/**
+	 * The participants that currently keep copies; those whose copy is ready come first.
+	 */
+	private Map<String, List<String>> standbys() {
+		Map<String, List<String>> standbys = new HashMap<>();
+		for (String shard : this.state.index().shards()) {
+			List<String> of = new ArrayList<>();
+			for (String participant : this.state.index().participants(shard)) {
+				if (StandbyRegistry.isReady(this.state, shard, participant)) {
+					of.add(0, participant);
+				}
+				else if (StandbyRegistry.isStandby(this.state, shard, participant)) {
+					of.add(participant);
+				}
+			}
+			if (!of.isEmpty()) {
+				standbys.put(shard, of);
+			}
+		}
+		return standbys;
+	}
+
+	private Map<String, String> preferred(Map<String, String> kept) {
+		Map<String, String> preferred = new HashMap<>();
+		this.state.moves().forEach((shard, move) -> preferred.put(shard, move.value()));
+		preferred.putAll(kept);
+		return preferred;
+	}
+
+	/**
+	 * The participants that must not get a shard because its handler failed there. A
+	 * shard that failed on several participants gets no owner until one of them can try
+	 * it again.
+	 */
+	private Map<String, Set<String>> excluded() {
+		Map<String, Set<String>> excluded = new HashMap<>();
+		failures().forEach((shard, reasons) -> excluded.put(shard,
+				(reasons.size() < MAX_TRIED) ? reasons.keySet() : this.state.registrations().keySet()));
+		return excluded;
+	}
+
+	/** Why shards currently get no owner, by shard. */
+	Map<String, String> givenUp() {
+		Map<String, String> givenUp = new HashMap<>();
+		failures().forEach((shard, reasons) -> {
+			if (reasons.size() >= MAX_TRIED) {
+				givenUp.put(shard, "its handler failed on " + reasons.size()
+						+ " participants; sm tries it again after the quarantine, or when you resume it: " + reasons);
+			}
+		});
+		return givenUp;
+	}
+
+	private Map<String, Map<String, String>> failures() {
+		Map<String, Map<String, String>> failures = new HashMap<>();
+		this.state.statuses().forEach((id, status) -> {
+			if (status.value().incarnation().equals(this.state.incarnation(id))) {
+				status.value()
+					.quarantined()
+					.forEach((shard, reason) -> failures.computeIfAbsent(shard, (any) -> new TreeMap<>())
+						.put(id, reason));
+			}
+		});
+		return failures;
+	}
+
+}

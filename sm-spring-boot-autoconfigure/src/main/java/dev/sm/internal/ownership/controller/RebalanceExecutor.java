@@ -1,0 +1,409 @@
+package dev.sm.internal.ownership.controller;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.ownership.document.ShardChunks;
+import dev.sm.internal.ownership.document.StatusDocument;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.planner.Plan;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executor of a plan, which takes one step of a shard at a time. The next owner prepares
+ * the shard, the old owner drops it, and the shard is assigned only when no participant
+ * can hold it any longer.
+ */
+final class RebalanceExecutor {
+
+	/** More shards than fit into one transaction. */
+	private static final int MANY = 1000;
+
+	/** The time between steps for each handoff in progress, if there are many. */
+	private static final long PAUSE = Duration.ofNanos(30_000).toNanos();
+
+	private final ServiceState state;
+
+	private final SafetyInvariants rules;
+
+	private final Preparations preparations;
+
+	private final MoveBudget budget;
+
+	/** The shards that are not on their planned owner, except for planned moves. */
+	private final Set<String> pending = new LinkedHashSet<>();
+
+	/** Those of them whose handoff has started. */
+	private final Set<String> underWay = new LinkedHashSet<>();
+
+	/** The shards that another participant should own, and whose move has not started. */
+	private final Set<String> planned = new LinkedHashSet<>();
+
+	private final ChangedEntries changed;
+
+	private final Map<String, String> refused = new TreeMap<>();
+
+	private final PendingHandoffs handoffs;
+
+	private Map<String, String> targets = Map.of();
+
+	private StandbyRegistry standbys;
+
+	RebalanceExecutor(ServiceState state, SafetyInvariants rules, long prepareBound, @Nullable Integer maxMoves) {
+		this.state = state;
+		this.rules = rules;
+		this.changed = new ChangedEntries(state);
+		this.preparations = new Preparations(state, prepareBound);
+		this.budget = new MoveBudget(state, rules, maxMoves, this::released);
+		this.handoffs = new PendingHandoffs(state);
+		this.standbys = new StandbyRegistry(state, Map.of());
+	}
+
+	/** Forgets everything, because another instance may be the controller by now. */
+	void reset() {
+		this.pending.clear();
+		this.underWay.clear();
+		this.planned.clear();
+		this.changed.reset();
+		this.preparations.retain(Set.of());
+		this.handoffs.reset();
+		this.targets = Map.of();
+	}
+
+	/**
+	 * Starts to execute a new plan.
+	 * @param plan the plan
+	 * @param awaited participants that have left, but may come back: they keep their
+	 * shards
+	 */
+	void follow(Plan plan, Set<String> awaited) {
+		this.targets = new LinkedHashMap<>(plan.targets());
+		this.standbys = new StandbyRegistry(this.state, plan.standbys());
+		this.pending.clear();
+		this.underWay.clear();
+		this.planned.clear();
+		this.changed.next();
+		if (plan.moves().size() <= MANY) {
+			// in the order in which the plan makes sense
+			plan.moves().forEach((move) -> consider(move.shardId(), awaited));
+		}
+		this.targets.keySet().forEach((shard) -> consider(shard, awaited));
+		this.state.index()
+			.shards()
+			.stream()
+			.filter((shard) -> !this.targets.containsKey(shard))
+			.forEach((shard) -> consider(shard, awaited));
+		this.preparations.retain(this.pending);
+		order(this.pending);
+		order(this.planned);
+	}
+
+	/** Brings entries together that are written to the same chunks. */
+	private static void order(Set<String> shards) {
+		if (shards.size() > MANY) {
+			List<String> ordered = ShardChunks.ordered(shards);
+			shards.clear();
+			shards.addAll(ordered);
+		}
+	}
+
+	/**
+	 * Processes changes of documents.
+	 * @param awaited participants that have left, but may come back: they keep their
+	 * shards
+	 */
+	void catchUp(Set<String> awaited) {
+		Collection<String> shards = this.changed.next();
+		for (String shard : (shards.size() > MANY) ? ShardChunks.ordered(shards) : shards) {
+			consider(shard, awaited);
+			if (!this.pending.contains(shard)) {
+				this.preparations.remove(shard);
+			}
+		}
+	}
+
+	private void consider(String shard, Set<String> awaited) {
+		String target = this.targets.get(shard);
+		boolean waits = target != null && awaited.contains(target) && this.state.incarnation(target) == null;
+		boolean open = !this.state.frozen().contains(shard) && !waits && !settled(shard);
+		boolean move = open && target != null && isOwnedByAnother(shard, target);
+		put(this.planned, shard, move);
+		put(this.pending, shard, open && !move);
+		put(this.underWay, shard, open && !move && hasBegun(shard));
+	}
+
+	private static void put(Set<String> shards, String shard, boolean in) {
+		if (in) {
+			shards.add(shard);
+		}
+		else {
+			shards.remove(shard);
+		}
+	}
+
+	/**
+	 * Whether exactly one participant has a shard, owns it, and is not the planned owner.
+	 */
+	private boolean isOwnedByAnother(String shard, String target) {
+		Set<String> in = this.state.index().participants(shard);
+		String owner = (in.size() == 1) ? in.iterator().next() : target;
+		Item item = this.state.item(owner, shard);
+		return !owner.equals(target) && item != null && item.mark() == Mark.OWN && !released(owner, shard);
+	}
+
+	private boolean hasBegun(String shard) {
+		for (String participant : this.state.index().participants(shard)) {
+			Item item = this.state.item(participant, shard);
+			if (item != null && (item.mark() == Mark.DROP || item.mark() == Mark.PREPARE)) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private boolean settled(String shard) {
+		String target = this.targets.get(shard);
+		if (target == null) {
+			return this.state.index().participants(shard).isEmpty();
+		}
+		Versioned<AssignmentDocument> document = this.state.assignments().get(target);
+		Item item = this.state.item(target, shard);
+		return this.standbys.settled(shard, target) && document != null && item != null && item.mark() == Mark.OWN
+				&& document.value().incarnation().equals(this.state.incarnation(target));
+	}
+
+	/**
+	 * Adds all steps that are possible now.
+	 * @param change receives the steps
+	 * @param now the time
+	 */
+	void take(AssignmentTransaction change, long now) {
+		this.refused.clear();
+		this.handoffs.look(this.underWay, now);
+		this.budget.count(this.underWay.stream().filter((shard) -> !this.preparations.isParked(shard)),
+				this.targets.size());
+		for (String shard : this.pending) {
+			if (change.isFull()) {
+				return;
+			}
+			step(shard, change, now);
+		}
+		if (this.handoffs.leavesNone()) {
+			return;
+		}
+		for (String shard : this.planned) {
+			if (change.isFull() || !this.budget.hasRoom()) {
+				return;
+			}
+			step(shard, change, now);
+		}
+	}
+
+	private void step(String shard, AssignmentTransaction change, long now) {
+		Set<String> in = this.state.index().participants(shard);
+		Set<String> idle = new HashSet<>();
+		String owner = null;
+		boolean waiting = blockedByUnreadable(shard, in);
+		String target = this.targets.get(shard);
+		for (String participant : in) {
+			Item item = this.state.item(participant, shard);
+			if (this.standbys.stays(shard, participant)) {
+				continue;
+			}
+			if (item == null || !item.owns() || released(participant, shard)) {
+				idle.add(participant);
+			}
+			else if (item.mark() == Mark.OWN) {
+				owner = participant;
+			}
+			else {
+				waiting = true;
+				reconsider(shard, participant, item.nextOwner(), target, change);
+			}
+		}
+		if (owner == null && !waiting) {
+			settle(shard, target, in, change);
+		}
+		else if (owner != null) {
+			if (target != null && !owner.equals(target)) {
+				idle.remove(target);
+			}
+			if (!idle.isEmpty() && this.handoffs.leaves(idle)) {
+				change.forget(shard, idle, owner);
+			}
+			if (!owner.equals(target) && this.handoffs.leaves(owner, target)) {
+				move(shard, owner, target, change, now);
+			}
+			else if (owner.equals(target)) {
+				this.standbys.add(shard, owner, change, this::writable);
+			}
+		}
+	}
+
+	/** Cancels the order to hand a shard to its next owner if the plan has changed. */
+	private void reconsider(String shard, String owner, @Nullable NextOwner nextOwner, @Nullable String target,
+			AssignmentTransaction change) {
+		if (nextOwner != null && !(nextOwner.participant().equals(target)
+				&& nextOwner.incarnation().equals(this.state.incarnation(nextOwner.participant())))) {
+			change.take(shard, owner);
+		}
+	}
+
+	private void settle(String shard, @Nullable String target, Set<String> in, AssignmentTransaction change) {
+		String incarnation = (target != null) ? this.state.incarnation(target) : null;
+		if (target == null) {
+			change.forget(shard, new HashSet<>(in), null);
+		}
+		else if (incarnation != null && fits(shard, target, incarnation, change)) {
+			change.give(shard, target, incarnation);
+		}
+	}
+
+	private void move(String shard, String owner, @Nullable String target, AssignmentTransaction change, long now) {
+		String incarnation = (target != null) ? this.state.incarnation(target) : null;
+		if (target == null) {
+			change.take(shard, owner);
+		}
+		else if (incarnation != null && fits(shard, target, incarnation, change)) {
+			Item item = this.state.item(target, shard);
+			if (item != null && item.prepares() && incarnation.equals(addressee(target))) {
+				boolean counted = item.mark() == Mark.PREPARE && !this.preparations.isParked(shard);
+				proceed(shard, owner, new NextOwner(target, incarnation, 0), counted, change, now);
+			}
+			else {
+				this.preparations.remove(shard);
+				boolean direct = item == null && this.rules.skipsEmptyPrepare(this.targets.size())
+						&& !this.preparations.areNeededBy(target);
+				if (this.budget.hasRoom() && (direct ? change.take(shard, owner, target, incarnation)
+						: change.prepare(shard, target, incarnation))) {
+					this.budget.use(1);
+				}
+			}
+		}
+	}
+
+	/**
+	 * Orders the drop of a shard once its next owner has prepared it.
+	 * @param counted whether the handoff is part of the move budget already
+	 */
+	private void proceed(String shard, String owner, NextOwner next, boolean counted, AssignmentTransaction change,
+			long now) {
+		String target = next.participant();
+		boolean blocked = this.preparations.parkIfBlocked(shard, target);
+		if ((counted || this.budget.hasRoom())
+				&& (this.preparations.mayProceed(shard, owner, target, now) || !this.rules.waitsForPrepare())
+				&& change.take(shard, owner, target, next.incarnation())) {
+			this.preparations.remove(shard);
+			this.budget.use(counted ? 0 : 1);
+		}
+		else if (blocked) {
+			this.refused.put(shard, "its state cannot be handed over; see the log of participant '" + target + "'");
+			this.budget.use(counted ? -1 : 0);
+		}
+	}
+
+	private boolean fits(String shard, String target, String incarnation, AssignmentTransaction change) {
+		if (!writable(target)) {
+			this.refused.put(shard, "the assignment document of participant '" + target + "' cannot be read");
+			return false;
+		}
+		if (change.hasRoomFor(shard, target, incarnation)) {
+			return true;
+		}
+		this.refused.put(shard, "the assignment document of participant '" + target
+				+ "' is full, and its version does not read larger ones");
+		return false;
+	}
+
+	private @Nullable String addressee(String participant) {
+		Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
+		return (document != null) ? document.value().incarnation() : null;
+	}
+
+	private boolean released(String participant, String shard) {
+		Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
+		if (document == null) {
+			return true;
+		}
+		String registered = this.state.incarnation(participant);
+		if (this.rules.gone(document.value(), registered)) {
+			return true;
+		}
+		Versioned<StatusDocument> status = this.state.statuses().get(participant);
+		return status != null && this.rules.dropped(shard, document, registered, status.value());
+	}
+
+	/**
+	 * Whether a document can be written. An unreadable document is replaced only when its
+	 * participant no longer holds any shard by it.
+	 */
+	private boolean writable(String participant) {
+		Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
+		if (document == null || document.value().readable()) {
+			return true;
+		}
+		Versioned<StatusDocument> status = this.state.statuses().get(participant);
+		return status != null && status.value().held().isEmpty()
+				&& status.value().incarnation().equals(this.state.incarnation(participant))
+				&& this.rules.reflects(status.value(), document);
+	}
+
+	/**
+	 * Whether an unreadable document prevents a shard from being assigned. It may have
+	 * assigned any shard to its participant, unless another document has assigned that
+	 * shard.
+	 */
+	private boolean blockedByUnreadable(String shard, Set<String> in) {
+		for (String participant : in) {
+			Item item = this.state.item(participant, shard);
+			if (item != null && item.owns()) {
+				return false;
+			}
+		}
+		for (Map.Entry<String, Versioned<AssignmentDocument>> entry : this.state.assignments().entrySet()) {
+			if (!entry.getValue().value().readable() && this.state.incarnation(entry.getKey()) != null
+					&& !released(entry.getKey(), shard)) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/**
+	 * How long to collect changes before the next steps, because each looks at all
+	 * handoffs in progress.
+	 */
+	long pause() {
+		return (this.underWay.size() > MANY) ? PAUSE * this.underWay.size() : 0;
+	}
+
+	/** Whether a handoff has started, so that others write documents too. */
+	boolean isMoving() {
+		return !this.underWay.isEmpty();
+	}
+
+	/** Why shards cannot go to their planned owners. */
+	Map<String, String> refused() {
+		return this.refused;
+	}
+
+	void wake(NextDeadline wakeUp, long now) {
+		this.handoffs.wake(wakeUp);
+		this.preparations.wake(wakeUp, now);
+	}
+
+}

@@ -1,0 +1,56 @@
+package dev.sm.internal.ownership.controller;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.ServiceState;
+
+/**
+ * Grace period for participants that have left while they owned shards, and may still
+ * come back. It does not apply to a participant that was being drained.
+ */
+final class RecoveryGracePeriod {
+
+	private final ServiceState state;
+
+	private final long grace;
+
+	private final Map<String, Long> since = new HashMap<>();
+
+	RecoveryGracePeriod(ServiceState state, long grace) {
+		this.state = state;
+		this.grace = grace;
+	}
+
+	/**
+	 * Updates the missing participants.
+	 * @param now the time
+	 * @return the participants whose grace period has not ended
+	 */
+	Set<String> at(long now) {
+		Set<String> awaited = new TreeSet<>();
+		this.since.keySet().removeIf((id) -> this.state.incarnation(id) != null);
+		if (this.grace > 0) {
+			this.state.assignments().forEach((id, document) -> {
+				if (this.state.incarnation(id) == null && !this.state.drains().contains(id)
+						&& !document.value().entries().isEmpty()
+						&& now - this.since.computeIfAbsent(id, (any) -> now) - this.grace < 0) {
+					awaited.add(id);
+				}
+			});
+		}
+		return awaited;
+	}
+
+	void wake(NextDeadline wakeUp, long now) {
+		for (long from : this.since.values()) {
+			if (now - from - this.grace < 0) {
+				wakeUp.at(from + this.grace);
+			}
+		}
+	}
+
+}

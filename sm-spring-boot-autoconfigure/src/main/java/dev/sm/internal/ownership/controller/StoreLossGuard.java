@@ -1,0 +1,82 @@
+package dev.sm.internal.ownership.controller;
+
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Guard against two owners after the store has lost its data, because it was cleared or
+ * restored from a backup. Lost sessions may belong to instances that still hold shards
+ * until they miss a renewal. So the controller assigns no shards for one session TTL
+ * after the loss was detected.
+ * <p>
+ * A loss shows in the counter of epochs: it is absent, or lower than an epoch that this
+ * instance or any instance registered since has seen. An instance that has seen none
+ * knows the loss from that of its session, or from a store that it has used before and
+ * that lacks the number of shards. On the first start no epoch is known, so there is no
+ * delay.
+ */
+final class StoreLossGuard {
+
+	private final ServiceState state;
+
+	private final SafetyInvariants rules;
+
+	private long ttl;
+
+	private boolean afterLoss;
+
+	private int sessions;
+
+	private @Nullable Long since;
+
+	StoreLossGuard(ServiceState state, SafetyInvariants rules) {
+		this.state = state;
+		this.rules = rules;
+	}
+
+	/**
+	 * Starts to watch, with a session of its own.
+	 * @param ttl the TTL of sessions, in nanoseconds
+	 * @param afterLoss whether the store has just lost a session of this instance
+	 */
+	void begin(long ttl, boolean afterLoss) {
+		this.ttl = ttl;
+		this.afterLoss = afterLoss;
+		this.sessions++;
+		this.since = null;
+	}
+
+	/**
+	 * Whether an instance may still own shards that the store has lost.
+	 * @param now the time
+	 * @return whether to assign no shards yet
+	 */
+	boolean lasts(long now) {
+		if (!isLost()) {
+			this.since = null;
+			return false;
+		}
+		if (this.since == null) {
+			this.since = now;
+		}
+		return now - this.since - this.ttl < 0;
+	}
+
+	boolean begins() {
+		return this.since == null && isLost();
+	}
+
+	private boolean isLost() {
+		boolean emptied = !this.state.isCountStored() && (this.state.count() != null || this.sessions > 1);
+		return this.rules.lost(this.state, this.afterLoss || emptied);
+	}
+
+	void wake(NextDeadline wakeUp) {
+		if (this.since != null) {
+			wakeUp.at(this.since + this.ttl);
+		}
+	}
+
+}

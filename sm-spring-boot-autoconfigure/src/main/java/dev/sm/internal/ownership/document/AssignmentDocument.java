@@ -1,0 +1,184 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import dev.sm.coordination.Keys;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Document {@code assignments/{id}}: the shards that one session of a participant is
+ * assigned.
+ *
+ * @param incarnation the session that it is meant for
+ * @param entries the orders for the participant, by shard
+ * @param readable whether it could be read; if not, it has no entries, but its
+ * participant may hold anything
+ */
+public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boolean readable) {
+
+	private static final String STANDBY = "standby";
+
+	/**
+	 * The maximum number of bytes for mark, epoch, and the epoch of a handoff state; a
+	 * next owner takes more.
+	 */
+	private static final int BYTES_BESIDE_NAME = 44;
+
+	/** The number of bytes for mark and epoch. */
+	private static final int BYTES_OF_EPOCH = 20;
+
+	/** An empty document's entries. */
+	public static final ShardMap<Item> NOTHING = ShardMap.empty(AssignmentDocument::bytes);
+
+	AssignmentDocument(String incarnation, Map<String, Item> entries) {
+		this(incarnation, NOTHING.withAll(entries), true);
+	}
+
+	public static AssignmentDocument unreadable() {
+		return new AssignmentDocument("", NOTHING, false);
+	}
+
+	/** The maximum size of a new entry without a next owner. */
+	static int bytes(String shardId) {
+		return Keys.bytes(shardId) + BYTES_BESIDE_NAME;
+	}
+
+	/** The maximum size of entries without next owners, whatever their epochs are. */
+	static int maxBytes(ShardMap<Item> entries) {
+		return entries.bytes() + entries.size() * (BYTES_BESIDE_NAME - BYTES_OF_EPOCH);
+	}
+
+	static int bytes(String shardId, Item item) {
+		NextOwner nextOwner = item.nextOwner();
+		if (nextOwner != null) {
+			return bytes(shardId) + Keys.bytes(nextOwner.participant()) + Keys.bytes(nextOwner.incarnation());
+		}
+		return (item.stateEpoch() != 0) ? bytes(shardId) : Keys.bytes(shardId) + BYTES_OF_EPOCH;
+	}
+
+	String encode() {
+		StringBuilder text = new StringBuilder(firstLine(this.incarnation));
+		lines(this.entries, "").forEach((line) -> text.append('\n').append(line));
+		return text.toString();
+	}
+
+	/** The text of one chunk. */
+	static String chunk(ShardMap<Item> entries, String name) {
+		return ChunkHead.chunk(lines(entries, ShardChunks.bits(name)));
+	}
+
+	/** The lines of the shards whose positions start with these bits. */
+	private static List<String> lines(ShardMap<Item> entries, String bits) {
+		return entries.part(bits)
+			.stream()
+			.sorted(Map.Entry.comparingByKey())
+			.map((entry) -> entry.getValue().line(entry.getKey()))
+			.toList();
+	}
+
+	static String firstLine(String incarnation) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, incarnation);
+	}
+
+	public static AssignmentDocument decode(String text) {
+		return DocumentCodec.read(text, (lines) -> {
+			Map<String, Item> entries = new HashMap<>();
+			for (List<String> line : lines.subList(1, lines.size())) {
+				entries.put(line.get(1), Item.read(line));
+			}
+			return new AssignmentDocument(lines.get(0).get(1), entries);
+		});
+	}
+
+	/** Joins the entries of several parts into one document. */
+	public static AssignmentDocument together(AssignmentDocument head, List<AssignmentDocument> parts) {
+		ShardMap<Item> entries = NOTHING;
+		for (AssignmentDocument part : parts) {
+			entries = entries.withAll(part.entries);
+		}
+		return new AssignmentDocument(head.incarnation, entries, true);
+	}
+
+	/** Order for a participant's shard. */
+	public enum Mark {
+
+		OWN("O"), PREPARE("P"), DROP("D"),
+
+		/** Keep a copy. Earlier versions read it as {@link #PREPARE}. */
+		STANDBY("P");
+
+		private final String letter;
+
+		Mark(String letter) {
+			this.letter = letter;
+		}
+
+		static Mark of(String letter) {
+			for (Mark mark : values()) {
+				if (mark.letter.equals(letter)) {
+					return mark;
+				}
+			}
+			throw new CorruptDocumentException("mark '" + letter + "' is not known");
+		}
+
+	}
+
+	/**
+	 * Entry of one shard in a document. Versions that know neither next owners nor
+	 * handoff states read it without them, and act as if there were none.
+	 *
+	 * @param mark the order
+	 * @param epoch the epoch of its ownership; 0 to prepare it or to keep a copy
+	 * @param nextOwner the next owner once this participant has dropped the shard, or
+	 * {@code null} if the controller decides then
+	 * @param stateEpoch the epoch of the owner whose {@linkplain HandoffStateDocument
+	 * state} is handed to this one, or 0
+	 */
+	public record Item(Mark mark, long epoch, @Nullable NextOwner nextOwner, long stateEpoch) {
+
+		public Item(Mark mark, long epoch) {
+			this(mark, epoch, null, 0);
+		}
+
+		public boolean owns() {
+			return this.mark == Mark.OWN || this.mark == Mark.DROP;
+		}
+
+		public boolean prepares() {
+			return this.mark == Mark.PREPARE || this.mark == Mark.STANDBY;
+		}
+
+		String line(String shard) {
+			if (this.mark == Mark.STANDBY) {
+				return TabSeparatedFormat.line(this.mark.letter, shard, 0, STANDBY);
+			}
+			if (this.nextOwner != null) {
+				return TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.nextOwner.participant(),
+						this.nextOwner.incarnation(), this.nextOwner.epoch());
+			}
+			return (this.stateEpoch != 0)
+					? TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.stateEpoch)
+					: TabSeparatedFormat.line(this.mark.letter, shard, this.epoch);
+		}
+
+		private static Item read(List<String> line) {
+			Mark mark = Mark.of(line.get(0));
+			long epoch = epoch(line.get(2));
+			if (mark == Mark.PREPARE && line.size() > 3 && line.get(3).equals(STANDBY)) {
+				mark = Mark.STANDBY;
+			}
+			NextOwner nextOwner = (mark == Mark.DROP && line.size() > 5)
+					? new NextOwner(line.get(3), line.get(4), epoch(line.get(5))) : null;
+			return new Item(mark, epoch, nextOwner, (mark == Mark.OWN && line.size() > 3) ? epoch(line.get(3)) : 0);
+		}
+
+		private static long epoch(String text) {
+			return DocumentCodec.checkEpoch(Long.parseLong(text));
+		}
+
+	}
+
+}

@@ -1,0 +1,189 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builder of a participant's document for one transaction. Once the document does not fit
+ * into one key, it is split into chunks, until it has become half as large.
+ */
+public final class AssignmentDocumentBuilder {
+
+	/** Bytes that a head uses for one chunk. */
+	private static final int BYTES_PER_CHUNK = 64;
+
+	/** The maximum number of keys that are written when a document is first split. */
+	private static final int FIRST_CHUNKS = 12;
+
+	private final long revision;
+
+	private final StoredChunks stored;
+
+	private final int maxBytes;
+
+	private final boolean chunkable;
+
+	private ShardMap<Item> entries;
+
+	private String incarnation;
+
+	private boolean changed;
+
+	private @Nullable ShardChunks chunks;
+
+	/**
+	 * Starts from a document.
+	 * @param document the document, or {@code null} if there is none
+	 * @param stored the chunks that are in the store
+	 * @param maxBytes the maximum size of one key
+	 * @param chunkable whether the participant can read chunks
+	 */
+	public AssignmentDocumentBuilder(@Nullable Versioned<AssignmentDocument> document, StoredChunks stored,
+			int maxBytes, boolean chunkable) {
+		this.revision = (document != null) ? document.revision() : 0;
+		this.incarnation = (document != null) ? document.value().incarnation() : "";
+		this.entries = (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
+		this.stored = stored;
+		this.maxBytes = maxBytes;
+		this.chunkable = chunkable;
+		if (document != null && document.value().readable() && stored.isChunked()) {
+			this.chunks = new ShardChunks(maxBytes / 2, stored.hashes().keySet(), this::extent);
+		}
+	}
+
+	private ShardChunks.Extent extent(String bits) {
+		return this.entries.extent(bits);
+	}
+
+	/**
+	 * Whether a shard fits into the document once that is addressed to a session.
+	 * @param shard the shard
+	 * @param incarnation the session
+	 * @return whether it fits
+	 */
+	public boolean hasRoomFor(String shard, String incarnation) {
+		ShardMap<Item> present = incarnation.equals(this.incarnation) ? this.entries : AssignmentDocument.NOTHING;
+		return this.entries.containsKey(shard) || fits(shard, present, AssignmentDocument.bytes(shard));
+	}
+
+	/** Whether the entry of a shard can be replaced by a longer one. */
+	public boolean hasRoomFor(String shard, Item item) {
+		return fits(shard, this.entries, AssignmentDocument.bytes(shard, item));
+	}
+
+	private boolean fits(String shard, ShardMap<Item> present, int more) {
+		return this.chunkable ? this.chunks == null || this.chunks.hasRoomFor(shard, more)
+				: AssignmentDocument.maxBytes(present) + more <= this.maxBytes;
+	}
+
+	/**
+	 * Addresses the document to a session. This removes the entries of an earlier
+	 * session: that session has ended, and no other may treat them as its own.
+	 * @param incarnation the session
+	 */
+	public void address(String incarnation) {
+		if (!incarnation.equals(this.incarnation)) {
+			this.incarnation = incarnation;
+			this.entries = AssignmentDocument.NOTHING;
+			this.chunks = null;
+			this.changed = true;
+		}
+	}
+
+	public void put(String shard, Item item) {
+		change(shard, this.entries.with(shard, item));
+	}
+
+	private void change(String shard, ShardMap<Item> entries) {
+		if (entries == this.entries) {
+			return;
+		}
+		this.entries = entries;
+		this.changed = true;
+		if (this.chunks == null && entries.bytes() > this.maxBytes) {
+			this.chunks = new ShardChunks(this.maxBytes / 2, Set.of(), this::extent);
+		}
+		else if (this.chunks != null && entries.bytes() <= this.maxBytes / 2) {
+			this.chunks = null;
+		}
+		else if (this.chunks != null) {
+			this.chunks.change(shard);
+		}
+	}
+
+	public void set(String shard, @Nullable Item item) {
+		if (item != null) {
+			put(shard, item);
+		}
+		else {
+			remove(shard);
+		}
+	}
+
+	public void remove(String shard) {
+		change(shard, this.entries.without(shard));
+	}
+
+	/** The number of bytes that are written. */
+	public int bytes() {
+		ShardChunks chunks = this.chunks;
+		return (chunks != null) ? chunks.bytes() + BYTES_PER_CHUNK * chunks.size() : this.entries.bytes();
+	}
+
+	/**
+	 * The maximum number of bytes that are written if the entry of this shard is written
+	 * too.
+	 */
+	public int bytesWith(String shard) {
+		return bytes() + ((this.chunks != null) ? this.chunks.more(shard) : 0) + longest(shard);
+	}
+
+	/** The size of the longest entry, which has a shard, a participant and a session. */
+	private static int longest(String shard) {
+		return 3 * AssignmentDocument.bytes(shard);
+	}
+
+	/** The number of keys that are written if the entry of this shard is written too. */
+	public int putsWith(String shard) {
+		ShardChunks chunks = this.chunks;
+		if (chunks != null) {
+			return chunks.puts() + ((chunks.more(shard) > 0) ? 3 : 2);
+		}
+		boolean grows = this.entries.bytes() + longest(shard) > this.maxBytes - this.maxBytes / 16;
+		return grows ? 2 + Math.min(this.entries.size(), FIRST_CHUNKS) : 1;
+	}
+
+	public int puts() {
+		return (this.chunks != null) ? this.chunks.puts() + 1 : 1;
+	}
+
+	public boolean changed() {
+		return this.changed;
+	}
+
+	public boolean isEmpty() {
+		return this.entries.isEmpty();
+	}
+
+	public long revision() {
+		return this.revision;
+	}
+
+	public void write(Transaction.Builder transaction, String key) {
+		ShardChunks chunks = this.chunks;
+		if (chunks == null) {
+			transaction.put(key, new AssignmentDocument(this.incarnation, this.entries, true).encode());
+			return;
+		}
+		Map<String, @Nullable String> texts = new HashMap<>();
+		chunks.names().forEach((name) -> texts.put(name, null));
+		chunks.changed().forEach((name) -> texts.put(name, AssignmentDocument.chunk(this.entries, name)));
+		this.stored.write(transaction, key, AssignmentDocument.firstLine(this.incarnation), texts, null);
+	}
+
+}

@@ -1,0 +1,113 @@
+package dev.sm.internal.ownership.document;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Head of a document that is split over several keys. It starts with the document's first
+ * line, with a different version. So an instance that does not know chunks treats it as
+ * unreadable, not as empty. The hashes of the document's chunks follow. The chunks are
+ * keys below that of the head; each has some of the further lines. The head is written
+ * with every change, so its revision is that of the document.
+ *
+ * @param first the fields of the first line, as they are written
+ * @param hashes the hashes of the chunks by name; {@code ""} for one that has no lines
+ * and no key
+ */
+public record ChunkHead(String first, SortedMap<String, String> hashes) {
+
+	static final String VERSION = "v2";
+
+	private static final String CHUNK = VERSION + "\tchunk";
+
+	private static final int HASH_BYTES = 12;
+
+	public ChunkHead {
+		hashes = Collections.unmodifiableSortedMap(hashes);
+	}
+
+	/**
+	 * Creates a head from the first line of a document.
+	 * @param line the line, as it is in a document of one key
+	 * @param hashes the hashes of its chunks
+	 * @return the head
+	 */
+	static ChunkHead of(String line, SortedMap<String, String> hashes) {
+		return new ChunkHead(line.substring(TabSeparatedFormat.VERSION.length()), hashes);
+	}
+
+	public static boolean isHead(String text) {
+		return text.startsWith(VERSION + "\t");
+	}
+
+	String encode() {
+		StringBuilder text = new StringBuilder(VERSION).append(this.first);
+		this.hashes.forEach((name, hash) -> text.append('\n').append(TabSeparatedFormat.line(name, hash)));
+		return text.toString();
+	}
+
+	/**
+	 * Reads a head.
+	 * @throws CorruptDocumentException if it is not a head, or does not list all chunks
+	 * of a document
+	 */
+	public static ChunkHead read(String text) {
+		String[] lines = text.split("\n", -1);
+		SortedMap<String, String> hashes = new TreeMap<>();
+		for (String line : Arrays.asList(lines).subList(1, lines.length)) {
+			int tab = line.indexOf('\t');
+			hashes.put(line.substring(0, Math.max(tab, 0)), line.substring(tab + 1));
+		}
+		if (!isHead(text) || !ShardChunks.cover(hashes.keySet())) {
+			throw new CorruptDocumentException("the chunks that it lists are not all of one document");
+		}
+		return new ChunkHead(lines[0].substring(VERSION.length()), hashes);
+	}
+
+	/**
+	 * Joins the chunks of a document.
+	 * @param chunks the texts of all chunks that have lines, in the order of their names
+	 * @return the text that the document would have in one key
+	 */
+	public String document(List<String> chunks) {
+		StringBuilder text = new StringBuilder(TabSeparatedFormat.VERSION).append(this.first);
+		chunks.forEach((chunk) -> text.append(chunk, CHUNK.length(), chunk.length()));
+		return text.toString();
+	}
+
+	/**
+	 * Returns the text of a chunk.
+	 * @param lines some lines of a document
+	 * @return the text, {@code ""} if there are none
+	 */
+	public static String chunk(Collection<String> lines) {
+		return lines.isEmpty() ? "" : CHUNK + "\n" + String.join("\n", lines);
+	}
+
+	public static boolean isChunk(String text) {
+		return text.startsWith(CHUNK + "\n");
+	}
+
+	/** The hash of a chunk's text, as the head lists it. */
+	public static String hash(String text) {
+		if (text.isEmpty()) {
+			return "";
+		}
+		try {
+			byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+			return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException("every Java platform has SHA-256", ex);
+		}
+	}
+
+}

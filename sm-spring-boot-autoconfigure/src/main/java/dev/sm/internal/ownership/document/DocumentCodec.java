@@ -1,0 +1,101 @@
+package dev.sm.internal.ownership.document;
+
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Function;
+
+import dev.sm.shard.ShardLoad;
+
+/**
+ * Helper for reading and writing documents, which reports every defect of a document as a
+ * {@link CorruptDocumentException} with the reason.
+ */
+public final class DocumentCodec {
+
+	/**
+	 * The highest epoch: a number that every client can compare exactly, 2^53, less some
+	 * room to count on.
+	 */
+	private static final long MAX_EPOCH = (1L << 53) - (1L << 32);
+
+	private static final int MAX_REASON = 1000;
+
+	private static final String NOT_MEASURED = "NaN";
+
+	private DocumentCodec() {
+	}
+
+	static <T> T read(String text, Function<List<List<String>>, T> reader) {
+		try {
+			return reader.apply(TabSeparatedFormat.read(text));
+		}
+		catch (CorruptDocumentException ex) {
+			throw ex;
+		}
+		catch (RuntimeException ex) {
+			throw new CorruptDocumentException("it cannot be read (" + ex.getMessage() + ")");
+		}
+	}
+
+	public static String controller(String incarnation, String participantId) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, incarnation, participantId);
+	}
+
+	public static String readController(String text) {
+		return read(text, (lines) -> lines.get(0).get(2));
+	}
+
+	/** Formats a load as one field: a number, or metrics by name. */
+	static String load(ShardLoad load) {
+		if (load.isEmpty()) {
+			return NOT_MEASURED;
+		}
+		if (load.metrics().keySet().equals(Set.of(ShardLoad.DEFAULT_METRIC))) {
+			return Double.toString(load.value());
+		}
+		StringJoiner text = new StringJoiner(";");
+		load.metrics().forEach((metric, value) -> text.add(metric + "=" + value));
+		return text.toString();
+	}
+
+	static ShardLoad readLoad(String field) {
+		if (field.equals(NOT_MEASURED)) {
+			return ShardLoad.none();
+		}
+		if (field.indexOf('=') < 0) {
+			return ShardLoad.of(Double.parseDouble(field));
+		}
+		Map<String, Double> metrics = new LinkedHashMap<>();
+		for (String metric : field.split(";")) {
+			int split = metric.indexOf('=');
+			metrics.put(metric.substring(0, split), Double.parseDouble(metric.substring(split + 1)));
+		}
+		return new ShardLoad(metrics);
+	}
+
+	/** Shortens a reason to the maximum length, without splitting a character. */
+	public static String reason(String text) {
+		String reason = text.substring(0, Math.min(MAX_REASON, text.length()));
+		return new String(reason.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+	}
+
+	public static String epoch(long epoch) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, epoch);
+	}
+
+	static long checkEpoch(long epoch) {
+		if (epoch < 0 || epoch > MAX_EPOCH) {
+			throw new CorruptDocumentException("an epoch must be between 0 and " + MAX_EPOCH + " (was " + epoch + ")");
+		}
+		return epoch;
+	}
+
+	public static long readEpoch(String text) {
+		return read(text, (lines) -> checkEpoch(Long.parseLong(lines.get(0).get(1))));
+	}
+
+}

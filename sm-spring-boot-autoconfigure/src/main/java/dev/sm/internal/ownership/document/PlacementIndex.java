@@ -1,0 +1,51 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Index of the entries that participants' documents have of each shard.
+ */
+public final class PlacementIndex {
+
+	private final Map<String, Map<String, Item>> entries = new HashMap<>();
+
+	/** Notes the entry of a shard in a participant's document, or that there is none. */
+	public void set(String participant, String shard, @Nullable Item item) {
+		this.entries.compute(shard, (id, before) -> {
+			if (before == null || before.size() == 1 && before.containsKey(participant)) {
+				return (item != null) ? Map.of(participant, item) : null;
+			}
+			Map<String, Item> after = new TreeMap<>(before);
+			after.remove(participant);
+			if (item != null) {
+				after.put(participant, item);
+			}
+			return after;
+		});
+	}
+
+	/** Returns the entry of a shard in a participant's document, or {@code null}. */
+	public @Nullable Item item(String participant, String shard) {
+		return this.entries.getOrDefault(shard, Map.of()).get(participant);
+	}
+
+	/**
+	 * Returns the participants that have an entry of a shard.
+	 * @param shard the shard
+	 * @return participants, ordered
+	 */
+	public Set<String> participants(String shard) {
+		return this.entries.getOrDefault(shard, Map.of()).keySet();
+	}
+
+	public Set<String> shards() {
+		return this.entries.keySet();
+	}
+
+}

@@ -1,0 +1,73 @@
+package dev.sm.internal.ownership.document;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import dev.sm.coordination.Keys;
+import dev.sm.internal.ownership.planner.Plan;
+
+/**
+ * Document {@code report}: the reasons why shards have their owners, or none. It is meant
+ * for operators; sm bases no decision on it.
+ *
+ * @param reasons the reasons, by shard
+ */
+public record ReportDocument(Map<String, String> reasons) {
+
+	static final int MAX_REASONS = 500;
+
+	private static final int MAX_LENGTH = 300;
+
+	public ReportDocument {
+		reasons = Collections.unmodifiableMap(new TreeMap<>(reasons));
+	}
+
+	/**
+	 * Creates a report with as many reasons as fit. Shards without an owner come first,
+	 * then shards that should move, are overloaded or lack standbys, then shards that
+	 * have moved.
+	 * @param plan the plan
+	 * @param refused why shards cannot go to their planned owners
+	 * @param moved why shards were moved
+	 * @return the report
+	 */
+	public static ReportDocument of(Plan plan, Map<String, String> refused, Map<String, String> moved) {
+		Map<String, String> kept = new TreeMap<>();
+		for (Map<String, String> reasons : List.of(refused, plan.unplaced(), plan.notes(), plan.hot(), plan.missing(),
+				moved)) {
+			reasons.forEach((shard, reason) -> {
+				if (kept.containsKey(shard) || kept.size() < MAX_REASONS) {
+					kept.merge(shard, reason, (first, second) -> first + "; " + second);
+				}
+			});
+		}
+		kept.replaceAll(
+				(shard, reason) -> DocumentCodec.reason(reason.substring(0, Math.min(MAX_LENGTH, reason.length()))));
+		int[] bytes = { TabSeparatedFormat.VERSION.length() };
+		kept.entrySet()
+			.removeIf((entry) -> (bytes[0] += bytes(entry.getKey(), entry.getValue())) > Keys.MAX_VALUE_BYTES);
+		return new ReportDocument(kept);
+	}
+
+	public String encode() {
+		StringBuilder text = new StringBuilder(TabSeparatedFormat.VERSION);
+		this.reasons.forEach((shard, reason) -> text.append('\n').append(TabSeparatedFormat.line(shard, reason)));
+		return text.toString();
+	}
+
+	private static int bytes(String shard, String reason) {
+		return TabSeparatedFormat.line(shard, reason).getBytes(StandardCharsets.UTF_8).length + 1;
+	}
+
+	public static ReportDocument decode(String text) {
+		return DocumentCodec.read(text, (lines) -> {
+			Map<String, String> reasons = new TreeMap<>();
+			lines.subList(1, lines.size()).forEach((line) -> reasons.put(line.get(0), line.get(1)));
+			return new ReportDocument(reasons);
+		});
+	}
+
+}

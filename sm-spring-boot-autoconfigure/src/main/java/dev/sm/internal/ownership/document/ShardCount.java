@@ -1,0 +1,71 @@
+package dev.sm.internal.ownership.document;
+
+import dev.sm.internal.ownership.ServiceSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Document {@code count}: the number of fixed shards of a service, whatever its instances
+ * are configured with.
+ *
+ * @param count the number in force
+ * @param next the number that replaces it once no participant holds a fixed shard any
+ * longer, or {@code null}
+ */
+public record ShardCount(int count, @Nullable Integer next) {
+
+	public ShardCount {
+		check(count);
+		if (next != null) {
+			check(next);
+		}
+	}
+
+	private static void check(int count) {
+		if (count < 0 || count > ServiceSettings.MAX_COUNT) {
+			throw new CorruptDocumentException("the number of fixed shards must be between 0 and "
+					+ ServiceSettings.MAX_COUNT + " (was " + count + ")");
+		}
+	}
+
+	/** The number of fixed shards that may currently have an owner. */
+	public int assignable() {
+		return (this.next != null) ? 0 : this.count;
+	}
+
+	/** Whether a shard must be dropped because the number changes. */
+	public boolean drops(String shard) {
+		return this.next != null && isFixed(shard, Math.max(this.count, this.next));
+	}
+
+	/**
+	 * Whether an id is that of a fixed shard.
+	 * @param shard the id
+	 * @param count the number of fixed shards
+	 * @return whether it is a number from 0 to {@code count - 1}
+	 */
+	public static boolean isFixed(String shard, int count) {
+		if (shard.isEmpty() || shard.length() > 6 || shard.charAt(0) == '0' && shard.length() > 1) {
+			return false;
+		}
+		for (int i = 0; i < shard.length(); i++) {
+			if (shard.charAt(i) < '0' || shard.charAt(i) > '9') {
+				return false;
+			}
+		}
+		return Integer.parseInt(shard) < count;
+	}
+
+	public String encode() {
+		return (this.next != null) ? TabSeparatedFormat.line(TabSeparatedFormat.VERSION, this.count, this.next)
+				: TabSeparatedFormat.line(TabSeparatedFormat.VERSION, this.count);
+	}
+
+	public static ShardCount decode(String text) {
+		return DocumentCodec.read(text, (lines) -> {
+			var fields = lines.get(0);
+			return new ShardCount(Integer.parseInt(fields.get(1)),
+					(fields.size() > 2) ? Integer.valueOf(fields.get(2)) : null);
+		});
+	}
+
+}

@@ -1,0 +1,302 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Immutable tree with the entries of shards whose {@linkplain ShardChunks#path positions}
+ * start with the same bits. Trees with the same entries have the same shape.
+ *
+ * @param <V> the type of the values
+ */
+abstract sealed class ShardTree<V> {
+
+	/** The maximum number of shards in one leaf. */
+	private static final int LEAF = 16;
+
+	final int shards;
+
+	/** The size of all entries. */
+	final long bytes;
+
+	private ShardTree(int shards, long bytes) {
+		this.shards = shards;
+		this.bytes = bytes;
+	}
+
+	/** Creates a tree of the entries of different shards. */
+	static <V> ShardTree<V> of(List<Line<V>> lines) {
+		List<Line<V>> ordered = new ArrayList<>(lines);
+		ordered.sort(Line::order);
+		return split(ordered, 0);
+	}
+
+	private static <V> ShardTree<V> leaf(List<Line<V>> lines) {
+		long bytes = 0;
+		for (Line<V> line : lines) {
+			bytes += line.bytes;
+		}
+		return new Leaf<>(lines, bytes);
+	}
+
+	private static <V> ShardTree<V> split(List<Line<V>> lines, int depth) {
+		if (lines.size() <= LEAF || depth == ShardChunks.MAX_BITS) {
+			return leaf(List.copyOf(lines));
+		}
+		int zeros = 0;
+		while (zeros < lines.size() && !isOne(lines.get(zeros).path, depth)) {
+			zeros++;
+		}
+		return new Branch<>(split(lines.subList(0, zeros), depth + 1),
+				split(lines.subList(zeros, lines.size()), depth + 1));
+	}
+
+	abstract @Nullable V get(String shard, int path, int depth);
+
+	abstract ShardTree<V> with(Line<V> line, int depth);
+
+	abstract ShardTree<V> without(String shard, int path, int depth);
+
+	abstract void each(Consumer<Line<V>> action);
+
+	abstract List<Line<V>> lines();
+
+	private static boolean isOne(int path, int depth) {
+		return (path >>> (ShardChunks.MAX_BITS - 1 - depth) & 1) == 1;
+	}
+
+	/** Joins two trees; of an entry that both have, either may stay. */
+	static <V> ShardTree<V> together(ShardTree<V> one, ShardTree<V> other, int depth) {
+		if (one.shards == 0 || other.shards == 0) {
+			return (one.shards == 0) ? other : one;
+		}
+		if (one instanceof Branch<V> left && other instanceof Branch<V> right) {
+			return new Branch<>(together(left.zero, right.zero, depth + 1), together(left.one, right.one, depth + 1));
+		}
+		boolean large = one instanceof Branch;
+		ShardTree<V> all = large ? one : other;
+		for (Line<V> line : (large ? other : one).lines()) {
+			all = all.with(line, depth);
+		}
+		return all;
+	}
+
+	/** Finds the differences between two trees at the same place. */
+	static <V> void differences(ShardTree<V> before, ShardTree<V> after, int depth, ShardMap.Difference<V> difference) {
+		if (before == after) {
+			return;
+		}
+		if (before instanceof Branch<V> left && after instanceof Branch<V> right) {
+			differences(left.zero, right.zero, depth + 1, difference);
+			differences(left.one, right.one, depth + 1, difference);
+			return;
+		}
+		after.each((line) -> {
+			V earlier = before.get(line.shard, line.path, depth);
+			if (!line.value.equals(earlier)) {
+				difference.found(line.shard, earlier, line.value);
+			}
+		});
+		before.each((line) -> {
+			if (after.get(line.shard, line.path, depth) == null) {
+				difference.found(line.shard, line.value, null);
+			}
+		});
+	}
+
+	/**
+	 * Returns a tree that is equal to the first one, with the equal parts of the other.
+	 */
+	static <V> ShardTree<V> share(ShardTree<V> tree, ShardTree<V> other) {
+		if (tree instanceof Branch<V> mine && other instanceof Branch<V> its && mine != its) {
+			ShardTree<V> zero = share(mine.zero, its.zero);
+			ShardTree<V> one = share(mine.one, its.one);
+			return (zero == its.zero && one == its.one) ? its : mine.next(zero, one);
+		}
+		return same(tree, other) ? other : tree;
+	}
+
+	static boolean same(ShardTree<?> one, ShardTree<?> other) {
+		if (one == other) {
+			return true;
+		}
+		if (one instanceof Branch<?> left && other instanceof Branch<?> right) {
+			return same(left.zero, right.zero) && same(left.one, right.one);
+		}
+		return one.shards == other.shards && one.lines().equals(other.lines());
+	}
+
+	/**
+	 * Returns the part with the shards whose positions start with these bits.
+	 * @param bits the bits, such as {@code 011}
+	 */
+	static <V> ShardTree<V> part(ShardTree<V> root, String bits) {
+		ShardTree<V> tree = root;
+		for (int depth = 0; depth < bits.length(); depth++) {
+			if (!(tree instanceof Branch<V> branch)) {
+				int start = Integer.parseInt(bits, 2);
+				int others = ShardChunks.MAX_BITS - bits.length();
+				return leaf(tree.lines().stream().filter((line) -> line.path >>> others == start).toList());
+			}
+			tree = (bits.charAt(depth) == '0') ? branch.zero : branch.one;
+		}
+		return tree;
+	}
+
+	/** Entry of one shard, with its position and its size. */
+	record Line<V>(String shard, int path, V value, int bytes) implements Map.Entry<String, V> {
+
+		@Override
+		public String getKey() {
+			return this.shard;
+		}
+
+		@Override
+		public V getValue() {
+			return this.value;
+		}
+
+		@Override
+		public V setValue(V value) {
+			throw new UnsupportedOperationException();
+		}
+
+		private int order(Line<V> other) {
+			return (this.path != other.path) ? Integer.compare(this.path, other.path)
+					: this.shard.compareTo(other.shard);
+		}
+
+	}
+
+	/** Tree with few shards, in order. */
+	private static final class Leaf<V> extends ShardTree<V> {
+
+		private final List<Line<V>> lines;
+
+		/**
+		 * The positions of the lines, so that a search reads only the line that it finds.
+		 */
+		private final int[] paths;
+
+		private Leaf(List<Line<V>> lines, long bytes) {
+			super(lines.size(), bytes);
+			this.lines = lines;
+			this.paths = new int[lines.size()];
+			for (int i = 0; i < this.paths.length; i++) {
+				this.paths[i] = lines.get(i).path;
+			}
+		}
+
+		private int index(String shard, int path) {
+			for (int i = 0; i < this.paths.length; i++) {
+				if (this.paths[i] == path && this.lines.get(i).shard.equals(shard)) {
+					return i;
+				}
+			}
+			return -1;
+		}
+
+		@Override
+		@Nullable V get(String shard, int path, int depth) {
+			int index = index(shard, path);
+			return (index >= 0) ? this.lines.get(index).value : null;
+		}
+
+		@Override
+		ShardTree<V> with(Line<V> line, int depth) {
+			int index = index(line.shard, line.path);
+			if (index >= 0 && this.lines.get(index).equals(line)) {
+				return this;
+			}
+			List<Line<V>> lines = new ArrayList<>(this.lines.size() + 1);
+			lines.addAll(this.lines);
+			if (index >= 0) {
+				Line<V> before = lines.set(index, line);
+				return new Leaf<>(lines, this.bytes + line.bytes - before.bytes);
+			}
+			index = lines.size();
+			while (index > 0 && lines.get(index - 1).order(line) > 0) {
+				index--;
+			}
+			lines.add(index, line);
+			return split(lines, depth);
+		}
+
+		@Override
+		ShardTree<V> without(String shard, int path, int depth) {
+			int index = index(shard, path);
+			if (index < 0) {
+				return this;
+			}
+			List<Line<V>> lines = new ArrayList<>(this.lines);
+			lines.remove(index);
+			return leaf(lines);
+		}
+
+		@Override
+		void each(Consumer<Line<V>> action) {
+			this.lines.forEach(action);
+		}
+
+		@Override
+		List<Line<V>> lines() {
+			return this.lines;
+		}
+
+	}
+
+	/** Tree with many shards, which the next bit of their positions divides. */
+	private static final class Branch<V> extends ShardTree<V> {
+
+		private final ShardTree<V> zero;
+
+		private final ShardTree<V> one;
+
+		private Branch(ShardTree<V> zero, ShardTree<V> one) {
+			super(zero.shards + one.shards, zero.bytes + one.bytes);
+			this.zero = zero;
+			this.one = one;
+		}
+
+		@Override
+		@Nullable V get(String shard, int path, int depth) {
+			return (isOne(path, depth) ? this.one : this.zero).get(shard, path, depth + 1);
+		}
+
+		@Override
+		ShardTree<V> with(Line<V> line, int depth) {
+			return isOne(line.path, depth) ? next(this.zero, this.one.with(line, depth + 1))
+					: next(this.zero.with(line, depth + 1), this.one);
+		}
+
+		@Override
+		ShardTree<V> without(String shard, int path, int depth) {
+			ShardTree<V> next = isOne(path, depth) ? next(this.zero, this.one.without(shard, path, depth + 1))
+					: next(this.zero.without(shard, path, depth + 1), this.one);
+			return (next.shards > LEAF) ? next : leaf(next.lines());
+		}
+
+		private ShardTree<V> next(ShardTree<V> zero, ShardTree<V> one) {
+			return (zero == this.zero && one == this.one) ? this : new Branch<>(zero, one);
+		}
+
+		@Override
+		void each(Consumer<Line<V>> action) {
+			this.zero.each(action);
+			this.one.each(action);
+		}
+
+		@Override
+		List<Line<V>> lines() {
+			List<Line<V>> lines = new ArrayList<>(this.shards);
+			each(lines::add);
+			return lines;
+		}
+
+	}
+
+}

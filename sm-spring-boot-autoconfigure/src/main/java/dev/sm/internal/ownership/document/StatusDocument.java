@@ -1,0 +1,177 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+import dev.sm.coordination.Keys;
+import dev.sm.shard.ShardLoad;
+
+/**
+ * Document {@code status/{id}}: the progress of a participant with its assignment.
+ *
+ * @param incarnation the session that wrote it
+ * @param docRevision the revision of the assignment document that it reflects
+ * @param held the shards that it holds, or whose handler may still act on them
+ * @param prepared the prepared shards; {@code false} for those whose state cannot be
+ * handed over, which earlier versions read as prepared
+ * @param quarantined the shards whose handler failed here and that should go to another
+ * participant, with the reason
+ */
+public record StatusDocument(String incarnation, long docRevision, ShardMap<Held> held, ShardMap<Boolean> prepared,
+		ShardMap<String> quarantined) {
+
+	/** The number of bytes for a stage and an epoch. */
+	private static final int BYTES_OF_EPOCH = 21;
+
+	private static final int NO_LOAD = 3;
+
+	private static final String BLOCKED = "blocked";
+
+	/** No held shard. */
+	public static final ShardMap<Held> NONE_HELD = ShardMap.empty(StatusDocument::bytes);
+
+	/** No prepared shard. */
+	public static final ShardMap<Boolean> NONE_PREPARED = ShardMap
+		.empty((shard, ready) -> shard.length() + (ready ? 3 : 4 + BLOCKED.length()));
+
+	/** No quarantined shard. */
+	public static final ShardMap<String> NONE_QUARANTINED = ShardMap
+		.empty((shard, reason) -> Keys.bytes(shard) + Keys.bytes(reason) + 4);
+
+	public String encode() {
+		StringBuilder text = new StringBuilder(firstLine(this.docRevision));
+		lines("").forEach((line) -> text.append('\n').append(line));
+		return text.toString();
+	}
+
+	/**
+	 * The first line of a status that reflects this revision of the assignment document.
+	 */
+	public String firstLine(long docRevision) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, this.incarnation, docRevision);
+	}
+
+	/** The text of one chunk. */
+	public String chunk(String name) {
+		return ChunkHead.chunk(lines(ShardChunks.bits(name)));
+	}
+
+	/** The further lines, for the shards whose positions start with these bits. */
+	private Collection<String> lines(String bits) {
+		Map<String, String> lines = new TreeMap<>();
+		this.held.part(bits).forEach((entry) -> lines.put(entry.getKey(), line(entry.getKey(), entry.getValue())));
+		this.prepared.part(bits)
+			.forEach((entry) -> lines.merge(entry.getKey(),
+					TabSeparatedFormat.line("P", entry.getKey()) + (entry.getValue() ? "" : "\t" + BLOCKED),
+					StatusDocument::join));
+		this.quarantined.part(bits)
+			.forEach((entry) -> lines.merge(entry.getKey(),
+					TabSeparatedFormat.line("Q", entry.getKey(), entry.getValue()), StatusDocument::join));
+		return lines.values();
+	}
+
+	private static int bytes(String shard, Held held) {
+		int load = held.load().isEmpty() ? NO_LOAD : DocumentCodec.load(held.load()).length();
+		return Keys.bytes(shard) + BYTES_OF_EPOCH + load;
+	}
+
+	private static String line(String shard, Held held) {
+		return TabSeparatedFormat.line(held.stage().letter, shard, held.epoch(), DocumentCodec.load(held.load()));
+	}
+
+	private static String join(String first, String second) {
+		return first + "\n" + second;
+	}
+
+	/** The extent of the shards whose positions start with these bits. */
+	public ShardChunks.Extent extent(String bits) {
+		ShardChunks.Extent held = this.held.extent(bits);
+		ShardChunks.Extent prepared = this.prepared.extent(bits);
+		ShardChunks.Extent quarantined = this.quarantined.extent(bits);
+		return new ShardChunks.Extent(Math.max(Math.max(held.shards(), prepared.shards()), quarantined.shards()),
+				held.bytes() + prepared.bytes() + quarantined.bytes());
+	}
+
+	/**
+	 * Finds the shards of which an earlier status says something else.
+	 * @param before the earlier status
+	 * @param difference receives each of them, some several times
+	 */
+	public void differences(StatusDocument before, Consumer<String> difference) {
+		this.held.differences(before.held, (shard, was, is) -> difference.accept(shard));
+		this.prepared.differences(before.prepared, (shard, was, is) -> difference.accept(shard));
+		this.quarantined.differences(before.quarantined, (shard, was, is) -> difference.accept(shard));
+	}
+
+	public static StatusDocument decode(String text) {
+		return DocumentCodec.read(text, StatusDocument::read);
+	}
+
+	private static StatusDocument read(List<List<String>> lines) {
+		Map<String, Held> held = new HashMap<>();
+		Map<String, Boolean> prepared = new HashMap<>();
+		Map<String, String> quarantined = new HashMap<>();
+		for (List<String> line : lines.subList(1, lines.size())) {
+			String shard = line.get(1);
+			switch (line.get(0)) {
+				case "P" -> prepared.put(shard, line.size() < 3 || !line.get(2).equals(BLOCKED));
+				case "Q" -> quarantined.put(shard, line.get(2));
+				default -> held.put(shard, new Held(Stage.of(line.get(0)),
+						DocumentCodec.checkEpoch(Long.parseLong(line.get(2))), DocumentCodec.readLoad(line.get(3))));
+			}
+		}
+		return new StatusDocument(lines.get(0).get(1), Long.parseLong(lines.get(0).get(2)), NONE_HELD.withAll(held),
+				NONE_PREPARED.withAll(prepared), NONE_QUARANTINED.withAll(quarantined));
+	}
+
+	/** Joins several parts into one status. */
+	public static StatusDocument together(StatusDocument head, List<StatusDocument> parts) {
+		ShardMap<Held> held = NONE_HELD;
+		ShardMap<Boolean> prepared = NONE_PREPARED;
+		ShardMap<String> quarantined = NONE_QUARANTINED;
+		for (StatusDocument part : parts) {
+			held = held.withAll(part.held);
+			prepared = prepared.withAll(part.prepared);
+			quarantined = quarantined.withAll(part.quarantined);
+		}
+		return new StatusDocument(head.incarnation, head.docRevision, held, prepared, quarantined);
+	}
+
+	/** Stage of a held shard's handler. */
+	public enum Stage {
+
+		HELD("H"), ADDING("A"), DROPPING("D"), FAILED("F");
+
+		private final String letter;
+
+		Stage(String letter) {
+			this.letter = letter;
+		}
+
+		static Stage of(String letter) {
+			for (Stage stage : values()) {
+				if (stage.letter.equals(letter)) {
+					return stage;
+				}
+			}
+			throw new CorruptDocumentException("stage '" + letter + "' is not known");
+		}
+
+	}
+
+	/**
+	 * State of a held shard.
+	 *
+	 * @param stage the stage of its handler
+	 * @param epoch its epoch
+	 * @param load its load as measured and smoothed
+	 */
+	public record Held(Stage stage, long epoch, ShardLoad load) {
+
+	}
+
+}

@@ -1,0 +1,97 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Text format of all documents: lines of fields that are separated by tabs, the first of
+ * which starts with the version. Backslashes, tabs and line breaks are escaped.
+ */
+final class TabSeparatedFormat {
+
+	static final String VERSION = "v1";
+
+	private TabSeparatedFormat() {
+	}
+
+	static String line(Object... fields) {
+		StringBuilder line = new StringBuilder(64);
+		for (int i = 0; i < fields.length; i++) {
+			line.append((i == 0) ? "" : "\t").append(escape(String.valueOf(fields[i])));
+		}
+		return line.toString();
+	}
+
+	static String optional(@Nullable Object value) {
+		return (value == null) ? "" : "=" + value;
+	}
+
+	static @Nullable String present(String field) {
+		return field.isEmpty() ? null : field.substring(1);
+	}
+
+	static List<List<String>> read(String text) {
+		List<List<String>> lines = new ArrayList<>();
+		for (String line : text.split("\n", -1)) {
+			lines.add(fields(line));
+		}
+		String version = lines.get(0).get(0);
+		if (!version.equals(VERSION)) {
+			throw new CorruptDocumentException("version must be '" + VERSION + "' (was '"
+					+ version.substring(0, Math.min(20, version.length())) + "')");
+		}
+		return lines;
+	}
+
+	private static List<String> fields(String line) {
+		List<String> fields = new ArrayList<>(6);
+		int start = 0;
+		for (int tab = line.indexOf('\t'); tab >= 0; tab = line.indexOf('\t', start)) {
+			fields.add(line.substring(start, tab));
+			start = tab + 1;
+		}
+		fields.add(line.substring(start));
+		if (line.indexOf('\\') >= 0) {
+			fields.replaceAll(TabSeparatedFormat::unescape);
+		}
+		return fields;
+	}
+
+	private static String escape(String field) {
+		for (int i = 0; i < field.length(); i++) {
+			char ch = field.charAt(i);
+			if (ch == '\\' || ch == '\t' || ch == '\n' || ch == '\r') {
+				return escapeAll(field);
+			}
+		}
+		return field;
+	}
+
+	private static String escapeAll(String field) {
+		return field.replace("\\", "\\\\").replace("\t", "\\t").replace("\n", "\\n").replace("\r", "\\r");
+	}
+
+	private static String unescape(String field) {
+		if (field.indexOf('\\') < 0) {
+			return field;
+		}
+		StringBuilder text = new StringBuilder();
+		for (int i = 0; i < field.length(); i++) {
+			char ch = field.charAt(i);
+			text.append((ch == '\\' && i + 1 < field.length()) ? unescape(field.charAt(++i)) : ch);
+		}
+		return text.toString();
+	}
+
+	private static char unescape(char ch) {
+		return switch (ch) {
+			case 't' -> '\t';
+			case 'n' -> '\n';
+			case 'r' -> '\r';
+			default -> ch;
+		};
+	}
+
+}

@@ -1,0 +1,53 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+import dev.sm.shard.ShardSpec;
+
+/**
+ * Codec of the documents for requests of operators: {@code specs/{shard}},
+ * {@code moves/{shard}} and {@code drains/{participant}}.
+ */
+public final class UserRequests {
+
+	private static final int TAGS = 6;
+
+	private UserRequests() {
+	}
+
+	public static String spec(ShardSpec spec) {
+		List<Object> fields = new ArrayList<>(
+				List.of(TabSeparatedFormat.VERSION, TabSeparatedFormat.optional(spec.task()), spec.weight(),
+						TabSeparatedFormat.optional(spec.pin()), spec.group(), spec.standbys()));
+		fields.addAll(spec.tags());
+		return TabSeparatedFormat.line(fields.toArray());
+	}
+
+	public static ShardSpec readSpec(String shardId, String text) {
+		return DocumentCodec.read(text, (lines) -> {
+			List<String> fields = lines.get(0);
+			return new ShardSpec(shardId, TabSeparatedFormat.present(fields.get(1)), Double.parseDouble(fields.get(2)),
+					TabSeparatedFormat.present(fields.get(3)), fields.get(4),
+					new TreeSet<>(fields.subList(TAGS, fields.size())), Integer.parseInt(fields.get(5)));
+		});
+	}
+
+	public static String move(String participantId) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, participantId);
+	}
+
+	public static String readMove(String text) {
+		return DocumentCodec.read(text, (lines) -> lines.get(0).get(1));
+	}
+
+	public static String resume() {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, "resume");
+	}
+
+	public static String drain() {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, "drain");
+	}
+
+}

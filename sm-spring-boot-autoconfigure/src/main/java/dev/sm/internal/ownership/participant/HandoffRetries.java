@@ -1,0 +1,74 @@
+package dev.sm.internal.ownership.participant;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counter of rejected transactions that hand shards to their next owners. The store
+ * rejects one if another instance has changed one of the documents meanwhile. The
+ * participant retries it a few times, then the controller assigns the shard.
+ */
+final class HandoffRetries {
+
+	private static final long PATIENCE = Duration.ofMillis(50).toNanos();
+
+	private static final int ATTEMPTS = 3;
+
+	private final ServiceState state;
+
+	private final Map<String, Integer> refused = new HashMap<>();
+
+	private long versionThen;
+
+	private @Nullable Long until;
+
+	HandoffRetries(ServiceState state) {
+		this.state = state;
+	}
+
+	void refused(Set<String> shards, long now) {
+		shards.forEach((shard) -> this.refused.merge(shard, 1, Integer::sum));
+		this.versionThen = this.state.version();
+		this.until = now + PATIENCE;
+	}
+
+	/** Forgets shards that this participant no longer has to drop. */
+	void ordered(AssignmentDocument document) {
+		this.refused.keySet().removeIf((shard) -> {
+			AssignmentDocument.Item item = document.entries().get(shard);
+			return item == null || item.nextOwner() == null;
+		});
+	}
+
+	/** Whether to wait until the reason for the rejection is known. */
+	boolean waiting(long now) {
+		if (this.until != null && (this.state.version() != this.versionThen || now - this.until >= 0)) {
+			this.until = null;
+		}
+		return this.until != null;
+	}
+
+	/** The shards that the controller has to assign. */
+	Set<String> declined() {
+		return this.refused.entrySet()
+			.stream()
+			.filter((shard) -> shard.getValue() >= ATTEMPTS)
+			.map(Map.Entry::getKey)
+			.collect(Collectors.toSet());
+	}
+
+	void wake(NextDeadline wakeUp) {
+		if (this.until != null) {
+			wakeUp.at(this.until);
+		}
+	}
+
+}

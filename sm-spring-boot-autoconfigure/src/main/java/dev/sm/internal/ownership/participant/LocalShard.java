@@ -1,0 +1,404 @@
+package dev.sm.internal.ownership.participant;
+
+import java.util.Objects;
+
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.StatusDocument;
+import dev.sm.internal.ownership.document.StatusDocument.Stage;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.ServiceAction.Call;
+import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.shard.ShardLoad;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State machine for one shard on one participant, which has the handler prepare, add and
+ * drop it in this order, one call at a time.
+ * <p>
+ * The assignment document has the desired state: no entry, prepare, own at an epoch, or
+ * drop. The handler gets one drop for every epoch that it was called to add, however
+ * often the add was tried. If it cannot add a shard, or does not return, the participant
+ * quarantines the shard: it no longer holds it, and waits until the controller takes it
+ * away.
+ */
+final class LocalShard {
+
+	private final String id;
+
+	private final LocalShards localShards;
+
+	private AssignmentDocument.@Nullable Item desired;
+
+	private @Nullable OwnedShard shard;
+
+	private @Nullable RunningCall running;
+
+	private Preparation preparation = Preparation.NONE;
+
+	private boolean added;
+
+	private boolean addCalled;
+
+	private boolean everAdded;
+
+	private boolean failed;
+
+	private boolean dropAcknowledged;
+
+	private final IncomingHandoffState inheritance = new IncomingHandoffState();
+
+	private int failures;
+
+	private long retryAt;
+
+	private @Nullable Long waitingSince;
+
+	private SmoothedLoad load;
+
+	LocalShard(String id, LocalShards localShards) {
+		this.id = id;
+		this.localShards = localShards;
+		this.load = new SmoothedLoad(localShards.loads());
+	}
+
+	/**
+	 * Updates the desired state.
+	 * @param item the entry in the document, or {@code null} if there is none, so that
+	 * another participant may own the shard already
+	 * @return whether it has changed
+	 */
+	boolean desired(AssignmentDocument.@Nullable Item item) {
+		boolean changed = !Objects.equals(this.desired, item);
+		this.desired = item;
+		OwnedShard current = this.shard;
+		if (current != null && (item == null || !item.owns() || item.epoch() != current.epoch())) {
+			current.release();
+		}
+		return changed;
+	}
+
+	void advance(long now) {
+		if (this.running != null) {
+			watchOver(this.running, now);
+			return;
+		}
+		if (this.shard != null && !stays(this.shard)) {
+			leave(now);
+		}
+		else if (this.shard != null) {
+			tryAdd(this.shard, now);
+		}
+		else if (this.localShards.handoffStates().isKeeping(this.id)) {
+			// the state is to be there for the next add
+			return;
+		}
+		else if (this.desired != null && this.localShards.rules().owns(this.desired)) {
+			if (this.localShards.wasDroppedAt(this.id, this.desired.epoch())) {
+				this.localShards.quarantine(this.id, "its assignment is readable again", now);
+				return;
+			}
+			this.shard = this.localShards.own(this.id, this.desired.epoch());
+			this.failures = 0;
+			this.failed = false;
+			this.added = false;
+			this.addCalled = false;
+			this.inheritance.begin(this.desired.stateEpoch());
+			tryAdd(this.shard, now);
+		}
+		else if (prepares() && this.preparation.isDue(now)) {
+			invoke(Call.PREPARE, this.localShards.shard(this.id, 0), now);
+		}
+		else if (this.desired == null && this.preparation.called()) {
+			invoke(Call.DISCARD, this.localShards.shard(this.id, 0), now);
+		}
+	}
+
+	private boolean prepares() {
+		return this.desired != null && this.desired.prepares();
+	}
+
+	private boolean orders(AssignmentDocument.Mark mark) {
+		return this.desired != null && this.desired.mark() == mark;
+	}
+
+	private boolean stays(OwnedShard current) {
+		return this.desired != null && orders(AssignmentDocument.Mark.OWN) && this.desired.epoch() == current.epoch()
+				&& (current.owned() || this.failed);
+	}
+
+	private void tryAdd(OwnedShard current, long now) {
+		if (!this.added && !this.failed && (!this.addCalled || now - this.retryAt >= 0) && knowsState(now)) {
+			this.addCalled = true;
+			invoke(Call.ADD, current, now);
+		}
+	}
+
+	/** Whether the handoff state of the last owner is known, or there is none. */
+	private boolean knowsState(long now) {
+		return this.inheritance.isKnown() || this.localShards.handoffStates().fetch(this.id, this.inheritance, now);
+	}
+
+	private void leave(long now) {
+		if (this.addCalled && this.shard != null) {
+			invoke(Call.DROP, this.shard, now);
+		}
+		else if (!orders(AssignmentDocument.Mark.DROP) || knowsState(now)) {
+			left(null);
+			advance(now);
+		}
+	}
+
+	/** Hands a state that was never added on to the next owner, unchanged. */
+	private void left(byte @Nullable [] state) {
+		this.localShards.urgent();
+		if (this.shard != null) {
+			this.shard.release();
+			this.localShards.dropped(this.shard);
+			bequeath(state);
+			if (this.addCalled && !orders(AssignmentDocument.Mark.DROP)) {
+				this.localShards.markDropped(this.id, this.shard.epoch());
+			}
+		}
+		this.everAdded = false;
+		this.shard = null;
+		this.added = false;
+		this.addCalled = false;
+		this.failed = false;
+		this.dropAcknowledged = false;
+		this.preparation = Preparation.NONE;
+		this.waitingSince = null;
+		this.load = new SmoothedLoad(this.localShards.loads());
+	}
+
+	private void bequeath(byte @Nullable [] state) {
+		if (this.shard != null) {
+			byte[] last = (state == null && !this.everAdded) ? this.inheritance.state() : state;
+			this.localShards.handoffStates()
+				.leave(this.id, this.shard.epoch(), last, this.desired, this.dropAcknowledged);
+			this.inheritance.begin(0);
+		}
+	}
+
+	private void invoke(Call call, OwnedShard shard, long now) {
+		byte[] state = (call == Call.ADD) ? this.inheritance.state() : null;
+		this.running = new RunningCall(this.localShards.invoke(this, call, shard, state), call,
+				now + this.localShards.settings().timeout());
+	}
+
+	/** Processes the end of a handler call. */
+	void done(ServiceEvent.InvocationDone result, long now) {
+		String error = result.error();
+		RunningCall done = this.running;
+		if (done == null) {
+			return;
+		}
+		this.running = null;
+		this.waitingSince = null;
+		if (done.call != Call.ADD) {
+			this.localShards.urgent();
+		}
+		switch (done.call) {
+			case PREPARE -> this.preparation = result.blocked() ? Preparation.blockedAt(now) : Preparation.DONE;
+			case DISCARD -> this.preparation = Preparation.NONE;
+			case ADD -> addDone((error == null && done.interrupted) ? "it did not return in time" : error, now);
+			case DROP -> left(result.state());
+		}
+		if (error != null && done.call != Call.ADD && !result.blocked()) {
+			this.localShards.warn("the handler failed to " + done.call.name().toLowerCase(java.util.Locale.ROOT)
+					+ " shard '" + this.id + "': " + error);
+		}
+	}
+
+	private void addDone(@Nullable String error, long now) {
+		if (error == null) {
+			this.added = true;
+			this.everAdded = true;
+			this.failures = 0;
+			this.localShards.succeeded(this.id);
+			return;
+		}
+		if (this.shard == null || !stays(this.shard)) {
+			return;
+		}
+		this.failures++;
+		if (this.failures >= this.localShards.settings().attempts()) {
+			// the reason is shown to many; the text of an exception stays in the log
+			this.localShards.warn("the handler failed to add shard '" + this.id + "': " + error);
+			quarantine("adding failed " + this.failures + " times: " + error.split(":", 2)[0], now);
+			return;
+		}
+		this.retryAt = now + this.localShards.settings().retryDelay(this.failures);
+		this.localShards.warn("the handler failed to add shard '" + this.id + "'. Retrying: " + error);
+	}
+
+	private void quarantine(String reason, long now) {
+		if (this.failed) {
+			return;
+		}
+		this.failed = true;
+		if (this.shard != null) {
+			this.shard.release();
+		}
+		this.localShards.quarantine(this.id, reason, now);
+	}
+
+	private void watchOver(RunningCall invocation, long now) {
+		if (!invocation.interrupted && now - invocation.deadline >= 0) {
+			invocation.interrupted = true;
+			this.localShards.interrupt(invocation.id);
+			this.localShards.warn("the handler timed out in call " + invocation.call + " of shard '" + this.id
+					+ "' and was interrupted");
+			if (invocation.call == Call.DROP) {
+				hung();
+			}
+		}
+		if (invocation.call != Call.DROP && now - invocation.deadline - this.localShards.settings().timeout() >= 0) {
+			hungOtherwise(invocation, now);
+		}
+		if (this.desired != null && orders(AssignmentDocument.Mark.OWN) && blocked(invocation)) {
+			this.waitingSince = (this.waitingSince != null) ? this.waitingSince : (Long) now;
+			if (now - this.waitingSince - this.localShards.settings().timeout() >= 0) {
+				this.localShards.quarantine(this.id, "an earlier call of its handler has not returned", now);
+			}
+		}
+	}
+
+	private boolean blocked(RunningCall invocation) {
+		return invocation.call != Call.ADD || this.shard == null || this.desired == null
+				|| this.shard.epoch() != this.desired.epoch();
+	}
+
+	private void hungOtherwise(RunningCall invocation, long now) {
+		if (invocation.call == Call.PREPARE || invocation.call == Call.DISCARD) {
+			this.preparation = (invocation.call == Call.PREPARE) ? Preparation.DONE : Preparation.NONE;
+			this.localShards.urgent();
+		}
+		else if (this.shard != null && !stays(this.shard)) {
+			hung();
+		}
+		else {
+			quarantine("its handler has not returned from add", now);
+		}
+	}
+
+	private void hung() {
+		if (this.dropAcknowledged) {
+			return;
+		}
+		switch (this.localShards.settings().hungDrop()) {
+			case FENCE -> {
+				bequeath(null);
+				this.dropAcknowledged = true;
+				this.localShards.urgent();
+				if (this.shard != null && this.localShards.rules().releasesHung()) {
+					this.shard.release();
+				}
+				this.localShards.warn("shard '" + this.id + "' is handed over, although its handler has not returned");
+			}
+			case EXIT -> {
+				this.dropAcknowledged = true;
+				this.localShards.exit("the handler of shard '" + this.id + "' has not returned from drop");
+			}
+			case WAIT -> {
+				// held until it returns
+			}
+		}
+	}
+
+	/**
+	 * The entry of this shard in the status document.
+	 * @return the entry, or {@code null} if the shard is not held and no handler acts on
+	 * it
+	 */
+	StatusDocument.@Nullable Held status() {
+		OwnedShard current = this.shard;
+		boolean leaving = current != null && !stays(current);
+		if (current == null || leaving && this.dropAcknowledged
+				&& this.localShards.settings().hungDrop() == DropTimeoutPolicy.FENCE) {
+			return (this.desired != null && orders(AssignmentDocument.Mark.OWN))
+					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), ShardLoad.none()) : null;
+		}
+		if (leaving && !this.localShards.rules().reportsDropping()) {
+			return null;
+		}
+		Stage stage = leaving ? Stage.DROPPING : this.failed ? Stage.FAILED : this.added ? Stage.HELD : Stage.ADDING;
+		return new StatusDocument.Held(stage, current.epoch(), this.load.load());
+	}
+
+	/** True if it is prepared, false if its handoff is blocked, or {@code null}. */
+	@Nullable Boolean prepared() {
+		boolean discarding = this.running != null && this.running.call == Call.DISCARD;
+		boolean reported = this.preparation.called() && this.shard == null && !discarding && prepares();
+		return reported ? this.preparation.isDone() : null;
+	}
+
+	String id() {
+		return this.id;
+	}
+
+	/** Whether the shard needs no more calls and can be forgotten. */
+	boolean isIdle() {
+		return this.shard == null && this.running == null && this.desired == null && !this.preparation.called();
+	}
+
+	/** Whether there is nothing to do until the next event. */
+	boolean isSettled() {
+		if (this.running != null) {
+			return false;
+		}
+		if (this.shard != null) {
+			return stays(this.shard) && (this.added || this.failed);
+		}
+		return !orders(AssignmentDocument.Mark.OWN)
+				&& (prepares() ? this.preparation.isDone() : this.desired != null || !this.preparation.called());
+	}
+
+	/** Whether there is nothing to do until a handler call returns or times out. */
+	boolean isCalling() {
+		return this.running != null;
+	}
+
+	/**
+	 * Whether adding has finally failed, and the shard waits until the controller takes
+	 * it away.
+	 */
+	boolean isGivenUp() {
+		return this.failed;
+	}
+
+	@Nullable OwnedShard shard() {
+		return this.shard;
+	}
+
+	boolean isAdded() {
+		return this.added;
+	}
+
+	/** Processes a measurement, and returns whether the load may have changed. */
+	boolean load(ShardLoad measured, long now) {
+		if (measured.isEmpty() && this.load.load().isEmpty()) {
+			return false;
+		}
+		this.load.measured(measured, now);
+		return true;
+	}
+
+	void wake(NextDeadline wakeUp) {
+		if (this.running != null) {
+			long deadline = this.running.deadline;
+			wakeUp.at(this.running.interrupted ? deadline + this.localShards.settings().timeout() : deadline);
+			if (this.waitingSince != null) {
+				wakeUp.at(this.waitingSince + this.localShards.settings().timeout());
+			}
+		}
+		else if (this.shard != null && this.addCalled && !this.added && !this.failed) {
+			wakeUp.at(this.retryAt);
+		}
+		else if (prepares()) {
+			this.preparation.wake(wakeUp);
+		}
+		this.inheritance.wake(wakeUp);
+	}
+
+}

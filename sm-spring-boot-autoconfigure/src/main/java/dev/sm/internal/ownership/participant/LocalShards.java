@@ -1,0 +1,422 @@
+package dev.sm.internal.ownership.participant;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+
+import dev.sm.internal.ownership.LoadTrackingSettings;
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.HandoffStateDocument;
+import dev.sm.internal.ownership.document.ShardMap;
+import dev.sm.internal.ownership.document.StatusDocument;
+import dev.sm.internal.ownership.state.ActionQueue;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceAction.Call;
+import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.internal.ownership.state.ServiceState;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardLoad;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collection of all shards on one participant, which limits the concurrent calls of their
+ * handlers.
+ */
+public final class LocalShards {
+
+	/** The number of changes that are not made in the order of ids. */
+	private static final int MANY = 1000;
+
+	/** The maximum delay of status changes that no other participant waits for. */
+	private static final long NEWS = Duration.ofMillis(100).toNanos();
+
+	private static final long NEWS_PER_SHARD = Duration.ofNanos(40_000).toNanos();
+
+	private static final long URGENT_PER_SHARD = Duration.ofNanos(5_000).toNanos();
+
+	private final HandlerRetrySettings settings;
+
+	private final SafetyInvariants rules;
+
+	private final ActionQueue out;
+
+	private final BiFunction<String, Long, OwnedShard> shards;
+
+	private final Map<String, LocalShard> localShards = new LinkedHashMap<>();
+
+	/**
+	 * The shards that have something to do, in order; some wait while the maximum number
+	 * of calls is running.
+	 */
+	private final Set<LocalShard> active = new LinkedHashSet<>();
+
+	/** The earliest time at which one of them must be retried. */
+	private OptionalLong due = OptionalLong.empty();
+
+	private final HandlerCalls calls = new HandlerCalls();
+
+	/** The entries of the last assignment document. */
+	private ShardMap<Item> assigned = AssignmentDocument.NOTHING;
+
+	/** Those of them that name a next owner. */
+	private ShardMap<Item> leaving = AssignmentDocument.NOTHING;
+
+	/** The shards that were not dropped yet, which other threads read too. */
+	private final Map<String, OwnedShard> owned = new ConcurrentHashMap<>();
+
+	private final ReportedShards reported = new ReportedShards(this.localShards);
+
+	private final Quarantines quarantines;
+
+	/** How many shards the service has at least, here and elsewhere. */
+	private final int count;
+
+	/** The epochs of shards that were dropped without an order to drop. */
+	private final Map<String, Long> markDropped = new HashMap<>();
+
+	private final HandoffStates handoffStates;
+
+	private long changes;
+
+	private long urgentChanges;
+
+	LocalShards(HandlerRetrySettings settings, int count, SafetyInvariants rules, ServiceState state, ActionQueue out,
+			BiFunction<String, Long, OwnedShard> shards) {
+		this.settings = settings;
+		this.count = count;
+		this.rules = rules;
+		this.out = out;
+		this.shards = shards;
+		this.handoffStates = new HandoffStates(state, out, shards);
+		this.quarantines = new Quarantines(settings, out);
+	}
+
+	/**
+	 * Updates the desired state of all shards.
+	 * @param entries the entries of the assignment document
+	 */
+	void assign(ShardMap<Item> entries) {
+		ShardMap<Item> before = this.assigned;
+		this.assigned = entries;
+		this.changes++;
+		List<String> next = new ArrayList<>();
+		entries.differences(before, (id, was, item) -> next.add(id));
+		if (next.size() < MANY) {
+			// otherwise those that are written to the same chunks come together
+			Collections.sort(next);
+		}
+		next.forEach((id) -> assign(id, entries.get(id)));
+		this.handoffStates.ordered(entries);
+	}
+
+	private void assign(String id, @Nullable Item item) {
+		if (item == null || item.mark() != AssignmentDocument.Mark.OWN) {
+			urgent();
+		}
+		this.leaving = this.leaving.set(id, (item != null && item.nextOwner() != null) ? item : null);
+		LocalShard local = this.localShards.computeIfAbsent(id, (name) -> new LocalShard(name, this));
+		if (local.desired(item)) {
+			activate(local);
+		}
+	}
+
+	/** The orders to drop a shard and hand it to its next owner. */
+	ShardMap<Item> leaving() {
+		return this.leaving;
+	}
+
+	/** Drops all shards; each is held until its handler has returned. */
+	void dropAll() {
+		ShardMap<Item> drops = AssignmentDocument.NOTHING;
+		for (OwnedShard shard : this.owned.values()) {
+			if (shard.owned()) {
+				drops = drops.with(shard.id(), new Item(AssignmentDocument.Mark.DROP, shard.epoch()));
+			}
+		}
+		assign(drops);
+	}
+
+	public void done(ServiceEvent.InvocationDone done, long now) {
+		LocalShard local = this.calls.ended(done.invocationId());
+		if (local != null) {
+			this.changes++;
+			local.done(done, now);
+			activate(local);
+		}
+		else {
+			this.handoffStates.kept(done.invocationId(), done.error());
+		}
+	}
+
+	private void activate(LocalShard local) {
+		this.reported.changed(local.id());
+		if (local.isCalling()) {
+			this.calls.changed();
+		}
+		else {
+			this.active.add(local);
+		}
+	}
+
+	public void advance(long now) {
+		boolean atWork = isAtWork();
+		this.calls.watchOver(now, this.reported::changed);
+		begin(now);
+		endQuarantines(now);
+		if (atWork && !isAtWork()) {
+			urgent();
+		}
+	}
+
+	/** Begins as many calls as there may be. */
+	private void begin(long now) {
+		this.calls.turn();
+		NextDeadline next = new NextDeadline(now);
+		Iterator<LocalShard> turns = this.active.iterator();
+		while (turns.hasNext() && this.calls.isPossible()) {
+			LocalShard local = turns.next();
+			local.advance(now);
+			this.reported.changed(local.id());
+			if (local.isSettled()) {
+				turns.remove();
+			}
+			else if (local.isCalling()) {
+				turns.remove();
+				this.calls.await(local, now);
+			}
+			else {
+				local.wake(next);
+			}
+			if (local.isIdle()) {
+				this.localShards.remove(local.id());
+			}
+		}
+		this.due = next.get();
+	}
+
+	/** Whether so many shards wait for a call that a status would be outdated at once. */
+	boolean isBusyWithMany() {
+		return this.active.size() + this.calls.size() > MANY;
+	}
+
+	private boolean isAtWork() {
+		return !this.active.isEmpty() || !this.calls.isEmpty();
+	}
+
+	private void endQuarantines(long now) {
+		for (String id : this.quarantines.end(this::isGivenUp, now)) {
+			LocalShard local = this.localShards.get(id);
+			if (local != null && local.isCalling()) {
+				activate(local);
+			}
+			urgent();
+		}
+	}
+
+	void wake(NextDeadline wakeUp) {
+		if (this.calls.isPossible()) {
+			this.due.ifPresent(wakeUp::at);
+		}
+		this.calls.wake(wakeUp);
+		this.quarantines.wake(wakeUp);
+	}
+
+	/**
+	 * Creates the status document.
+	 * @param incarnation the session that writes it
+	 * @param docRevision the revision of the assignment document that was processed last
+	 * @param written the shards whose handoff states are written with it; other shards
+	 * with such a state do not count as dropped until theirs is written
+	 * @param known the status in the store, if that is known
+	 * @return the status
+	 */
+	StatusDocument status(String incarnation, long docRevision, Set<String> written, @Nullable StatusDocument known) {
+		Map<String, HandoffStateDocument> left = new TreeMap<>(this.handoffStates.all());
+		left.keySet().removeAll(written);
+		return this.reported.status(incarnation, docRevision, left, this.quarantines.reasons(), known);
+	}
+
+	/** Notes a status change that other participants wait for. */
+	void urgent() {
+		this.changes++;
+		this.urgentChanges++;
+	}
+
+	/** A counter that grows whenever the status may have changed. */
+	long changes() {
+		return this.changes;
+	}
+
+	/**
+	 * A counter that grows whenever the status may have changed in a way that other
+	 * participants wait for.
+	 */
+	long urgentChanges() {
+		return this.urgentChanges;
+	}
+
+	/**
+	 * The time for which urgent status changes may be batched. Writing the status costs
+	 * time in proportion to the number of shards, most of all the controller's, and
+	 * should not take all of it.
+	 * @param written the urgent changes that were written already
+	 */
+	long statusDelay(long written) {
+		int shards = Math.max(this.count, this.localShards.size());
+		if (this.urgentChanges == written) {
+			return Math.max(isBusyWithMany() ? 20 * NEWS : NEWS, NEWS_PER_SHARD * shards);
+		}
+		return isAtWork() ? URGENT_PER_SHARD * shards : 0;
+	}
+
+	/** Whether no shard is held and no handler call is running. */
+	public boolean isEmpty() {
+		return this.handoffStates.all().isEmpty() && !this.handoffStates.isKeeping() && this.reported.isEmpty();
+	}
+
+	/**
+	 * The shards that were added or are being added; some may no longer be held. Any
+	 * thread may read this map, which follows all changes.
+	 */
+	public Map<String, Shard> owned() {
+		return Collections.unmodifiableMap(this.owned);
+	}
+
+	List<Shard> added() {
+		List<Shard> added = new ArrayList<>();
+		for (LocalShard local : this.localShards.values()) {
+			OwnedShard shard = local.shard();
+			if (shard != null && shard.owned() && local.isAdded()) {
+				added.add(shard);
+			}
+		}
+		return added;
+	}
+
+	public void loads(Map<String, ShardLoad> loads, long now) {
+		this.localShards.forEach((id, local) -> {
+			if (local.load(loads.getOrDefault(id, ShardLoad.none()), now)) {
+				this.changes++;
+				this.reported.changed(id);
+			}
+		});
+	}
+
+	LoadTrackingSettings loads() {
+		return this.settings.loads();
+	}
+
+	void task(String id, @Nullable String task) {
+		LocalShard local = this.localShards.get(id);
+		OwnedShard shard = (local != null) ? local.shard() : null;
+		if (shard != null) {
+			shard.task(task);
+		}
+	}
+
+	OwnedShard shard(String id, long epoch) {
+		return this.shards.apply(id, epoch);
+	}
+
+	/** Creates a shard that this participant owns until it is {@link #dropped}. */
+	OwnedShard own(String id, long epoch) {
+		OwnedShard shard = shard(id, epoch);
+		this.owned.put(id, shard);
+		return shard;
+	}
+
+	void dropped(OwnedShard shard) {
+		this.owned.remove(shard.id());
+	}
+
+	long invoke(LocalShard local, Call call, OwnedShard shard, byte @Nullable [] state) {
+		long id = this.out.nextId();
+		this.calls.began(id, local);
+		this.out.add(new ServiceAction.Invoke(id, call, shard, state));
+		return id;
+	}
+
+	/**
+	 * Notes that a shard was dropped without an order, so that no epoch is used for two
+	 * adds.
+	 */
+	void markDropped(String id, long epoch) {
+		this.markDropped.put(id, epoch);
+	}
+
+	/** Whether a shard was dropped at this epoch, so that it needs a later one. */
+	boolean wasDroppedAt(String id, long epoch) {
+		Long last = this.markDropped.get(id);
+		if (last != null && last < epoch) {
+			this.markDropped.remove(id);
+		}
+		return last != null && last >= epoch;
+	}
+
+	/** The handoff states of this participant. */
+	HandoffStates handoffStates() {
+		return this.handoffStates;
+	}
+
+	/** The epoch at which the handler has added a held shard, or {@code null}. */
+	@Nullable Long addedEpoch(String id) {
+		LocalShard local = this.localShards.get(id);
+		OwnedShard shard = (local != null) ? local.shard() : null;
+		return (local != null && shard != null && local.isAdded()) ? (Long) shard.epoch() : null;
+	}
+
+	void interrupt(long invocationId) {
+		this.out.add(new ServiceAction.Interrupt(invocationId));
+	}
+
+	void quarantine(String id, String reason, long now) {
+		if (this.quarantines.begin(id, reason, now)) {
+			urgent();
+		}
+	}
+
+	/** Notes that the handler has added a shard, which ends its series of failures. */
+	void succeeded(String id) {
+		this.quarantines.succeeded(id);
+	}
+
+	void resume(String id, long now) {
+		this.quarantines.resume(id, now);
+	}
+
+	private boolean isGivenUp(String id) {
+		LocalShard local = this.localShards.get(id);
+		return local != null && local.isGivenUp();
+	}
+
+	SafetyInvariants rules() {
+		return this.rules;
+	}
+
+	void exit(String reason) {
+		this.out.add(new ServiceAction.Exit(reason));
+	}
+
+	void warn(String message) {
+		this.out.warn(message);
+	}
+
+	HandlerRetrySettings settings() {
+		return this.settings;
+	}
+
+}

@@ -1,0 +1,88 @@
+package dev.sm.internal.ownership.participant;
+
+import java.util.function.LongSupplier;
+
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shard at one epoch as this participant received it. Once {@linkplain #release()
+ * released}, it is never held again. Thread-safe.
+ */
+final class OwnedShard implements Shard {
+
+	private final String service;
+
+	private final String id;
+
+	private final long epoch;
+
+	private final LongSupplier clock;
+
+	private final @Nullable SessionValidity incarnation;
+
+	private volatile @Nullable String task;
+
+	private volatile boolean owned;
+
+	/**
+	 * Creates a shard.
+	 * @param incarnation the session that limits the ownership, or {@code null} if the
+	 * shard outlives its session
+	 * @param epoch its epoch; 0 if it is only prepared
+	 */
+	OwnedShard(String service, String id, @Nullable String task, long epoch, LongSupplier clock,
+			@Nullable SessionValidity incarnation) {
+		this.service = service;
+		this.id = id;
+		this.task = task;
+		this.epoch = epoch;
+		this.clock = clock;
+		this.incarnation = incarnation;
+		this.owned = epoch > 0;
+	}
+
+	@Override
+	public String id() {
+		return this.id;
+	}
+
+	@Override
+	public String service() {
+		return this.service;
+	}
+
+	@Override
+	public @Nullable String task() {
+		return this.task;
+	}
+
+	@Override
+	public long epoch() {
+		return this.epoch;
+	}
+
+	@Override
+	public boolean held() {
+		return this.owned && (this.incarnation == null || this.incarnation.validAt(this.clock.getAsLong()));
+	}
+
+	boolean owned() {
+		return this.owned;
+	}
+
+	void release() {
+		this.owned = false;
+	}
+
+	void task(@Nullable String task) {
+		this.task = task;
+	}
+
+	@Override
+	public String toString() {
+		return this.service + "/" + this.id + "@" + this.epoch;
+	}
+
+}

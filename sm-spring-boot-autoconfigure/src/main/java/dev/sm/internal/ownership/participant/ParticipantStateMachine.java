@@ -1,0 +1,337 @@
+package dev.sm.internal.ownership.participant;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.ownership.document.ShardMap;
+import dev.sm.internal.ownership.document.StatusDocument;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.state.ActionQueue;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.RetryTimer;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceCache;
+import dev.sm.internal.ownership.state.ServiceState;
+import dev.sm.manager.OwnershipMode;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State machine for a participant of one service: it registers the instance, follows the
+ * assignment document, and writes its progress to the status document.
+ */
+public final class ParticipantStateMachine {
+
+	private static final long LOAD_INTERVAL = Duration.ofSeconds(10).toNanos();
+
+	private final String id;
+
+	private final ServiceSettings service;
+
+	private final ServiceState state;
+
+	private final ServiceCache cache;
+
+	private final ActionQueue out;
+
+	private final SafetyInvariants rules;
+
+	private final Registrar registrar;
+
+	private final LocalShards localShards;
+
+	private final LongSupplier clock;
+
+	private final RetryTimer statusBackoff = new RetryTimer();
+
+	private final HandoffRetries refusals;
+
+	private final Map<String, Long> resumed = new HashMap<>();
+
+	private boolean statusBusy;
+
+	private @Nullable SessionValidity incarnation;
+
+	private @Nullable String earlier;
+
+	private @Nullable Versioned<AssignmentDocument> taken;
+
+	private Set<String> nextOwners = Set.of();
+
+	private boolean asked;
+
+	private boolean released;
+
+	private @Nullable WrittenStatus written;
+
+	private @Nullable Long measuredAt;
+
+	public ParticipantStateMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state,
+			ServiceCache cache, ActionQueue out, SafetyInvariants rules, LongSupplier clock) {
+		this.id = settings.participantId();
+		this.service = service;
+		this.state = state;
+		this.cache = cache;
+		this.out = out;
+		this.rules = rules;
+		this.clock = clock;
+		this.registrar = new Registrar(settings, service.count(), state, cache, out, rules);
+		this.localShards = new LocalShards(HandlerRetrySettings.of(service), service.count(), rules, state, out,
+				this::shard);
+		this.refusals = new HandoffRetries(state);
+	}
+
+	private OwnedShard shard(String shard, long epoch) {
+		ShardSpec spec = this.state.specs().get(shard);
+		boolean bounded = this.service.ownership() == OwnershipMode.EXCLUSIVE && this.rules.endsWithSession();
+		return new OwnedShard(this.service.service(), shard, (spec != null) ? spec.task() : null, epoch, this.clock,
+				bounded ? this.incarnation : null);
+	}
+
+	public void announce(HandoffSupport handoff) {
+		this.registrar.announce(handoff);
+	}
+
+	public void begin(SessionValidity incarnation) {
+		this.incarnation = incarnation;
+		this.taken = null;
+		this.asked = false;
+	}
+
+	/**
+	 * Processes the end of the session: releases all shards, unless the participant may
+	 * keep them without the store.
+	 */
+	public void end() {
+		if (this.incarnation == null) {
+			return;
+		}
+		this.earlier = this.incarnation.id();
+		this.incarnation = null;
+		this.taken = null;
+		if (this.service.ownership() == OwnershipMode.EXCLUSIVE) {
+			this.localShards.handoffStates().keepAll(HandoffStates.SESSION_OVER);
+			this.localShards.assign(AssignmentDocument.NOTHING);
+		}
+	}
+
+	/**
+	 * Drops all shards without a handoff, because no other participant is running or no
+	 * time is left.
+	 */
+	public void release() {
+		if (!this.released) {
+			this.released = true;
+			this.localShards.handoffStates().close();
+			this.localShards.dropAll();
+		}
+	}
+
+	public void advance(boolean draining, long now) {
+		this.registrar.advance(this.released ? null : this.incarnation, draining, now);
+		takeDocument();
+		this.state.resumes().forEach((shard, revision) -> resume(shard, revision, now));
+		this.localShards.advance(now);
+		writeStatus(now);
+		measure(now);
+	}
+
+	private void takeDocument() {
+		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
+		if (this.incarnation == null || this.released || !this.cache.synced() && !this.asked
+				|| this.asked && Objects.equals(this.taken, document)) {
+			return;
+		}
+		this.asked = true;
+		this.taken = document;
+		if (document != null) {
+			this.refusals.ordered(document.value());
+		}
+		if (document == null) {
+			this.localShards.assign(AssignmentDocument.NOTHING);
+		}
+		else if (this.rules.addressed(document.value(), this.incarnation.id())) {
+			this.localShards.assign(document.value().entries());
+		}
+		else {
+			this.localShards.assign(kept(document.value()));
+		}
+		Set<String> nextOwners = new TreeSet<>();
+		this.localShards.leaving().forEach((shard, item) -> {
+			NextOwner nextOwner = item.nextOwner();
+			if (nextOwner != null) {
+				nextOwners.add(nextOwner.participant());
+			}
+		});
+		this.nextOwners = nextOwners;
+	}
+
+	/** Resumes a shard; each request is processed once. */
+	private void resume(String shard, long revision, long now) {
+		Long before = this.resumed.put(shard, revision);
+		if (before == null || before != revision) {
+			this.localShards.resume(shard, now);
+		}
+	}
+
+	/**
+	 * With affinity, returns the shards of an earlier session, which are kept until
+	 * another participant gets them.
+	 */
+	private ShardMap<AssignmentDocument.Item> kept(AssignmentDocument document) {
+		ShardMap<AssignmentDocument.Item> kept = AssignmentDocument.NOTHING;
+		if (this.service.ownership() == OwnershipMode.AFFINITY && document.incarnation().equals(this.earlier)) {
+			for (Shard shard : this.localShards.owned().values()) {
+				AssignmentDocument.Item item = document.entries().get(shard.id());
+				if (item != null && item.epoch() == shard.epoch() && shard.held()) {
+					kept = kept.with(shard.id(), item);
+				}
+			}
+		}
+		return kept;
+	}
+
+	private void writeStatus(long now) {
+		if (this.incarnation == null || this.statusBusy || this.released || !this.registrar.registered(this.incarnation)
+				|| this.statusBackoff.waiting(now) || this.refusals.waiting(now) || readsNextOwners()) {
+			return;
+		}
+		Versioned<StatusDocument> known = this.state.statuses().get(this.id);
+		long revision = (this.taken != null) ? this.taken.revision() : 0;
+		if (this.written != null && known != null
+				&& (known.value().docRevision() == revision || this.localShards.isBusyWithMany())
+				&& known.value().incarnation().equals(this.incarnation.id())
+				&& !this.written.outdated(this.localShards, now) && known.value().equals(this.written.status())
+				&& this.localShards.handoffStates().spent(this.localShards).isEmpty()) {
+			this.written = this.written.as(known.value());
+			return;
+		}
+		StatusWrite write = new StatusWrite(this.state, this.rules, this.id, this.incarnation.id(), this.localShards,
+				revision, order(this.incarnation.id()));
+		write.passOn(this.refusals.declined());
+		this.written = new WrittenStatus(write.status(), this.localShards.changes(), this.localShards.urgentChanges(),
+				now);
+		if (known != null && known.value().equals(write.status()) && !write.hasMore()) {
+			return;
+		}
+		commit(write);
+	}
+
+	private void commit(StatusWrite write) {
+		this.statusBusy = true;
+		this.out.commit(write.build(), (outcome, reason, at) -> {
+			this.statusBusy = false;
+			if (outcome == ActionQueue.Outcome.APPLIED) {
+				this.statusBackoff.succeeded();
+				this.localShards.handoffStates().written(write.states(), write.spent());
+				StatusWrite rest = write.rest();
+				if (rest != null && this.incarnation != null && !this.released) {
+					commit(rest);
+				}
+			}
+			else if (outcome == ActionQueue.Outcome.REFUSED && !write.passedOn().isEmpty()) {
+				this.written = null;
+				this.refusals.refused(write.passedOn(), at);
+			}
+			else {
+				this.statusBackoff.failed(at);
+				this.cache.refresh();
+			}
+		});
+	}
+
+	/** Whether documents that a handoff has to compare are still unknown. */
+	private boolean readsNextOwners() {
+		return !this.nextOwners.isEmpty() && !this.cache.synced();
+	}
+
+	private @Nullable Versioned<AssignmentDocument> order(String incarnation) {
+		Versioned<AssignmentDocument> document = this.taken;
+		return (document != null && document.value().readable() && document.value().incarnation().equals(incarnation))
+				? document : null;
+	}
+
+	/** The participants that get shards as soon as this one has dropped them. */
+	public Set<String> nextOwners() {
+		return this.nextOwners;
+	}
+
+	private void measure(long now) {
+		if (this.measuredAt == null) {
+			this.measuredAt = now;
+		}
+		if (now - this.measuredAt - LOAD_INTERVAL >= 0) {
+			this.measuredAt = now;
+			List<Shard> added = this.localShards.added();
+			if (!added.isEmpty()) {
+				this.out.add(new ServiceAction.MeasureLoads(added));
+			}
+		}
+	}
+
+	public void specChanged(String shard) {
+		ShardSpec spec = this.state.specs().get(shard);
+		this.localShards.task(shard, (spec != null) ? spec.task() : null);
+	}
+
+	public boolean registered() {
+		return this.registrar.registered(this.incarnation);
+	}
+
+	public LocalShards localShards() {
+		return this.localShards;
+	}
+
+	public void wake(NextDeadline wakeUp, long now) {
+		this.registrar.wake(wakeUp, now);
+		this.localShards.wake(wakeUp);
+		this.statusBackoff.wake(wakeUp, now);
+		this.refusals.wake(wakeUp);
+		if (this.written != null && this.written.changes() != this.localShards.changes()) {
+			wakeUp.at(this.written.at() + this.localShards.statusDelay(this.written.urgentChanges()));
+		}
+		if (this.measuredAt != null) {
+			wakeUp.at(this.measuredAt + LOAD_INTERVAL);
+		}
+	}
+
+	/**
+	 * Last written status.
+	 *
+	 * @param status the status
+	 * @param changes all changes until then
+	 * @param urgentChanges those that other participants waited for
+	 * @param at when it was written
+	 */
+	private record WrittenStatus(StatusDocument status, long changes, long urgentChanges, long at) {
+
+		/**
+		 * Returns the same with the status object that was read back, so that a
+		 * comparison is fast.
+		 */
+		private WrittenStatus as(StatusDocument known) {
+			return (known != this.status) ? new WrittenStatus(known, this.changes, this.urgentChanges, this.at) : this;
+		}
+
+		boolean outdated(LocalShards localShards, long now) {
+			return localShards.changes() != this.changes
+					&& now - this.at - localShards.statusDelay(this.urgentChanges) >= 0;
+		}
+
+	}
+
+}

@@ -1,0 +1,97 @@
+package dev.sm.internal.ownership.participant;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+import dev.sm.internal.ownership.document.DocumentCodec;
+import dev.sm.internal.ownership.state.ActionQueue;
+import dev.sm.internal.ownership.state.NextDeadline;
+
+/**
+ * Quarantines of shards whose handler has failed on this participant. Each lasts longer
+ * than the one before, until the handler succeeds.
+ */
+final class Quarantines {
+
+	private final HandlerRetrySettings settings;
+
+	private final ActionQueue out;
+
+	private final Map<String, Quarantine> quarantines = new TreeMap<>();
+
+	private final Map<String, Integer> strikes = new HashMap<>();
+
+	Quarantines(HandlerRetrySettings settings, ActionQueue out) {
+		this.settings = settings;
+		this.out = out;
+	}
+
+	/**
+	 * Starts a quarantine after a failure.
+	 * @return whether the shard was not in quarantine yet
+	 */
+	boolean begin(String id, String reason, long now) {
+		if (this.quarantines.containsKey(id)) {
+			return false;
+		}
+		long time = this.settings.quarantine(this.strikes.merge(id, 1, Integer::sum));
+		this.quarantines.put(id, new Quarantine(DocumentCodec.reason(reason), now + time));
+		this.out
+			.warn("shard '" + id + "' is quarantined here for " + Duration.ofNanos(time).toSeconds() + " s: " + reason);
+		return true;
+	}
+
+	/** Notes that the handler has added a shard, which ends its series of failures. */
+	void succeeded(String id) {
+		this.strikes.remove(id);
+	}
+
+	/**
+	 * Ends a quarantine at the request of an operator. If the shard has failed here for
+	 * good, the controller first has to take it away, so that it can assign it again.
+	 */
+	void resume(String id, long now) {
+		this.strikes.remove(id);
+		Quarantine quarantine = this.quarantines.get(id);
+		if (quarantine != null) {
+			this.quarantines.put(id, new Quarantine(quarantine.reason, now));
+			this.out.notice("shard '" + id + "' is tried again, because it was resumed");
+		}
+	}
+
+	/**
+	 * Removes the quarantines that have ended.
+	 * @param givenUp the shards that the controller first has to take away
+	 * @return the shards whose quarantine has ended
+	 */
+	List<String> end(Predicate<String> givenUp, long now) {
+		List<String> over = this.quarantines.entrySet()
+			.stream()
+			.filter((entry) -> now - entry.getValue().until >= 0 && !givenUp.test(entry.getKey()))
+			.map(Map.Entry::getKey)
+			.toList();
+		over.forEach(this.quarantines::remove);
+		return over;
+	}
+
+	/** The reasons, by shard. */
+	Map<String, String> reasons() {
+		Map<String, String> reasons = new TreeMap<>();
+		this.quarantines.forEach((id, quarantine) -> reasons.put(id, quarantine.reason));
+		return reasons;
+	}
+
+	void wake(NextDeadline wakeUp) {
+		this.quarantines.values().forEach((quarantine) -> wakeUp.at(quarantine.until));
+	}
+
+	/** Quarantine of one shard. */
+	private record Quarantine(String reason, long until) {
+
+	}
+
+}

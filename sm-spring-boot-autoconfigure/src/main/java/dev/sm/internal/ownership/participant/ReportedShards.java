@@ -1,0 +1,82 @@
+package dev.sm.internal.ownership.participant;
+
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+import dev.sm.internal.ownership.document.HandoffStateDocument;
+import dev.sm.internal.ownership.document.ShardMap;
+import dev.sm.internal.ownership.document.StatusDocument;
+import dev.sm.shard.ShardLoad;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What others can know of a participant's shards, kept up to date by change. So a status
+ * takes time in proportion to what has changed since the last one.
+ */
+final class ReportedShards {
+
+	private final Map<String, LocalShard> localShards;
+
+	private final Set<String> changed = new LinkedHashSet<>();
+
+	private ShardMap<StatusDocument.Held> held = StatusDocument.NONE_HELD;
+
+	private ShardMap<Boolean> prepared = StatusDocument.NONE_PREPARED;
+
+	/**
+	 * Creates a report.
+	 * @param localShards the shards that have something to do or to say, by id
+	 */
+	ReportedShards(Map<String, LocalShard> localShards) {
+		this.localShards = localShards;
+	}
+
+	/** Notes that a shard may have changed. */
+	void changed(String id) {
+		this.changed.add(id);
+	}
+
+	private void look() {
+		for (String id : this.changed) {
+			LocalShard local = this.localShards.get(id);
+			this.held = this.held.set(id, (local != null) ? local.status() : null);
+			this.prepared = this.prepared.set(id, (local != null) ? local.prepared() : null);
+		}
+		this.changed.clear();
+	}
+
+	/** Whether no shard is held and no handler may act on one. */
+	boolean isEmpty() {
+		look();
+		return this.held.isEmpty();
+	}
+
+	/**
+	 * Creates a status document, which shares what is equal with the one in the store.
+	 * @param incarnation the session that writes it
+	 * @param docRevision the revision of the assignment document that it reflects
+	 * @param left the handoff states that are not written yet: their shards do not count
+	 * as dropped
+	 * @param quarantined the reasons for quarantines, by shard
+	 * @param known the status in the store, if that is known
+	 */
+	StatusDocument status(String incarnation, long docRevision, Map<String, HandoffStateDocument> left,
+			Map<String, String> quarantined, @Nullable StatusDocument known) {
+		look();
+		if (known != null) {
+			this.held = this.held.sharing(known.held());
+			this.prepared = this.prepared.sharing(known.prepared());
+		}
+		ShardMap<StatusDocument.Held> held = this.held;
+		for (Map.Entry<String, HandoffStateDocument> state : left.entrySet()) {
+			if (!held.containsKey(state.getKey())) {
+				held = held.with(state.getKey(), new StatusDocument.Held(StatusDocument.Stage.DROPPING,
+						state.getValue().epoch(), ShardLoad.none()));
+			}
+		}
+		return new StatusDocument(incarnation, docRevision, held, this.prepared,
+				StatusDocument.NONE_QUARANTINED.withAll(quarantined));
+	}
+
+}

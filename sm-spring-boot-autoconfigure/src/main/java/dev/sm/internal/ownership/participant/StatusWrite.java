@@ -1,0 +1,214 @@
+package dev.sm.internal.ownership.participant;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.document.AssignmentDocumentBuilder;
+import dev.sm.internal.ownership.document.HandoffStateDocument;
+import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.ShardMap;
+import dev.sm.internal.ownership.document.StatusDocument;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceState;
+import dev.sm.internal.ownership.state.StatusText;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transaction in which a participant reports its progress and hands dropped shards to
+ * their next owners. It writes the status document, the handoff states, and the new
+ * ownerships. It writes a next owner's document only if the order to drop still stands
+ * and that document is unchanged. Otherwise the store rejects the whole transaction, and
+ * the controller assigns the shard once it sees that the shard was dropped.
+ */
+final class StatusWrite {
+
+	/** Compares for a next owner's document and registration. */
+	private static final int PER_NEXT_OWNER = 2;
+
+	private final ServiceState state;
+
+	private final SafetyInvariants rules;
+
+	private final String participant;
+
+	private final StatusDocument status;
+
+	private final Map<String, HandoffStateDocument> states;
+
+	private final List<String> spent;
+
+	private final Set<String> passedOn = new TreeSet<>();
+
+	private final Map<String, AssignmentDocumentBuilder> nextOwners = new TreeMap<>();
+
+	private final @Nullable Versioned<AssignmentDocument> order;
+
+	/** The shards that must be dropped and handed to their next owners. */
+	private final ShardMap<Item> leaving;
+
+	private @Nullable AssignmentDocumentBuilder own;
+
+	private final StatusText text;
+
+	/**
+	 * Starts a write.
+	 * @param order the assignment document that the status reflects, if there is one for
+	 * this session
+	 */
+	StatusWrite(ServiceState state, SafetyInvariants rules, String participant, String incarnation,
+			LocalShards localShards, long docRevision, @Nullable Versioned<AssignmentDocument> order) {
+		this.state = state;
+		this.rules = rules;
+		this.participant = participant;
+		this.order = order;
+		this.states = localShards.handoffStates().next();
+		this.spent = localShards.handoffStates().spent(localShards);
+		Versioned<StatusDocument> known = state.statuses().get(participant);
+		this.status = localShards.status(incarnation, docRevision, this.states.keySet(),
+				(known != null) ? known.value() : null);
+		this.leaving = localShards.leaving();
+		this.text = new StatusText(state, rules, participant, this.status);
+	}
+
+	private StatusWrite(StatusWrite begun) {
+		this.state = begun.state;
+		this.rules = begun.rules;
+		this.participant = begun.participant;
+		this.status = begun.status;
+		this.order = null;
+		this.leaving = AssignmentDocument.NOTHING;
+		this.states = Map.of();
+		this.spent = List.of();
+		this.text = new StatusText(begun.text);
+	}
+
+	/**
+	 * Creates the builder of the own document only if something is handed over, because
+	 * that costs time.
+	 */
+	private AssignmentDocumentBuilder own() {
+		AssignmentDocumentBuilder own = this.own;
+		if (own == null) {
+			own = this.state.draft(this.participant);
+			this.own = own;
+		}
+		return own;
+	}
+
+	/** The rest of the same status, to be written after this transaction. */
+	@Nullable StatusWrite rest() {
+		return this.text.isComplete() ? null : new StatusWrite(this);
+	}
+
+	/**
+	 * Hands dropped shards to their next owners.
+	 * @param declined shards for which the store has rejected that too often
+	 */
+	void passOn(Set<String> declined) {
+		if (this.order == null || !this.text.isComplete() || this.leaving.isEmpty()
+				|| this.order.revision() != own().revision()) {
+			return;
+		}
+		Map<String, AssignmentDocumentBuilder> known = new HashMap<>();
+		for (Map.Entry<String, Item> entry : this.leaving.entrySet()) {
+			String shard = entry.getKey();
+			Item item = entry.getValue();
+			NextOwner nextOwner = item.nextOwner();
+			if (item.mark() != Mark.DROP || nextOwner == null || declined.contains(shard)
+					|| !this.rules.passesOn(shard, this.status) || !takes(nextOwner)) {
+				continue;
+			}
+			AssignmentDocumentBuilder draft = known.computeIfAbsent(nextOwner.participant(), this.state::draft);
+			if (draft.hasRoomFor(shard, nextOwner.incarnation()) && fits(shard, draft)) {
+				this.nextOwners.put(nextOwner.participant(), draft);
+				draft.address(nextOwner.incarnation());
+				draft.put(shard,
+						new Item(Mark.OWN, nextOwner.epoch(), null, this.states.containsKey(shard) ? item.epoch() : 0));
+				own().remove(shard);
+				this.passedOn.add(shard);
+			}
+		}
+	}
+
+	private boolean fits(String shard, AssignmentDocumentBuilder nextOwner) {
+		int size = this.text.size() + this.states.size() + this.spent.size() + 1 + own().putsWith(shard)
+				+ PER_NEXT_OWNER + nextOwner.putsWith(shard);
+		long bytes = this.text.bytes() + own().bytesWith(shard) + nextOwner.bytesWith(shard)
+				+ this.states.values().stream().mapToLong((left) -> HandoffStateDocument.bytes(left.state())).sum();
+		for (AssignmentDocumentBuilder other : this.nextOwners.values()) {
+			size += (other != nextOwner) ? PER_NEXT_OWNER + other.puts() : 0;
+			bytes += (other != nextOwner) ? other.bytes() : 0;
+		}
+		return size <= Transaction.MAX_SIZE && bytes + (long) size * Keys.MAX_KEY_BYTES <= Transaction.MAX_BYTES;
+	}
+
+	/**
+	 * Whether the next owner is still registered, as far as is known, and its document
+	 * can be written.
+	 */
+	private boolean takes(NextOwner nextOwner) {
+		Versioned<AssignmentDocument> document = this.state.assignments().get(nextOwner.participant());
+		return !nextOwner.participant().equals(this.participant)
+				&& nextOwner.incarnation().equals(this.state.incarnation(nextOwner.participant()))
+				&& (document == null || document.value().readable());
+	}
+
+	StatusDocument status() {
+		return this.status;
+	}
+
+	Map<String, HandoffStateDocument> states() {
+		return this.states;
+	}
+
+	/** The shards whose handoff state is no longer needed. */
+	List<String> spent() {
+		return this.spent;
+	}
+
+	/** The shards that are handed to their next owners. */
+	Set<String> passedOn() {
+		return this.passedOn;
+	}
+
+	/** Whether the transaction has more than the status. */
+	boolean hasMore() {
+		return !this.states.isEmpty() || !this.spent.isEmpty() || !this.passedOn.isEmpty();
+	}
+
+	Transaction build() {
+		ServiceKeys keys = this.state.keys();
+		Transaction.Builder transaction = Transaction.builder();
+		// a state that is left or removed again would be that of an earlier owner
+		this.text.write(transaction, !this.states.isEmpty() || !this.spent.isEmpty());
+		this.states.forEach((shard, left) -> transaction.put(keys.state(shard), left.encode()));
+		this.spent.forEach((shard) -> transaction.delete(keys.state(shard)));
+		if (!this.passedOn.isEmpty()) {
+			this.rules.compareOrder(transaction, keys.assignment(this.participant), own().revision());
+			own().write(transaction, keys.assignment(this.participant));
+		}
+		else if (!this.states.isEmpty() && this.order != null) {
+			// a write without a response may have handed these states over already
+			this.rules.compareOrder(transaction, keys.assignment(this.participant), this.order.revision());
+		}
+		this.nextOwners.forEach((nextOwner, draft) -> {
+			this.rules.compareDocument(transaction, keys.assignment(nextOwner), draft.revision());
+			this.rules.compareRegistration(transaction, keys.participant(nextOwner),
+					this.state.registrationRevision(nextOwner));
+			draft.write(transaction, keys.assignment(nextOwner));
+		});
+		return transaction.build();
+	}
+
+}

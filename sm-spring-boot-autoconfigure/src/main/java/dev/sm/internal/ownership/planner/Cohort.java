@@ -1,0 +1,21 @@
+package dev.sm.internal.ownership.planner;
+
+/**
+ * Set of shards in one group that the same participants may own, and that are placed
+ * together.
+ *
+ * @param group the load of the group's shards so far
+ * @param counted whether all shards of the group have the same weight, so that counts are
+ * balanced
+ * @param shards the shards, ordered
+ * @param eligible the participants that may own them, ordered: not draining, with a
+ * weight, the required tags and room
+ */
+record Cohort(GroupState group, boolean counted, int[] shards, int[] eligible) {
+
+	/** Whether the shards have equal weights and no measured loads. */
+	boolean isByCountOnly(Model model) {
+		return this.counted && model.sizes == model.layout.weights;
+	}
+
+}

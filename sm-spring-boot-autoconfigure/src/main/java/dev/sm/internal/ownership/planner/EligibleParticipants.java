@@ -1,0 +1,258 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * Eligible participants of a cohort, with their current and newly assigned shards, as
+ * arrays. Mutable; used for one cohort.
+ */
+final class EligibleParticipants {
+
+	final int[] participants;
+
+	final double[] weight;
+
+	final int[] zone;
+
+	final int zones;
+
+	/** The number of the cohort's shards that each currently holds. */
+	final int[] current;
+
+	/** The load of the group that each was assigned. */
+	final double[] load;
+
+	/** The even share of the load; empty if only counts are balanced. */
+	final double[] even;
+
+	private final Model model;
+
+	private final Cohort cohort;
+
+	private final int[] position;
+
+	EligibleParticipants(Model model, Cohort cohort) {
+		this.model = model;
+		this.cohort = cohort;
+		this.participants = cohort.eligible();
+		int n = this.participants.length;
+		this.weight = new double[n];
+		this.zone = new int[n];
+		this.load = new double[n];
+		this.position = new int[model.participants.length];
+		Arrays.fill(this.position, -1);
+		Map<String, Integer> numbers = new HashMap<>();
+		boolean spread = model.request.options().zoneSpread();
+		for (int i = 0; i < n; i++) {
+			Participant participant = model.participants[this.participants[i]];
+			this.weight[i] = participant.weight();
+			this.position[this.participants[i]] = i;
+			Integer zone = numbers.putIfAbsent(spread ? participant.zone() : "", numbers.size());
+			this.zone[i] = (zone != null) ? zone : numbers.size() - 1;
+			this.load[i] = cohort.group().load(this.participants[i]);
+		}
+		this.zones = Math.max(1, numbers.size());
+		this.current = current();
+		this.even = cohort.isByCountOnly(model) ? new double[0] : even();
+	}
+
+	private int[] current() {
+		int[] counts = new int[this.position.length];
+		for (int shard : this.cohort.shards()) {
+			int owner = this.model.owner[shard];
+			if (owner >= 0) {
+				counts[owner]++;
+			}
+		}
+		return Arrays.stream(this.participants).map((p) -> counts[p]).toArray();
+	}
+
+	private double[] even() {
+		double amount = 0;
+		double[] base = this.load.clone();
+		for (int shard : this.cohort.shards()) {
+			int i = givenTo(shard);
+			if (i >= 0 && this.model.hot.get(shard)) {
+				continue;
+			}
+			amount += this.model.sizes[shard];
+			if (i >= 0) {
+				base[i] = Math.max(0, base[i] - this.model.sizes[shard]);
+			}
+		}
+		double[] room = new double[size()];
+		Arrays.fill(room, Double.POSITIVE_INFINITY);
+		double[] shares = EvenShares.of(amount, this.weight, base, room);
+		for (int i = 0; i < shares.length; i++) {
+			shares[i] += base[i];
+		}
+		return shares;
+	}
+
+	int size() {
+		return this.participants.length;
+	}
+
+	/**
+	 * Returns the participant that currently holds a shard.
+	 * @param shard the shard
+	 * @return its position, or -1 if none of them holds it
+	 */
+	int holder(int shard) {
+		int owner = this.model.owner[shard];
+		return (owner >= 0) ? this.position[owner] : -1;
+	}
+
+	/**
+	 * Returns the participant to which a shard was assigned.
+	 * @param shard the shard
+	 * @return its position, or -1
+	 */
+	int givenTo(int shard) {
+		int target = this.model.target[shard];
+		return (target >= 0) ? this.position[target] : -1;
+	}
+
+	int room(int i) {
+		return this.model.room(this.participants[i]);
+	}
+
+	String name(int i) {
+		return this.model.participants[this.participants[i]].id();
+	}
+
+	void give(int shard, int i) {
+		this.model.place(shard, this.participants[i]);
+		this.cohort.group().add(this.participants[i], this.model.sizes[shard]);
+		this.load[i] += this.model.sizes[shard];
+	}
+
+	/**
+	 * Assigns shards to their current owners. This is {@link #give} for nearly all shards
+	 * of a plan, so it updates the totals once for each participant.
+	 * @param counts how many shards each participant may get; reduced by those that it
+	 * keeps
+	 * @return the remaining shards
+	 */
+	int[] keep(int[] counts) {
+		int[] allowed = counts.clone();
+		int[] loose = new int[this.cohort.shards().length
+				- IntStream.range(0, size()).map((i) -> Math.min(counts[i], this.current[i])).sum()];
+		keep(counts, loose);
+		for (int i = 0; i < counts.length; i++) {
+			int kept = allowed[i] - counts[i];
+			this.model.held[this.participants[i]] += kept;
+			this.model.placed += kept;
+			this.cohort.group()
+				.change(this.participants[i], kept, this.load[i] - this.cohort.group().load(this.participants[i]));
+		}
+		return loose;
+	}
+
+	/**
+	 * A small loop without calls, so that it is fast before the JIT compiler optimizes
+	 * it.
+	 */
+	private void keep(int[] counts, int[] loose) {
+		int next = 0;
+		for (int shard : this.cohort.shards()) {
+			int owner = this.model.owner[shard];
+			int i = (owner >= 0) ? this.position[owner] : -1;
+			if (i >= 0 && counts[i] > 0) {
+				counts[i]--;
+				this.model.target[shard] = owner;
+				this.load[i] += this.model.sizes[shard];
+			}
+			else {
+				loose[next++] = shard;
+			}
+		}
+	}
+
+	/**
+	 * Assigns shards to participants that already keep a copy of them.
+	 * @param shards the shards
+	 * @param fits whether a participant has room for one more
+	 * @param given receives the participant of each assigned shard
+	 * @return the remaining shards
+	 */
+	int[] toStandbys(int[] shards, IntPredicate fits, IntConsumer given) {
+		if (this.model.copies.known().length == 0) {
+			return shards;
+		}
+		return Arrays.stream(shards).filter((shard) -> {
+			for (int standby : this.model.copies.current(shard)) {
+				int i = this.position[standby];
+				if (i >= 0 && fits.test(i)) {
+					give(shard, i);
+					given.accept(i);
+					return false;
+				}
+			}
+			return true;
+		}).toArray();
+	}
+
+	/**
+	 * Moves a shard to another participant for load balancing.
+	 * @param shard the shard
+	 * @param from the current participant
+	 * @param to the new participant
+	 */
+	void move(int shard, int from, int to) {
+		if (holder(shard) == from) {
+			this.model.why.putIfAbsent(shard, Reasons.load(name(from), this.model.sized.names()[0], this.load[from],
+					this.even[from], this.model.request.options().tolerance()));
+		}
+		this.model.take(shard);
+		this.cohort.group().remove(this.participants[from], this.model.sizes[shard]);
+		this.load[from] -= this.model.sizes[shard];
+		give(shard, to);
+	}
+
+	/**
+	 * Records the metric that causes a move.
+	 * @param shard the shard
+	 * @param from the current participant
+	 * @param had its load by the metric
+	 * @param share the even share of the load
+	 * @param metric the number of the metric
+	 */
+	void because(int shard, int from, double had, double share, int metric) {
+		if (holder(shard) == from) {
+			this.model.why.put(shard, Reasons.load(name(from), this.model.sized.names()[metric], had, share,
+					this.model.request.options().tolerance()));
+		}
+	}
+
+	/**
+	 * Records that a shard moves in exchange for another.
+	 * @param shard the shard
+	 * @param from the current participant
+	 * @param other the other shard
+	 */
+	void because(int shard, int from, int other) {
+		if (holder(shard) == from) {
+			this.model.why.put(shard, Reasons.exchange(this.model.shards[other].id()));
+		}
+	}
+
+	boolean overloaded(int i) {
+		return this.load[i] > this.even[i] * (1 + this.model.request.options().tolerance()) + Rounding.EPSILON;
+	}
+
+	/**
+	 * Returns the load at which balancing stops for a participant.
+	 * @param i the participant
+	 * @return the load that is within half the tolerance
+	 */
+	double goal(int i) {
+		return this.even[i] * (1 + this.model.request.options().tolerance() / 2);
+	}
+
+}

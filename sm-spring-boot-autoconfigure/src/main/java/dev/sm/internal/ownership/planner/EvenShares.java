@@ -1,0 +1,70 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Computation of even shares by water filling. Each participant is filled up to one
+ * common level per weight, above its present load and below its limit.
+ */
+final class EvenShares {
+
+	private EvenShares() {
+	}
+
+	/**
+	 * Distributes an amount.
+	 * @param amount the amount
+	 * @param weight the weight of each participant, more than 0
+	 * @param base the present load of each
+	 * @param room the maximum that each may get
+	 * @return the share of each; the sum is the amount, or the total room if that is less
+	 */
+	static double[] of(double amount, double[] weight, double[] base, double[] room) {
+		double level = level(amount, weight, base, room);
+		double[] shares = new double[weight.length];
+		for (int i = 0; i < shares.length; i++) {
+			shares[i] = Math.min(room[i], Math.max(0, level * weight[i] - base[i]));
+		}
+		return shares;
+	}
+
+	private static double level(double amount, double[] weight, double[] base, double[] room) {
+		List<Edge> edges = new ArrayList<>();
+		for (int i = 0; i < weight.length; i++) {
+			edges.add(new Edge(base[i] / weight[i], weight[i]));
+			if (room[i] != Double.POSITIVE_INFINITY) {
+				edges.add(new Edge((base[i] + room[i]) / weight[i], -weight[i]));
+			}
+		}
+		Collections.sort(edges);
+		double level = 0;
+		double slope = 0;
+		double left = amount;
+		int opened = 0;
+		for (Edge edge : edges) {
+			double step = slope * (edge.level - level);
+			if (opened > 0 && step >= left) {
+				return level + left / slope;
+			}
+			left -= (opened > 0) ? step : 0;
+			level = edge.level;
+			slope += edge.slope;
+			opened += (edge.slope > 0) ? 1 : -1;
+		}
+		return (opened > 0) ? level + left / slope : Double.MAX_VALUE;
+	}
+
+	/** Level at which a participant starts or stops to fill. */
+	private record Edge(double level, double slope) implements Comparable<Edge> {
+
+		@Override
+		public int compareTo(Edge other) {
+			int byLevel = Double.compare(this.level, other.level);
+			return (byLevel != 0) ? byLevel : Double.compare(other.slope, this.slope);
+		}
+
+	}
+
+}

@@ -1,0 +1,135 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Load of a group's shards on each participant during one plan. Mutable; it holds its
+ * arrays only until all cohorts of the group are placed.
+ */
+final class GroupState {
+
+	/** The number of rounds, enough for every cohort to react to the others. */
+	private static final int ROUNDS = 16;
+
+	private final int participants;
+
+	private int @Nullable [] count;
+
+	private double @Nullable [] load;
+
+	private final List<Cohort> cohorts = new ArrayList<>();
+
+	private @Nullable WaterFilling levels;
+
+	private int placed;
+
+	GroupState(int participants) {
+		this.participants = participants;
+	}
+
+	void add(int participant, double size) {
+		change(participant, 1, size);
+	}
+
+	void remove(int participant, double size) {
+		change(participant, -1, -size);
+	}
+
+	void change(int participant, int shards, double size) {
+		if (this.count == null || this.load == null) {
+			this.count = new int[this.participants];
+			this.load = new double[this.participants];
+		}
+		this.count[participant] += shards;
+		this.load[participant] += size;
+	}
+
+	/**
+	 * Returns how many of the group's shards a participant was assigned.
+	 * @param participant the participant
+	 * @return the count
+	 */
+	int count(int participant) {
+		return (this.count != null) ? this.count[participant] : 0;
+	}
+
+	/**
+	 * Returns the total size of these shards.
+	 * @param participant the participant
+	 * @return the load
+	 */
+	double load(int participant) {
+		return (this.load != null) ? this.load[participant] : 0;
+	}
+
+	/**
+	 * Returns the expected share of the remaining cohorts on a participant.
+	 * @param participant the participant
+	 * @return the number of shards, possibly a fraction; 0 for groups that are not
+	 * balanced by count
+	 */
+	double later(int participant) {
+		return (this.levels != null) ? this.levels.later(participant) : 0;
+	}
+
+	void expect(Cohort cohort) {
+		this.cohorts.add(cohort);
+	}
+
+	void place(Model model, Cohort cohort) {
+		if (this.placed == 0 && cohort.counted() && this.cohorts.size() > 1) {
+			this.levels = new WaterFilling(model, this, this.cohorts);
+		}
+		if (this.levels != null) {
+			this.levels.take(cohort);
+		}
+		if (cohort.counted()) {
+			new CountBalance(model, cohort).place();
+		}
+		else {
+			new LoadBalance(model, cohort).place();
+		}
+		if (++this.placed == this.cohorts.size()) {
+			finish(model);
+			this.count = null;
+			this.load = null;
+			this.levels = null;
+		}
+	}
+
+	private void finish(Model model) {
+		if (this.levels != null) {
+			new MoveCycleElimination(model, this, this.cohorts).undo();
+		}
+		if (this.cohorts.get(0).isByCountOnly(model)) {
+			return;
+		}
+		boolean moved = true;
+		for (int round = 0; moved && round < ROUNDS; round++) {
+			moved = false;
+			for (Cohort cohort : this.cohorts) {
+				moved |= even(model, cohort);
+			}
+			moved &= this.cohorts.size() > 1;
+		}
+	}
+
+	private static boolean even(Model model, Cohort cohort) {
+		EligibleParticipants takers = new EligibleParticipants(model, cohort);
+		if (model.sized.several()) {
+			boolean welcomed = !cohort.counted() && OverloadRebalancer.needed(takers)
+					&& new OverloadRebalancer(takers, new AssignedShards(model, cohort, takers)).welcome();
+			return new MetricRelief(model, cohort, takers, new AssignedShards(model, cohort, takers)).run() || welcomed;
+		}
+		if (cohort.counted()) {
+			return ShardSwap.needed(takers)
+					&& new ShardSwap(model, takers, new AssignedShards(model, cohort, takers)).run();
+		}
+		return OverloadRebalancer.needed(takers)
+				&& new OverloadRebalancer(takers, new AssignedShards(model, cohort, takers)).run();
+	}
+
+}

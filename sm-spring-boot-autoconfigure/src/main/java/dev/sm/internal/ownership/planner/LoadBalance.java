@@ -1,0 +1,62 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.Arrays;
+
+/**
+ * Balancing by load, for a cohort of shards with different weights. Shards without an
+ * owner go to the least loaded participant, the largest first (Graham's LPT rule). Other
+ * shards stay, unless {@link OverloadRebalancer} moves them.
+ */
+final class LoadBalance {
+
+	private final Model model;
+
+	private final Cohort cohort;
+
+	private final EligibleParticipants takers;
+
+	LoadBalance(Model model, Cohort cohort) {
+		this.model = model;
+		this.cohort = cohort;
+		this.takers = new EligibleParticipants(model, cohort);
+	}
+
+	void place() {
+		int[] loose = keep(this.model.largestFirst(this.cohort.shards()));
+		fill(this.takers.toStandbys(loose, (i) -> this.takers.room(i) > 0 && this.takers.load[i] < this.takers.even[i],
+				(i) -> {
+				}));
+	}
+
+	private int[] keep(int[] shards) {
+		int[] loose = new int[shards.length];
+		int count = 0;
+		for (int shard : shards) {
+			int i = this.takers.holder(shard);
+			if (i >= 0 && this.takers.room(i) > 0) {
+				this.takers.give(shard, i);
+				continue;
+			}
+			loose[count++] = shard;
+		}
+		return Arrays.copyOf(loose, count);
+	}
+
+	private void fill(int[] loose) {
+		LeastLoaded least = new LeastLoaded(this.takers.load, this.takers.weight);
+		for (int i = 0; i < this.takers.size(); i++) {
+			least.push(i);
+		}
+		for (int shard : loose) {
+			while (!least.isEmpty() && this.takers.room(least.top()) == 0) {
+				least.pop();
+			}
+			if (least.isEmpty()) {
+				return;
+			}
+			this.takers.give(shard, least.top());
+			least.topGrew();
+		}
+	}
+
+}

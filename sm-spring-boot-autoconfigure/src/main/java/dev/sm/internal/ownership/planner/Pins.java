@@ -1,0 +1,65 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.sm.shard.ShardSpec;
+
+/**
+ * Placement of shards that must be on one participant. Pinned shards come first, then
+ * those that an operator has moved to a participant that can still own them.
+ */
+final class Pins {
+
+	private final Model model;
+
+	Pins(Model model) {
+		this.model = model;
+	}
+
+	void place() {
+		List<Integer> pinned = new ArrayList<>();
+		List<Integer> preferred = new ArrayList<>();
+		for (int shard : this.model.layout.pinned) {
+			pinned.add(shard);
+		}
+		if (!this.model.request.preferred().isEmpty()) {
+			for (int s = 0; s < this.model.shards.length; s++) {
+				ShardSpec spec = this.model.shards[s];
+				if (spec.pin() == null && this.model.request.preferred().containsKey(spec.id())) {
+					preferred.add(s);
+				}
+			}
+		}
+		placeAll(pinned);
+		placeAll(preferred);
+	}
+
+	/**
+	 * Places shards; those on the right participant come first, so that a limit moves
+	 * none of them.
+	 */
+	private void placeAll(List<Integer> shards) {
+		shards.stream().filter((shard) -> wanted(shard) == this.model.owner[shard]).forEach(this::place);
+		shards.stream().filter((shard) -> wanted(shard) != this.model.owner[shard]).forEach(this::place);
+	}
+
+	private void place(int shard) {
+		int participant = wanted(shard);
+		if (participant < 0 || !this.model.suits(shard, participant) || this.model.participants[participant].draining()
+				|| this.model.room(participant) == 0) {
+			return;
+		}
+		this.model.place(shard, participant);
+		String id = this.model.participants[participant].id();
+		this.model.why.put(shard, (this.model.shards[shard].pin() != null) ? "pinned to '" + id + "'"
+				: "moved to '" + id + "' by request");
+	}
+
+	private int wanted(int shard) {
+		ShardSpec spec = this.model.shards[shard];
+		return this.model
+			.participant((spec.pin() != null) ? spec.pin() : this.model.request.preferred().get(spec.id()));
+	}
+
+}

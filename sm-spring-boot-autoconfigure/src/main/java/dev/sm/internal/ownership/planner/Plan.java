@@ -1,0 +1,86 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Planned owner of each shard, with reasons. Immutable.
+ *
+ * @param targets the participant that should own each shard, by shard id; a shard that
+ * cannot be placed is absent
+ * @param standbys the participants that should keep a copy of each shard, the preferred
+ * next owner first, by shard id; a shard without standbys is absent
+ * @param moves the required moves, most urgent first: shards without an owner, then
+ * shards on draining participants, then those that move for balance
+ * @param copies the required changes of copies: one without a source is created, one
+ * without a target is deleted
+ * @param unplaced why a shard has no target, by shard id
+ * @param missing why a shard has fewer standbys than requested, by shard id
+ * @param hot the shards that exceed any participant's even share alone, with a
+ * suggestion, by shard id
+ * @param notes why a shard stays on a participant that should not keep it, by shard id
+ */
+public record Plan(Map<String, String> targets, Map<String, List<String>> standbys, List<Move> moves, List<Move> copies,
+		Map<String, String> unplaced, Map<String, String> missing, Map<String, String> hot, Map<String, String> notes) {
+
+	public Plan {
+		targets = (targets instanceof Targets) ? targets : Collections.unmodifiableMap(new TreeMap<>(targets));
+		standbys = Collections.unmodifiableMap(new TreeMap<>(standbys));
+		moves = List.copyOf(moves);
+		copies = List.copyOf(copies);
+		unplaced = Collections.unmodifiableMap(new TreeMap<>(unplaced));
+		missing = Collections.unmodifiableMap(new TreeMap<>(missing));
+		hot = Collections.unmodifiableMap(new TreeMap<>(hot));
+		notes = Collections.unmodifiableMap(new TreeMap<>(notes));
+	}
+
+	/**
+	 * Creates a plan without standbys and notes.
+	 * @param targets the participant that should own each shard
+	 * @param moves the required moves
+	 * @param unplaced why a shard has no target
+	 */
+	public Plan(Map<String, String> targets, List<Move> moves, Map<String, String> unplaced) {
+		this(targets, Map.of(), moves, List.of(), unplaced, Map.of(), Map.of(), Map.of());
+	}
+
+	/**
+	 * Returns the targets, with the values of another map for some shards. If they are
+	 * the owners of the next request for the same list of shards, planning is fastest.
+	 * @param shards the shards
+	 * @param others the other map; shards that it lacks are removed
+	 * @return the map, immutable
+	 */
+	public Map<String, String> targetsBut(Collection<String> shards, Map<String, String> others) {
+		if (this.targets instanceof Targets known) {
+			return shards.isEmpty() ? known : known.but(shards, others);
+		}
+		Map<String, String> changed = new TreeMap<>(this.targets);
+		changed.keySet().removeAll(shards);
+		for (String shard : shards) {
+			if (others.containsKey(shard)) {
+				changed.put(shard, others.get(shard));
+			}
+		}
+		return Collections.unmodifiableMap(changed);
+	}
+
+	/**
+	 * Move of one shard, or of one copy of a shard.
+	 *
+	 * @param shardId the shard
+	 * @param from the participant that has it and is still running, or {@code null}
+	 * @param to the participant that should have it, or {@code null} if it is only
+	 * removed
+	 * @param reason the reason, for messages
+	 */
+	public record Move(String shardId, @Nullable String from, @Nullable String to, String reason) {
+
+	}
+
+}

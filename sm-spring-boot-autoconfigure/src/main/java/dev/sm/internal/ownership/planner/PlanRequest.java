@@ -1,0 +1,69 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
+
+/**
+ * Input of the planner. Immutable.
+ *
+ * @param shards the shards to place
+ * @param participants the running participants
+ * @param owners the current owner of each shard, by shard id; an owner may have left
+ * @param standbys the participants that currently keep a copy of each shard, the
+ * preferred next owner first, by shard id; they may have left
+ * @param preferred the participant to which an operator has moved a shard, by shard id:
+ * the shard stays there while that participant is running, may own it and is not draining
+ * @param loads the measured load of shards, by shard id. It replaces the weight, and each
+ * metric is scaled so that the total of the measured shards equals that of their weights.
+ * A shard without a load counts with its weight, and one without a metric that others
+ * have counts as 0 for it
+ * @param resting the shards that load balancing must currently not move, by id
+ * @param excluded participants that must not get a shard, by shard id, for example
+ * because it failed there
+ * @param options the options for balancing
+ */
+public record PlanRequest(List<ShardSpec> shards, List<Participant> participants, Map<String, String> owners,
+		Map<String, List<String>> standbys, Map<String, String> preferred, Map<String, ShardLoad> loads,
+		Set<String> resting, Map<String, Set<String>> excluded, PlanOptions options) {
+
+	public PlanRequest {
+		shards = List.copyOf(shards);
+		participants = List.copyOf(participants);
+		owners = (owners instanceof Targets) ? owners : copy(owners);
+		standbys = copy(standbys);
+		preferred = copy(preferred);
+		loads = copy(loads);
+		resting = Collections.unmodifiableSet(new HashSet<>(resting));
+		excluded = copy(excluded);
+	}
+
+	/**
+	 * Not {@link Map#copyOf}: that looks for ids which are many numbers in a row a
+	 * hundred times as long.
+	 */
+	private static <T> Map<String, T> copy(Map<String, T> map) {
+		return Collections.unmodifiableMap(new HashMap<>(map));
+	}
+
+	/**
+	 * Creates a request without standbys, preferences, loads and exclusions.
+	 * @param shards the shards to place
+	 * @param participants the running participants
+	 * @param owners the current owner of each shard, by shard id
+	 * @return the request, with default options
+	 */
+	public static PlanRequest of(Collection<ShardSpec> shards, Collection<Participant> participants,
+			Map<String, String> owners) {
+		return new PlanRequest(List.copyOf(shards), List.copyOf(participants), owners, Map.of(), Map.of(), Map.of(),
+				Set.of(), Map.of(), PlanOptions.defaults());
+	}
+
+}

@@ -1,0 +1,56 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Planner that assigns shards to participants. It is deterministic and thread-safe: the
+ * same request gives the same plan, whatever the order of its collections, and planning
+ * again with the targets as owners needs no move. That is fastest with the same list of
+ * shards.
+ * <p>
+ * The phases are: shards that must be on one participant ({@link Pins}), shards of lost
+ * owners that have standbys ({@link Promotions}), then cohorts of shards that the same
+ * participants may own ({@link Cohorts}), those with the fewest such participants first,
+ * each by count ({@link CountBalance}) or by load ({@link LoadBalance},
+ * {@link OverloadRebalancer}); and finally the copies ({@link StandbyPlanner}).
+ */
+public final class Planner {
+
+	/** The maximum number of rounds, enough for cohorts that affect each other. */
+	private static final int ROUNDS = 8;
+
+	/**
+	 * Computes a plan.
+	 * @param request the input
+	 * @return the plan
+	 */
+	public Plan plan(PlanRequest request) {
+		Model model = new Model(request);
+		boolean settled = place(model);
+		for (int round = 0; !settled && round < ROUNDS; round++) {
+			Model later = model.after();
+			place(later);
+			settled = Arrays.equals(later.target, model.target);
+			model.follow(later);
+		}
+		new StandbyPlanner(model).place();
+		return new PlanAssembler(model).plan();
+	}
+
+	/**
+	 * Places all shards.
+	 * @return whether the plan is certainly stable, so that no further round is needed
+	 */
+	private static boolean place(Model model) {
+		new Pins(model).place();
+		new Promotions(model).place();
+		List<Cohort> cohorts = new Cohorts(model).build();
+		for (Cohort cohort : cohorts) {
+			cohort.group().place(model, cohort);
+		}
+		new UnmovableShards(model).place();
+		return cohorts.size() <= 1;
+	}
+
+}

@@ -1,0 +1,106 @@
+package dev.sm.internal.ownership.planner;
+
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Computation of even shares for a group whose cohorts have different eligible
+ * participants. It starts with the current owners, and distributes each cohort again
+ * around the others until nothing changes. This is a block coordinate descent on a convex
+ * sum, so the totals become as even as possible. Shares that are even already do not
+ * change. Mutable; used for one plan.
+ */
+final class WaterFilling {
+
+	private static final int PASSES = 100;
+
+	private static final double STILL = 1e-6;
+
+	private final Model model;
+
+	private final GroupState group;
+
+	private final Map<Cohort, double[]> shares = new IdentityHashMap<>();
+
+	private final double[] later;
+
+	/**
+	 * Computes the shares.
+	 * @param model the model
+	 * @param group the group
+	 * @param cohorts its cohorts
+	 */
+	WaterFilling(Model model, GroupState group, List<Cohort> cohorts) {
+		this.model = model;
+		this.group = group;
+		this.later = new double[model.participants.length];
+		for (Cohort cohort : cohorts) {
+			int[] current = new EligibleParticipants(model, cohort).current;
+			put(cohort, Arrays.stream(current).asDoubleStream().toArray());
+		}
+		int passes = 0;
+		double flow = Double.MAX_VALUE;
+		while (flow > STILL && passes++ < PASSES) {
+			flow = 0;
+			for (Cohort cohort : cohorts) {
+				flow = Math.max(flow, pour(cohort));
+			}
+		}
+	}
+
+	private double pour(Cohort cohort) {
+		double[] before = take(cohort);
+		double[] weight = new double[before.length];
+		double[] base = new double[before.length];
+		double[] room = new double[before.length];
+		for (int i = 0; i < before.length; i++) {
+			int p = cohort.eligible()[i];
+			int free = this.model.room(p);
+			weight[i] = this.model.participants[p].weight();
+			base[i] = this.group.count(p) + this.later[p];
+			room[i] = (free == Integer.MAX_VALUE) ? Double.POSITIVE_INFINITY : Math.max(0, free - this.later[p]);
+		}
+		double[] after = EvenShares.of(cohort.shards().length, weight, base, room);
+		put(cohort, after);
+		double flow = 0;
+		for (int i = 0; i < before.length; i++) {
+			flow = Math.max(flow, Math.abs(after[i] - before[i]));
+		}
+		return flow;
+	}
+
+	private void put(Cohort cohort, double[] amounts) {
+		this.shares.put(cohort, amounts);
+		for (int i = 0; i < amounts.length; i++) {
+			this.later[cohort.eligible()[i]] += amounts[i];
+		}
+	}
+
+	/**
+	 * Removes a cohort that is about to be placed.
+	 * @param cohort the cohort
+	 * @return its shares
+	 */
+	double[] take(Cohort cohort) {
+		double[] amounts = this.shares.remove(cohort);
+		if (amounts == null) {
+			return new double[0];
+		}
+		for (int i = 0; i < amounts.length; i++) {
+			this.later[cohort.eligible()[i]] -= amounts[i];
+		}
+		return amounts;
+	}
+
+	/**
+	 * Returns the expected share of the remaining cohorts on a participant.
+	 * @param participant the participant
+	 * @return the number of shards, possibly a fraction
+	 */
+	double later(int participant) {
+		return Math.max(0, this.later[participant]);
+	}
+
+}

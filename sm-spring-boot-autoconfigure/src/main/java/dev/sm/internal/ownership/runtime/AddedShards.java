@@ -1,0 +1,261 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.ForwardingCallback;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Callback that tracks the shards that a handler has added, and drops them at once when
+ * the session ends. Another instance may add them a moment later, and the state machine
+ * may be busy. When the state machine then orders the drop, it gets the result of the
+ * first one. Thread-safe.
+ */
+final class AddedShards extends ForwardingCallback {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
+
+	private final Executor threads;
+
+	private final LongSupplier clock;
+
+	private final Map<String, Added> added = new ConcurrentHashMap<>();
+
+	/**
+	 * The number of drops that began when another instance may have owned the shard
+	 * already.
+	 */
+	private final AtomicLong late = new AtomicLong();
+
+	/**
+	 * Creates a callback without a shard.
+	 * @param callback adds and drops
+	 * @param threads run the drops after the end of a session
+	 * @param clock the monotonic time in nanoseconds
+	 */
+	AddedShards(ShardCallback callback, Executor threads, LongSupplier clock) {
+		super(callback);
+		this.threads = threads;
+		this.clock = clock;
+	}
+
+	/**
+	 * Drops the shards of a session that has ended.
+	 * @param incarnation the session
+	 */
+	void expire(SessionValidity incarnation) {
+		Expiry expiry = new Expiry(incarnation.goneAt());
+		this.added.values().forEach((shard) -> {
+			if (shard.expire(expiry)) {
+				this.threads.execute(shard);
+			}
+		});
+		expiry.allKnown();
+	}
+
+	/**
+	 * Returns how many shards were dropped so late that another instance may have owned
+	 * them already.
+	 */
+	long late() {
+		return this.late.get();
+	}
+
+	@Override
+	public void add(Shard shard) throws Exception {
+		add(shard, () -> this.delegate.add(shard));
+	}
+
+	@Override
+	public void add(Shard shard, byte[] state) throws Exception {
+		add(shard, () -> this.delegate.add(shard, state));
+	}
+
+	/**
+	 * Adds a shard, unless it is no longer held when its turn comes; then it is not
+	 * dropped either.
+	 */
+	private void add(Shard shard, Call call) throws Exception {
+		Added entry = this.added.get(shard.id());
+		if (entry == null || entry.shard != shard) {
+			if (!shard.held()) {
+				return;
+			}
+			entry = new Added(shard);
+			this.added.put(shard.id(), entry);
+		}
+		if (entry.begin()) {
+			try {
+				call.run();
+			}
+			finally {
+				entry.end();
+			}
+		}
+	}
+
+	@Override
+	public byte @Nullable [] release(Shard shard) throws Exception {
+		Added entry = this.added.remove(shard.id());
+		return (entry != null) ? entry.await() : null;
+	}
+
+	@Override
+	public void drop(Shard shard) throws Exception {
+		release(shard);
+	}
+
+	/** Call that adds a shard. */
+	private interface Call {
+
+		void run() throws Exception;
+
+	}
+
+	/** Shard with its only drop, whichever side starts it. */
+	private final class Added implements Runnable {
+
+		private final Shard shard;
+
+		private final FutureTask<byte @Nullable []> drop = new FutureTask<>(this::release);
+
+		private boolean adding;
+
+		private @Nullable Expiry expiry;
+
+		private volatile @Nullable Thread thread;
+
+		private Added(Shard shard) {
+			this.shard = shard;
+		}
+
+		private synchronized boolean begin() {
+			this.adding = this.expiry == null;
+			return this.adding;
+		}
+
+		private void end() {
+			if (isExpired()) {
+				run();
+			}
+		}
+
+		private synchronized boolean isExpired() {
+			this.adding = false;
+			return this.expiry != null;
+		}
+
+		/**
+		 * Processes the end of the session.
+		 * @return whether to drop the shard now; otherwise its add is still running, and
+		 * the drop follows it
+		 */
+		private synchronized boolean expire(Expiry expiry) {
+			if (this.shard.held() || this.expiry != null) {
+				return false;
+			}
+			this.expiry = expiry;
+			expiry.awaits();
+			return !this.adding;
+		}
+
+		@Override
+		public void run() {
+			this.drop.run();
+		}
+
+		private byte @Nullable [] release() throws Exception {
+			Expiry over = this.expiry;
+			if (over != null) {
+				over.begins();
+			}
+			this.thread = Thread.currentThread();
+			try {
+				return AddedShards.this.delegate.release(this.shard);
+			}
+			finally {
+				this.thread = null;
+			}
+		}
+
+		/** Drops the shard, or waits for a drop that has started already. */
+		private byte @Nullable [] await() throws Exception {
+			run();
+			while (true) {
+				try {
+					return this.drop.get();
+				}
+				catch (InterruptedException ex) {
+					Thread other = this.thread;
+					if (other != null) {
+						other.interrupt();
+					}
+				}
+				catch (ExecutionException ex) {
+					if (ex.getCause() instanceof Error error) {
+						throw error;
+					}
+					throw (ex.getCause() instanceof Exception cause) ? cause : ex;
+				}
+			}
+		}
+
+	}
+
+	/**
+	 * End of a session, after which other instances may eventually own its shards. Once
+	 * the last drop has begun, it logs how many were late.
+	 */
+	private final class Expiry {
+
+		private final long others;
+
+		/** Drops that have not begun, and one until all are known. */
+		private int awaited = 1;
+
+		private int late;
+
+		private long latest;
+
+		private Expiry(long others) {
+			this.others = others;
+		}
+
+		private synchronized void awaits() {
+			this.awaited++;
+		}
+
+		private synchronized void begins() {
+			long after = AddedShards.this.clock.getAsLong() - this.others;
+			if (after >= 0) {
+				AddedShards.this.late.incrementAndGet();
+				this.late++;
+				this.latest = Math.max(this.latest, after);
+			}
+			allKnown();
+		}
+
+		private synchronized void allKnown() {
+			this.awaited--;
+			if (this.awaited == 0 && this.late > 0) {
+				logger.warn(
+						"The session ended, and {} shards were dropped up to {} ms after another instance may have "
+								+ "added them. Raise 'sm.coordination.session-ttl', or run more instances",
+						this.late, this.latest / 1_000_000 + 1);
+			}
+		}
+
+	}
+
+}

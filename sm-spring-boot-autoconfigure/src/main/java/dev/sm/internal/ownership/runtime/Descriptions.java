@@ -1,0 +1,225 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.controller.StandbyRegistry;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.document.Registration;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.ShardCount;
+import dev.sm.internal.ownership.document.StatusDocument;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.state.DocumentSnapshot;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceDescription.FixedShards;
+import dev.sm.manager.ServiceDescription.ParticipantInfo;
+import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.shard.Assignment;
+import dev.sm.shard.Ownership;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Factory for the descriptions and assignments that operators and routers read, computed
+ * from the documents of a service. This takes time in proportion to the number of shards.
+ */
+final class Descriptions {
+
+	private static final Comparator<String> BY_NUMBER = Comparator
+		.<String>comparingInt((id) -> isNumber(id) ? id.length() : Integer.MAX_VALUE)
+		.thenComparing(Comparator.naturalOrder());
+
+	private final ServiceSettings settings;
+
+	private final ServiceKeys keys;
+
+	private final DocumentSnapshot state;
+
+	Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot state) {
+		this.settings = settings;
+		this.keys = keys;
+		this.state = state;
+	}
+
+	private static boolean isNumber(String id) {
+		for (int i = 0; i < id.length(); i++) {
+			if (id.charAt(i) < '0' || id.charAt(i) > '9') {
+				return false;
+			}
+		}
+		return id.length() <= 9;
+	}
+
+	Assignment assignment() {
+		Map<String, Ownership> owners = new TreeMap<>();
+		forEachEntry((participant, alive, shard, item) -> {
+			if (alive && item.owns()) {
+				owners.putIfAbsent(shard, new Ownership(participant, item.epoch()));
+			}
+		});
+		return new Assignment(this.state.generation(), owners);
+	}
+
+	/**
+	 * Visits the entries in the order of their documents, which is much faster than by
+	 * id.
+	 */
+	private void forEachEntry(EntryVisitor visitor) {
+		this.state.assignments().forEach((participant, document) -> {
+			boolean alive = document.value().incarnation().equals(this.state.incarnation(participant));
+			document.value().entries().forEach((shard, item) -> visitor.visit(participant, alive, shard, item));
+		});
+	}
+
+	/** The participants with a copy that can be read, by shard. */
+	private Map<String, List<String>> standbys() {
+		Map<String, List<String>> standbys = new HashMap<>();
+		forEachEntry((participant, alive, shard, item) -> {
+			if (item.mark() == Mark.STANDBY && StandbyRegistry.isReady(this.state, shard, participant)) {
+				standbys.computeIfAbsent(shard, (any) -> new ArrayList<>()).add(participant);
+			}
+		});
+		return standbys;
+	}
+
+	private List<ShardInfo> shards() {
+		ShardCount known = this.state.count();
+		int count = (known != null) ? known.count() : this.settings.count();
+		Map<String, List<String>> standbys = standbys();
+		Map<String, ShardInfo> owned = new HashMap<>(2 * count);
+		Map<String, String> failedOwners = new HashMap<>();
+		Set<String> added = new TreeSet<>(BY_NUMBER);
+		added.addAll(this.state.specified());
+		added.removeIf((shard) -> ShardCount.isFixed(shard, count));
+		forEachEntry((participant, alive, shard, item) -> {
+			if (!ShardCount.isFixed(shard, count)) {
+				added.add(shard);
+			}
+			if (item.owns() && alive) {
+				owned.putIfAbsent(shard, owned(shard, participant, item, standbys.getOrDefault(shard, List.of())));
+			}
+			else if (item.owns()) {
+				failedOwners.putIfAbsent(shard, participant);
+			}
+		});
+		return Stream.concat(IntStream.range(0, count).mapToObj(Integer::toString), added.stream()).map((shard) -> {
+			ShardInfo info = owned.get(shard);
+			return (info != null) ? info
+					: unowned(shard, failedOwners.get(shard), standbys.getOrDefault(shard, List.of()));
+		}).toList();
+	}
+
+	ServiceDescription describe() {
+		Map<String, Integer> counts = new HashMap<>();
+		List<ShardInfo> shards = shards();
+		for (ShardInfo info : shards) {
+			if (info.owner() != null) {
+				counts.merge(info.owner(), 1, Integer::sum);
+			}
+		}
+		List<ParticipantInfo> participants = new ArrayList<>();
+		this.state.registrations()
+			.forEach((id, registration) -> participants
+				.add(describe(id, registration.value(), counts.getOrDefault(id, 0))));
+		ShardCount count = this.state.count();
+		return new ServiceDescription(this.settings.service(), this.state.generation(), this.state.controllerId(),
+				participants, shards,
+				(count != null)
+						? new FixedShards(count.count(), AskedCounts.waitsFor(count, this.state.registrations()))
+						: null);
+	}
+
+	private ParticipantInfo describe(String id, Registration registration, int shards) {
+		Versioned<StatusDocument> status = this.state.statuses().get(id);
+		double load = 0;
+		if (status != null) {
+			load = status.value()
+				.held()
+				.values()
+				.stream()
+				.mapToDouble((held) -> held.load().isEmpty() ? 0 : held.load().value())
+				.sum();
+		}
+		boolean draining = registration.draining() || this.state.drains().contains(id);
+		return new ParticipantInfo(id, registration.address(), registration.zone(), registration.weight(),
+				draining ? "DRAINING" : "ACTIVE", load, shards);
+	}
+
+	private ShardInfo owned(String shard, String owner, Item item, List<String> standbys) {
+		Versioned<StatusDocument> status = this.state.statuses().get(owner);
+		StatusDocument.Held held = (status != null) ? status.value().held().get(shard) : null;
+		String quarantined = (status != null) ? status.value().quarantined().get(shard) : null;
+		String stage = stage(item, (held != null && held.epoch() == item.epoch()) ? held.stage() : null);
+		double load = (held == null || held.load().isEmpty()) ? 0 : held.load().value();
+		return new ShardInfo(shard, owner, item.epoch(), stage, load, List.copyOf(standbys),
+				(quarantined != null) ? quarantined : reason(shard));
+	}
+
+	private ShardInfo unowned(String shard, @Nullable String failedOwner, List<String> standbys) {
+		String reason = (failedOwner != null) ? afterFailureOf(failedOwner) : reason(shard);
+		String failed = failure(shard);
+		return new ShardInfo(shard, null, 0, (failed != null) ? "QUARANTINED" : "UNPLACED", 0, List.copyOf(standbys),
+				(failed != null) ? together(reason, failed) : reason);
+	}
+
+	private String reason(String shard) {
+		String unreadable = this.state.corrupt().isEmpty() ? null : this.state.corrupt().get(this.keys.spec(shard));
+		return (unreadable != null) ? "its spec cannot be read: " + unreadable
+				: this.state.report().reasons().getOrDefault(shard, "");
+	}
+
+	/**
+	 * Explains why the shard of a failed owner has no other. It is about to get one,
+	 * unless the store accepts no changes.
+	 */
+	private String afterFailureOf(String owner) {
+		return this.state.fault().isEmpty() ? "" : "its owner '" + owner
+				+ "' failed, and the coordination store accepts no changes: " + this.state.fault();
+	}
+
+	/** Joins the reason of the controller and the failure of the handler. */
+	private static String together(String reason, String failed) {
+		String said = failed.substring(failed.indexOf(": ") + 2);
+		return reason.isEmpty() ? failed : reason.contains(said) ? reason : reason + "; " + failed;
+	}
+
+	/** Why a live participant has quarantined a shard, or {@code null}. */
+	private @Nullable String failure(String shard) {
+		for (Map.Entry<String, Versioned<StatusDocument>> entry : this.state.statuses().entrySet()) {
+			String reason = entry.getValue().value().quarantined().get(shard);
+			if (reason != null
+					&& entry.getValue().value().incarnation().equals(this.state.incarnation(entry.getKey()))) {
+				return "quarantined on participant '" + entry.getKey() + "': " + reason;
+			}
+		}
+		return null;
+	}
+
+	private static String stage(Item item, StatusDocument.@Nullable Stage stage) {
+		if (item.mark() == Mark.DROP || stage == StatusDocument.Stage.DROPPING) {
+			return "DROPPING";
+		}
+		if (stage == StatusDocument.Stage.FAILED) {
+			return "QUARANTINED";
+		}
+		return (stage == StatusDocument.Stage.HELD) ? "HELD" : "ADDING";
+	}
+
+	/** Visitor of the entries of assignment documents. */
+	private interface EntryVisitor {
+
+		void visit(String participant, boolean alive, String shard, Item item);
+
+	}
+
+}

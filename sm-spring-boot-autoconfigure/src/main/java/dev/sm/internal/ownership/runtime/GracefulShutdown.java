@@ -1,0 +1,131 @@
+package dev.sm.internal.ownership.runtime;
+
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.controller.ControllerStateMachine;
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.participant.ParticipantStateMachine;
+import dev.sm.internal.ownership.state.ActionQueue;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Graceful shutdown of a participant: it marks itself as draining, waits for the handoff
+ * of all shards, drops the remaining ones, and deregisters. If the time budget ends
+ * first, the end of the session releases the rest.
+ */
+final class GracefulShutdown {
+
+	private final String id;
+
+	private final ServiceState state;
+
+	private final ActionQueue out;
+
+	private final SuccessorSearch successors;
+
+	private @Nullable Long deadline;
+
+	private boolean leaving;
+
+	private boolean signedOff;
+
+	private boolean finished;
+
+	GracefulShutdown(String id, ServiceState state, ActionQueue out) {
+		this.id = id;
+		this.state = state;
+		this.out = out;
+		this.successors = new SuccessorSearch(id, state, out);
+	}
+
+	void begin(long deadline) {
+		if (this.deadline == null) {
+			this.deadline = deadline;
+		}
+	}
+
+	boolean begun() {
+		return this.deadline != null;
+	}
+
+	boolean finished() {
+		return this.finished;
+	}
+
+	void advance(@Nullable ParticipantStateMachine participant, @Nullable ControllerStateMachine controller,
+			@Nullable SessionValidity incarnation, boolean known, long now) {
+		if (this.deadline == null || this.finished) {
+			return;
+		}
+		if (now - this.deadline >= 0 || participant == null || controller == null || incarnation == null) {
+			if (participant != null) {
+				participant.release();
+			}
+			if (now - this.deadline >= 0 || participant == null || participant.localShards().isEmpty()) {
+				finish();
+			}
+			return;
+		}
+		if (!known) {
+			// whether there is a participant to hand off to
+			return;
+		}
+		// final, because a participant that has released its shards hands off nothing
+		this.leaving = this.leaving || !participant.registered() || !owns() && participant.localShards().isEmpty()
+				|| this.successors.foundNobody();
+		if (this.leaving) {
+			participant.release();
+			if (participant.localShards().isEmpty() && !this.signedOff && !controller.isBusy()) {
+				signOff(participant.registered(), controller.term());
+			}
+		}
+	}
+
+	/**
+	 * Whether the assignment still has entries for this participant that other
+	 * participants need.
+	 */
+	private boolean owns() {
+		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
+		return document != null && document.value().incarnation().equals(this.state.incarnation(this.id))
+				&& document.value().entries().values().stream().anyMatch(AssignmentDocument.Item::owns);
+	}
+
+	private void signOff(boolean registered, long term) {
+		this.signedOff = true;
+		ServiceKeys keys = this.state.keys();
+		Transaction.Builder transaction = Transaction.builder();
+		if (registered) {
+			transaction.ifUnchanged(keys.participant(this.id), this.state.registrationRevision(this.id))
+				.delete(keys.participant(this.id))
+				.delete(keys.status(this.id));
+		}
+		if (term != 0) {
+			transaction.ifUnchanged(keys.controller(), term).delete(keys.controller());
+		}
+		if (transaction.size() == 0) {
+			finish();
+			return;
+		}
+		this.out.commit(transaction.build(), (outcome, reason, now) -> finish());
+	}
+
+	private void finish() {
+		if (!this.finished) {
+			this.finished = true;
+			this.out.add(new ServiceAction.Stopped());
+		}
+	}
+
+	void wake(NextDeadline wakeUp) {
+		if (this.deadline != null && !this.finished) {
+			wakeUp.at(this.deadline);
+		}
+	}
+
+}

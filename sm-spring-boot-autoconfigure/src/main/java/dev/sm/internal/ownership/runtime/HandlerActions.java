@@ -1,0 +1,151 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.coordination.session.StoreFutures;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Executor of the state machine's actions for the handler. It runs calls on the executor
+ * and posts the results as events. To be used on the event loop only.
+ */
+final class HandlerActions {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
+
+	private static final int MAX_FAILURES = 100;
+
+	private final String participantId;
+
+	private final AddedShards shards;
+
+	private final HandlerThreads threads;
+
+	private final Consumer<ServiceEvent> post;
+
+	private final Map<Long, Invocation> running = new ConcurrentHashMap<>();
+
+	private final Set<String> failures = ConcurrentHashMap.newKeySet();
+
+	private final LoadMeasurements loads;
+
+	HandlerActions(String participantId, ServiceSettings service, ShardCallback callback, Executor executor,
+			LongSupplier clock, Consumer<ServiceEvent> post) {
+		this.participantId = participantId;
+		this.threads = new HandlerThreads(executor);
+		this.shards = new AddedShards(callback, this.threads, clock);
+		this.post = post;
+		this.loads = new LoadMeasurements(callback, executor, clock, service.handlerTimeout().toNanos(), this::failed,
+				(measured) -> post.accept(new ServiceEvent.LoadsMeasured(measured)));
+	}
+
+	/**
+	 * Executes an action.
+	 * @param action the action
+	 * @return whether it was one for the handler
+	 */
+	boolean perform(ServiceAction action) {
+		if (action instanceof ServiceAction.Invoke invoke) {
+			invoke(invoke);
+		}
+		else if (action instanceof ServiceAction.Interrupt interrupt) {
+			interrupt(interrupt.invocationId());
+		}
+		else if (action instanceof ServiceAction.MeasureLoads measure) {
+			this.loads.measure(measure.shards());
+		}
+		else {
+			return false;
+		}
+		return true;
+	}
+
+	private void invoke(ServiceAction.Invoke action) {
+		Invocation invocation = new Invocation(action, this.shards,
+				(error) -> failed(action.call().name(), action.shard(), error),
+				(error, state) -> done(action, error, state));
+		this.running.put(action.invocationId(), invocation);
+		try {
+			this.threads.execute(invocation);
+		}
+		catch (RejectedExecutionException ex) {
+			done(action, "the executor rejected the handler call: " + StoreFutures.reason(ex), null);
+		}
+	}
+
+	/**
+	 * Adds threads if calls are waiting for one.
+	 * @return whether calls are waiting
+	 */
+	boolean grow() {
+		return this.threads.grow();
+	}
+
+	boolean isWaiting() {
+		return this.threads.isWaiting();
+	}
+
+	/**
+	 * Drops all shards of a session that has ended. Thread-safe.
+	 * @param incarnation the session
+	 */
+	void expire(SessionValidity incarnation) {
+		this.shards.expire(incarnation);
+	}
+
+	/**
+	 * Returns how many shards were dropped so late that another instance may have owned
+	 * them already.
+	 */
+	long late() {
+		return this.shards.late();
+	}
+
+	private void interrupt(long invocationId) {
+		Invocation invocation = this.running.get(invocationId);
+		if (invocation != null) {
+			invocation.interrupt();
+		}
+	}
+
+	private void done(ServiceAction.Invoke action, @Nullable String error, byte @Nullable [] state) {
+		Invocation invocation = this.running.remove(action.invocationId());
+		if (error == null && action.shard().epoch() > 0 && logger.isDebugEnabled()) {
+			logger.debug("Service '{}', participant '{}': {} shard '{}' at epoch {}", action.shard().service(),
+					this.participantId, (action.call() == ServiceAction.Call.ADD) ? "added" : "dropped",
+					action.shard().id(), action.shard().epoch());
+		}
+		this.post.accept(new ServiceEvent.InvocationDone(action.invocationId(), error, state,
+				invocation != null && invocation.isBlocked()));
+	}
+
+	/**
+	 * Logs the stack trace of the first failure of a kind. The state machine logs each
+	 * failure itself.
+	 */
+	private void failed(String call, Shard shard, Throwable error) {
+		String event = call.toLowerCase(Locale.ROOT);
+		boolean first = this.failures.size() < MAX_FAILURES && this.failures.add(event + error.getClass().getName());
+		logger.atLevel(first ? Level.WARN : Level.DEBUG)
+			.setCause(error)
+			.log("Service '{}', participant '{}': handler failed to {} shard '{}' at epoch {}", shard.service(),
+					this.participantId, event, shard.id(), shard.epoch());
+	}
+
+}

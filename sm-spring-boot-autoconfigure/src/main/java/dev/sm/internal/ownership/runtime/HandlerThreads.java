@@ -1,0 +1,134 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executor for handler calls with few threads while calls return quickly, and more while
+ * calls are waiting. So many quick calls share some threads, and a slow call delays no
+ * other. Thread-safe.
+ */
+final class HandlerThreads implements Executor {
+
+	/** The maximum number of concurrent calls. */
+	static final int MAX = 1000;
+
+	private static final int FIRST = 16;
+
+	/**
+	 * The number of calls that return between two {@linkplain #grow() checks} if more
+	 * threads would not help.
+	 */
+	private static final int ENOUGH = 100;
+
+	/** How long a thread waits for another call. */
+	private static final int IDLE_MILLIS = 20;
+
+	private final Executor executor;
+
+	private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+
+	private final AtomicInteger threads = new AtomicInteger();
+
+	/** The threads that the executor has not started yet. More would only queue up. */
+	private final AtomicInteger starting = new AtomicInteger();
+
+	private final AtomicInteger idle = new AtomicInteger();
+
+	private final AtomicInteger returned = new AtomicInteger();
+
+	HandlerThreads(Executor executor) {
+		this.executor = executor;
+	}
+
+	/**
+	 * Runs a call when a thread is free.
+	 * @throws RejectedExecutionException if the executor has no thread at all
+	 */
+	@Override
+	public void execute(Runnable call) {
+		this.waiting.add(call);
+		if (this.threads.get() < FIRST && this.waiting.size() > this.idle.get()) {
+			try {
+				begin();
+			}
+			catch (RejectedExecutionException ex) {
+				if (this.threads.get() == 0 && this.waiting.remove(call)) {
+					throw ex;
+				}
+			}
+		}
+	}
+
+	/**
+	 * Doubles the number of threads if calls are waiting and few have returned since the
+	 * last time.
+	 * @return whether calls are waiting
+	 */
+	boolean grow() {
+		try {
+			boolean enough = this.returned.getAndSet(0) >= Math.min(ENOUGH, this.threads.get());
+			int more = (enough || this.starting.get() > 0) ? 0 : Math.min(this.threads.get(), MAX - this.threads.get());
+			for (int i = 0; i < more && isWaiting(); i++) {
+				begin();
+			}
+		}
+		catch (RejectedExecutionException ex) {
+			// those that there are have to do
+		}
+		return isWaiting();
+	}
+
+	boolean isWaiting() {
+		return !this.waiting.isEmpty();
+	}
+
+	private void begin() {
+		this.threads.incrementAndGet();
+		this.starting.incrementAndGet();
+		try {
+			this.executor.execute(this::work);
+		}
+		catch (RejectedExecutionException ex) {
+			this.threads.decrementAndGet();
+			this.starting.decrementAndGet();
+			throw ex;
+		}
+	}
+
+	private void work() {
+		this.starting.decrementAndGet();
+		do {
+			for (Runnable call = next(); call != null; call = next()) {
+				call.run();
+				this.returned.incrementAndGet();
+			}
+			this.threads.decrementAndGet();
+		}
+		while (isWaiting() && this.threads.incrementAndGet() > 0);
+	}
+
+	private @Nullable Runnable next() {
+		Runnable call = this.waiting.poll();
+		if (call != null) {
+			return call;
+		}
+		this.idle.incrementAndGet();
+		try {
+			return this.waiting.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS);
+		}
+		catch (InterruptedException ex) {
+			return null;
+		}
+		finally {
+			this.idle.decrementAndGet();
+		}
+	}
+
+}

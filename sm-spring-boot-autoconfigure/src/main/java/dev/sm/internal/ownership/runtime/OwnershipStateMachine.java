@@ -1,0 +1,417 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+import dev.sm.coordination.Entry;
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.controller.ControllerStateMachine;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.ShardCount;
+import dev.sm.internal.ownership.participant.ParticipantStateMachine;
+import dev.sm.internal.ownership.state.ActionQueue;
+import dev.sm.internal.ownership.state.DocumentSnapshot;
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceCache;
+import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.internal.ownership.state.ServiceState;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.shard.Assignment;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State machine for all decisions of one instance about the shards of one service. It is
+ * passive: it receives events together with the monotonic time, and returns actions and
+ * the time of the next {@link ServiceEvent.Tick}. Not thread-safe.
+ */
+public final class OwnershipStateMachine {
+
+	private final String participantId;
+
+	private final ServiceState state;
+
+	private final SafetyInvariants rules;
+
+	private final ActionQueue out = new ActionQueue();
+
+	private final ServiceCache cache;
+
+	private final ServiceSettings service;
+
+	private final GracefulShutdown shutdown;
+
+	private final @Nullable ParticipantStateMachine participant;
+
+	private final @Nullable ControllerStateMachine controller;
+
+	private @Nullable SessionValidity incarnation;
+
+	private boolean started;
+
+	private boolean ready;
+
+	private boolean lived;
+
+	private boolean looking;
+
+	private long published = -1;
+
+	private boolean publishedSynced;
+
+	/** Why the store rejected the last change, or {@code ""}. */
+	private String fault = "";
+
+	private String publishedFault = "";
+
+	private OptionalLong wakeUpAt = OptionalLong.empty();
+
+	/**
+	 * Creates a state machine that waits for {@link ServiceEvent.Start}.
+	 * @param settings the settings of this instance
+	 * @param service the settings of the service
+	 * @param participates whether this instance may hold shards of this service and
+	 * compute its assignment; otherwise it only observes
+	 * @param clock the monotonic time in nanoseconds, which only {@link Shard#held()}
+	 * reads, on any thread
+	 */
+	public OwnershipStateMachine(OwnershipSettings settings, ServiceSettings service, boolean participates,
+			LongSupplier clock) {
+		this(settings, service, participates, clock, new SafetyInvariants());
+	}
+
+	public OwnershipStateMachine(OwnershipSettings settings, ServiceSettings service, boolean participates,
+			LongSupplier clock, SafetyInvariants rules) {
+		this.rules = rules;
+		ServiceKeys keys = ServiceKeys.of(settings.prefix(), service.service());
+		this.state = new ServiceState(keys, rules, service.documentBytes());
+		this.cache = new ServiceCache(this::changed);
+		this.participantId = settings.participantId();
+		this.service = service;
+		this.shutdown = new GracefulShutdown(settings.participantId(), this.state, this.out);
+		boolean active = participates && settings.participates();
+		this.participant = active
+				? new ParticipantStateMachine(settings, service, this.state, this.cache, this.out, rules, clock) : null;
+		this.controller = active
+				? new ControllerStateMachine(settings, service, this.state, this.cache, this.out, rules) : null;
+	}
+
+	/** Sets what the registration says about handoffs. Call it before the start. */
+	public void announce(HandoffSupport handoff) {
+		if (this.participant != null) {
+			this.participant.announce(handoff);
+		}
+	}
+
+	/**
+	 * Processes an event.
+	 * @param event the event
+	 * @param now the monotonic time in nanoseconds
+	 * @return the actions, in order
+	 */
+	public List<ServiceAction> on(ServiceEvent event, long now) {
+		return on(List.of(event), now);
+	}
+
+	/**
+	 * Processes all events since the last call together, so that expensive checks run
+	 * once. An event that fails does not affect the others.
+	 * @param events the events, in order
+	 * @param now the monotonic time in nanoseconds
+	 * @return the actions, in order
+	 */
+	public List<ServiceAction> on(List<ServiceEvent> events, long now) {
+		RuntimeException failure = null;
+		for (ServiceEvent event : events) {
+			try {
+				receive(event, now);
+			}
+			catch (RuntimeException ex) {
+				failure = ex;
+			}
+		}
+		settle();
+		if (this.started && !this.shutdown.finished()) {
+			advance(now);
+		}
+		this.wakeUpAt = wake(now);
+		if (failure != null) {
+			throw failure;
+		}
+		return this.out.drain();
+	}
+
+	private void receive(ServiceEvent event, long now) {
+		boolean endsSession = event instanceof ServiceEvent.SessionEnded;
+		if (this.incarnation != null && !endsSession && !this.incarnation.validAt(now)) {
+			boolean expired = now - this.incarnation.validUntil() >= 0;
+			end(this.incarnation.id(), expired ? "it was not renewed in time" : "it was ended");
+		}
+		take(event, now);
+	}
+
+	private void take(ServiceEvent event, long now) {
+		if (event instanceof ServiceEvent.Start) {
+			this.started = true;
+		}
+		else if (event instanceof ServiceEvent.SessionBegan began) {
+			begin(began, now);
+		}
+		else if (event instanceof ServiceEvent.SessionEnded ended) {
+			end(ended.sessionId(), ended.reason());
+		}
+		else if (event instanceof ServiceEvent.Watched watched) {
+			this.cache.watched(watched.watchId(), watched.events(), watched.revision());
+		}
+		else if (event instanceof ServiceEvent.Gap gap) {
+			if (this.rules.readsAfterGap()) {
+				this.cache.gap(this.out, gap.watchId(), gap.reason(), now);
+			}
+		}
+		else if (event instanceof ServiceEvent.InvocationDone done && this.participant != null) {
+			this.participant.localShards().done(done, now);
+		}
+		else if (event instanceof ServiceEvent.LoadsMeasured measured && this.participant != null) {
+			this.participant.localShards().loads(measured.loads(), now);
+		}
+		else if (event instanceof ServiceEvent.Look) {
+			this.looking = true;
+		}
+		else if (event instanceof ServiceEvent.StopRequested stop) {
+			this.shutdown.begin(now + stop.budget().toNanos());
+			this.started = true;
+		}
+		else {
+			answer(event, now);
+		}
+	}
+
+	private void answer(ServiceEvent event, long now) {
+		if (event instanceof ServiceEvent.Listed listed) {
+			ActionQueue.ListHandler handler = this.out.takeList(listed.requestId());
+			if (handler != null) {
+				handler.done(listed.snapshot(), "", now);
+			}
+		}
+		else if (event instanceof ServiceEvent.ListFailed failed) {
+			ActionQueue.ListHandler handler = this.out.takeList(failed.requestId());
+			if (handler != null) {
+				handler.done(null, failed.reason(), now);
+			}
+		}
+		else if (event instanceof ServiceEvent.Committed committed) {
+			this.fault = "";
+			ActionQueue.Pending pending = this.out.takeCommit(committed.requestId());
+			if (pending != null && committed.result().applied()) {
+				this.cache.applied(pending.transaction(), committed.result().revision());
+				pending.handler().done(ActionQueue.Outcome.APPLIED, "", now);
+			}
+			else if (pending != null) {
+				pending.handler().done(ActionQueue.Outcome.REFUSED, "", now);
+			}
+		}
+		else if (event instanceof ServiceEvent.CommitFailed failed) {
+			this.fault = failed.reason();
+			ActionQueue.Pending pending = this.out.takeCommit(failed.requestId());
+			if (pending != null) {
+				pending.handler().done(ActionQueue.Outcome.UNKNOWN, failed.reason(), now);
+			}
+		}
+	}
+
+	private void begin(ServiceEvent.SessionBegan began, long now) {
+		if (this.lived) {
+			// the store may have lost more than the session
+			this.cache.refresh();
+		}
+		this.lived = true;
+		this.incarnation = began.incarnation();
+		if (this.participant != null) {
+			this.participant.begin(began.incarnation());
+		}
+		if (this.controller != null) {
+			this.controller.begin(began.incarnation(), began.wallMillis(), now);
+		}
+	}
+
+	private void end(String sessionId, String reason) {
+		if (this.incarnation == null || !this.incarnation.id().equals(sessionId)) {
+			return;
+		}
+		if (!this.shutdown.begun()) {
+			this.out.detail("session '" + sessionId + "' has ended: " + reason);
+		}
+		this.incarnation = null;
+		if (this.participant != null) {
+			this.participant.end();
+		}
+		if (this.controller != null) {
+			this.controller.end();
+		}
+	}
+
+	private void advance(long now) {
+		look(now);
+		if (this.participant != null && this.controller != null) {
+			boolean draining = this.shutdown.begun();
+			this.participant.advance(draining, now);
+			this.controller.advance(this.participant.registered() && !draining, now);
+		}
+		this.shutdown.advance(this.participant, this.controller, this.incarnation, isFullySynced(), now);
+		if (this.shutdown.begun() && this.participant != null) {
+			this.participant.localShards().advance(now);
+		}
+		look(now);
+		reportReady();
+		if (this.published != this.state.version() || this.publishedSynced != isFullySynced()
+				|| !this.publishedFault.equals(this.fault)) {
+			this.published = this.state.version();
+			this.publishedFault = this.fault;
+			this.publishedSynced = isFullySynced();
+			this.out.add(new ServiceAction.Publish());
+		}
+	}
+
+	/**
+	 * Watches the keys that are needed. The whole service is needed after a request for
+	 * it, on the controller, and while this instance looks for a participant to hand its
+	 * shards to.
+	 */
+	private void look(long now) {
+		boolean whole = this.looking || this.participant == null || this.shutdown.begun()
+				|| this.controller != null && this.controller.isController();
+		ServiceKeys keys = this.state.keys();
+		this.cache.cover(whole ? Set.of(keys.root()) : keys.of(this.participantId, nextOwners()), this.out);
+		settle();
+		this.cache.advance(this.out, now);
+	}
+
+	/**
+	 * Reads documents that are split over several keys, after all their known changes
+	 * were processed.
+	 */
+	private void settle() {
+		if (this.state.settle(this.cache.synced(), this::warnIfUnreadable)) {
+			this.out.detail("reading keys again: some are inconsistent");
+			this.cache.refresh();
+		}
+	}
+
+	private Set<String> nextOwners() {
+		return (this.participant != null) ? this.participant.nextOwners() : Set.of();
+	}
+
+	private void reportReady() {
+		boolean there = (this.participant != null)
+				? this.participant.registered() && (!this.looking || this.cache.seen()) : this.cache.seen();
+		if (!this.ready && there) {
+			this.ready = true;
+			this.out.add(new ServiceAction.Ready());
+		}
+	}
+
+	private void changed(String key, @Nullable Entry entry) {
+		ShardCount before = this.state.count();
+		this.state.apply(key, entry);
+		if (this.state.count() != before) {
+			AskedCounts.news(before, this.state.count(), (this.participant != null) ? this.service.count() : null)
+				.forEach(this.out::notice);
+		}
+		warnIfUnreadable(key);
+		ServiceKeys.Path path = this.state.keys().path(key);
+		if (this.participant != null && path.kind().equals("specs")) {
+			this.participant.specChanged(path.name());
+		}
+	}
+
+	private void warnIfUnreadable(String key) {
+		String unreadable = this.state.corrupt().get(key);
+		if (unreadable != null) {
+			this.out.warn("key '" + key + "' is ignored: " + unreadable);
+		}
+	}
+
+	private OptionalLong wake(long now) {
+		NextDeadline wakeUp = new NextDeadline(now);
+		if (!this.started || this.shutdown.finished()) {
+			return wakeUp.get();
+		}
+		this.cache.wake(wakeUp, now);
+		this.shutdown.wake(wakeUp);
+		if (this.incarnation != null) {
+			wakeUp.at(this.incarnation.validUntil());
+		}
+		if (this.participant != null) {
+			this.participant.wake(wakeUp, now);
+		}
+		if (this.controller != null) {
+			this.controller.wake(wakeUp, now);
+		}
+		return wakeUp.get();
+	}
+
+	/**
+	 * Returns the time at which the state machine needs the next tick.
+	 * @return an instant of the monotonic clock, in nanoseconds
+	 */
+	public OptionalLong wakeUpAt() {
+		return this.wakeUpAt;
+	}
+
+	/** Returns a snapshot of the current state, which any thread may read later. */
+	ServiceSnapshot snapshot() {
+		return new ServiceSnapshot(this.service, this.state.keys(), DocumentSnapshot.of(this.state, this.fault),
+				isFullySynced());
+	}
+
+	/**
+	 * Returns the last known assignment, computed on request.
+	 * @return the assignment
+	 */
+	public Assignment assignment() {
+		return snapshot().assignment();
+	}
+
+	/**
+	 * Returns the description of the service, computed on request.
+	 * @return the description
+	 */
+	public ServiceDescription describe() {
+		return snapshot().description();
+	}
+
+	/**
+	 * Whether the whole service is known, and not only the data that this participant
+	 * needs.
+	 * @return whether {@link #assignment()} and {@link #describe()} are complete
+	 */
+	public boolean isFullySynced() {
+		return this.cache.seen(this.state.keys().root());
+	}
+
+	/**
+	 * Returns the shards that this instance has added or is adding. Call
+	 * {@link Shard#held()} to check whether one is held at an instant.
+	 * @return the shards by id, which any thread may read, and which follow all changes
+	 */
+	public Map<String, Shard> owned() {
+		return (this.participant != null) ? this.participant.localShards().owned() : Map.of();
+	}
+
+	/**
+	 * The last reported defects of keys in the store, by key.
+	 * @return the reasons
+	 */
+	public Map<String, String> unreadableKeys() {
+		return this.state.corrupt();
+	}
+
+}

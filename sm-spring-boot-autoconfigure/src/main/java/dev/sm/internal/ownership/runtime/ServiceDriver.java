@@ -1,0 +1,341 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.coordination.session.DuplicateParticipantException;
+import dev.sm.internal.coordination.session.EventLoop;
+import dev.sm.internal.coordination.session.FirstOccurrenceLogger;
+import dev.sm.internal.coordination.session.MembershipListener;
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Driver of one service, which executes the actions of its state machine and publishes
+ * snapshots. It runs on the event loop, except for the methods that other threads read.
+ */
+final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
+
+	private static final long MIN_WAKE_UP = TimeUnit.MILLISECONDS.toNanos(1);
+
+	private static final long WAKE_UP_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(200);
+
+	/** How long handler calls wait for a thread before more threads are started. */
+	private static final long MORE_THREADS = TimeUnit.MILLISECONDS.toNanos(10);
+
+	/** The maximum time that the first request for the whole service waits. */
+	private static final long LOOK = TimeUnit.SECONDS.toNanos(1);
+
+	static final ShardCallback NO_HANDLER = (Noop) (shard) -> {
+	};
+
+	private final OwnershipSettings settings;
+
+	private final String service;
+
+	private final EventLoop loop;
+
+	private final OwnershipStateMachine machine;
+
+	private final HandoffSupport handoff;
+
+	private final StoreActions storeActions;
+
+	private final HandlerActions handlerActions;
+
+	private final EventLoop.WakeUp wakeUp;
+
+	private final EventLoop.WakeUp handlers;
+
+	private final Queue<ServiceEvent> inbox = new ConcurrentLinkedQueue<>();
+
+	private final AtomicBoolean called = new AtomicBoolean();
+
+	private final Consumer<String> exit;
+
+	private final Runnable changed;
+
+	private final FirstOccurrenceLogger failures = new FirstOccurrenceLogger(logger);
+
+	private final RepeatedWarnings warnings = new RepeatedWarnings();
+
+	private final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+	private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+	private volatile ServiceSnapshot published;
+
+	private final CompletableFuture<Void> whole = new CompletableFuture<>();
+
+	private volatile boolean looked;
+
+	private volatile long lookedAt;
+
+	/** Whether {@link #grow()} is called soon. */
+	private volatile boolean growing;
+
+	ServiceDriver(CoordinationStore store, OwnershipSettings settings, ServiceSettings service,
+			@Nullable ShardCallback callback, Executor executor, EventLoop loop, Consumer<String> exit,
+			Runnable changed) {
+		this.settings = settings;
+		this.service = service.service();
+		this.loop = loop;
+		this.exit = exit;
+		this.changed = changed;
+		this.machine = new OwnershipStateMachine(settings, service, settings.participates() && callback != null,
+				loop::now);
+		this.storeActions = new StoreActions(store, this::post, this::refused);
+		this.handlerActions = new HandlerActions(settings.participantId(), service,
+				(callback != null) ? callback : NO_HANDLER, executor, loop::now, this::post);
+		this.wakeUp = loop.wakeUp(() -> take(new ServiceEvent.Tick()));
+		this.handlers = loop.wakeUp(this::grow);
+		this.published = ServiceSnapshot.nothing(this.service);
+		this.handoff = (callback != null) ? callback.handoffSupport() : HandoffSupport.DEFAULT;
+		this.machine.announce(this.handoff);
+	}
+
+	void start() {
+		if (this.handoff.stateSource() != null) {
+			// to know whom to ask for a state
+			look();
+		}
+		post(new ServiceEvent.Start());
+	}
+
+	CompletableFuture<Void> ready() {
+		return this.ready;
+	}
+
+	/**
+	 * Hands off all shards.
+	 * @param budget the maximum time
+	 * @return completes when that is done, or the state machine has stopped trying
+	 */
+	CompletableFuture<Void> stop(Duration budget) {
+		post(new ServiceEvent.StopRequested(budget));
+		return this.stopped;
+	}
+
+	void close() {
+		this.loop.execute(this.storeActions::close);
+	}
+
+	@Override
+	public void began(SessionValidity incarnation) {
+		take(new ServiceEvent.SessionBegan(incarnation, System.currentTimeMillis()));
+	}
+
+	/**
+	 * Reports that the store has rejected the credentials. This matters during the start
+	 * only: later, the permission may come back.
+	 */
+	@Override
+	public void refused(StoreAccessException refusal) {
+		this.ready.completeExceptionally(refusal);
+	}
+
+	@Override
+	public void expired(SessionValidity incarnation) {
+		this.handlerActions.expire(incarnation);
+	}
+
+	@Override
+	public void ended(SessionValidity incarnation, String reason) {
+		if (!this.stopped.isDone()) {
+			take(new ServiceEvent.SessionEnded(incarnation.id(), reason));
+		}
+	}
+
+	@Override
+	public ServiceSnapshot published() {
+		return this.published;
+	}
+
+	@Override
+	public ServiceSnapshot whole() {
+		ServiceSnapshot known = this.published;
+		if (known.whole()) {
+			return known;
+		}
+		look();
+		try {
+			long left = this.lookedAt + LOOK - this.loop.now();
+			if (left > 0 && !this.loop.isCurrent()) {
+				this.whole.get(left, TimeUnit.NANOSECONDS);
+			}
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			// the last known state has to be sufficient
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		return this.published;
+	}
+
+	/** Follows the whole service from now on. */
+	synchronized void look() {
+		if (!this.looked) {
+			this.lookedAt = this.loop.now();
+			this.looked = true;
+			post(new ServiceEvent.Look());
+		}
+	}
+
+	long lateDrops() {
+		return this.handlerActions.late();
+	}
+
+	@Override
+	public Map<String, Shard> owned() {
+		return this.machine.owned();
+	}
+
+	/**
+	 * Processes an event soon. While handler calls are waiting for a thread, their
+	 * results are processed together.
+	 */
+	private void post(ServiceEvent event) {
+		this.inbox.add(event);
+		if (event instanceof ServiceEvent.InvocationDone && this.handlerActions.isWaiting() && this.growing) {
+			return;
+		}
+		if (this.called.compareAndSet(false, true)) {
+			this.loop.execute(this::takeAll);
+		}
+	}
+
+	private void take(ServiceEvent event) {
+		this.inbox.add(event);
+		takeAll();
+	}
+
+	private void takeAll() {
+		this.called.set(false);
+		List<ServiceEvent> events = new ArrayList<>();
+		for (ServiceEvent event = this.inbox.poll(); event != null; event = this.inbox.poll()) {
+			events.add(event);
+		}
+		if (!events.isEmpty()) {
+			step(events);
+		}
+	}
+
+	private void step(List<ServiceEvent> events) {
+		long minDelay = MIN_WAKE_UP;
+		try {
+			List<ServiceAction> actions = this.machine.on(events, this.loop.now());
+			if (actions.stream().anyMatch(ServiceAction.Publish.class::isInstance)) {
+				publish();
+			}
+			actions.forEach(this::performSafely);
+		}
+		catch (RuntimeException ex) {
+			this.failures.report("The machine of service '" + this.service + "'", ex);
+			minDelay = WAKE_UP_AFTER_FAILURE;
+		}
+		finally {
+			this.wakeUp.set(this.machine.wakeUpAt(), minDelay);
+		}
+		if (!this.growing && this.handlerActions.isWaiting()) {
+			growLater();
+		}
+	}
+
+	private void growLater() {
+		this.growing = true;
+		this.handlers.set(OptionalLong.of(this.loop.now() + MORE_THREADS), 0);
+	}
+
+	private void grow() {
+		this.growing = false;
+		boolean waiting = this.handlerActions.grow();
+		takeAll();
+		if (waiting && !this.growing) {
+			growLater();
+		}
+	}
+
+	private void performSafely(ServiceAction action) {
+		try {
+			perform(action);
+		}
+		catch (RuntimeException ex) {
+			this.failures
+				.report("The action " + action.getClass().getSimpleName() + " of service '" + this.service + "'", ex);
+		}
+	}
+
+	private void perform(ServiceAction action) {
+		if (this.storeActions.perform(action) || this.handlerActions.perform(action)) {
+			return;
+		}
+		if (action instanceof ServiceAction.Notify notify) {
+			log(notify);
+		}
+		else if (action instanceof ServiceAction.Ready) {
+			publish();
+			this.ready.complete(null);
+		}
+		else if (action instanceof ServiceAction.Duplicate) {
+			this.ready
+				.completeExceptionally(new DuplicateParticipantException(this.settings.participantId(), this.service));
+		}
+		else if (action instanceof ServiceAction.Exit exit) {
+			this.exit.accept(exit.reason());
+		}
+		else if (action instanceof ServiceAction.Stopped) {
+			this.stopped.complete(null);
+		}
+	}
+
+	private void log(ServiceAction.Notify notify) {
+		boolean repeated = notify.level() == Level.WARN && !this.warnings.isFirst(notify.message(), this.loop.now());
+		logger.atLevel(repeated ? Level.DEBUG : notify.level())
+			.log("Service '{}', participant '{}': {}", this.service, this.settings.participantId(), notify.message());
+	}
+
+	private void publish() {
+		this.published = this.machine.snapshot();
+		if (this.published.whole() && this.looked) {
+			this.whole.complete(null);
+		}
+		this.changed.run();
+	}
+
+	/** Callback that does nothing. */
+	private interface Noop extends ShardCallback {
+
+		@Override
+		default void drop(Shard shard) {
+		}
+
+	}
+
+}

@@ -1,0 +1,117 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardManagerException;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refresh of a service's shards from the method of its handler that lists them. It
+ * rejects a result that would remove too many shards, because a faulty query must not
+ * stop everything. Thread-safe. Blocks its caller until handler and store have responded.
+ */
+final class ShardRefresh {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
+
+	/** The number of shards that one refresh may always remove. */
+	private static final int FEW = 10;
+
+	private final String service;
+
+	private final Callable<@Nullable Collection<ShardSpec>> source;
+
+	private final SpecBatchWriter writer;
+
+	private final Supplier<Optional<ServiceDescription>> known;
+
+	private final double maxRemoval;
+
+	private Map<String, ShardSpec> last = Map.of();
+
+	/**
+	 * Creates a refresh.
+	 * @param service the name of the service
+	 * @param source returns the shards, or nothing if the handler does not define them
+	 * @param writer writes the changes
+	 * @param known the service as last known, if this instance follows all of it
+	 * @param maxRemoval the largest part of the shards that one refresh may remove; 1 for
+	 * all
+	 */
+	ShardRefresh(String service, Callable<@Nullable Collection<ShardSpec>> source, SpecBatchWriter writer,
+			Supplier<Optional<ServiceDescription>> known, double maxRemoval) {
+		this.service = service;
+		this.source = source;
+		this.writer = writer;
+		this.known = known;
+		this.maxRemoval = maxRemoval;
+	}
+
+	/**
+	 * Refreshes the shards. Shards that are added while the handler runs stay: only
+	 * earlier ones may be removed.
+	 */
+	synchronized void refresh() {
+		Set<String> before = this.known.get().map(ShardRefresh::ids).orElseGet(this.writer::ids);
+		Map<String, ShardSpec> named = ask();
+		if (named == null) {
+			return;
+		}
+		Set<String> gone = new HashSet<>(before);
+		gone.removeAll(named.keySet());
+		if (isSuspicious(named.size(), gone.size(), before.size())) {
+			logger.warn(
+					"Service '{}': the @ShardIds method returned {} shards, but there are {}. No shard is removed. If the result is correct,"
+							+ " set 'sm.shards.max-removal' to 1 or remove them with ShardManager.remove",
+					this.service, named.size(), before.size());
+			gone = Set.of();
+		}
+		if (gone.isEmpty() && named.equals(this.last) && before.containsAll(named.keySet())) {
+			return;
+		}
+		this.writer.write(named.values(), gone);
+		this.last = named;
+		logger.info("Service '{}' now has {} shards, as returned by its @ShardIds method", this.service, named.size());
+	}
+
+	private @Nullable Map<String, ShardSpec> ask() {
+		try {
+			Collection<ShardSpec> specs = this.source.call();
+			if (specs == null) {
+				return null;
+			}
+			Map<String, ShardSpec> named = new LinkedHashMap<>();
+			specs.forEach((spec) -> named.put(spec.id(), spec));
+			return named;
+		}
+		catch (Exception ex) {
+			throw new ShardManagerException(ShardManagerException.Kind.UNAVAILABLE,
+					"could not refresh the shards of service '" + this.service
+							+ "'. They stay unchanged, because the @ShardIds method failed: " + ex,
+					ex);
+		}
+	}
+
+	private boolean isSuspicious(int named, int gone, int before) {
+		boolean many = named == 0 || gone > FEW && gone > this.maxRemoval * before;
+		return gone > 0 && many && this.maxRemoval < 1;
+	}
+
+	private static Set<String> ids(ServiceDescription description) {
+		return description.shards().stream().map(ShardInfo::id).collect(Collectors.toSet());
+	}
+
+}

@@ -1,0 +1,433 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.session.DuplicateParticipantException;
+import dev.sm.internal.coordination.session.EventLoop;
+import dev.sm.internal.coordination.session.MembershipStatus;
+import dev.sm.internal.coordination.session.SessionDriver;
+import dev.sm.internal.coordination.session.StoreFutures;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.RunLog;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardManagerException;
+import dev.sm.manager.ShardManagerException.Kind;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Driver of shard ownership for one application instance. It runs the session and all
+ * services of the instance on one thread that never blocks, and handlers on the executor.
+ * Thread-safe.
+ */
+public final class ShardingRuntime implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
+
+	private static final Duration MAX_RESERVE = Duration.ofSeconds(1);
+
+	private final CoordinationStore store;
+
+	private final OwnershipSettings settings;
+
+	private final Executor handlerExecutor;
+
+	private final Map<String, ServiceSettings> services = new TreeMap<>();
+
+	private final Map<String, ShardManager> managers = new TreeMap<>();
+
+	private final Map<String, ShardCallback> callbacks = new ConcurrentHashMap<>();
+
+	private final List<ChangeNotifier> listeners = new CopyOnWriteArrayList<>();
+
+	private final EventLoop changes = new EventLoop("sm-changes");
+
+	/** The services that were read as a whole before the start. */
+	private final Set<String> looked = ConcurrentHashMap.newKeySet();
+
+	private final EventLoop loop = new EventLoop("sm-ownership");
+
+	private final SessionDriver membership;
+
+	private final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+	private final CompletableFuture<String> exited = new CompletableFuture<>();
+
+	private volatile Map<String, ServiceDriver> running = Map.of();
+
+	private @Nullable URI address;
+
+	private boolean started;
+
+	private boolean stopped;
+
+	/**
+	 * Creates a driver that does nothing before it is {@linkplain #start() started}.
+	 * @param store the coordination store; it is not closed by the driver
+	 * @param settings the settings of this instance
+	 * @param services the services in which it participates, by distinct names
+	 * @param handlerExecutor runs handlers; should not reject work, and should have as
+	 * many threads as there may be slow handlers at once
+	 */
+	public ShardingRuntime(CoordinationStore store, OwnershipSettings settings, List<ServiceSettings> services,
+			Executor handlerExecutor) {
+		this.store = store;
+		this.settings = settings;
+		this.handlerExecutor = handlerExecutor;
+		this.membership = new SessionDriver(store, settings.sessionTtl(), this.loop);
+		services.forEach(this::addService);
+	}
+
+	private void addService(ServiceSettings service) {
+		String name = service.service();
+		if (this.services.put(name, service) != null) {
+			throw new IllegalArgumentException("service '" + name + "' must be named only once");
+		}
+		UserRequestWriter userRequests = new UserRequestWriter(this.store, this.settings, service, this.loop::now);
+		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), userRequests.batch(),
+				() -> manager(name).known(), service.maxRemoval());
+		RunningService running = new RunningService(name, () -> this.running.get(name), () -> this.looked.add(name));
+		this.managers.put(name,
+				new DefaultShardManager(running, userRequests, refresh, () -> participate(name), this::manager));
+	}
+
+	/**
+	 * Registers the callback for the shards of a service. Without one, this instance
+	 * participates in the service but holds none of its shards.
+	 * @param service the name of the service
+	 * @param callback receives the shards
+	 * @throws IllegalStateException if the driver was started, or the service has a
+	 * callback
+	 * @throws IllegalArgumentException if this instance does not participate in the
+	 * service
+	 */
+	public synchronized void register(String service, ShardCallback callback) {
+		if (!this.services.containsKey(service)) {
+			throw new IllegalArgumentException(notInService(service));
+		}
+		if (this.started) {
+			throw new IllegalStateException("callbacks must be registered before the start");
+		}
+		if (this.callbacks.putIfAbsent(service, callback) != null) {
+			throw new IllegalStateException("service '" + service + "' has a callback already");
+		}
+	}
+
+	private @Nullable Collection<ShardSpec> shards(String service) throws Exception {
+		ShardCallback callback = this.callbacks.get(service);
+		return (callback != null) ? callback.shards() : null;
+	}
+
+	/**
+	 * Returns the log of the scheduled runs of a service's shards.
+	 * @param service the name of the service
+	 * @return its run log
+	 */
+	public RunLog runs(String service) {
+		return new StoredRunLog(this.store, ServiceKeys.of(this.settings.prefix(), service),
+				this.settings.requestTimeout(), this.loop::now);
+	}
+
+	/**
+	 * Adds a listener that is called when a manager has a new assignment or description.
+	 * @param listener is called on a thread for listeners, once for all changes since its
+	 * last call
+	 */
+	public void addListener(Runnable listener) {
+		this.listeners.add(new ChangeNotifier(this.changes, listener));
+	}
+
+	private void changed() {
+		this.listeners.forEach(ChangeNotifier::changed);
+	}
+
+	/**
+	 * Starts to register and to acquire shards, at the address of the settings. Returns
+	 * at once.
+	 * @return {@link #ready()}
+	 */
+	public CompletionStage<Void> start() {
+		return start(this.settings.address());
+	}
+
+	/**
+	 * Starts as {@link #start()} does, at an address that was not known when the driver
+	 * was created, such as one with the port of a web server.
+	 * @param address the address for requests to this instance's shards, in place of that
+	 * of the settings, or {@code null} if it serves none
+	 * @return {@link #ready()}
+	 * @throws IllegalStateException if the driver was started before
+	 */
+	public synchronized CompletionStage<Void> start(@Nullable URI address) {
+		if (this.started || this.stopped) {
+			throw new IllegalStateException("the driver must be started only once");
+		}
+		this.started = true;
+		this.address = address;
+		Map<String, ServiceDriver> drivers = new TreeMap<>();
+		this.services.keySet().forEach((name) -> drivers.put(name, driver(name)));
+		this.running = drivers;
+		// before the start, so that it is known when this instance is ready
+		drivers.forEach((name, driver) -> {
+			if (this.looked.contains(name)) {
+				driver.look();
+			}
+		});
+		CompletableFuture<Void> session = new CompletableFuture<>();
+		// not at once, so that the status shows the session to waiting callers
+		this.membership.addListener(new FirstSessionListener(() -> this.loop.execute(() -> session.complete(null))));
+		drivers.values().forEach(this.membership::addListener);
+		drivers.values().forEach(ServiceDriver::start);
+		this.membership.start();
+		drivers.values().forEach((driver) -> driver.ready().exceptionally(this::fail));
+		CompletableFuture.allOf(session, CompletableFuture.allOf(each(drivers, ServiceDriver::ready)))
+			.thenRun(() -> this.ready.complete(null));
+		return ready();
+	}
+
+	private ServiceDriver driver(String service) {
+		return new ServiceDriver(this.store, this.settings.withAddress(this.address),
+				Objects.requireNonNull(this.services.get(service)), this.callbacks.get(service), this.handlerExecutor,
+				this.loop, this::exit, this::changed);
+	}
+
+	/** Replaces a driver that only observes a service by one that participates. */
+	private synchronized void participate(String service) {
+		ServiceDriver onlooker = this.running.get(service);
+		if (this.stopped || this.callbacks.putIfAbsent(service, ServiceDriver.NO_HANDLER) != null || onlooker == null) {
+			return;
+		}
+		Map<String, ServiceDriver> drivers = new TreeMap<>(this.running);
+		ServiceDriver driver = driver(service);
+		drivers.put(service, driver);
+		this.running = drivers;
+		onlooker.stop(Duration.ZERO).thenRun(onlooker::close);
+		this.membership.addListener(driver);
+		driver.start();
+	}
+
+	/**
+	 * Completes when this instance has a session and is registered in all its services.
+	 * Completes exceptionally if that is impossible, for example with
+	 * {@link dev.sm.internal.coordination.session.DuplicateParticipantException}. Stays
+	 * incomplete while the store is unavailable.
+	 * @return the stage
+	 */
+	public CompletionStage<Void> ready() {
+		return this.ready.minimalCompletionStage();
+	}
+
+	/**
+	 * Waits until this instance is {@linkplain #ready() ready}.
+	 * @param timeout the maximum time to wait
+	 * @throws dev.sm.internal.coordination.session.DuplicateParticipantException if
+	 * another live instance has its id
+	 * @throws StoreAccessException if the store rejects this instance's credentials
+	 * @throws ShardManagerException if the store was not reached in time
+	 */
+	public void awaitReady(Duration timeout) {
+		try {
+			this.ready.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+		}
+		catch (ExecutionException ex) {
+			Throwable cause = Futures.unwrap(ex);
+			if (cause instanceof DuplicateParticipantException || cause instanceof StoreAccessException) {
+				throw (RuntimeException) cause;
+			}
+			throw notReady(StoreFutures.reason(ex), ex);
+		}
+		catch (TimeoutException ex) {
+			String error = status().lastError();
+			throw notReady("not within " + timeout.toMillis() + " ms" + ((error != null) ? ": " + error : ""), ex);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw notReady("interrupted", ex);
+		}
+	}
+
+	/**
+	 * Completes with the reason when this instance has ended its session for good,
+	 * because a drop has timed out and the service's {@link DropTimeoutPolicy} requires
+	 * it.
+	 * @return the stage
+	 */
+	public CompletionStage<String> exited() {
+		return this.exited.minimalCompletionStage();
+	}
+
+	/**
+	 * Hands off all shards, ends the session and stops the thread. Returns when that is
+	 * done or the budget is used up; the end of the session then fences the remaining
+	 * shards. Has no effect if the driver was stopped before.
+	 * @param budget the maximum time
+	 */
+	public void stop(Duration budget) {
+		if (!markStopped()) {
+			return;
+		}
+		long deadline = this.loop.now() + budget.toNanos();
+		Duration reserve = reserve(budget);
+		Map<String, ServiceDriver> drivers = this.running;
+		if (!drivers.isEmpty() && !budget.isZero()) {
+			CompletableFuture<Void> handedOff = CompletableFuture.allOf(each(drivers, (driver) -> driver.stop(budget)));
+			if (!await(handedOff, deadline)) {
+				logger.warn("Participant '{}' could not hand off all shards within {} ms",
+						this.settings.participantId(), budget.toMillis());
+			}
+		}
+		await(this.membership.stop().toCompletableFuture(), deadline);
+		drivers.values().forEach(ServiceDriver::close);
+		this.ready.completeExceptionally(new ShardManagerException(Kind.UNAVAILABLE, "stopped"));
+		this.loop.close(Math.max(deadline - this.loop.now(), 0));
+		this.changes.close();
+	}
+
+	/**
+	 * Stops without a handoff: ends the session and releases all shards.
+	 */
+	@Override
+	public void close() {
+		stop(Duration.ZERO);
+	}
+
+	/**
+	 * Returns the manager of a service; also before the start.
+	 * @param service the name of the service
+	 * @return its manager
+	 * @throws ShardManagerException if this instance does not participate in the service
+	 */
+	public ShardManager manager(String service) {
+		ShardManager manager = this.managers.get(service);
+		if (manager == null) {
+			throw new ShardManagerException(Kind.NOT_FOUND, notInService(service));
+		}
+		return manager;
+	}
+
+	/**
+	 * Returns the services in which this instance participates.
+	 * @return their names, ordered
+	 */
+	public Set<String> services() {
+		return Collections.unmodifiableSet(this.services.keySet());
+	}
+
+	/**
+	 * Returns the state of this instance's session.
+	 * @return the state
+	 */
+	public MembershipStatus status() {
+		MembershipStatus status = this.membership.status();
+		String reason = this.exited.getNow("");
+		return reason.isEmpty() ? status : new MembershipStatus(false, status.incarnation(), reason);
+	}
+
+	/**
+	 * The part of a budget that is reserved for closing the session in the store.
+	 * Otherwise the remaining shards would wait until its TTL expires.
+	 */
+	private static Duration reserve(Duration budget) {
+		Duration tenth = budget.dividedBy(10);
+		return (tenth.compareTo(MAX_RESERVE) < 0) ? tenth : MAX_RESERVE;
+	}
+
+	/**
+	 * Returns how many shards of a service were dropped here so late after the end of a
+	 * session that another instance may have owned them already.
+	 * @param service the name of the service
+	 * @return their number since the start
+	 */
+	public long lateDrops(String service) {
+		ServiceDriver driver = this.running.get(service);
+		return (driver != null) ? driver.lateDrops() : 0;
+	}
+
+	/**
+	 * Returns where the current owner of a shard offers its state.
+	 * @param shard the shard
+	 * @return its {@link dev.sm.internal.ownership.HandoffSupport#stateSource()}, or
+	 * {@code null}
+	 */
+	public @Nullable String stateSource(Shard shard) {
+		ServiceDriver driver = this.running.get(shard.service());
+		return (driver != null) ? driver.published().stateSource(shard.id()) : null;
+	}
+
+	private synchronized boolean markStopped() {
+		boolean first = !this.stopped;
+		this.stopped = true;
+		return first;
+	}
+
+	private void exit(String reason) {
+		if (this.exited.complete(reason)) {
+			logger.error("Participant '{}' closed its session: {}", this.settings.participantId(), reason);
+			this.membership.stop();
+		}
+	}
+
+	private @Nullable Void fail(Throwable error) {
+		this.ready.completeExceptionally(Futures.unwrap(error));
+		return null;
+	}
+
+	private boolean await(CompletableFuture<?> future, long deadline) {
+		try {
+			future.get(Math.max(deadline - this.loop.now(), 0), TimeUnit.NANOSECONDS);
+			return true;
+		}
+		catch (ExecutionException ex) {
+			return true;
+		}
+		catch (TimeoutException ex) {
+			return false;
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return false;
+		}
+	}
+
+	private ShardManagerException notReady(String reason, Exception cause) {
+		return new ShardManagerException(Kind.UNAVAILABLE, "participant '" + this.settings.participantId()
+				+ "' could not register in the coordination store: " + reason, cause);
+	}
+
+	private String notInService(String service) {
+		return "this instance takes part in the services " + services() + ", not in '" + service + "'";
+	}
+
+	private static CompletableFuture<?>[] each(Map<String, ServiceDriver> drivers,
+			Function<ServiceDriver, CompletableFuture<Void>> future) {
+		return drivers.values().stream().map(future).toArray(CompletableFuture<?>[]::new);
+	}
+
+}

@@ -1,0 +1,182 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writer of many shard specs in few concurrent transactions. Specs that are in the store
+ * already cost no write. Thread-safe. Blocks its caller until the store has responded.
+ */
+final class SpecBatchWriter {
+
+	private static final int ATTEMPTS = 8;
+
+	private static final int IN_FLIGHT = 16;
+
+	/**
+	 * The number of specs up to which they are read one by one; more are read with a list
+	 * of all.
+	 */
+	private static final int FEW = 16;
+
+	private final CoordinationStore store;
+
+	private final ServiceKeys keys;
+
+	private final FixedShardIds fixed;
+
+	private final Supplier<StoreRequestDeadline> calls;
+
+	/**
+	 * Creates a writer.
+	 * @param store the coordination store
+	 * @param keys the keys of the service's documents
+	 * @param fixed the shards that exist without a spec
+	 * @param calls creates the deadline of a group of requests
+	 */
+	SpecBatchWriter(CoordinationStore store, ServiceKeys keys, FixedShardIds fixed,
+			Supplier<StoreRequestDeadline> calls) {
+		this.store = store;
+		this.keys = keys;
+		this.fixed = fixed;
+		this.calls = calls;
+	}
+
+	/** The ids of all shards that have a spec. */
+	Set<String> ids() {
+		Set<String> ids = new TreeSet<>();
+		readAll().keySet().forEach((key) -> ids.add(this.keys.path(key).name()));
+		return ids;
+	}
+
+	/**
+	 * Writes specs.
+	 * @param specs the specs to write
+	 * @param removed the ids of the shards to remove
+	 */
+	void write(Collection<ShardSpec> specs, Collection<String> removed) {
+		for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+			Map<String, Entry> stored = (specs.size() + removed.size() > FEW) ? readAll() : read(specs, removed);
+			if (commit(transactions(specs, removed, stored))) {
+				return;
+			}
+		}
+		throw this.calls.get().changedMeanwhile();
+	}
+
+	private Map<String, Entry> readAll() {
+		Map<String, Entry> stored = new HashMap<>();
+		this.calls.get()
+			.await(() -> this.store.list(this.keys.specs()))
+			.entries()
+			.forEach((entry) -> stored.put(entry.key(), entry));
+		return stored;
+	}
+
+	private Map<String, Entry> read(Collection<ShardSpec> specs, Collection<String> removed) {
+		StoreRequestDeadline calls = this.calls.get();
+		Map<String, Entry> stored = new HashMap<>();
+		List<String> ids = new ArrayList<>(removed);
+		specs.forEach((spec) -> ids.add(spec.id()));
+		for (String id : ids) {
+			Entry entry = calls.await(() -> this.store.get(this.keys.spec(id)));
+			if (entry != null) {
+				stored.put(entry.key(), entry);
+			}
+		}
+		return stored;
+	}
+
+	private List<Transaction> transactions(Collection<ShardSpec> specs, Collection<String> removed,
+			Map<String, Entry> stored) {
+		Batches batches = new Batches();
+		for (ShardSpec spec : specs) {
+			String key = this.keys.spec(spec.id());
+			String value = UserRequests.spec(spec);
+			Entry entry = stored.get(key);
+			boolean there = (entry != null) ? entry.value().equals(value)
+					: this.fixed.contains(spec.id()) && spec.equals(ShardSpec.of(spec.id()));
+			if (!there) {
+				batches.next(value.length()).ifUnchanged(key, revision(entry)).put(key, value);
+			}
+		}
+		for (String id : removed) {
+			Entry entry = stored.get(this.keys.spec(id));
+			if (entry != null) {
+				batches.next(0)
+					.ifUnchanged(entry.key(), entry.revision())
+					.delete(entry.key())
+					.delete(this.keys.move(id))
+					.delete(this.keys.resume(id));
+			}
+		}
+		return batches.build();
+	}
+
+	private static long revision(@Nullable Entry entry) {
+		return (entry != null) ? entry.revision() : 0;
+	}
+
+	/**
+	 * Commits specs in batches, and returns whether no other instance changed them
+	 * meanwhile.
+	 */
+	private boolean commit(List<Transaction> transactions) {
+		boolean applied = true;
+		for (int from = 0; from < transactions.size(); from += IN_FLIGHT) {
+			StoreRequestDeadline calls = this.calls.get();
+			List<CompletableFuture<CommitResult>> results = transactions
+				.subList(from, Math.min(from + IN_FLIGHT, transactions.size()))
+				.stream()
+				.map((transaction) -> this.store.commit(transaction).toCompletableFuture())
+				.toList();
+			for (CompletableFuture<CommitResult> result : results) {
+				applied &= calls.await(() -> result).applied();
+			}
+		}
+		return applied;
+	}
+
+	/** Builder of transactions that do not exceed the limits of any store. */
+	private static final class Batches {
+
+		/** The maximum number of compares and operations for one shard. */
+		private static final int SHARD = 4;
+
+		private static final int MAX_VALUE_CHARS = Transaction.MAX_BYTES / 4;
+
+		private final List<Transaction.Builder> builders = new ArrayList<>();
+
+		Transaction.Builder next(int valueChars) {
+			Transaction.Builder last = this.builders.isEmpty() ? null : this.builders.get(this.builders.size() - 1);
+			if (last == null || last.size() + SHARD > Transaction.MAX_SIZE
+					|| last.bytes() / 3 + valueChars > MAX_VALUE_CHARS) {
+				last = Transaction.builder();
+				this.builders.add(last);
+			}
+			return last;
+		}
+
+		List<Transaction> build() {
+			return this.builders.stream().map(Transaction.Builder::build).toList();
+		}
+
+	}
+
+}

@@ -1,0 +1,132 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.coordination.Watch;
+import dev.sm.coordination.WatchEvent;
+import dev.sm.coordination.WatchListener;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.session.StoreFutures;
+import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.state.ServiceEvent;
+
+/**
+ * Executor of the state machine's actions for the coordination store. It never blocks,
+ * and posts the responses as events. To be used on the event loop only.
+ */
+final class StoreActions {
+
+	private final CoordinationStore store;
+
+	private final Consumer<ServiceEvent> post;
+
+	private final Consumer<StoreAccessException> refused;
+
+	private final Map<Long, Watch> watches = new HashMap<>();
+
+	/**
+	 * Creates an executor.
+	 * @param post receives the responses
+	 * @param refused receives errors that retries cannot fix
+	 */
+	StoreActions(CoordinationStore store, Consumer<ServiceEvent> post, Consumer<StoreAccessException> refused) {
+		this.store = store;
+		this.post = post;
+		this.refused = refused;
+	}
+
+	/**
+	 * Executes an action.
+	 * @param action the action
+	 * @return whether it was one for the store
+	 */
+	boolean perform(ServiceAction action) {
+		if (action instanceof ServiceAction.ListKeys list) {
+			list(list);
+		}
+		else if (action instanceof ServiceAction.Commit commit) {
+			commit(commit);
+		}
+		else if (action instanceof ServiceAction.Watch watch) {
+			watch(watch);
+		}
+		else if (action instanceof ServiceAction.Unwatch unwatch) {
+			unwatch(unwatch.watchId());
+		}
+		else {
+			return false;
+		}
+		return true;
+	}
+
+	void close() {
+		List.copyOf(this.watches.keySet()).forEach(this::unwatch);
+	}
+
+	private void list(ServiceAction.ListKeys action) {
+		StoreFutures.send(() -> this.store.list(action.prefix()))
+			.whenComplete((snapshot, error) -> this.post
+				.accept((error == null) ? new ServiceEvent.Listed(action.requestId(), snapshot)
+						: new ServiceEvent.ListFailed(action.requestId(), reason(error))));
+	}
+
+	private void commit(ServiceAction.Commit action) {
+		StoreFutures.send(() -> this.store.commit(action.transaction()))
+			.whenComplete((result, error) -> this.post
+				.accept((error == null) ? new ServiceEvent.Committed(action.requestId(), result)
+						: new ServiceEvent.CommitFailed(action.requestId(), reason(error))));
+	}
+
+	private String reason(Throwable error) {
+		if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
+			this.refused.accept(refusal);
+		}
+		return StoreFutures.reason(error);
+	}
+
+	private void watch(ServiceAction.Watch action) {
+		try {
+			Watch watch = this.store.watch(action.prefix(), action.afterRevision(), new Listener(action.watchId()));
+			this.watches.put(action.watchId(), watch);
+		}
+		catch (RuntimeException ex) {
+			this.post.accept(new ServiceEvent.Gap(action.watchId(), StoreFutures.reason(ex)));
+		}
+	}
+
+	private void unwatch(long watchId) {
+		Watch watch = this.watches.remove(watchId);
+		if (watch != null) {
+			watch.close();
+		}
+	}
+
+	/**
+	 * Watch listener that posts changes as events.
+	 */
+	private final class Listener implements WatchListener {
+
+		private final long watchId;
+
+		private Listener(long watchId) {
+			this.watchId = watchId;
+		}
+
+		@Override
+		public void onEvents(List<WatchEvent> events, long revision) {
+			StoreActions.this.post.accept(new ServiceEvent.Watched(this.watchId, events, revision));
+		}
+
+		@Override
+		public void onGap(String reason) {
+			StoreActions.this.post.accept(new ServiceEvent.Gap(this.watchId, reason));
+		}
+
+	}
+
+}

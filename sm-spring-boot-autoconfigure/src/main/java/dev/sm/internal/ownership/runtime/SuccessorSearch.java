@@ -1,0 +1,75 @@
+package dev.sm.internal.ownership.runtime;
+
+import dev.sm.coordination.Entry;
+import dev.sm.internal.ownership.document.CorruptDocumentException;
+import dev.sm.internal.ownership.document.Registration;
+import dev.sm.internal.ownership.state.ActionQueue;
+import dev.sm.internal.ownership.state.ServiceState;
+
+/**
+ * Search for a participant that can take over the shards of one that stops. A watch shows
+ * the past, and may lack an instance that has just started. So only a read of the store
+ * can tell that there is none. Not thread-safe.
+ */
+final class SuccessorSearch {
+
+	private final String id;
+
+	private final ServiceState state;
+
+	private final ActionQueue out;
+
+	/** The version of the state at the last read. */
+	private long readAt = -1;
+
+	private boolean reading;
+
+	private boolean noneInStore;
+
+	SuccessorSearch(String id, ServiceState state, ActionQueue out) {
+		this.id = id;
+		this.state = state;
+		this.out = out;
+	}
+
+	/**
+	 * Returns whether no participant can take over, and starts a read if that is unknown.
+	 * If the read fails, the watch decides.
+	 */
+	boolean foundNobody() {
+		if (this.state.registrations()
+			.entrySet()
+			.stream()
+			.anyMatch((known) -> canTakeOver(known.getKey(), known.getValue().value()))) {
+			this.noneInStore = false;
+		}
+		else if (!this.noneInStore && !this.reading && this.readAt != this.state.version()) {
+			read();
+		}
+		return this.noneInStore;
+	}
+
+	private void read() {
+		this.reading = true;
+		this.readAt = this.state.version();
+		this.out.list(this.state.keys().participants(), (snapshot, reason, now) -> {
+			this.reading = false;
+			this.noneInStore = snapshot == null || snapshot.entries().stream().noneMatch(this::canTakeOver);
+		});
+	}
+
+	private boolean canTakeOver(Entry entry) {
+		try {
+			return canTakeOver(this.state.keys().path(entry.key()).name(), Registration.decode(entry.value()));
+		}
+		catch (CorruptDocumentException ex) {
+			return false;
+		}
+	}
+
+	private boolean canTakeOver(String other, Registration registration) {
+		return !other.equals(this.id) && !registration.draining() && registration.weight() > 0
+				&& !this.state.drains().contains(other);
+	}
+
+}

@@ -1,0 +1,39 @@
+package dev.sm.internal.ownership.state;
+
+import java.time.Duration;
+
+import dev.sm.internal.concurrent.ExponentialBackoff;
+
+/**
+ * Exponential backoff for retries, with delays from 100 ms to 5 s.
+ */
+public final class RetryTimer {
+
+	private static final long BASE = Duration.ofMillis(100).toNanos();
+
+	private static final long CAP = Duration.ofSeconds(5).toNanos();
+
+	private int failures;
+
+	private long until;
+
+	public void failed(long now) {
+		this.until = now + ExponentialBackoff.delay(BASE, CAP, this.failures);
+		this.failures++;
+	}
+
+	public void succeeded() {
+		this.failures = 0;
+	}
+
+	public boolean waiting(long now) {
+		return this.failures > 0 && now - this.until < 0;
+	}
+
+	public void wake(NextDeadline wakeUp, long now) {
+		if (waiting(now)) {
+			wakeUp.at(this.until);
+		}
+	}
+
+}

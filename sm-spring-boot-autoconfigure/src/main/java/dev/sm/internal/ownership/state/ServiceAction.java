@@ -1,0 +1,182 @@
+package dev.sm.internal.ownership.state;
+
+import java.util.List;
+
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * Action that the state machine of a service requests from its driver.
+ */
+public sealed interface ServiceAction {
+
+	/** Kind of a call of a shard's handler. */
+	enum Call {
+
+		/** The shard will be owned soon. */
+		PREPARE,
+
+		/** The shard is owned. */
+		ADD,
+
+		/** The shard is no longer owned. */
+		DROP,
+
+		/** The shard was prepared, and will neither be owned nor copied here. */
+		DISCARD,
+
+		/** The handoff state of a dropped shard has no next owner. */
+		KEEP
+
+	}
+
+	/**
+	 * Request to list all keys of a prefix, answered with {@link ServiceEvent.Listed} or
+	 * {@link ServiceEvent.ListFailed}.
+	 *
+	 * @param requestId the id for the response
+	 * @param prefix the prefix
+	 */
+	record ListKeys(long requestId, String prefix) implements ServiceAction {
+
+	}
+
+	/**
+	 * Request to commit a transaction, answered with {@link ServiceEvent.Committed} or,
+	 * after any failure, {@link ServiceEvent.CommitFailed}.
+	 *
+	 * @param requestId the id for the response
+	 * @param transaction the transaction
+	 */
+	record Commit(long requestId, Transaction transaction) implements ServiceAction {
+
+	}
+
+	/**
+	 * Request to watch a prefix, answered with {@link ServiceEvent.Watched} and
+	 * {@link ServiceEvent.Gap}.
+	 *
+	 * @param watchId the id for the events of the watch
+	 * @param prefix the prefix
+	 * @param afterRevision the revision that is known already
+	 */
+	record Watch(long watchId, String prefix, long afterRevision) implements ServiceAction {
+
+	}
+
+	/**
+	 * Request to close a watch.
+	 *
+	 * @param watchId the watch
+	 */
+	record Unwatch(long watchId) implements ServiceAction {
+
+	}
+
+	/**
+	 * Request to call the handler, answered with {@link ServiceEvent.InvocationDone} when
+	 * it has returned, however late. Each shard has at most one call at a time.
+	 *
+	 * @param invocationId the id for the response
+	 * @param call the kind of the call
+	 * @param shard the shard that the handler receives
+	 * @param state to add: the state of the last owner, or {@code null}; to keep: the
+	 * state to save
+	 */
+	record Invoke(long invocationId, Call call, Shard shard, byte @Nullable [] state) implements ServiceAction {
+
+		@Override
+		public String toString() {
+			return this.call + " " + this.shard + " (invocation " + this.invocationId
+					+ ((this.state != null) ? ", " + this.state.length + " bytes of state from its last owner)" : ")");
+		}
+
+	}
+
+	/**
+	 * Request to interrupt the thread of a handler call that is still running.
+	 *
+	 * @param invocationId the id of the call
+	 */
+	record Interrupt(long invocationId) implements ServiceAction {
+
+	}
+
+	/**
+	 * Request to measure the loads of shards, answered with
+	 * {@link ServiceEvent.LoadsMeasured}, or not at all.
+	 *
+	 * @param shards the shards
+	 */
+	record MeasureLoads(List<Shard> shards) implements ServiceAction {
+
+		public MeasureLoads {
+			shards = List.copyOf(shards);
+		}
+
+	}
+
+	/**
+	 * Request to publish {@link OwnershipStateMachine#assignment()} and
+	 * {@link OwnershipStateMachine#describe()}, which have changed.
+	 */
+	record Publish() implements ServiceAction {
+
+	}
+
+	/**
+	 * Request to log a transition.
+	 *
+	 * @param message one line, without the names of service and participant
+	 * @param level the log level: {@code WARN} if an operator should see it
+	 */
+	record Notify(String message, Level level) implements ServiceAction {
+
+		/**
+		 * Whether an operator should see the message.
+		 * @return whether it is a warning or an error
+		 */
+		public boolean warning() {
+			return this.level == Level.WARN || this.level == Level.ERROR;
+		}
+
+	}
+
+	/**
+	 * Notification that the store was read and, if it participates, this instance is
+	 * registered.
+	 */
+	record Ready() implements ServiceAction {
+
+	}
+
+	/**
+	 * Notification that another live instance has the same id, so that the start should
+	 * fail.
+	 */
+	record Duplicate() implements ServiceAction {
+
+	}
+
+	/**
+	 * Request to end the session at once, because a drop has timed out and the settings
+	 * require it.
+	 *
+	 * @param reason the reason, for messages
+	 */
+	record Exit(String reason) implements ServiceAction {
+
+	}
+
+	/**
+	 * Request to close the session, as the response to
+	 * {@link ServiceEvent.StopRequested}.
+	 */
+	record Stopped() implements ServiceAction {
+
+	}
+
+}

@@ -1,0 +1,187 @@
+package dev.sm.internal.routing;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registry of the shards for which this instance serves requests, from the end of the
+ * handler's {@code add} to the start of its {@code drop}. Before the drop, requests in
+ * flight get time to finish while the instance still holds the shard; new ones go to the
+ * next owner. Thread-safe.
+ */
+public final class ServedShards implements ShardCallInterceptor {
+
+	private final Map<Id, Served> served = new ConcurrentHashMap<>();
+
+	private final List<Consumer<Shard>> leaving = new CopyOnWriteArrayList<>();
+
+	private final RoutingChanges changes;
+
+	private final LongSupplier clock;
+
+	private final long drainTimeout;
+
+	/**
+	 * Creates an empty registry.
+	 * @param changes notified when a shard is served or no longer served, and when its
+	 * last request ends
+	 * @param clock the monotonic time in nanoseconds
+	 * @param drainTimeout the drain timeout: how long a drop waits for requests in
+	 * flight, in nanoseconds
+	 */
+	public ServedShards(RoutingChanges changes, LongSupplier clock, long drainTimeout) {
+		this.changes = changes;
+		this.clock = clock;
+		this.drainTimeout = drainTimeout;
+	}
+
+	/**
+	 * Adds a listener.
+	 * @param listener called with each shard that no longer accepts requests, before
+	 * requests in flight get time to finish
+	 */
+	public void whenLeaving(Consumer<Shard> listener) {
+		this.leaving.add(listener);
+	}
+
+	/** Lets the requests for a shard finish before it is dropped. */
+	@Override
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		if (event == Event.DROP) {
+			try {
+				dropping(shard);
+			}
+			catch (RuntimeException ex) {
+				call.proceed();
+				throw ex;
+			}
+		}
+		byte[] state = call.proceed();
+		if (event == Event.ADD) {
+			added(shard);
+		}
+		return state;
+	}
+
+	/**
+	 * Starts a request, if this instance serves the shard.
+	 * @param service the name of the service
+	 * @param shardId the shard
+	 * @return the request, to be closed at its end, or {@code null} if this instance does
+	 * not serve the shard
+	 */
+	public @Nullable Visit enter(String service, String shardId) {
+		Served served = this.served.get(new Id(service, shardId));
+		return (served != null && served.enter()) ? new Visit(served, this.changes) : null;
+	}
+
+	private void added(Shard shard) {
+		this.served.put(Id.of(shard), new Served(shard));
+		this.changes.changed();
+	}
+
+	private void dropping(Shard shard) throws InterruptedException {
+		Served leaving = this.served.remove(Id.of(shard));
+		if (leaving == null) {
+			return;
+		}
+		leaving.leave();
+		this.changes.changed();
+		this.leaving.forEach((listener) -> listener.accept(leaving.shard));
+		long deadline = this.clock.getAsLong() + this.drainTimeout;
+		for (long version = this.changes.version(); leaving.isVisited(); version = this.changes.version()) {
+			if (!shard.held() || !leaving.isVisited()
+					|| !this.changes.awaitAfter(version, deadline - this.clock.getAsLong())) {
+				return;
+			}
+		}
+	}
+
+	/** Identity of a shard: its service and its id. */
+	private record Id(String service, String shardId) {
+
+		static Id of(Shard shard) {
+			return new Id(shard.service(), shard.id());
+		}
+
+	}
+
+	/** Shard with the number of its requests in flight. */
+	private static final class Served {
+
+		private final Shard shard;
+
+		private int visits;
+
+		private boolean leaving;
+
+		private Served(Shard shard) {
+			this.shard = shard;
+		}
+
+		private synchronized boolean enter() {
+			if (this.leaving || !this.shard.held()) {
+				return false;
+			}
+			this.visits++;
+			return true;
+		}
+
+		private synchronized void leave() {
+			this.leaving = true;
+		}
+
+		private synchronized boolean isVisited() {
+			return this.visits > 0;
+		}
+
+		private synchronized boolean exit() {
+			this.visits--;
+			return this.leaving && this.visits == 0;
+		}
+
+	}
+
+	/** Request in flight for a shard. Thread-safe. */
+	public static final class Visit implements AutoCloseable {
+
+		private final Served served;
+
+		private final RoutingChanges changes;
+
+		private boolean over;
+
+		private Visit(Served served, RoutingChanges changes) {
+			this.served = served;
+			this.changes = changes;
+		}
+
+		/**
+		 * Returns the shard of the request.
+		 * @return the shard, at its epoch
+		 */
+		public Shard shard() {
+			return this.served.shard;
+		}
+
+		@Override
+		public synchronized void close() {
+			if (!this.over) {
+				this.over = true;
+				if (this.served.exit()) {
+					this.changes.changed();
+				}
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,71 @@
+package dev.sm.internal.routing.key;
+
+import java.util.Locale;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.expression.BeanResolver;
+
+/**
+ * Function that extracts the key from a request. Configuration and annotations accept
+ * these forms: {@code path} (the whole path, decoded), {@code path:2} (its second
+ * segment), {@code path:NAME} (a variable of its pattern), {@code header:NAME}, {@code
+ * param:NAME}, {@code cookie:NAME}, and <code>#{...}</code>, a SpEL expression over a
+ * {@link RequestView}. Thread-safe.
+ */
+@FunctionalInterface
+public interface RequestKey {
+
+	/**
+	 * Extracts the key from a request.
+	 * @param request the request
+	 * @return its key, or {@code null} if it has none
+	 */
+	@Nullable String of(RequestView request);
+
+	/**
+	 * Parses one of the forms.
+	 * @param text the text
+	 * @return the function
+	 * @throws IllegalArgumentException if the form is invalid
+	 */
+	static RequestKey parse(String text) {
+		return parse(text, null);
+	}
+
+	/**
+	 * Parses one of the forms, whose expressions may refer to beans.
+	 * @param text the text
+	 * @param beans resolves the beans, or {@code null} if there are none
+	 * @return the function
+	 * @throws IllegalArgumentException if the form is invalid
+	 */
+	static RequestKey parse(String text, @Nullable BeanResolver beans) {
+		if (text.startsWith("#{") && text.endsWith("}")) {
+			return ExpressionKey.parse(text.substring(2, text.length() - 1), beans);
+		}
+		int colon = text.indexOf(':');
+		String kind = ((colon < 0) ? text : text.substring(0, colon)).toLowerCase(Locale.ROOT);
+		String name = (colon < 0) ? "" : text.substring(colon + 1).strip();
+		if (kind.equals("path") && colon < 0) {
+			return (request) -> PathSegment.decode(request.path());
+		}
+		if (!name.isEmpty()) {
+			switch (kind) {
+				case "path":
+					return name.matches("[1-9][0-9]?") ? new PathSegment(Integer.parseInt(name))
+							: (request) -> request.variable(name);
+				case "header":
+					return (request) -> request.header(name);
+				case "cookie":
+					return new Cookie(name);
+				case "param":
+					return (request) -> request.param(name);
+				default:
+			}
+		}
+		throw new IllegalArgumentException("'" + text + "' must be 'path', 'path:NUMBER', 'path:NAME', 'header:NAME', "
+				+ "'param:NAME', 'cookie:NAME' or an expression in '#{...}'");
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * Extraction of keys from requests.
+ */
+@NullMarked
+package dev.sm.internal.routing.key;
+
+import org.jspecify.annotations.NullMarked;

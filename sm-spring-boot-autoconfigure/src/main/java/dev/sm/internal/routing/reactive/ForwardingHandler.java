@@ -1,0 +1,233 @@
+package dev.sm.internal.routing.reactive;
+
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.servlet.Arrival;
+import dev.sm.internal.routing.servlet.ForwardedSocket;
+import dev.sm.internal.routing.servlet.Forwarder;
+import dev.sm.internal.routing.servlet.ForwardingInfo;
+import dev.sm.internal.routing.servlet.HopReader;
+import dev.sm.internal.routing.servlet.KeyRoute;
+import dev.sm.internal.routing.servlet.OpenStreams;
+import dev.sm.internal.routing.servlet.ShardHeaders;
+import dev.sm.internal.routing.servlet.TargetResolver;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
+
+import org.springframework.http.MediaType;
+import org.springframework.http.server.reactive.HttpHandler;
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.http.server.reactive.SslInfo;
+
+/**
+ * Handler that forwards requests to the owner of their shard, before all filters. The
+ * owner receives the request unchanged, and is responsible for authentication, validation
+ * and processing. Thread-safe.
+ */
+public final class ForwardingHandler implements HttpHandler {
+
+	private static final int HEADERS_TOO_LARGE = 431;
+
+	private static final int UNAVAILABLE = 503;
+
+	private final HttpHandler next;
+
+	private final Supplier<ReactiveKeyFinder> keys;
+
+	private final Supplier<Forwarder> forwarder;
+
+	private final HopReader reader;
+
+	private final HeaderLimit limit;
+
+	private final ServedShards served;
+
+	private final OpenStreams streams;
+
+	private final BiConsumer<ServerHttpRequest, ServerHttpResponse> beforeForward;
+
+	/**
+	 * Creates the handler.
+	 * @param next serves requests on this instance
+	 * @param keys supplies the finder of keys, created for the first request
+	 * @param forwarder supplies the forwarder, created for the first request with a key
+	 * @param reader verifies the forwarding header
+	 * @param limit limits the headers of clients
+	 * @param served the shards that this instance serves
+	 * @param streams ends streams when their shard leaves
+	 * @param beforeForward may add headers to the response of a forwarded request
+	 */
+	public ForwardingHandler(HttpHandler next, Supplier<ReactiveKeyFinder> keys, Supplier<Forwarder> forwarder,
+			HopReader reader, HeaderLimit limit, ServedShards served, OpenStreams streams,
+			BiConsumer<ServerHttpRequest, ServerHttpResponse> beforeForward) {
+		this.next = next;
+		this.keys = keys;
+		this.forwarder = forwarder;
+		this.reader = reader;
+		this.limit = limit;
+		this.served = served;
+		this.streams = streams;
+		this.beforeForward = beforeForward;
+	}
+
+	@Override
+	public Mono<Void> handle(ServerHttpRequest request, ServerHttpResponse response) {
+		String mark = request.getHeaders().getFirst(ForwardingInfo.HEADER);
+		if (mark == null) {
+			return routeClient(request, response);
+		}
+		try {
+			ForwardingInfo hop = this.reader.read(mark, request.getMethod().name(), FluxInbound.uri(request),
+					() -> isCertified(request.getSslInfo()));
+			if (hop == null) {
+				return routeClient(request.mutate().headers((headers) -> headers.remove(ForwardingInfo.HEADER)).build(),
+						response);
+			}
+			Arrival arrival = new Arrival(hop, () -> NettyExpectation.meet(request));
+			return new Call(new ReactiveHopRequest(request, hop.client()), response, arrival).route();
+		}
+		catch (HopReader.UnsureException ex) {
+			return FluxInbound.refuse(response, UNAVAILABLE, "this instance cannot verify yet who sent the request");
+		}
+		catch (GeneralSecurityException ex) {
+			return Mono.error(ex);
+		}
+	}
+
+	private Mono<Void> routeClient(ServerHttpRequest request, ServerHttpResponse response) {
+		return this.limit.isExceeded(request.getHeaders())
+				? FluxInbound.refuse(response, HEADERS_TOO_LARGE, "the headers are too long")
+				: new Call(request, response, null).route();
+	}
+
+	private static boolean isCertified(@Nullable SslInfo tls) {
+		return tls != null && tls.getPeerCertificates() != null;
+	}
+
+	/** Request on its way through this instance. */
+	private final class Call {
+
+		private final ServerHttpRequest request;
+
+		private final ServerHttpResponse response;
+
+		private final @Nullable Arrival arrival;
+
+		private final String sent;
+
+		private Call(ServerHttpRequest request, ServerHttpResponse response, @Nullable Arrival arrival) {
+			this.request = request;
+			this.response = response;
+			this.arrival = arrival;
+			this.sent = request.getURI().getRawPath();
+		}
+
+		private Mono<Void> route() {
+			return ForwardingHandler.this.keys.get()
+				.find(this.request, this.response, this.sent)
+				// an expression has refused the request, and does so again before a
+				// controller handles it
+				.onErrorComplete()
+				.singleOptional()
+				.flatMap(this::route);
+		}
+
+		private Mono<Void> route(Optional<KeyRoute.Found> found) {
+			if (found.isEmpty()) {
+				return serve(null, Mono::empty);
+			}
+			TargetResolver services = ForwardingHandler.this.forwarder.get().services();
+			TargetResolver.Target target = services.target(found.get());
+			ServedShards.Visit visit = ForwardingHandler.this.served.enter(target.service(), target.shardId());
+			if (visit != null) {
+				return serve(target, visit);
+			}
+			return services.isStandby(target, this.request.getHeaders().getFirst(ShardHeaders.READ))
+					? serve(target, () -> again(target)) : forward(target);
+		}
+
+		private Mono<Void> serve(TargetResolver.Target target, ServedShards.Visit visit) {
+			Sinks.Empty<Void> left = Sinks.empty();
+			Runnable leave = () -> {
+				if (MediaType.TEXT_EVENT_STREAM.isCompatibleWith(this.response.getHeaders().getContentType())) {
+					left.tryEmitEmpty();
+				}
+				else {
+					NettySockets.leave(this.request);
+				}
+			};
+			ForwardingHandler.this.streams.add(visit.shard(), leave);
+			addOwnerHeaders(target);
+			return serve(target, () -> {
+				visit.close();
+				return again(target);
+			}).takeUntilOther(left.asMono()).doFinally((signal) -> {
+				Runnable remove = () -> ForwardingHandler.this.streams.remove(visit.shard(), leave);
+				// a WebSocket lasts longer than its request
+				if (!NettySockets.whenClosed(this.request, remove)) {
+					remove.run();
+				}
+				else if (!ForwardingHandler.this.forwarder.get().isServedHere(target)) {
+					leave.run();
+				}
+				visit.close();
+			});
+		}
+
+		private Mono<Void> serve(TargetResolver.@Nullable Target target, Supplier<Mono<Void>> again) {
+			if (this.arrival != null) {
+				this.arrival.accept();
+			}
+			return Mono.defer(() -> ForwardingHandler.this.next.handle(this.request, this.response))
+				.contextWrite((context) -> context.put(Local.class, new Local(this.sent, target, again)));
+		}
+
+		private void addOwnerHeaders(TargetResolver.Target target) {
+			ForwardingHandler.this.forwarder.get()
+				.ownerHeaders(target, this.request.getHeaders().getFirst(ShardHeaders.CLIENT))
+				.forEach(this.response.getHeaders()::set);
+		}
+
+		private Mono<Void> forward(TargetResolver.Target target) {
+			Forwarder forwarder = ForwardingHandler.this.forwarder.get();
+			if (!forwarder.settings().enabled()) {
+				addOwnerHeaders(target);
+				return FluxInbound.refuse(this.response, ShardHeaders.MISDIRECTED,
+						"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled");
+			}
+			ForwardingHandler.this.beforeForward.accept(this.request, this.response);
+			FluxInbound inbound = new FluxInbound(this.request, this.response, this.arrival);
+			if (NettySockets.isRequested(this.request)) {
+				return NettySockets.areSupported(this.request)
+						? NettySockets.forward(new ForwardedSocket(forwarder, inbound, target), this.request,
+								this.response)
+						: FluxInbound.refuse(this.response, ShardHeaders.MISDIRECTED, "shard " + target.shardId()
+								+ " is owned by another instance, and only Reactor Netty forwards WebSockets");
+			}
+			byte[] body = FluxInbound.hasBody(this.request) ? null : new byte[0];
+			// a new connection may look up the owner's address, which blocks
+			Schedulers.boundedElastic().schedule(() -> forwarder.forward(inbound, target, body));
+			return inbound.result();
+		}
+
+		/**
+		 * Forwards a request that a method has rejected because its shard was lost; the
+		 * next owner can serve it.
+		 */
+		private Mono<Void> again(TargetResolver.Target target) {
+			return (FluxInbound.hasBody(this.request) || ForwardingHandler.this.forwarder.get().isServedHere(target))
+					? FluxInbound.refuse(this.response, UNAVAILABLE,
+							"shard " + target.shardId() + " was lost before the request was served")
+					: forward(target);
+		}
+
+	}
+
+}

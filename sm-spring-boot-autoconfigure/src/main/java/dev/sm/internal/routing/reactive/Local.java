@@ -1,0 +1,20 @@
+package dev.sm.internal.routing.reactive;
+
+import java.util.function.Supplier;
+
+import dev.sm.internal.routing.servlet.TargetResolver;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Request that this instance serves, in the context of its subscriber.
+ *
+ * @param sent the original path
+ * @param target the shard that it is served for, or {@code null} if it had no key when it
+ * arrived
+ * @param again sends the request to the next owner, because this instance has lost the
+ * shard before it did anything
+ */
+record Local(String sent, TargetResolver.@Nullable Target target, Supplier<Mono<Void>> again) {
+
+}

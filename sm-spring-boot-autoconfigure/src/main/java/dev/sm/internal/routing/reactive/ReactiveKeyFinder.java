@@ -1,0 +1,128 @@
+package dev.sm.internal.routing.reactive;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+import dev.sm.internal.routing.servlet.KeyRoute;
+import dev.sm.internal.routing.servlet.KeyRoutes;
+import dev.sm.internal.routing.servlet.PathRoute;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.codec.ServerCodecConfigurer;
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.reactive.HandlerMapping;
+import org.springframework.web.reactive.result.method.RequestMappingInfoHandlerMapping;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.adapter.DefaultServerWebExchange;
+import org.springframework.web.server.i18n.AcceptHeaderLocaleContextResolver;
+
+/**
+ * Finder of the key of a request before any filter has processed it. It searches the
+ * handler mappings of Spring WebFlux, in their order, for the method that will serve the
+ * request. It neither creates controllers nor changes request or response. Thread-safe.
+ */
+public final class ReactiveKeyFinder {
+
+	private final List<HandlerMapping> mappings;
+
+	private final KeyRoutes annotated;
+
+	private final List<PathRoute> configured;
+
+	private final ServerCodecConfigurer codecs = ServerCodecConfigurer.create();
+
+	/**
+	 * Creates a finder.
+	 * @param context the application's context
+	 * @param mappings the mappings of Spring WebFlux in their order
+	 * @param configured the paths with configured keys
+	 */
+	public ReactiveKeyFinder(ApplicationContext context, List<HandlerMapping> mappings, List<PathRoute> configured) {
+		this.annotated = new KeyRoutes(new BeanFactoryResolver(context.getAutowireCapableBeanFactory()));
+		this.configured = List.copyOf(configured);
+		this.mappings = KeyRoutes.needed(mappings, ReactiveKeyFinder::methods)
+			.stream()
+			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
+					? new MethodLookup(methods, context) : mapping)
+			.toList();
+	}
+
+	private static Collection<HandlerMethod> methods(HandlerMapping mapping) {
+		return (mapping instanceof RequestMappingInfoHandlerMapping methods) ? methods.getHandlerMethods().values()
+				: List.of();
+	}
+
+	/**
+	 * Finds the key of a request.
+	 * @param request the request
+	 * @param response its response
+	 * @param sent the original path, before a filter has changed it
+	 * @return the key and its route; empty if any instance may serve the request
+	 */
+	Mono<KeyRoute.Found> find(ServerHttpRequest request, ServerHttpResponse response, String sent) {
+		if (this.mappings.isEmpty() && this.configured.isEmpty()) {
+			return Mono.empty();
+		}
+		ServerWebExchange exchange = new DefaultServerWebExchange(request, new Unanswered(response),
+				(any) -> Mono.empty(), this.codecs, new AcceptHeaderLocaleContextResolver());
+		return Flux.fromIterable(this.mappings)
+			.concatMap((mapping) -> mapping.getHandler(exchange))
+			.next()
+			// Spring WebFlux responds with the reason
+			.onErrorComplete()
+			.singleOptional()
+			.flatMap((handler) -> Mono.justOrEmpty(find(exchange, handler.orElse(null), sent)));
+	}
+
+	private KeyRoute.@Nullable Found find(ServerWebExchange exchange, @Nullable Object handler, String sent) {
+		ServerHttpRequest request = exchange.getRequest();
+		KeyRoute route = (handler instanceof HandlerMethod method) ? this.annotated.of(method) : null;
+		if (route != null) {
+			return route.find(new ExchangeView(request, sent,
+					exchange.getAttributeOrDefault(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE, Map.of())));
+		}
+		for (PathRoute path : this.configured) {
+			Map<String, String> variables = path.match(request.getPath().pathWithinApplication());
+			if (variables != null) {
+				return path.route().find(new ExchangeView(request, sent, variables));
+			}
+		}
+		return null;
+	}
+
+	/** Response that ignores what a mapping answers while it is only asked. */
+	private static final class Unanswered extends ServerHttpResponseDecorator {
+
+		private final HttpHeaders headers = new HttpHeaders();
+
+		private Unanswered(ServerHttpResponse response) {
+			super(response);
+		}
+
+		@Override
+		public HttpHeaders getHeaders() {
+			return this.headers;
+		}
+
+		@Override
+		public boolean setStatusCode(org.springframework.http.@Nullable HttpStatusCode status) {
+			return false;
+		}
+
+		@Override
+		public Mono<Void> setComplete() {
+			return Mono.empty();
+		}
+
+	}
+
+}

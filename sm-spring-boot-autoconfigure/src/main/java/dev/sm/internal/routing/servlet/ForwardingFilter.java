@@ -1,0 +1,285 @@
+package dev.sm.internal.routing.servlet;
+
+import java.io.IOException;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+import dev.sm.internal.routing.ServedShards;
+import jakarta.servlet.AsyncContext;
+import jakarta.servlet.AsyncEvent;
+import jakarta.servlet.AsyncListener;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Servlet filter that forwards requests to the owner of their shard, before all other
+ * filters. The owner receives the request unchanged, and is responsible for
+ * authentication, validation and processing. Thread-safe.
+ */
+public final class ForwardingFilter implements Filter {
+
+	/** Attribute with the shard that a request is served for. */
+	static final String TARGET = ForwardingFilter.class.getName() + ".TARGET";
+
+	/**
+	 * Attribute that a controller method sets if it lost its shard before it did
+	 * anything.
+	 */
+	static final String LOST = ForwardingFilter.class.getName() + ".LOST";
+
+	/** An eighth of the memory. */
+	private final HeldForms forms = new HeldForms(Runtime.getRuntime().maxMemory() / 8);
+
+	private final Supplier<KeyFinder> keys;
+
+	private final Supplier<Forwarder> forwarder;
+
+	private final HopReader reader;
+
+	private final ServedShards served;
+
+	private final OpenStreams streams;
+
+	private final BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward;
+
+	/**
+	 * Creates the filter.
+	 * @param keys supplies the finder of keys, created for the first request
+	 * @param forwarder supplies the forwarder, created for the first request to forward
+	 * @param reader verifies the forwarding header
+	 * @param served the shards that this instance serves
+	 * @param streams ends streams when their shard leaves
+	 * @param beforeForward may add headers to the response of a forwarded request
+	 */
+	public ForwardingFilter(Supplier<KeyFinder> keys, Supplier<Forwarder> forwarder, HopReader reader,
+			ServedShards served, OpenStreams streams,
+			BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward) {
+		this.keys = keys;
+		this.forwarder = forwarder;
+		this.reader = reader;
+		this.served = served;
+		this.streams = streams;
+		this.beforeForward = beforeForward;
+	}
+
+	@Override
+	public void doFilter(ServletRequest servletRequest, ServletResponse servletResponse, FilterChain chain)
+			throws IOException, ServletException {
+		HttpServletRequest request = (HttpServletRequest) servletRequest;
+		HttpServletResponse response = (HttpServletResponse) servletResponse;
+		Object broken = request.getAttribute(ServletInbound.BROKEN);
+		if (broken instanceof Throwable failure) {
+			throw new ServletException("the owner's response ended early", failure);
+		}
+		if (broken != null) {
+			return;
+		}
+		if (request.getDispatcherType() != DispatcherType.REQUEST) {
+			chain.doFilter(request, response);
+			return;
+		}
+		String mark = request.getHeader(ForwardingInfo.HEADER);
+		if (mark == null) {
+			route(request, response, chain);
+			return;
+		}
+		try {
+			ForwardingInfo hop = ServletInbound.hop(this.reader, request, mark);
+			route((hop != null) ? new HopRequest(request, hop) : request, response, chain);
+		}
+		catch (HopReader.UnsureException ex) {
+			response.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
+		}
+	}
+
+	private void route(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+			throws IOException, ServletException {
+		Arrival arrival = ServletInbound.arrival(request);
+		LookupRequest lookup = new LookupRequest(request, (arrival != null) ? arrival::accept : () -> {
+		});
+		KeyRoute.Found found;
+		try {
+			found = this.keys.get().find(lookup);
+		}
+		catch (FormTooLargeException ex) {
+			Refusal.send(response, HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, String.valueOf(ex.getMessage()));
+			return;
+		}
+		byte[] form = lookup.form();
+		request.setAttribute(ServletView.SENT, request.getRequestURI());
+		HttpServletRequest replayed = (form != null) ? new FormRequest(request, form) : request;
+		if (found == null) {
+			accept(arrival);
+			chain.doFilter(replayed, response);
+			return;
+		}
+		TargetResolver.Target target = this.forwarder.get().services().target(found);
+		if (!serve(replayed, response, chain, target, arrival)) {
+			forward(request, response, target, form);
+		}
+		else if (request.getAttribute(LOST) != null && !response.isCommitted()) {
+			again(request, response, target, form);
+		}
+	}
+
+	private static void accept(@Nullable Arrival arrival) {
+		if (arrival != null) {
+			arrival.accept();
+		}
+	}
+
+	/** Serves a request on this instance, if it may. */
+	private boolean serve(HttpServletRequest request, HttpServletResponse response, FilterChain chain,
+			TargetResolver.Target target, @Nullable Arrival arrival) throws IOException, ServletException {
+		ServedShards.Visit visit = this.served.enter(target.service(), target.shardId());
+		if (visit == null && !this.forwarder.get().services().isStandby(target, request.getHeader(ShardHeaders.READ))) {
+			return false;
+		}
+		accept(arrival);
+		request.setAttribute(TARGET, target);
+		if (visit == null) {
+			chain.doFilter(request, response);
+			return true;
+		}
+		addOwnerHeaders(request, response, target);
+		boolean upgrades = request.getHeader("Upgrade") != null;
+		try {
+			chain.doFilter(upgrades ? new SocketRequest(request, visit.shard(), this.streams) : request, response);
+		}
+		finally {
+			if (request.isAsyncStarted()) {
+				request.getAsyncContext().addListener(new Stay(visit, this.streams, request, response));
+			}
+			else {
+				visit.close();
+			}
+		}
+		return true;
+	}
+
+	private void addOwnerHeaders(HttpServletRequest request, HttpServletResponse response,
+			TargetResolver.Target target) {
+		this.forwarder.get().ownerHeaders(target, request.getHeader(ShardHeaders.CLIENT)).forEach(response::setHeader);
+	}
+
+	private void forward(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target,
+			byte @Nullable [] form) throws IOException, ServletException {
+		Forwarder forwarder = this.forwarder.get();
+		if (!forwarder.settings().enabled()) {
+			addOwnerHeaders(request, response, target);
+			Refusal.send(response, ShardHeaders.MISDIRECTED,
+					"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled");
+			return;
+		}
+		this.beforeForward.accept(request, response);
+		if ("websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
+			openSocket(new ForwardedSocket(forwarder, new ServletInbound(request, response, null), target), request,
+					response);
+			return;
+		}
+		byte[] body = (form == null && !ServletInbound.hasBody(request)) ? new byte[0] : form;
+		if (form != null && !this.forms.take(form.length)) {
+			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+					"too many requests with forms are waiting for their owners");
+			return;
+		}
+		AsyncContext context = request.startAsync(request, response);
+		context.setTimeout(0);
+		if (form != null) {
+			context.addListener(this.forms.untilEnd(form.length));
+		}
+		forwarder.forward(new ServletInbound(request, response, context), target, body);
+	}
+
+	private static void openSocket(ForwardedSocket socket, HttpServletRequest request, HttpServletResponse response)
+			throws IOException, ServletException {
+		SocketHandshake handshake = socket.answer();
+		if (handshake == null) {
+			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, socket.unanswered());
+			return;
+		}
+		response.setStatus(handshake.status());
+		handshake.headers(response::addHeader);
+		if (handshake.isAgreed()) {
+			request.upgrade(SocketTunnel.class).join(handshake);
+		}
+		else {
+			handshake.close();
+		}
+	}
+
+	/**
+	 * Forwards a request that a method has rejected because its shard was lost; the next
+	 * owner can serve it.
+	 */
+	private void again(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target,
+			byte @Nullable [] form) throws IOException, ServletException {
+		response.reset();
+		boolean bodyIsGone = form == null && ServletInbound.hasBody(request);
+		if (bodyIsGone || this.forwarder.get().isServedHere(target)) {
+			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+					"shard " + target.shardId() + " was lost before the request was served");
+			return;
+		}
+		forward(request, response, target, form);
+	}
+
+	/** Asynchronous request that keeps its shard until it completes. */
+	private static final class Stay implements AsyncListener, Runnable {
+
+		private final ServedShards.Visit visit;
+
+		private final OpenStreams streams;
+
+		private final HttpServletRequest request;
+
+		private final HttpServletResponse response;
+
+		private Stay(ServedShards.Visit visit, OpenStreams streams, HttpServletRequest request,
+				HttpServletResponse response) {
+			this.visit = visit;
+			this.streams = streams;
+			this.request = request;
+			this.response = response;
+			streams.add(visit.shard(), this);
+		}
+
+		/** Called when its shard leaves. */
+		@Override
+		public void run() {
+			if (String.valueOf(this.response.getContentType()).startsWith("text/event-stream")) {
+				this.request.getAsyncContext().complete();
+			}
+		}
+
+		@Override
+		public void onComplete(AsyncEvent event) {
+			this.streams.remove(this.visit.shard(), this);
+			this.visit.close();
+		}
+
+		@Override
+		public void onStartAsync(AsyncEvent event) {
+			event.getAsyncContext().addListener(this);
+		}
+
+		@Override
+		public void onTimeout(AsyncEvent event) {
+			// its completion follows
+		}
+
+		@Override
+		public void onError(AsyncEvent event) {
+			// its completion follows
+		}
+
+	}
+
+}

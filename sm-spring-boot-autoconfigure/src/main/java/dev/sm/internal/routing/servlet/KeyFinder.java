@@ -1,0 +1,156 @@
+package dev.sm.internal.routing.servlet;
+
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+import jakarta.servlet.http.HttpServletRequest;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.http.server.PathContainer;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.HandlerMapping;
+import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
+import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
+import org.springframework.web.util.ServletRequestPathUtils;
+
+/**
+ * Finder of the key of a request before any filter has processed it. It searches the
+ * handler mappings of Spring MVC, in their order, for the method that will serve the
+ * request. It neither creates controllers nor changes the request. Thread-safe.
+ */
+public final class KeyFinder {
+
+	private final List<HandlerMapping> mappings;
+
+	private final KeyRoutes annotated;
+
+	private final List<PathRoute> configured;
+
+	private final boolean hiddenMethods;
+
+	/**
+	 * Creates a finder.
+	 * @param context the application's context
+	 * @param mappings the mappings of Spring MVC in their order
+	 * @param configured the paths with configured keys
+	 * @param hiddenMethods whether the form parameter {@code _method} overrides the HTTP
+	 * method
+	 */
+	public KeyFinder(ApplicationContext context, List<HandlerMapping> mappings, List<PathRoute> configured,
+			boolean hiddenMethods) {
+		this.annotated = new KeyRoutes(new BeanFactoryResolver(context.getAutowireCapableBeanFactory()));
+		this.configured = List.copyOf(configured);
+		this.hiddenMethods = hiddenMethods;
+		this.mappings = KeyRoutes.needed(mappings, KeyFinder::methods)
+			.stream()
+			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
+					? new MethodLookup(methods, context) : mapping)
+			.toList();
+	}
+
+	private static Collection<HandlerMethod> methods(HandlerMapping mapping) {
+		return (mapping instanceof RequestMappingInfoHandlerMapping methods) ? methods.getHandlerMethods().values()
+				: List.of();
+	}
+
+	/**
+	 * Finds the key of a request.
+	 * @param request the request
+	 * @return the key and its route, or {@code null} if any instance may serve the
+	 * request
+	 * @throws FormTooLargeException if the key can only be in a form that is too large
+	 */
+	KeyRoute.@Nullable Found find(LookupRequest request) {
+		request.hideMethod(this.hiddenMethods);
+		ServletRequestPathUtils.parseAndCache(request);
+		KeyRoute route = annotated(request);
+		try {
+			return (route != null) ? route.find(ServletView.of(request)) : configured(request);
+		}
+		catch (FormTooLargeException ex) {
+			throw ex;
+		}
+		catch (RuntimeException ex) {
+			// Spring MVC evaluates the expression again, and its handlers report the
+			// error
+			return null;
+		}
+	}
+
+	/**
+	 * Finds the key of a request that a method is about to serve.
+	 * @param request the request after all filters
+	 * @param handler the handler of the request
+	 * @return the key and its route, or {@code null} if any instance may serve the
+	 * request
+	 */
+	KeyRoute.@Nullable Found find(HttpServletRequest request, Object handler) {
+		KeyRoute route = (handler instanceof HandlerMethod method) ? this.annotated.of(method) : null;
+		return (route != null) ? route.find(ServletView.of(request)) : configured(request);
+	}
+
+	private KeyRoute.@Nullable Found configured(HttpServletRequest request) {
+		if (ServletRequestPathUtils.hasParsedRequestPath(request)) {
+			PathContainer sent = ServletRequestPathUtils.getParsedRequestPath(request).pathWithinApplication();
+			for (PathRoute path : this.configured) {
+				Map<String, String> variables = path.match(sent);
+				if (variables != null) {
+					return path.route().find(new ServletView(request, variables));
+				}
+			}
+		}
+		return null;
+	}
+
+	private @Nullable KeyRoute annotated(LookupRequest request) {
+		for (HandlerMapping mapping : this.mappings) {
+			Object handler;
+			try {
+				handler = (mapping instanceof MethodLookup methods) ? methods.find(request)
+						: mapping.getHandler(request);
+			}
+			catch (FormTooLargeException ex) {
+				throw ex;
+			}
+			catch (Exception ex) {
+				// Spring MVC responds with the reason
+				return null;
+			}
+			if (handler != null) {
+				return (handler instanceof HandlerMethod method) ? this.annotated.of(method) : null;
+			}
+		}
+		return null;
+	}
+
+	/** Copy of a handler mapping that finds methods without their controllers. */
+	private static final class MethodLookup extends RequestMappingInfoHandlerMapping {
+
+		private MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context) {
+			setPatternParser(original.getPatternParser());
+			setApplicationContext(context);
+			original.getHandlerMethods()
+				.forEach((mapping, method) -> registerMapping(mapping, method.getBean(), method.getMethod()));
+		}
+
+		private @Nullable HandlerMethod find(HttpServletRequest request) throws Exception {
+			return lookupHandlerMethod(initLookupPath(request), request);
+		}
+
+		@Override
+		protected boolean isHandler(Class<?> beanType) {
+			return false;
+		}
+
+		@Override
+		protected @Nullable RequestMappingInfo getMappingForMethod(Method method, Class<?> handlerType) {
+			return null;
+		}
+
+	}
+
+}

@@ -1,0 +1,122 @@
+package dev.sm.internal.routing.servlet;
+
+import java.io.IOException;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import jakarta.servlet.ServletOutputStream;
+import jakarta.servlet.WriteListener;
+
+/**
+ * Body of a response that is streamed to the client with backpressure. No thread waits.
+ * Thread-safe.
+ */
+final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
+
+	private final ServletOutputStream out;
+
+	private final ProxiedRequest.Watcher watcher;
+
+	private final Queue<byte[]> chunks = new ConcurrentLinkedQueue<>();
+
+	private final AtomicInteger turns = new AtomicInteger();
+
+	private volatile boolean writable;
+
+	private volatile boolean complete;
+
+	private volatile boolean over;
+
+	private final boolean streams;
+
+	private boolean unsent;
+
+	/**
+	 * Creates a body.
+	 * @param out the output stream of the client
+	 * @param streams whether to flush after each chunk, and to flush the headers first
+	 * @param watcher notified of the progress
+	 */
+	ResponseBody(ServletOutputStream out, boolean streams, ProxiedRequest.Watcher watcher) {
+		this.out = out;
+		this.streams = streams;
+		this.unsent = streams;
+		this.watcher = watcher;
+	}
+
+	void start() {
+		this.out.setWriteListener(this);
+	}
+
+	@Override
+	public void add(byte[] chunk) {
+		this.chunks.add(chunk);
+		write();
+	}
+
+	@Override
+	public void end() {
+		this.complete = true;
+		write();
+	}
+
+	@Override
+	public void onWritePossible() {
+		this.writable = true;
+		write();
+	}
+
+	@Override
+	public void onError(Throwable failure) {
+		fail(failure);
+	}
+
+	private void fail(Throwable failure) {
+		if (!this.over) {
+			this.over = true;
+			this.watcher.refused(failure);
+		}
+	}
+
+	/** Only one thread writes at a time; others leave their data to it. */
+	private void write() {
+		if (this.turns.getAndIncrement() != 0) {
+			return;
+		}
+		int turns = 1;
+		while (turns != 0) {
+			try {
+				writeAll();
+			}
+			catch (IOException | RuntimeException ex) {
+				fail(ex);
+			}
+			turns = this.turns.addAndGet(-turns);
+		}
+	}
+
+	private void writeAll() throws IOException {
+		while (!this.over && this.writable && this.out.isReady()) {
+			boolean last = this.complete;
+			byte[] chunk = this.chunks.poll();
+			if (chunk != null) {
+				this.out.write(chunk);
+				this.unsent = this.streams;
+				this.watcher.written(chunk.length);
+			}
+			else if (last) {
+				this.over = true;
+				this.watcher.ended();
+			}
+			else if (this.unsent) {
+				this.out.flush();
+				this.unsent = false;
+			}
+			else {
+				return;
+			}
+		}
+	}
+
+}

@@ -1,0 +1,77 @@
+package dev.sm.internal.services.keyvalue;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+
+import dev.sm.coordination.Keys;
+
+import org.springframework.http.HttpStatus;
+
+/**
+ * Mapping between the keys and values of HTTP clients and those in the store. Values are
+ * stored as text if they are valid UTF-8, otherwise as Base64.
+ */
+public final class KeySpace {
+
+	/** The prefix of all keys that HTTP clients can see. */
+	public static final String ROOT = "/sm-http";
+
+	/**
+	 * The maximum size of a value in bytes, which fits into a value of the store even as
+	 * Base64.
+	 */
+	static final int MAX_BYTES = 190 * 1024;
+
+	static final String VALUES = ROOT + "/kv";
+
+	static final String LEASES = ROOT + "/leases";
+
+	static final String LEASE_KEYS = ROOT + "/lease-keys";
+
+	private static final char TEXT = 't';
+
+	private static final char BINARY = 'b';
+
+	private KeySpace() {
+	}
+
+	/**
+	 * Returns the key in the store for a path in a URL.
+	 * @param parent the prefix in the store
+	 * @param path the path, with or without a leading slash
+	 * @return the key
+	 * @throws IllegalArgumentException if it is malformed
+	 */
+	static String key(String parent, String path) {
+		return Keys.check(parent + (path.startsWith("/") ? path : "/" + path));
+	}
+
+	static String encode(byte[] bytes) {
+		if (bytes.length > MAX_BYTES) {
+			throw new HttpFailure(HttpStatus.CONTENT_TOO_LARGE,
+					"a value must have at most " + MAX_BYTES + " bytes (had at least " + bytes.length + ")");
+		}
+		try {
+			return TEXT + StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+		}
+		catch (CharacterCodingException ex) {
+			return BINARY + Base64.getEncoder().encodeToString(bytes);
+		}
+	}
+
+	static byte[] decode(String value) {
+		return isText(value) ? text(value).getBytes(StandardCharsets.UTF_8) : Base64.getDecoder().decode(text(value));
+	}
+
+	static boolean isText(String value) {
+		return value.isEmpty() || value.charAt(0) == TEXT;
+	}
+
+	/** Returns a text value as it is, and any other as Base64. */
+	static String text(String value) {
+		return value.isEmpty() ? value : value.substring(1);
+	}
+
+}

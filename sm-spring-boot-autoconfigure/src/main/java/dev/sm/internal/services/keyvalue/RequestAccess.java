@@ -1,0 +1,107 @@
+package dev.sm.internal.services.keyvalue;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+
+/**
+ * Access check for the HTTP API of keys, leases and members. A request needs the token.
+ * Without a configured token, only processes on this host have access, but no proxies and
+ * no pages in a browser. Thread-safe.
+ */
+public final class RequestAccess {
+
+	private static final String SCHEME = "Bearer ";
+
+	/** Headers that browsers and proxies send; proxies without them use HTTP/1.0. */
+	private static final List<String> OTHERS = List.of(HttpHeaders.ORIGIN, "Forwarded", "X-Forwarded-For",
+			"X-Forwarded-Host", "X-Real-IP", HttpHeaders.VIA);
+
+	/**
+	 * The attribute that Tomcat sets when it has taken the client's address from a
+	 * header.
+	 */
+	private static final String FORWARDED = "org.apache.tomcat.request.forwarded";
+
+	private final byte @Nullable [] token;
+
+	private final boolean trustsLoopback;
+
+	/**
+	 * Creates an access check.
+	 * @param token the token that requests must send as {@code Authorization: Bearer}, or
+	 * {@code null}
+	 * @param trustsLoopback whether the client's address is that of the connection, so
+	 * that a loopback address means this host
+	 */
+	public RequestAccess(@Nullable String token, boolean trustsLoopback) {
+		this.token = (token != null) ? token.getBytes(StandardCharsets.UTF_8) : null;
+		this.trustsLoopback = trustsLoopback;
+	}
+
+	/**
+	 * Rejects requests without permission.
+	 * @param request the request
+	 * @throws HttpFailure with the status of the response
+	 */
+	void check(HttpServletRequest request) {
+		if (this.token != null) {
+			if (!carriesToken(request, this.token)) {
+				throw new HttpFailure(HttpStatus.UNAUTHORIZED,
+						"the request must have the header 'Authorization: Bearer TOKEN'");
+			}
+		}
+		else if (!this.trustsLoopback || !isThisHost(request)) {
+			throw new HttpFailure(HttpStatus.FORBIDDEN,
+					"without 'sm.coordination.raft.http.token', only requests from this host are accepted");
+		}
+	}
+
+	private static boolean carriesToken(HttpServletRequest request, byte[] token) {
+		String header = request.getHeader(HttpHeaders.AUTHORIZATION);
+		return header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length()) && MessageDigest
+			.isEqual(header.substring(SCHEME.length()).trim().getBytes(StandardCharsets.UTF_8), token);
+	}
+
+	/**
+	 * Checks the request as the server received it, because filters and valves may
+	 * rewrite the client's address.
+	 */
+	private static boolean isThisHost(HttpServletRequest rewritten) {
+		HttpServletRequest request = rewritten;
+		while (request instanceof HttpServletRequestWrapper wrapper
+				&& wrapper.getRequest() instanceof HttpServletRequest inner) {
+			request = inner;
+		}
+		if (request.getAttribute(FORWARDED) != null) {
+			return false;
+		}
+		String host = request.getServerName().toLowerCase(Locale.ROOT);
+		boolean named = host.equals("localhost") || host.equals("[::1]") || host.equals("::1")
+				|| host.matches("127(\\.\\d{1,3}){3}");
+		return named && isLoopback(request.getRemoteAddr()) && !request.getProtocol().equals("HTTP/1.0")
+				&& OTHERS.stream().map(request::getHeader).allMatch(Objects::isNull);
+	}
+
+	private static boolean isLoopback(String address) {
+		try {
+			// a literal address, for which no DNS lookup is needed
+			return InetAddress.getByName(address).isLoopbackAddress();
+		}
+		catch (UnknownHostException ex) {
+			return false;
+		}
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * HTTP API for keys and leases, for clients in other languages.
+ */
+@NullMarked
+package dev.sm.internal.services.keyvalue;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,122 @@
+package dev.sm.internal.services.pushgateway;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import org.springframework.web.util.UriUtils;
+
+/**
+ * Key of a group of metrics on a Pushgateway: the labels of a path such as
+ * {@code /metrics/job/backup/instance/db1}. Paths with the same labels are one group,
+ * whatever their order and encoding. Immutable.
+ *
+ * @param labels the labels, including {@code job}
+ */
+public record GroupKey(SortedMap<String, String> labels) {
+
+	private static final String PREFIX = "/metrics/";
+
+	private static final String JOB = "job";
+
+	private static final String BASE64 = "@base64";
+
+	public GroupKey {
+		labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+	}
+
+	/**
+	 * Creates a key from the labels in a gateway's list.
+	 * @param labels the labels
+	 * @return the key
+	 */
+	public static GroupKey of(Map<String, String> labels) {
+		return new GroupKey(new TreeMap<>(labels));
+	}
+
+	/**
+	 * Parses a path.
+	 * @param path the path as it was sent, percent-encoded
+	 * @return the key
+	 * @throws IllegalArgumentException if a gateway would reject it too
+	 */
+	public static GroupKey parse(String path) {
+		String decoded = UriUtils.decode(path, StandardCharsets.UTF_8);
+		if (!decoded.startsWith(PREFIX + JOB)) {
+			throw new IllegalArgumentException("a metrics path must start with '/metrics/job/'");
+		}
+		if (!StandardCharsets.UTF_8.newEncoder().canEncode(decoded)) {
+			throw new IllegalArgumentException("a metrics path must not contain half of a surrogate pair");
+		}
+		String rest = decoded.substring(PREFIX.length());
+		String[] parts = (rest.endsWith("/") ? rest.substring(0, rest.length() - 1) : rest).split("/", -1);
+		if (parts.length % 2 != 0) {
+			throw new IllegalArgumentException("each label of a group must have a value");
+		}
+		TreeMap<String, String> labels = new TreeMap<>();
+		for (int i = 0; i < parts.length; i += 2) {
+			boolean encoded = parts[i].endsWith(BASE64);
+			String name = encoded ? parts[i].substring(0, parts[i].length() - BASE64.length()) : parts[i];
+			if ((i == 0) != name.equals(JOB) || name.isEmpty()) {
+				throw new IllegalArgumentException(
+						"each label of a group must have a name, and 'job' must occur once, as the first");
+			}
+			labels.put(name, encoded ? decode(parts[i + 1]) : parts[i + 1]);
+		}
+		if (labels.getOrDefault(JOB, "").isEmpty()) {
+			throw new IllegalArgumentException("the label 'job' of a group must not be empty");
+		}
+		return new GroupKey(labels);
+	}
+
+	/**
+	 * Decodes a Base64 value, with or without padding. An empty value is written as
+	 * padding alone.
+	 */
+	private static String decode(String value) {
+		String unpadded = value.replaceAll("=+$", "");
+		return new String(Base64.getUrlDecoder().decode(unpadded), StandardCharsets.UTF_8);
+	}
+
+	/**
+	 * Returns the key for the continuum: the path with sorted labels and without
+	 * encoding. Clients that sort labels and encode nothing send the same path.
+	 * @return the key
+	 */
+	public String canonical() {
+		StringBuilder text = new StringBuilder(PREFIX).append(JOB).append('/').append(this.labels.get(JOB));
+		this.labels.forEach((name, value) -> {
+			if (!name.equals(JOB)) {
+				text.append('/').append(name).append('/').append(value);
+			}
+		});
+		return text.toString();
+	}
+
+	/**
+	 * Returns a path of this group that needs no encoding.
+	 * @return the path
+	 */
+	public String path() {
+		StringBuilder text = new StringBuilder(PREFIX);
+		append(text, JOB, this.labels.getOrDefault(JOB, ""));
+		this.labels.forEach((name, value) -> {
+			if (!name.equals(JOB)) {
+				append(text.append('/'), name, value);
+			}
+		});
+		return text.toString();
+	}
+
+	private static void append(StringBuilder text, String name, String value) {
+		String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(value.getBytes(StandardCharsets.UTF_8));
+		text.append(UriUtils.encodePathSegment(name, StandardCharsets.UTF_8))
+			.append(BASE64)
+			.append('/')
+			.append(encoded.isEmpty() ? "=" : encoded);
+	}
+
+}

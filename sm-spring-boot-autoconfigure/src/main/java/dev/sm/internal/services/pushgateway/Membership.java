@@ -1,0 +1,70 @@
+package dev.sm.internal.services.pushgateway;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * State machine that decides which gateways are active, based on service discovery and
+ * health probes. Passive; not thread-safe.
+ */
+final class Membership {
+
+	/**
+	 * The number of failed probes in a row after which a gateway counts as unavailable.
+	 */
+	private static final int PATIENCE = 2;
+
+	/** The number of failed probes after which a former gateway is no longer checked. */
+	private static final int FAREWELL = 60;
+
+	private final Map<String, Integer> failures = new HashMap<>();
+
+	/**
+	 * Processes the results of one round of probes.
+	 * @param answers whether each gateway has responded successfully
+	 */
+	void probed(Map<String, Boolean> answers) {
+		this.failures.keySet().retainAll(answers.keySet());
+		answers
+			.forEach((node, well) -> this.failures.merge(node, well ? 0 : 1, (before, now) -> well ? 0 : before + 1));
+	}
+
+	boolean isAlive(String node) {
+		return this.failures.getOrDefault(node, PATIENCE) < PATIENCE;
+	}
+
+	/** Whether a gateway responded to the last probe. */
+	boolean answers(String node) {
+		return this.failures.getOrDefault(node, 1) == 0;
+	}
+
+	/**
+	 * Returns the new set of gateways.
+	 * @param ring the current set
+	 * @param candidates the gateways from discovery, with their weights
+	 * @param clean the gateways without outdated copies
+	 * @return the new set
+	 */
+	GatewayRing next(GatewayRing ring, Map<String, Integer> candidates, Set<String> clean) {
+		Map<String, Integer> members = new TreeMap<>();
+		candidates.forEach((node, weight) -> {
+			boolean stays = ring.members().containsKey(node) && isAlive(node);
+			if (stays || (answers(node) && clean.contains(node))) {
+				members.put(node, weight);
+			}
+		});
+		if (members.isEmpty()) {
+			// no gateway can take over: its groups may come back
+			return ring;
+		}
+		Set<String> leaving = new TreeSet<>(ring.leaving());
+		leaving.addAll(ring.members().keySet());
+		leaving.removeAll(members.keySet());
+		leaving.removeIf((node) -> this.failures.getOrDefault(node, 0) > FAREWELL);
+		return GatewayRing.of(members, leaving);
+	}
+
+}

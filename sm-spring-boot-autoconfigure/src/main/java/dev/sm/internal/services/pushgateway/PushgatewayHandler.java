@@ -1,0 +1,157 @@
+package dev.sm.internal.services.pushgateway;
+
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpTimeoutException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+import jakarta.servlet.http.HttpServletRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.servlet.function.HandlerFunction;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+
+/**
+ * Handler that forwards a push to the gateway of its group unchanged, or redirects the
+ * client. Thread-safe.
+ */
+public final class PushgatewayHandler implements HandlerFunction<ServerResponse> {
+
+	private static final Logger logger = LoggerFactory.getLogger(PushgatewayHandler.class);
+
+	/**
+	 * The headers that are not forwarded: they apply to one connection only (RFC 9110,
+	 * 7.6.1), or are set again.
+	 */
+	private static final Set<String> NOT_PASSED_ON = Set.of("connection", "keep-alive", "proxy-authenticate",
+			"proxy-authorization", "te", "trailer", "transfer-encoding", "upgrade", "host", "content-length", "expect");
+
+	private final PushgatewayRouter router;
+
+	private final ProxyExchange exchange;
+
+	private final boolean redirects;
+
+	private final boolean triesNext;
+
+	/**
+	 * Creates a handler.
+	 * @param router selects the gateways
+	 * @param exchange forwards requests; has timeouts
+	 * @param redirects whether clients are redirected to the gateway with status 307
+	 * instead
+	 * @param triesNext whether to try the next gateway for the group if one is
+	 * unreachable
+	 */
+	public PushgatewayHandler(PushgatewayRouter router, ProxyExchange exchange, boolean redirects, boolean triesNext) {
+		this.router = router;
+		this.exchange = exchange;
+		this.redirects = redirects;
+		this.triesNext = triesNext;
+	}
+
+	@Override
+	public ServerResponse handle(ServerRequest request) {
+		HttpServletRequest raw = request.servletRequest();
+		String path = raw.getRequestURI().substring(raw.getContextPath().length());
+		// a gateway accepts a trailing slash after the job only
+		String target = (path.endsWith("/") ? path.substring(0, path.length() - 1) : path)
+				+ ((raw.getQueryString() != null) ? "?" + raw.getQueryString() : "");
+		GroupKey key;
+		try {
+			key = GroupKey.parse(path);
+			// web servers take queries that are none for clients
+			URI.create(target);
+		}
+		catch (IllegalArgumentException ex) {
+			return text(HttpStatus.BAD_REQUEST, String.valueOf(ex.getMessage()));
+		}
+		List<String> nodes = this.router.nodesFor(key, this.triesNext ? 2 : 1);
+		if (nodes.isEmpty()) {
+			return unavailable("no Pushgateway is known to be healthy");
+		}
+		if (this.redirects) {
+			return ServerResponse.status(HttpStatus.TEMPORARY_REDIRECT)
+				.header(HttpHeaders.LOCATION, "http://" + nodes.get(0) + target)
+				.build();
+		}
+		return send(request, nodes, target);
+	}
+
+	private ServerResponse send(ServerRequest request, List<String> nodes, String target) {
+		ServerResponse answer = null;
+		for (String node : nodes) {
+			try {
+				return this.exchange.exchange(this.exchange.request(request)
+					.uri(URI.create("http://" + node + target))
+					.headers(passedOn(request))
+					.responseConsumer((response, built) -> built.headers().putAll(passedOn(response.getHeaders())))
+					.build());
+			}
+			catch (ResourceAccessException ex) {
+				answer = failed(node, ex);
+				if (!(ex.getCause() instanceof ConnectException)) {
+					// the part of the body that was sent cannot be repeated
+					return answer;
+				}
+			}
+		}
+		return (answer != null) ? answer : unavailable("no Pushgateway is known to be healthy");
+	}
+
+	private static ServerResponse failed(String node, ResourceAccessException failure) {
+		Throwable cause = failure.getCause();
+		logger.debug("Pushgateway {} failed", node, failure);
+		if (cause instanceof ConnectException) {
+			return unavailable("Pushgateway " + node + " cannot be reached");
+		}
+		return (cause instanceof HttpTimeoutException)
+				? text(HttpStatus.GATEWAY_TIMEOUT, "Pushgateway " + node + " did not respond in time")
+				: text(HttpStatus.BAD_GATEWAY, "Pushgateway " + node + " failed");
+	}
+
+	private static ServerResponse unavailable(String reason) {
+		return ServerResponse.status(HttpStatus.SERVICE_UNAVAILABLE)
+			.header(HttpHeaders.RETRY_AFTER, "1")
+			.contentType(MediaType.TEXT_PLAIN)
+			.body(reason + "\n");
+	}
+
+	private static ServerResponse text(HttpStatus status, String reason) {
+		return ServerResponse.status(status).contentType(MediaType.TEXT_PLAIN).body(reason + "\n");
+	}
+
+	private static HttpHeaders passedOn(ServerRequest request) {
+		HttpHeaders passed = passedOn(request.headers().asHttpHeaders());
+		String contentType = RawBodyFilter.contentType(request);
+		if (contentType != null) {
+			passed.set(HttpHeaders.CONTENT_TYPE, contentType);
+		}
+		long length = request.servletRequest().getContentLengthLong();
+		if (length > 0) {
+			// otherwise the body would be sent in chunks
+			passed.setContentLength(length);
+		}
+		return passed;
+	}
+
+	private static HttpHeaders passedOn(HttpHeaders headers) {
+		HttpHeaders passed = new HttpHeaders();
+		headers.forEach((name, values) -> {
+			if (!NOT_PASSED_ON.contains(name.toLowerCase(Locale.ROOT))) {
+				passed.addAll(name, values);
+			}
+		});
+		return passed;
+	}
+
+}

@@ -1,0 +1,95 @@
+package dev.sm.internal.services.pushgateway;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import dev.sm.continuum.Continuum;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Router that selects the current gateway of a group. Thread-safe; reads never block.
+ */
+public final class PushgatewayRouter {
+
+	private final Algorithm algorithm;
+
+	private volatile Topology topology = new Topology(GatewayRing.EMPTY, null, 0);
+
+	/**
+	 * Creates a router without gateways.
+	 * @param algorithm creates a continuum from gateways and weights
+	 */
+	public PushgatewayRouter(Algorithm algorithm) {
+		this.algorithm = algorithm;
+	}
+
+	void use(GatewayRing ring, long revision) {
+		Topology before = this.topology;
+		Continuum continuum = ring.members().equals(before.ring.members()) ? before.continuum : continuum(ring);
+		this.topology = new Topology(ring, continuum, revision);
+	}
+
+	private @Nullable Continuum continuum(GatewayRing ring) {
+		Map<String, Integer> weights = new TreeMap<>(ring.members());
+		if (weights.values().stream().allMatch((weight) -> weight == 0)) {
+			weights.replaceAll((node, weight) -> 1);
+		}
+		return weights.isEmpty() ? null : this.algorithm.create(weights);
+	}
+
+	/**
+	 * Returns the gateway of a group.
+	 * @param key the group
+	 * @return host and port; empty while no gateway is known
+	 */
+	public Optional<String> nodeFor(GroupKey key) {
+		Continuum continuum = this.topology.continuum;
+		return (continuum != null) ? Optional.of(continuum.nodeFor(key.canonical())) : Optional.empty();
+	}
+
+	/**
+	 * Returns the preferred gateways of a group.
+	 * @param key the group
+	 * @param count the number of gateways
+	 * @return host and port each, the current gateway first
+	 */
+	public List<String> nodesFor(GroupKey key, int count) {
+		Topology present = this.topology;
+		return (present.continuum != null)
+				? present.continuum.nodesFor(key.canonical(), Math.min(count, present.ring.members().size()))
+				: List.of();
+	}
+
+	/**
+	 * Returns the active gateways.
+	 * @return the set of gateways
+	 */
+	public GatewayRing ring() {
+		return this.topology.ring;
+	}
+
+	long revision() {
+		return this.topology.revision;
+	}
+
+	/** Factory for a continuum over the gateways. */
+	@FunctionalInterface
+	public interface Algorithm {
+
+		/**
+		 * Creates a continuum.
+		 * @param weights the gateways with their weights, at least one above 0
+		 * @return the continuum
+		 */
+		Continuum create(Map<String, Integer> weights);
+
+	}
+
+	/** Set of gateways with its continuum. */
+	private record Topology(GatewayRing ring, @Nullable Continuum continuum, long revision) {
+
+	}
+
+}

@@ -1,0 +1,128 @@
+package dev.sm.internal.state;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+import dev.sm.internal.ownership.HandoffBlockedException;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchange between the owner of a shard and the next one before a handoff. It shows that
+ * the state can move, and may offer a snapshot. Its messages are sealed with a secret in
+ * the owner's registration, which only instances can read. Thread-safe.
+ */
+public final class StateOffers {
+
+	private static final String READY = "ready\n";
+
+	private static final String FAILED = "failed\n";
+
+	private final StateSecret secret = StateSecret.random();
+
+	private final ShardStates states;
+
+	private final StateClient client;
+
+	private final Map<String, Owner> owners = new ConcurrentHashMap<>();
+
+	private volatile Function<Shard, @Nullable String> sources = (shard) -> null;
+
+	private volatile boolean listening;
+
+	StateOffers(ShardStates states, StateClient client) {
+		this.states = states;
+		this.client = client;
+	}
+
+	/**
+	 * Connects this instance to the others.
+	 * @param sources returns what the owner of a shard has {@linkplain #open published}
+	 * @param listening whether the port for states is open anyway
+	 */
+	public void connect(Function<Shard, @Nullable String> sources, boolean listening) {
+		this.sources = sources;
+		this.listening = listening;
+	}
+
+	/** Whether other instances can ask this one without a port being opened for that. */
+	public boolean isListening() {
+		return this.listening;
+	}
+
+	/**
+	 * Starts to answer for the shards of a service.
+	 * @return the text to publish, or {@code null} if this instance has no address
+	 */
+	public @Nullable String open(String service, Owner owner) {
+		this.owners.put(service, owner);
+		URI source = this.states.source();
+		return (source != null) ? source + " " + this.secret.text() : null;
+	}
+
+	/**
+	 * Asks the owner of a shard whether it can hand over the state.
+	 * @param download whether to download a snapshot
+	 * @return the snapshot, or {@code null}
+	 * @throws HandoffBlockedException if the owner is unreachable, or its snapshot fails
+	 */
+	public @Nullable StateBuffer ask(Shard shard, boolean download)
+			throws HandoffBlockedException, InterruptedException {
+		String published = this.sources.apply(shard);
+		if (published == null) {
+			return null;
+		}
+		String[] source = published.split(" ", 2);
+		String request = download + "\n" + shard.service() + "\n" + shard.id() + "\n";
+		try {
+			String answer = this.client.exchange(URI.create(source[0]), new StateSecret(source[1]), request);
+			if (!answer.startsWith(READY + request)) {
+				throw new HandoffBlockedException(
+						"@OnShardSnapshot fails on its owner at " + source[0] + ". See the log there", null);
+			}
+			byte[] reference = answer.substring((READY + request).length()).getBytes(StandardCharsets.UTF_8);
+			return (reference.length > 0) ? this.states.download(shard, StateReference.decode(reference)) : null;
+		}
+		catch (IOException ex) {
+			throw new HandoffBlockedException("its owner is not reachable at " + source[0] + " ("
+					+ ex.getClass().getSimpleName() + "). Check 'sm.participant.address' there, the firewall and TLS",
+					ex);
+		}
+	}
+
+	/** Returns the sealed response, or {@code null} if no instance sent the request. */
+	@Nullable String answer(String sealed) {
+		String request = this.secret.unseal(sealed);
+		String[] fields = (request != null) ? request.split("\n") : new String[0];
+		Owner owner = (fields.length == 3) ? this.owners.get(fields[1]) : null;
+		if (owner == null) {
+			return null;
+		}
+		try {
+			byte[] reference = owner.offer(fields[2], Boolean.parseBoolean(fields[0]));
+			return this.secret.seal(READY + request + new String(reference, StandardCharsets.UTF_8));
+		}
+		catch (Exception ex) {
+			// the owner has reported it
+			return this.secret.seal(FAILED + request);
+		}
+	}
+
+	/** Owner of the shards of one service on this instance. */
+	@FunctionalInterface
+	public interface Owner {
+
+		/**
+		 * Checks that the state of a shard can be written.
+		 * @param download whether the next owner wants a snapshot
+		 * @return the {@linkplain ShardStates#offer reference} to a snapshot, or no bytes
+		 */
+		byte[] offer(String shardId, boolean download) throws Exception;
+
+	}
+
+}

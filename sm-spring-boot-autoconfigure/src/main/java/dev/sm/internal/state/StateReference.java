@@ -1,0 +1,48 @@
+package dev.sm.internal.state;
+
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reference to a state that is too large for the coordination store, with which the next
+ * owner of a shard reads it. Only instances can read that store, so only they know the
+ * secret.
+ *
+ * @param source the URL at which the last owner serves it, or {@code null} if it has no
+ * address
+ * @param secret the secret that gives access to the state
+ * @param length the size in bytes
+ * @param checksum the SHA-256 of the bytes
+ * @param since when the shard was dropped
+ */
+record StateReference(@Nullable URI source, StateSecret secret, long length, String checksum, Instant since) {
+
+	/** The prefix of a reference, which no text starts with. */
+	private static final String MARK = "\u0000sm-state\n";
+
+	byte[] encode() {
+		String text = String.join("\n", (this.source != null) ? this.source.toString() : "", this.secret.text(),
+				Long.toString(this.length), this.checksum, this.since.toString());
+		return (MARK + text).getBytes(StandardCharsets.UTF_8);
+	}
+
+	/** Whether these bytes would be read as a reference. */
+	static boolean isOne(byte[] left) {
+		return new String(left, 0, Math.min(left.length, MARK.length()), StandardCharsets.ISO_8859_1).equals(MARK);
+	}
+
+	static StateReference decode(byte[] left) {
+		String[] parts = new String(left, StandardCharsets.UTF_8).substring(MARK.length()).split("\n", -1);
+		return new StateReference(parts[0].isEmpty() ? null : URI.create(parts[0]), new StateSecret(parts[1]),
+				Long.parseLong(parts[2]), parts[3], Instant.parse(parts[4]));
+	}
+
+	@Override
+	public String toString() {
+		return this.length + " bytes at " + this.source;
+	}
+
+}

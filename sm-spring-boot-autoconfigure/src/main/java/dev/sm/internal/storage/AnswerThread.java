@@ -1,0 +1,17 @@
+package dev.sm.internal.storage;
+
+/**
+ * Marker interface for threads that receive the responses of nodes. Waiting for a
+ * response on such a thread can block forever.
+ */
+public interface AnswerThread {
+
+	/**
+	 * Returns whether the current thread is such a thread.
+	 * @return whether it receives responses
+	 */
+	static boolean isCurrent() {
+		return Thread.currentThread() instanceof AnswerThread;
+	}
+
+}

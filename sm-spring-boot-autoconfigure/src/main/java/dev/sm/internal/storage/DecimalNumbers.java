@@ -1,0 +1,56 @@
+package dev.sm.internal.storage;
+
+import java.nio.charset.StandardCharsets;
+
+import dev.sm.storage.NodeCommandException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Arithmetic on numbers that are stored as decimal digits, for nodes that have none.
+ */
+public final class DecimalNumbers {
+
+	private DecimalNumbers() {
+	}
+
+	/**
+	 * Encodes a number.
+	 * @param number the number
+	 * @return its digits
+	 */
+	public static byte[] encode(long number) {
+		return Long.toString(number).getBytes(StandardCharsets.US_ASCII);
+	}
+
+	/**
+	 * Adds to a stored number.
+	 * @param node the node's id, for messages
+	 * @param value the stored value, or {@code null} for 0
+	 * @param delta the number to add
+	 * @return the sum
+	 * @throws NodeCommandException if the value is not a number or the sum overflows
+	 */
+	public static long add(String node, byte @Nullable [] value, long delta) {
+		String text = (value != null) ? new String(value, StandardCharsets.ISO_8859_1) : "0";
+		try {
+			long number = Long.parseLong(text);
+			if (Long.toString(number).equals(text)) {
+				return Math.addExact(number, delta);
+			}
+		}
+		catch (ArithmeticException ex) {
+			throw new NodeCommandException(
+					"node '" + node + "': the sum must fit into 64 bits, and adding " + delta + " would not", ex);
+		}
+		catch (NumberFormatException ex) {
+			throw notANumber(node, ex);
+		}
+		throw notANumber(node, null);
+	}
+
+	private static NodeCommandException notANumber(String node, @Nullable Exception cause) {
+		return new NodeCommandException(
+				"node '" + node + "': the value must be a whole number of 64 bits to be incremented", cause);
+	}
+
+}

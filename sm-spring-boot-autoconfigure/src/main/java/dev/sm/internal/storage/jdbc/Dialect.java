@@ -1,0 +1,245 @@
+package dev.sm.internal.storage.jdbc;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+
+/**
+ * SQL dialect and driver settings of a database.
+ */
+enum Dialect {
+
+	/** MariaDB. */
+	MARIADB("jdbc:mariadb:", "org.mariadb.jdbc.Driver", "org.mariadb.jdbc:mariadb-java-client", "mysql") {
+
+		@Override
+		String session(Duration timeout) {
+			return super.session(timeout) + ", max_statement_time = " + timeout.toMillis() / 1000.0
+					+ ", idle_transaction_timeout = " + (seconds(timeout) + 1);
+		}
+
+	},
+
+	/**
+	 * MySQL. Its limit applies to queries only, not to transactions of silent clients. A
+	 * MariaDB behind MySQL's driver skips the parts in MySQL's version comments, and
+	 * executes those in comments for MariaDB.
+	 */
+	MYSQL("jdbc:mysql:", "com.mysql.cj.jdbc.Driver", "com.mysql:mysql-connector-j", "mysql") {
+
+		@Override
+		String session(Duration timeout) {
+			return super.session(timeout) + " /*!50708 , max_execution_time = " + timeout.toMillis() + " */";
+		}
+
+		@Override
+		String upsert(String table, String key, String rows, String... others) {
+			StringBuilder sql = new StringBuilder(insert(table, key, rows, others))
+				.append(" /*!80019 as fresh */ on duplicate key update ");
+			for (int i = 0; i < others.length; i++) {
+				String column = others[i];
+				sql.append((i > 0) ? ", " : "")
+					.append(column)
+					.append(" = /*!80019 fresh.")
+					.append(column)
+					.append(" *//*M! values(")
+					.append(column)
+					.append(") */");
+			}
+			return sql.toString();
+		}
+
+	},
+
+	/** PostgreSQL. */
+	POSTGRESQL("jdbc:postgresql:", "org.postgresql.Driver", "org.postgresql:postgresql", "postgresql") {
+
+		@Override
+		String now() {
+			return "(extract(epoch from statement_timestamp()) * 1000)::bigint";
+		}
+
+		@Override
+		String share() {
+			return " for share";
+		}
+
+		@Override
+		String upsert(String table, String key, String rows, String... others) {
+			StringBuilder sql = new StringBuilder(insert(table, key, rows, others)).append(" on conflict (")
+				.append(key)
+				.append(") do update set ");
+			for (int i = 0; i < others.length; i++) {
+				sql.append((i > 0) ? ", " : "").append(others[i]).append(" = excluded.").append(others[i]);
+			}
+			return sql.toString();
+		}
+
+		@Override
+		String create(String table, String key, String rows, String... others) {
+			return insert(table, key, rows, others) + " on conflict do nothing";
+		}
+
+		@Override
+		String session(Duration timeout) {
+			return "set statement_timeout = " + timeout.toMillis() + "; set lock_timeout = " + timeout.toMillis()
+					+ "; set idle_in_transaction_session_timeout = " + (timeout.toMillis() + 1000);
+		}
+
+		@Override
+		int loginSeconds(long limit) {
+			return (int) Math.min(Integer.MAX_VALUE, limit);
+		}
+
+		@Override
+		Map<String, String> properties(Duration timeout) {
+			return Map.of("connectTimeout", "" + seconds(timeout), "socketTimeout", "" + (seconds(timeout) + 1),
+					"tcpKeepAlive", "true", "ApplicationName", "sm");
+		}
+
+	},
+
+	/** H2. Its shared row locks are exclusive. */
+	H2("jdbc:h2:", "org.h2.Driver", "com.h2database:h2", "h2") {
+
+		@Override
+		String now() {
+			return "cast(extract(epoch from current_timestamp) * 1000 as bigint)";
+		}
+
+		@Override
+		String share() {
+			return " for update";
+		}
+
+		@Override
+		String upsert(String table, String key, String rows, String... others) {
+			return "merge into " + table + " (" + columns(key, others) + ") key (" + key + ") values " + rows;
+		}
+
+		@Override
+		String create(String table, String key, String rows, String... others) {
+			return insert(table, key, rows, others);
+		}
+
+		@Override
+		String session(Duration timeout) {
+			return "set lock_timeout " + timeout.toMillis() + "; set query_timeout " + timeout.toMillis();
+		}
+
+		@Override
+		Map<String, String> properties(Duration timeout) {
+			return Map.of();
+		}
+
+	};
+
+	private final String urlPrefix;
+
+	private final String driver;
+
+	private final String coordinates;
+
+	private final String schema;
+
+	Dialect(String urlPrefix, String driver, String coordinates, String schema) {
+		this.urlPrefix = urlPrefix;
+		this.driver = driver;
+		this.coordinates = coordinates;
+		this.schema = schema;
+	}
+
+	String urlPrefix() {
+		return this.urlPrefix;
+	}
+
+	/** Returns the class name of the driver. */
+	String driver() {
+		return this.driver;
+	}
+
+	/** Returns the Maven coordinates of the driver. */
+	String coordinates() {
+		return this.coordinates;
+	}
+
+	/**
+	 * Returns the resource with the script that creates the tables, next to this class.
+	 */
+	String schema() {
+		return "dev/sm/storage/jdbc/schema-" + this.schema + ".sql";
+	}
+
+	/** Returns an expression for the database's own time in milliseconds. */
+	String now() {
+		return "cast(unix_timestamp(now(3)) * 1000 as signed)";
+	}
+
+	/**
+	 * Returns the suffix with which a query locks the rows that it finds against changes
+	 * until the commit.
+	 */
+	String share() {
+		return " lock in share mode";
+	}
+
+	/** Returns a statement that writes rows whether or not they exist. */
+	String upsert(String table, String key, String rows, String... others) {
+		StringBuilder sql = new StringBuilder(insert(table, key, rows, others)).append(" on duplicate key update ");
+		for (int i = 0; i < others.length; i++) {
+			sql.append((i > 0) ? ", " : "").append(others[i]).append(" = values(").append(others[i]).append(')');
+		}
+		return sql.toString();
+	}
+
+	/**
+	 * Returns a statement that writes rows that do not exist, and ignores all others.
+	 */
+	String create(String table, String key, String rows, String... others) {
+		return "insert ignore into " + table + " (" + columns(key, others) + ") values " + rows;
+	}
+
+	static String insert(String table, String key, String rows, String... others) {
+		return "insert into " + table + " (" + columns(key, others) + ") values " + rows;
+	}
+
+	/**
+	 * Returns the statement that limits the duration of all statements of a session on
+	 * the server.
+	 */
+	String session(Duration timeout) {
+		return "set session time_zone = '+00:00', innodb_lock_wait_timeout = " + seconds(timeout);
+	}
+
+	/**
+	 * Returns the driver's properties, which limit the duration of requests on the
+	 * client.
+	 */
+	Map<String, String> properties(Duration timeout) {
+		return Map.of("connectTimeout", "" + timeout.toMillis(), "socketTimeout", "" + (timeout.toMillis() + 1000),
+				"useServerPrepStmts", "true", "cachePrepStmts", "true");
+	}
+
+	/**
+	 * Returns the timeout for opening a connection.
+	 * @param limit the value of the driver's {@code connectTimeout}
+	 * @return the timeout in seconds, or 0 for no limit
+	 */
+	int loginSeconds(long limit) {
+		return (int) Math.min(Integer.MAX_VALUE, (limit + 999) / 1000);
+	}
+
+	private static String columns(String key, String... others) {
+		return key + ", " + String.join(", ", others);
+	}
+
+	private static long seconds(Duration timeout) {
+		return Math.max(1, timeout.plusMillis(999).toSeconds());
+	}
+
+	/** Returns a list of question marks or of other parts. */
+	static String list(int count, String part) {
+		return String.join(", ", Collections.nCopies(count, part));
+	}
+
+}

@@ -1,0 +1,98 @@
+package dev.sm.internal.storage.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.core.JdbcOperations;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Connection pools of a database node. Commands have a pool of their own; native
+ * operations get another one on first use, so that neither waits for the other.
+ * Connections are opened lazily.
+ */
+final class JdbcConnections implements AutoCloseable {
+
+	private static final int NATIVE = 4;
+
+	private final String node;
+
+	private final DataSource driver;
+
+	private final Duration timeout;
+
+	private final HikariDataSource commands;
+
+	private @Nullable HikariDataSource natives;
+
+	private boolean closed;
+
+	/**
+	 * Creates the pool for commands without opening a connection.
+	 * @param node the id of the node
+	 * @param driver opens connections
+	 * @param session the initial statement of each connection
+	 * @param timeout the timeout of a command
+	 * @param size the maximum number of connections for commands
+	 */
+	JdbcConnections(String node, DataSource driver, String session, Duration timeout, int size) {
+		this.node = node;
+		this.driver = driver;
+		this.timeout = timeout;
+		this.commands = pool("sm-" + node, size);
+		this.commands.setAutoCommit(false);
+		this.commands.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
+		this.commands.setConnectionInitSql(session);
+		// commits that statement: an open transaction would last until the first command
+		this.commands.setIsolateInternalQueries(true);
+	}
+
+	private HikariDataSource pool(String name, int size) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setPoolName(name);
+		pool.setDataSource(this.driver);
+		pool.setMaximumPoolSize(size);
+		pool.setMinimumIdle(1);
+		pool.setIdleTimeout(60_000);
+		long wait = Math.max(500, this.timeout.toMillis());
+		pool.setConnectionTimeout(wait);
+		pool.setValidationTimeout(Math.max(250, wait / 2));
+		pool.setInitializationFailTimeout(-1);
+		return pool;
+	}
+
+	/** Returns a connection for a command, without auto-commit. */
+	Connection command() throws SQLException {
+		return this.commands.getConnection();
+	}
+
+	synchronized JdbcOperations operations() {
+		if (this.natives == null) {
+			this.natives = pool("sm-" + this.node + "-native", NATIVE);
+			if (this.closed) {
+				this.natives.close();
+			}
+		}
+		JdbcTemplate template = new JdbcTemplate(this.natives, true);
+		template.setQueryTimeout((int) Math.max(1, this.timeout.plusMillis(999).toSeconds()));
+		return template;
+	}
+
+	@Override
+	public void close() {
+		this.commands.close();
+		synchronized (this) {
+			this.closed = true;
+			if (this.natives != null) {
+				this.natives.close();
+			}
+		}
+	}
+
+}

@@ -1,0 +1,54 @@
+package dev.sm.internal.storage.memory;
+
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+import dev.sm.storage.NodeConfig;
+import dev.sm.storage.NodeFactory;
+import dev.sm.storage.NodeStorage;
+
+/**
+ * Factory of memory nodes. {@code memory:NAME} is one node for all clients that open it
+ * by this name, for as long as one of them has it open. {@code memory:} is a private
+ * node.
+ * <p>
+ * A node holds at most {@code max-entries} entries (query parameter, 1,000,000 by
+ * default) of any size. Beyond that, entries that were not read recently are evicted.
+ * Fences are not entries and are never evicted. Its native operations are a {@code
+ * Map<String, byte[]>}.
+ */
+public final class MemoryNodeFactory implements NodeFactory {
+
+	private final LongSupplier clock;
+
+	/**
+	 * Creates a factory whose nodes use the JVM's monotonic clock.
+	 */
+	public MemoryNodeFactory() {
+		this(MemoryClockDriver::millis);
+	}
+
+	/**
+	 * Creates a factory whose nodes use the given clock.
+	 * @param clock returns milliseconds since any fixed time, and never goes back
+	 */
+	public MemoryNodeFactory(LongSupplier clock) {
+		this.clock = clock;
+	}
+
+	@Override
+	public Set<String> schemes() {
+		return Set.of("memory");
+	}
+
+	@Override
+	public NodeStorage create(NodeConfig config) {
+		MemoryUrl url = MemoryUrl.of(config);
+		if (url.name().isEmpty()) {
+			return new MemoryNode(config.id(), new MemoryStore(url.maxEntries(), this.clock), () -> {
+			});
+		}
+		return SharedStores.open(config.id(), url, this.clock);
+	}
+
+}

@@ -1,0 +1,227 @@
+package dev.sm.internal.storage.memory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import dev.sm.storage.Fence;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Data of a memory node: keys in order, each replaced as a whole.
+ * <p>
+ * Thanks to a sorted map, a page of a scan costs as much as the page, and a scan can
+ * continue after any change. Its {@code compute} may apply a function more than once, but
+ * only stores the result for the item that it replaces. So functions here are pure, and
+ * every change of a key is atomic. A fenced change holds the lock of the scope's fence,
+ * so that no change of an older epoch can follow a raise.
+ * <p>
+ * Expired items are invisible from the moment of their expiry. They are removed when they
+ * are read, and by a clock hand that every write advances by a few keys once TTLs are
+ * used. The same hand evicts items that were not read since it last passed (CLOCK, or
+ * second-chance, algorithm).
+ */
+final class MemoryStore {
+
+	private static final int STEPS_PER_WRITE = 2;
+
+	private final ConcurrentSkipListMap<Bytes, Item> items = new ConcurrentSkipListMap<>();
+
+	private final ConcurrentHashMap<String, Long> fences = new ConcurrentHashMap<>();
+
+	private final MemoryMigration migration = new MemoryMigration(this);
+
+	private final AtomicLong size = new AtomicLong();
+
+	private final long maxEntries;
+
+	private final LongSupplier clock;
+
+	private final ReentrantLock handLock = new ReentrantLock();
+
+	private @Nullable Bytes hand;
+
+	/**
+	 * Whether a key ever had a TTL. Until then, writes need not look for expired keys.
+	 */
+	private volatile boolean expiring;
+
+	MemoryStore(long maxEntries, LongSupplier clock) {
+		this.maxEntries = maxEntries;
+		this.clock = clock;
+	}
+
+	long maxEntries() {
+		return this.maxEntries;
+	}
+
+	long size() {
+		return this.size.get();
+	}
+
+	long now() {
+		return this.clock.getAsLong();
+	}
+
+	@Nullable Item get(Bytes key) {
+		Item item = this.items.get(key);
+		if (item == null) {
+			return null;
+		}
+		if (item.expired(now())) {
+			remove(key, item);
+			return null;
+		}
+		item.use();
+		return item;
+	}
+
+	/**
+	 * Changes the item of a key.
+	 * @param key the key
+	 * @param change a pure function of the current item, or {@code null} if there is none
+	 * @return the response of the function
+	 */
+	<R> R update(Bytes key, Function<@Nullable Item, Change<R>> change) {
+		Applied<R> applied = new Applied<>();
+		long now = now();
+		this.items.compute(key, (ignored, stored) -> {
+			Item live = (stored == null || stored.expired(now)) ? null : stored;
+			Change<R> result = change.apply(live);
+			applied.last = result;
+			if (!this.expiring && result.item() != null && result.item().expiresAt() != Item.NEVER) {
+				this.expiring = true;
+			}
+			applied.growth = ((result.item() != null) ? 1 : 0) - ((stored != null) ? 1 : 0);
+			return result.item();
+		});
+		if (this.size.addAndGet(applied.growth) > this.maxEntries || this.expiring) {
+			tidy();
+		}
+		return applied.answer();
+	}
+
+	/**
+	 * Runs an action while the fence of a scope is locked, unless a higher epoch was
+	 * seen.
+	 * @param scope the scope
+	 * @param epoch the epoch of the action; it becomes the highest seen
+	 * @param action the action; it must not use fences itself
+	 * @return whether the action ran
+	 */
+	boolean fenced(String scope, long epoch, Runnable action) {
+		boolean[] ran = new boolean[1];
+		this.fences.compute(scope, (ignored, seen) -> {
+			if (seen != null && seen > epoch) {
+				return seen;
+			}
+			action.run();
+			ran[0] = true;
+			return epoch;
+		});
+		return ran[0];
+	}
+
+	/**
+	 * Returns the highest epoch seen of each scope.
+	 * @return a copy
+	 */
+	List<Fence> fences() {
+		List<Fence> all = new ArrayList<>();
+		this.fences.forEach((scope, epoch) -> all.add(new Fence(scope, epoch)));
+		return all;
+	}
+
+	/**
+	 * Returns the records, marks and staged copies.
+	 * @return the migration support that all clients of this store share
+	 */
+	MemoryMigration migration() {
+		return this.migration;
+	}
+
+	/**
+	 * Returns the keys from a given one, in order; expired ones may be included.
+	 * @param from the first key
+	 * @param inclusive whether to include that key
+	 * @return a view that follows later changes
+	 */
+	NavigableMap<Bytes, Item> from(Bytes from, boolean inclusive) {
+		return this.items.tailMap(from, inclusive);
+	}
+
+	private void tidy() {
+		if (this.size.get() > this.maxEntries) {
+			this.handLock.lock();
+		}
+		else if (!this.handLock.tryLock()) {
+			return;
+		}
+		try {
+			for (int i = 0; i < STEPS_PER_WRITE; i++) {
+				step(false);
+			}
+			while (this.size.get() > this.maxEntries) {
+				step(true);
+			}
+		}
+		finally {
+			this.handLock.unlock();
+		}
+	}
+
+	/** Advances the hand by one key, and from the last to the first. */
+	private void step(boolean evict) {
+		Map.Entry<Bytes, Item> entry = (this.hand != null) ? this.items.higherEntry(this.hand)
+				: this.items.firstEntry();
+		this.hand = (entry != null) ? entry.getKey() : null;
+		if (entry == null) {
+			return;
+		}
+		Item item = entry.getValue();
+		if (item.expired(now()) || (evict && !item.unuse())) {
+			remove(entry.getKey(), item);
+		}
+	}
+
+	private void remove(Bytes key, Item item) {
+		if (this.items.remove(key, item)) {
+			this.size.decrementAndGet();
+		}
+	}
+
+	/**
+	 * Result of a change to an item.
+	 *
+	 * @param item the new item, or {@code null} to remove it
+	 * @param answer the response for the caller
+	 */
+	record Change<R>(@Nullable Item item, R answer) {
+
+	}
+
+	/**
+	 * Holder for the result of the last application of a function, which is the valid
+	 * one.
+	 */
+	private static final class Applied<R> {
+
+		private @Nullable Change<R> last;
+
+		private int growth;
+
+		R answer() {
+			return Objects.requireNonNull(this.last).answer();
+		}
+
+	}
+
+}

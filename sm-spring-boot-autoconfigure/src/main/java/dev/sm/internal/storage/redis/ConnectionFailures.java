@@ -1,0 +1,162 @@
+package dev.sm.internal.storage.redis;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+
+import javax.net.ssl.SSLException;
+
+import dev.sm.storage.NodeUnavailableException;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisConnectionException;
+import io.lettuce.core.protocol.RedisProtocolException;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.ssl.NotSslRecordException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Factory of exceptions that explain why a node is unreachable, and which setting to
+ * change. The errors of Redis and its client do not name the setting.
+ */
+final class ConnectionFailures {
+
+	/** What Netty's native transports write before the error of the system. */
+	private static final Pattern NATIVE = Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
+
+	private final String node;
+
+	private final PropertyNames names;
+
+	private final boolean tls;
+
+	/**
+	 * Creates a factory.
+	 * @param node the id of the node
+	 * @param names the names of its settings
+	 * @param tls whether connections are encrypted
+	 */
+	ConnectionFailures(String node, PropertyNames names, boolean tls) {
+		this.node = node;
+		this.names = names;
+		this.tls = tls;
+	}
+
+	/** Returns the exception for a failed connection attempt. */
+	NodeUnavailableException notConnected(Throwable error) {
+		return new NodeUnavailableException("node '" + this.node + "' is not reachable: " + reason(error), error);
+	}
+
+	/**
+	 * Returns the exception for a command that timed out before there was a connection.
+	 */
+	NodeUnavailableException late(Throwable timeout) {
+		return new NodeUnavailableException("node '" + this.node + "' is not reachable: " + silent(), timeout);
+	}
+
+	/**
+	 * Whether a connection was closed without a reason. In this case, the client fails
+	 * with an {@link IllegalStateException} if it could not set up the connection.
+	 */
+	static boolean unexplained(Throwable error) {
+		Throwable root = root(error);
+		return (root instanceof RedisConnectionException || root instanceof IOException
+				|| root instanceof IllegalStateException)
+				&& !(root instanceof SSLException || root instanceof ConnectException
+						|| root instanceof UnknownHostException);
+	}
+
+	private String reason(Throwable error) {
+		Throwable root = root(error);
+		String said = (root.getMessage() != null) ? NATIVE.matcher(root.getMessage().strip()).replaceFirst("")
+				: root.getClass().getSimpleName();
+		if (root instanceof RedisCommandExecutionException) {
+			return answered(said);
+		}
+		if (root instanceof UnknownHostException) {
+			return "unknown host (" + said + "): correct " + this.names.address();
+		}
+		if (find(error, NotSslRecordException.class) != null) {
+			return "the server does not use TLS on this port: " + withoutTls();
+		}
+		if (find(error, SSLException.class) != null) {
+			return "TLS failed (" + said + "): the certificate of the server must be valid, trusted by "
+					+ this.names.bundle() + " and for the host of " + this.names.address()
+					+ ", and the bundle must have one for the client if the server asks for it";
+		}
+		if (root instanceof RedisProtocolException) {
+			return "the server does not speak the Redis protocol (" + said + "): " + this.names.address()
+					+ " must point to a Redis server" + (this.tls ? "" : "; " + withTls());
+		}
+		if (root instanceof ConnectTimeoutException || timedOut(root)) {
+			return silent();
+		}
+		if (root instanceof ConnectException && said.startsWith("Connection refused")) {
+			return "Connection refused: start the server, or correct " + this.names.address();
+		}
+		return unexplained(error) ? "the server closed the connection without a reason (" + said + "); " + checkEnded()
+				: said;
+	}
+
+	private String answered(String answer) {
+		if (answer.startsWith("NOAUTH")) {
+			return "the server requires a password: set " + this.names.password() + " (NOAUTH)";
+		}
+		if (answer.startsWith("WRONGPASS")) {
+			return "the server rejected the user or the password: correct " + this.names.username() + " or "
+					+ this.names.password() + " (WRONGPASS)";
+		}
+		if (answer.contains("max number of clients")) {
+			return "the server has reached its connection limit: raise 'maxclients', or connect fewer clients ("
+					+ answer + ")";
+		}
+		if (answer.contains("DB index")) {
+			return "the server has no such database: correct " + this.names.database() + " (" + answer + ")";
+		}
+		return "the server returned " + answer;
+	}
+
+	private String silent() {
+		return "the server did not respond in time; check host and port in " + this.names.address()
+				+ ", firewalls, and the load of the server; " + (this.tls ? withoutTls() : withTls());
+	}
+
+	private String checkEnded() {
+		return "check its connection limit ('maxclients'), " + this.names.username() + " and " + this.names.password()
+				+ "; " + (this.tls ? withoutTls() + "; if it requires a client certificate, " + this.names.bundle()
+						+ " must have one" : withTls());
+	}
+
+	private String withTls() {
+		return "if the server uses TLS on this port, " + this.names.encrypted();
+	}
+
+	private String withoutTls() {
+		return "if the server does not use TLS on this port, " + this.names.plain() + ", or point to another port";
+	}
+
+	private static boolean timedOut(Throwable root) {
+		return RedisErrors.timedOut(root) || root instanceof TimeoutException;
+	}
+
+	/** Returns the innermost cause with a message. */
+	private static Throwable root(Throwable error) {
+		Throwable root = error;
+		while (root.getCause() != null && root.getCause() != root && !(root instanceof RedisCommandExecutionException
+				|| root instanceof UnknownHostException || root instanceof ConnectException)) {
+			root = root.getCause();
+		}
+		return root;
+	}
+
+	private static <T extends Throwable> @Nullable T find(Throwable error, Class<T> type) {
+		for (Throwable cause = error; cause != null && cause.getCause() != cause; cause = cause.getCause()) {
+			if (type.isInstance(cause)) {
+				return type.cast(cause);
+			}
+		}
+		return null;
+	}
+
+}

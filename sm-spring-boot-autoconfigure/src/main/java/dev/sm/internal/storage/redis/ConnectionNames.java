@@ -1,0 +1,185 @@
+package dev.sm.internal.storage.redis;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.ConnectionGuard;
+import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.ReservedKeys;
+import io.lettuce.core.KillArgs;
+import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Names of a node's connections, with which the server can close those of participants
+ * that have missed a change of phase. Connections for native operations have a longer
+ * name, so that they can be closed separately.
+ */
+final class ConnectionNames {
+
+	private static final Logger logger = LoggerFactory.getLogger(ConnectionNames.class);
+
+	private static final String NATIVE = ":native";
+
+	private static final byte[] NODE = ReservedKeys.NODE.getBytes(StandardCharsets.UTF_8);
+
+	/**
+	 * The id of no connection, used to test whether the server permits closing one.
+	 */
+	private static final long NOBODY = Long.MAX_VALUE;
+
+	private final String node;
+
+	private final @Nullable ConnectionGuard guard;
+
+	private volatile boolean warned;
+
+	/** Connects native operations anew; {@code null} before they are used. */
+	private volatile @Nullable Runnable nativeConnector;
+
+	ConnectionNames(String node, @Nullable ConnectionGuard guard) {
+		this.node = node;
+		this.guard = guard;
+	}
+
+	/** Returns the name of the shared connection, or {@code null} for none. */
+	@Nullable String ofShared() {
+		return (this.guard != null) ? this.guard.connectionName() : null;
+	}
+
+	/**
+	 * Returns the name of connections for native operations, or {@code null} for none. It
+	 * differs between nodes, which may be databases of one server.
+	 */
+	@Nullable String ofNative() {
+		return (this.guard != null) ? this.guard.connectionName() + NATIVE + Integer.toHexString(this.node.hashCode())
+				: null;
+	}
+
+	/**
+	 * Names a new connection, reads the record and asks the guard whether the connection
+	 * may be used.
+	 * @param link the connection, which is closed if the guard rejects it
+	 * @return the same connection
+	 */
+	CompletionStage<NodeConnection> admit(NodeConnection link) {
+		ConnectionGuard asked = this.guard;
+		if (asked == null || link.cluster() != null) {
+			return CompletableFuture.completedFuture(link);
+		}
+		return link.commands()
+			.clientSetname(bytes(asked.connectionName()))
+			.handle((named, error) -> error)
+			.thenCompose((error) -> (error == null) ? admitNamed(asked, link.commands()) : without(error))
+			.handle((admitted, error) -> {
+				if (error == null) {
+					return CompletableFuture.completedFuture(link);
+				}
+				link.connection().closeAsync();
+				return CompletableFuture.<NodeConnection>failedFuture(Futures.unwrap(error));
+			})
+			.thenCompose((settled) -> settled);
+	}
+
+	/**
+	 * Asks the guard for a connection that has its name already.
+	 */
+	CompletionStage<Void> admitNamed(RedisClusterAsyncCommands<byte[], byte[]> commands) {
+		ConnectionGuard asked = this.guard;
+		return (asked != null) ? admitNamed(asked, commands) : CompletableFuture.completedFuture(null);
+	}
+
+	private CompletionStage<Void> admitNamed(ConnectionGuard guard,
+			RedisClusterAsyncCommands<byte[], byte[]> commands) {
+		return commands.hget(NODE, bytes(guard.pool()))
+			.handle((record, error) -> (error == null) ? guard.admit(RedisMigration.record(record)) : without(error))
+			.thenCompose((admitted) -> admitted);
+	}
+
+	/**
+	 * Continues without a guard if the server does not grant the necessary permissions.
+	 * It then rejects migrations too, which check the same permissions before they start.
+	 */
+	private CompletionStage<Void> without(Throwable error) {
+		if (!StaleConnectionKiller.refused(error)) {
+			return CompletableFuture.failedFuture(Futures.unwrap(error));
+		}
+		if (!this.warned) {
+			this.warned = true;
+			logger.warn(
+					"Node '{}' returned '{}': its pool cannot migrate. Give the Redis user permission for CLIENT"
+							+ " SETNAME, CLIENT LIST, CLIENT KILL and the key 'sm:node'",
+					this.node, Futures.unwrap(error).getMessage());
+		}
+		return CompletableFuture.completedFuture(null);
+	}
+
+	/** Closes the connections of a pool, except those with the given names. */
+	CompletionStage<Long> cutOff(RedisClusterAsyncCommands<byte[], byte[]> commands, MigrationCommand.CutOff cut) {
+		return end(commands, (name) -> name.startsWith(cut.prefix()) && !cut.keep().contains(shared(name)));
+	}
+
+	/** The name of the connection that all commands share, beside that of native ones. */
+	private static String shared(String name) {
+		int end = name.lastIndexOf(NATIVE);
+		return (end < 0) ? name : name.substring(0, end);
+	}
+
+	/**
+	 * Waits for the commands that were sent on this connection, and replaces those for
+	 * native operations, whose abandoned commands may still be on their way.
+	 */
+	CompletionStage<?> drain(RedisClusterAsyncCommands<byte[], byte[]> commands) {
+		String own = ofNative();
+		Runnable connector = this.nativeConnector;
+		if (own == null || connector == null) {
+			return commands.ping();
+		}
+		return end(commands, own::equals)
+			.thenCompose((ended) -> CompletableFuture.runAsync(connector, SharedClientResources.connecting())
+				.handle((connected, failure) -> ended));
+	}
+
+	/** Native operations are used from now on, and connect like this. */
+	void nativeUsed(Runnable connector) {
+		this.nativeConnector = connector;
+	}
+
+	private static CompletionStage<Long> end(RedisClusterAsyncCommands<byte[], byte[]> commands,
+			Predicate<String> condition) {
+		return commands.clientKill(KillArgs.Builder.id(NOBODY))
+			.thenCompose((may) -> commands.clientList())
+			.thenCompose((list) -> {
+				List<CompletableFuture<Long>> kills = new ArrayList<>();
+				for (String line : list.split("\n")) {
+					if (condition.test(field(line, "name="))) {
+						long id = Long.parseLong(field(line, "id="));
+						kills.add(commands.clientKill(KillArgs.Builder.id(id)).toCompletableFuture());
+					}
+				}
+				return CompletableFuture.allOf(kills.toArray(CompletableFuture<?>[]::new))
+					.thenApply((all) -> (long) kills.size());
+			});
+	}
+
+	private static String field(String line, String name) {
+		for (String part : line.split(" ")) {
+			if (part.startsWith(name)) {
+				return part.substring(name.length()).trim();
+			}
+		}
+		return "";
+	}
+
+	private static byte[] bytes(String text) {
+		return text.getBytes(StandardCharsets.UTF_8);
+	}
+
+}

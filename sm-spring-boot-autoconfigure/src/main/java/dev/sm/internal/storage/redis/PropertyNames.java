@@ -1,0 +1,39 @@
+package dev.sm.internal.storage.redis;
+
+/**
+ * Names of the properties that configure a node, quoted for messages.
+ *
+ * @param address the name of the property with host and port
+ * @param username the name of the property with the user name
+ * @param password the name of the property with the password
+ * @param database the name of the property with the number of the database
+ * @param bundle the name of the property with the SSL bundle
+ * @param encrypted the change that enables TLS
+ * @param plain the change that disables TLS
+ */
+record PropertyNames(String address, String username, String password, String database, String bundle, String encrypted,
+		String plain) {
+
+	/** Returns the names for a node with settings of its own. */
+	static PropertyNames ofNode(String id) {
+		String node = "'sm.cache.pools.*.nodes." + id + ".";
+		String url = node + "url'";
+		return new PropertyNames(url, node + "username'", node + "password'", "the number at the end of " + url,
+				node + "ssl.bundle'", url + " must begin with rediss://", url + " must begin with redis://");
+	}
+
+	/** Returns the names for the Redis server that Spring Boot is configured with. */
+	static PropertyNames ofSpring() {
+		String redis = "'spring.data.redis.";
+		String tls = redis + "ssl.enabled' must be ";
+		String url = " (or " + redis + "url' begin with ";
+		return new PropertyNames("'spring.data.redis'", redis + "username'", redis + "password'", redis + "database'",
+				redis + "ssl.bundle'", tls + "true" + url + "rediss://)", tls + "false" + url + "redis://)");
+	}
+
+	@Override
+	public String toString() {
+		return "PropertyNames[address=" + this.address + "]";
+	}
+
+}

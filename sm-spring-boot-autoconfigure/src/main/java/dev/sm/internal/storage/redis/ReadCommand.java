@@ -1,0 +1,126 @@
+package dev.sm.internal.storage.redis;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+import dev.sm.internal.concurrent.TimeoutQueue;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisException;
+import io.lettuce.core.output.CommandOutput;
+import io.lettuce.core.protocol.Command;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.ProtocolKeyword;
+import io.lettuce.core.protocol.RedisCommand;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lettuce command that is also the future of its response, used for the most frequent
+ * commands. One object replaces a command, a stage and a timer. It only works with
+ * connections to single servers, because a cluster's connection wraps its commands.
+ *
+ * @param <T> the type of the response from Redis
+ * @param <R> the type of the command's result
+ */
+final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture<R>
+		implements RedisCommand<byte[], byte[], T>, TimeoutQueue.Expiring {
+
+	private final Command<byte[], byte[], T> command;
+
+	private final Function<T, R> mapper;
+
+	private final RedisConnectionManager driver;
+
+	private final NodeConnection link;
+
+	private final long answersBefore;
+
+	private final long deadline;
+
+	ReadCommand(RedisConnectionManager driver, NodeConnection link, Command<byte[], byte[], T> command,
+			Function<T, R> mapper, long deadline) {
+		this.deadline = deadline;
+		this.driver = driver;
+		this.link = link;
+		this.command = command;
+		this.mapper = mapper;
+		this.answersBefore = link.answers();
+	}
+
+	@Override
+	public long deadline() {
+		return this.deadline;
+	}
+
+	@Override
+	public void expire() {
+		completeExceptionally(new TimeoutException("no response in time"));
+	}
+
+	/** Called when the response is complete. */
+	@Override
+	public void complete() {
+		if (isDone()) {
+			return;
+		}
+		CommandOutput<byte[], byte[], T> output = this.command.getOutput();
+		if (output.hasError()) {
+			completeExceptionally(new RedisCommandExecutionException(output.getError()));
+			return;
+		}
+		this.link.answered();
+		try {
+			complete(this.mapper.apply(output.get()));
+		}
+		catch (RuntimeException ex) {
+			super.completeExceptionally(RedisErrors.unexpected(this.driver.node(), ex));
+		}
+	}
+
+	/** Called when there is no response, or an error. */
+	@Override
+	public boolean completeExceptionally(Throwable error) {
+		if (isDone()) {
+			return false;
+		}
+		// commands that are lost with a silent connection have timed out too
+		Throwable cause = (this.link.silent() && !(error instanceof RedisCommandExecutionException))
+				? new TimeoutException("the connection was silent") : error;
+		this.driver.failed(this.link, this.answersBefore, cause);
+		return super.completeExceptionally(RedisErrors.translate(this.driver.node(), cause));
+	}
+
+	/** Called when the connection is closed. */
+	@Override
+	public void cancel() {
+		String reason = this.command.getOutput().getError();
+		completeExceptionally(new RedisException((reason != null) ? reason : "the connection was closed"));
+	}
+
+	@Override
+	public CommandOutput<byte[], byte[], T> getOutput() {
+		return this.command.getOutput();
+	}
+
+	@Override
+	public void setOutput(CommandOutput<byte[], byte[], T> output) {
+		this.command.setOutput(output);
+	}
+
+	@Override
+	public CommandArgs<byte[], byte[]> getArgs() {
+		return this.command.getArgs();
+	}
+
+	@Override
+	public ProtocolKeyword getType() {
+		return this.command.getType();
+	}
+
+	@Override
+	public void encode(ByteBuf buffer) {
+		this.command.encode(buffer);
+	}
+
+}

@@ -1,0 +1,89 @@
+package dev.sm.internal.storage.redis;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.ClientOptions.DisconnectedBehavior;
+import io.lettuce.core.MaintNotificationsConfig;
+import io.lettuce.core.SocketOptions;
+import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.cluster.ClusterClientOptions;
+import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
+import io.lettuce.core.protocol.RedisCommand;
+
+/**
+ * Lettuce options that a node requires: no command outlives the node's timeout, waits for
+ * a lost connection, or is sent twice.
+ */
+final class RedisClientSettings {
+
+	private static final int MAX_COMMANDS_UNDER_WAY = 1 << 18;
+
+	private RedisClientSettings() {
+	}
+
+	/**
+	 * Returns the options of a single connection, which ends with its socket.
+	 * @param base the options to start from
+	 * @param timeout the node's timeout
+	 * @return the options
+	 */
+	static ClientOptions withoutReconnect(ClientOptions base, Duration timeout) {
+		return common(base.mutate(), base, timeout).autoReconnect(false).build();
+	}
+
+	/**
+	 * Returns the options of connections that Lettuce reopens.
+	 * @param base the options to start from
+	 * @param timeout the node's timeout
+	 * @return the options
+	 */
+	static ClientOptions reconnecting(ClientOptions base, Duration timeout) {
+		return common(base.mutate(), base, timeout).autoReconnect(true).build();
+	}
+
+	static ClusterClientOptions cluster(ClientOptions base, Duration timeout) {
+		ClusterClientOptions.Builder builder = (base instanceof ClusterClientOptions options) ? options.mutate()
+				: ClusterClientOptions.builder(base)
+					.topologyRefreshOptions(ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh().build());
+		common(builder, base, timeout).autoReconnect(true);
+		return builder.build();
+	}
+
+	private static ClientOptions.Builder common(ClientOptions.Builder builder, ClientOptions base, Duration timeout) {
+		SocketOptions sockets = base.getSocketOptions();
+		Duration connect = (sockets.getConnectTimeout().compareTo(timeout) < 0) ? sockets.getConnectTimeout() : timeout;
+		return builder.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
+			.replayFilter((command) -> true)
+			.requestQueueSize(Math.min(base.getRequestQueueSize(), MAX_COMMANDS_UNDER_WAY))
+			.maintNotificationsConfig(MaintNotificationsConfig.disabled())
+			.socketOptions(sockets.mutate().connectTimeout(connect).keepAlive(true).tcpNoDelay(true).build())
+			.timeoutOptions(TimeoutOptions.builder().timeoutCommands().timeoutSource(new Limit(timeout)).build());
+	}
+
+	/**
+	 * Source of timeouts for all commands except a {@link ReadCommand}, which has its
+	 * own.
+	 */
+	private static final class Limit extends TimeoutOptions.TimeoutSource {
+
+		private final long millis;
+
+		Limit(Duration timeout) {
+			this.millis = timeout.toMillis();
+		}
+
+		@Override
+		public long getTimeout(RedisCommand<?, ?, ?> command) {
+			return (command instanceof ReadCommand) ? 0 : this.millis;
+		}
+
+		@Override
+		public TimeUnit getTimeUnit() {
+			return TimeUnit.MILLISECONDS;
+		}
+
+	}
+
+}

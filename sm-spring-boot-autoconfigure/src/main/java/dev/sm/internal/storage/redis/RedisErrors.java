@@ -1,0 +1,89 @@
+package dev.sm.internal.storage.redis;
+
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.NodeCommandException;
+import dev.sm.storage.NodeException;
+import dev.sm.storage.NodeFullException;
+import dev.sm.storage.NodeUnavailableException;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisCommandTimeoutException;
+
+/**
+ * Translator of errors from Redis and its client into the exceptions of nodes. Messages
+ * from Redis contain no credentials; those of the client are only used as causes.
+ */
+final class RedisErrors {
+
+	/**
+	 * Temporary states of a server: the command was not executed, and a retry may
+	 * succeed.
+	 */
+	private static final Pattern NOT_NOW = Pattern
+		.compile("(^|-)(LOADING|READONLY|MASTERDOWN|BUSY|CLUSTERDOWN|TRYAGAIN|UNKILLABLE)( |$)");
+
+	/** Lack of memory, disk or replicas: writes fail, and reads still work. */
+	private static final Pattern FULL = Pattern.compile("(^|-)(OOM|MISCONF|NOREPLICAS) ");
+
+	/** Redirects that only a client of the whole cluster could follow. */
+	private static final Pattern ELSEWHERE = Pattern.compile("^(MOVED|ASK) ");
+
+	private RedisErrors() {
+	}
+
+	static NodeException translate(String node, Throwable error) {
+		Throwable cause = Futures.unwrap(error);
+		if (cause instanceof NodeException known) {
+			return known;
+		}
+		if (cause instanceof RedisCommandExecutionException refused) {
+			return refused(node, refused);
+		}
+		if (timedOut(cause)) {
+			return new NodeUnavailableException("node '" + node + "' did not respond in time", cause);
+		}
+		return new NodeUnavailableException("node '" + node + "' did not respond: " + cause.getMessage(), cause);
+	}
+
+	static NodeException unexpected(String node, RuntimeException error) {
+		return new NodeCommandException("node '" + node + "' returned an unexpected response", error);
+	}
+
+	static boolean timedOut(Throwable error) {
+		Throwable cause = Futures.unwrap(error);
+		return cause instanceof RedisCommandTimeoutException || cause instanceof TimeoutException;
+	}
+
+	/** Whether only a new connection can reach a suitable server. */
+	static boolean movedAway(Throwable error) {
+		String message = Futures.unwrap(error).getMessage();
+		return Futures.unwrap(error) instanceof RedisCommandExecutionException && message != null
+				&& message.contains("READONLY ");
+	}
+
+	/** Whether the server rejects commands only temporarily. */
+	static boolean passing(RedisCommandExecutionException refusal) {
+		String message = refusal.getMessage();
+		return message != null && NOT_NOW.matcher(message).find();
+	}
+
+	private static NodeException refused(String node, RedisCommandExecutionException error) {
+		String answer = "node '" + node + "' returned: " + error.getMessage();
+		String message = String.valueOf(error.getMessage());
+		if (passing(error)) {
+			return new NodeUnavailableException(answer, error);
+		}
+		if (FULL.matcher(message).find()) {
+			return new NodeFullException(answer, error);
+		}
+		if (ELSEWHERE.matcher(message).find()) {
+			return new NodeCommandException("node '" + node + "' is one server of a Redis Cluster, and the key is on"
+					+ " another one (" + message + "): configure servers without cluster mode, or remove the pool and"
+					+ " set 'spring.data.redis.cluster.nodes'", error);
+		}
+		return new NodeCommandException(answer, error);
+	}
+
+}

@@ -1,0 +1,131 @@
+package dev.sm.internal.storage.redis;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import dev.sm.storage.ConnectionGuard;
+import dev.sm.storage.KeyTracking;
+import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeConfig;
+import dev.sm.storage.TrackingStorage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Client of a Redis node: a single server, a primary behind sentinels, or a cluster. All
+ * commands share one connection, on which Lettuce pipelines them. Only
+ * {@link DirectReadsDriver} has another one.
+ */
+final class RedisNode implements TrackingStorage {
+
+	private final String id;
+
+	private final Duration timeout;
+
+	private final RedisServerSettings settings;
+
+	private final RedisClients clients;
+
+	private final RedisConnectionManager driver;
+
+	private final RedisCommands commands;
+
+	private final RedisTracking tracking;
+
+	private final ConnectionFailures reasons;
+
+	private final @Nullable DirectReadsDriver directReads;
+
+	RedisNode(String id, RedisServerSettings settings, Duration timeout, @Nullable ConnectionGuard guard) {
+		this.id = id;
+		this.timeout = timeout;
+		this.settings = settings;
+		this.reasons = new ConnectionFailures(id, settings.names(), settings.tls());
+		ConnectionNames names = new ConnectionNames(id, guard);
+		this.tracking = new RedisTracking(id);
+		this.clients = new RedisClients(settings, timeout, names);
+		this.driver = new RedisConnectionManager(id, this.clients::connect, names, this.tracking, this.reasons,
+				SharedClientResources.connecting());
+		this.commands = new RedisCommands(id, timeout, this.driver, names);
+		this.directReads = (settings instanceof RedisServerSettings.OfUrl server && !server.tls()
+				&& server.sentinels() == null) ? new DirectReadsDriver(server, timeout, names, this.commands) : null;
+	}
+
+	@Override
+	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
+		NodeConnection link = this.driver.link();
+		return (link != null) ? this.commands.send(link, command) : whenConnected(command);
+	}
+
+	@Override
+	@SuppressWarnings("unchecked")
+	public <R> CompletionStage<R> executeBlocking(NodeCommand<R> command) {
+		NodeConnection link = this.driver.link();
+		if (link != null && this.directReads != null && command instanceof NodeCommand.Get get) {
+			return (CompletionStage<R>) this.directReads.send(link, get);
+		}
+		return execute(command);
+	}
+
+	/**
+	 * A command that times out before the connection is open is not sent. It does so
+	 * before the caller stops waiting, so that the caller learns the reason.
+	 */
+	private <R> CompletionStage<R> whenConnected(NodeCommand<R> command) {
+		CompletableFuture<R> pending = new CompletableFuture<>();
+		CompletableFuture<R> answer = new CompletableFuture<>();
+		pending.orTimeout(this.timeout.toMillis() * 9 / 10, TimeUnit.MILLISECONDS)
+			.whenComplete((value, error) -> settle(answer, value,
+					(error instanceof TimeoutException) ? this.reasons.late(error) : error));
+		this.driver.connected().whenComplete((link, error) -> {
+			if (error != null) {
+				pending.completeExceptionally(error);
+			}
+			else if (!pending.isDone()) {
+				this.commands.send(link, command).whenComplete((value, failure) -> settle(pending, value, failure));
+			}
+		});
+		return answer;
+	}
+
+	private <R> void settle(CompletableFuture<R> future, R value, @Nullable Throwable error) {
+		if (error != null) {
+			future.completeExceptionally(RedisErrors.translate(this.id, error));
+		}
+		else {
+			future.complete(value);
+		}
+	}
+
+	@Override
+	public boolean changeCredentials(NodeConfig config) {
+		return this.settings.changeCredentials(config);
+	}
+
+	@Override
+	public void track(KeyTracking tracking) {
+		this.tracking.setListener(tracking);
+	}
+
+	@Override
+	public Object nativeOperations() {
+		return this.clients.template();
+	}
+
+	@Override
+	public void close() {
+		if (this.directReads != null) {
+			this.directReads.close();
+		}
+		this.driver.close();
+		this.clients.close();
+	}
+
+	@Override
+	public String toString() {
+		return "RedisNode[" + this.id + "]";
+	}
+
+}

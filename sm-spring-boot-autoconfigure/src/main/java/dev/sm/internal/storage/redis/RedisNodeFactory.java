@@ -1,0 +1,79 @@
+package dev.sm.internal.storage.redis;
+
+import java.time.Duration;
+import java.util.Set;
+
+import dev.sm.storage.InvalidNodeException;
+import dev.sm.storage.NodeConfig;
+import dev.sm.storage.NodeFactory;
+import dev.sm.storage.NodeStorage;
+
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/**
+ * Factory of Redis nodes: {@code redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE]}, and
+ * {@code rediss://} with TLS, or
+ * {@code redis-sentinel://[[USER]:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/DATABASE]#PRIMARY}
+ * for a primary that Sentinel monitors. Creating a node neither connects nor loads the
+ * client.
+ * <p>
+ * Spring Data Redis configures the client; Lettuce executes the commands. No command is
+ * sent twice. Commands on a lost connection fail, and the connection is reopened at once
+ * and then about every second. Native operations are a {@code StringRedisTemplate} with
+ * connections of its own.
+ */
+public final class RedisNodeFactory implements NodeFactory {
+
+	@Override
+	public Set<String> schemes() {
+		return Set.of("redis", "rediss", "redis-sentinel", "rediss-sentinel");
+	}
+
+	@Override
+	public NodeStorage create(NodeConfig config) {
+		return new RedisNode(config.id(), RedisServerSettings.of(config), config.timeout(), config.guard());
+	}
+
+	/**
+	 * Returns whether a connection factory of the application can be used as a node.
+	 * @param factory the connection factory
+	 * @return whether it is Lettuce's, and connects to one server, to sentinels or to a
+	 * cluster
+	 */
+	public static boolean supports(RedisConnectionFactory factory) {
+		return factory instanceof LettuceConnectionFactory lettuce && !StaticReplicas.configured(lettuce);
+	}
+
+	/**
+	 * Creates a node for the server, the sentinels or the cluster of an application's
+	 * connection factory. The node copies the settings and opens connections of its own.
+	 * The factory need not be started, and still belongs to the application. Reads always
+	 * go to the primary. A cluster does not support fenced commands.
+	 * @param id the node's id in its pool, for messages
+	 * @param factory the connection factory, which must be Lettuce's
+	 * @param timeout the timeout of a command
+	 * @return the node
+	 * @throws InvalidNodeException if the factory is not Lettuce's, or has a fixed
+	 * primary with replicas
+	 */
+	public static NodeStorage ofConnectionFactory(String id, RedisConnectionFactory factory, Duration timeout) {
+		return new RedisNode(id, RedisServerSettings.of(id, factory), timeout, null);
+	}
+
+	/**
+	 * Creates a node for an application's connection factory, like
+	 * {@link #ofConnectionFactory(String, RedisConnectionFactory, Duration)}, for a pool
+	 * that supports migrations.
+	 * @param config the id, timeout and guard; other settings come from the factory
+	 * @param factory the connection factory, which must be Lettuce's
+	 * @return the node
+	 * @throws InvalidNodeException if the factory is not Lettuce's, or has a fixed
+	 * primary with replicas
+	 */
+	public static NodeStorage ofConnectionFactory(NodeConfig config, RedisConnectionFactory factory) {
+		return new RedisNode(config.id(), RedisServerSettings.of(config.id(), factory), config.timeout(),
+				config.guard());
+	}
+
+}

@@ -1,0 +1,214 @@
+package dev.sm.internal.storage.redis;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import javax.net.ssl.SSLContext;
+
+import dev.sm.storage.InvalidNodeException;
+import dev.sm.storage.NodeConfig;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.SslOptions;
+import io.lettuce.core.resource.ClientResources;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/**
+ * Settings of a Redis server and its client, from the configuration of a node or from an
+ * application's connection factory.
+ */
+interface RedisServerSettings {
+
+	RedisConfiguration server();
+
+	boolean cluster();
+
+	/** Whether connections are encrypted. */
+	boolean tls();
+
+	/** Returns the names of the properties that contain these settings. */
+	PropertyNames names();
+
+	ClientOptions options();
+
+	LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout,
+			@Nullable String name);
+
+	/** Uses other credentials from now on, if they are the node's own. */
+	default boolean changeCredentials(NodeConfig config) {
+		return false;
+	}
+
+	static RedisServerSettings of(NodeConfig config) {
+		SentinelUrl sentinels = SentinelUrl.of(config);
+		RedisUrl url = (sentinels != null) ? sentinels.server() : RedisUrl.of(config);
+		return new OfUrl(PropertyNames.ofNode(config.id()), url, sentinels, new CurrentCredentials(url), config.ssl());
+	}
+
+	static RedisServerSettings of(String id, RedisConnectionFactory factory) {
+		if (factory instanceof LettuceConnectionFactory lettuce) {
+			if (StaticReplicas.configured(lettuce)) {
+				throw new InvalidNodeException(id,
+						"its connection factory must connect to one server, to sentinels or to a cluster"
+								+ " (was a fixed primary with replicas)",
+						null);
+			}
+			return new OfFactory(lettuce);
+		}
+		throw new InvalidNodeException(id,
+				"its connection factory must be a LettuceConnectionFactory (was " + factory.getClass().getName() + ")",
+				null);
+	}
+
+	/**
+	 * Settings from a node's own configuration.
+	 *
+	 * @param names the names of its properties
+	 * @param url the URL
+	 * @param sentinels the sentinels that lead to the server, or {@code null}
+	 * @param credentials the user and the password
+	 * @param ssl supplies the TLS context, or {@code null} for the JVM's default
+	 */
+	record OfUrl(PropertyNames names, RedisUrl url, @Nullable SentinelUrl sentinels, CurrentCredentials credentials,
+			@Nullable Supplier<SSLContext> ssl) implements RedisServerSettings {
+
+		@Override
+		public RedisConfiguration server() {
+			if (this.sentinels != null) {
+				return this.sentinels.configuration();
+			}
+			RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(this.url.host(), this.url.port());
+			server.setDatabase(this.url.database());
+			return server;
+		}
+
+		@Override
+		public boolean changeCredentials(NodeConfig config) {
+			SentinelUrl others = SentinelUrl.of(config);
+			this.credentials.change((others != null) ? others.server() : RedisUrl.of(config));
+			return true;
+		}
+
+		@Override
+		public boolean cluster() {
+			return false;
+		}
+
+		@Override
+		public boolean tls() {
+			return this.url.tls();
+		}
+
+		@Override
+		public ClientOptions options() {
+			if (!this.url.tls() || this.ssl == null) {
+				return ClientOptions.create();
+			}
+			FixedContextProvider provider = new FixedContextProvider(this.ssl.get());
+			return ClientOptions.builder()
+				.sslOptions(SslOptions.builder()
+					.jdkSslProvider()
+					.sslContext((builder) -> builder.sslContextProvider(provider))
+					.build())
+				.build();
+		}
+
+		@Override
+		public LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout,
+				@Nullable String name) {
+			LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
+				.clientOptions(options)
+				.clientResources(resources)
+				.commandTimeout(timeout)
+				.redisCredentialsProviderFactory(this.credentials)
+				.shutdownQuietPeriod(Duration.ZERO);
+			Optional.ofNullable(name).ifPresent(builder::clientName);
+			return this.url.tls() ? builder.useSsl().build() : builder.build();
+		}
+
+	}
+
+	/**
+	 * Settings from a connection factory of the application. Reads go to the primary,
+	 * whatever the factory prefers, because a replica may lack acknowledged writes.
+	 *
+	 * @param factory the factory, of which only the settings are used
+	 */
+	record OfFactory(LettuceConnectionFactory factory) implements RedisServerSettings {
+
+		@Override
+		public RedisConfiguration server() {
+			if (this.factory.getClusterConfiguration() != null) {
+				return this.factory.getClusterConfiguration();
+			}
+			if (this.factory.getSentinelConfiguration() != null) {
+				return this.factory.getSentinelConfiguration();
+			}
+			if (this.factory.getSocketConfiguration() != null) {
+				return this.factory.getSocketConfiguration();
+			}
+			return this.factory.getStandaloneConfiguration();
+		}
+
+		@Override
+		public boolean cluster() {
+			return this.factory.isClusterAware();
+		}
+
+		@Override
+		public boolean tls() {
+			return this.factory.getClientConfiguration().isUseSsl();
+		}
+
+		/**
+		 * Returns the properties from which Boot creates a factory, unless the
+		 * application defines its own.
+		 */
+		@Override
+		public PropertyNames names() {
+			return PropertyNames.ofSpring();
+		}
+
+		@Override
+		public ClientOptions options() {
+			return this.factory.getClientConfiguration().getClientOptions().orElseGet(ClientOptions::create);
+		}
+
+		/**
+		 * Combines the application's resources with the threads of nodes, which are
+		 * marked as {@link AnswerThread}.
+		 */
+		private static ClientResources withThreads(ClientResources theirs, ClientResources ours) {
+			return theirs.mutate().eventLoopGroupProvider(ours.eventLoopGroupProvider()).build();
+		}
+
+		@Override
+		public LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout,
+				@Nullable String name) {
+			LettuceClientConfiguration theirs = this.factory.getClientConfiguration();
+			LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
+				.clientOptions(options)
+				.clientResources(
+						theirs.getClientResources().map((all) -> withThreads(all, resources)).orElse(resources))
+				.commandTimeout(timeout)
+				.redisCredentialsProviderFactory(
+						theirs.getRedisCredentialsProviderFactory().orElse(ReadyCredentials.INSTANCE))
+				.shutdownQuietPeriod(Duration.ZERO);
+			Optional.ofNullable(name).or(theirs::getClientName).ifPresent(builder::clientName);
+			if (theirs.isUseSsl()) {
+				var tls = builder.useSsl().verifyPeer(theirs.getVerifyMode());
+				return theirs.isStartTls() ? tls.startTls().build() : tls.build();
+			}
+			return builder.build();
+		}
+
+	}
+
+}

@@ -1,0 +1,114 @@
+package dev.sm.internal.storage.redis;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.KeyTracking;
+import io.lettuce.core.TrackingArgs;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.push.PushMessage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Client-side caching of a node: the server reports changes of the keys that were read on
+ * a connection, on that same connection. So invalidations and responses stay in order,
+ * and come from one server.
+ */
+final class RedisTracking {
+
+	private static final Logger logger = LoggerFactory.getLogger(RedisTracking.class);
+
+	private final String node;
+
+	private volatile @Nullable KeyTracking told;
+
+	private boolean warned;
+
+	RedisTracking(String node) {
+		this.node = node;
+	}
+
+	void setListener(KeyTracking tracking) {
+		this.told = tracking;
+	}
+
+	/**
+	 * Enables tracking on the server, if there is a listener. If the server rejects this,
+	 * the listener is never called.
+	 * @param link a new connection, not used yet; closed on failure
+	 * @return the same connection, ready for use
+	 */
+	CompletionStage<NodeConnection> begin(NodeConnection link) {
+		KeyTracking asked = this.told;
+		if (asked == null || !(link.connection() instanceof StatefulRedisConnection<byte[], byte[]> connection)) {
+			return CompletableFuture.completedFuture(link);
+		}
+		connection.addListener((message) -> pushed(asked, message));
+		return link.commands()
+			.clientTracking(TrackingArgs.Builder.enabled())
+			.handle((done, error) -> settle(link, asked, error))
+			.thenCompose((settled) -> settled);
+	}
+
+	private CompletionStage<NodeConnection> settle(NodeConnection link, KeyTracking asked, @Nullable Throwable error) {
+		if (error == null) {
+			asked.onConnected();
+			return CompletableFuture.completedFuture(link);
+		}
+		if (StaleConnectionKiller.refused(error)) {
+			warn(Futures.unwrap(error));
+			return CompletableFuture.completedFuture(link);
+		}
+		link.connection().closeAsync();
+		return CompletableFuture.failedFuture(Futures.unwrap(error));
+	}
+
+	/** Called when the connection is lost or abandoned. */
+	void ended() {
+		KeyTracking asked = this.told;
+		if (asked != null) {
+			asked.onDisconnected();
+		}
+	}
+
+	private static void pushed(KeyTracking asked, PushMessage message) {
+		if (!"invalidate".equals(message.getType())) {
+			return;
+		}
+		List<Object> content = message.getContent(RedisTracking::bytes);
+		Object keys = (content.size() > 1) ? content.get(1) : null;
+		if (!(keys instanceof List<?> changed)) {
+			asked.allChanged();
+			return;
+		}
+		for (Object key : changed) {
+			if (key instanceof byte[] bytes) {
+				asked.changed(bytes);
+			}
+			else {
+				asked.allChanged();
+			}
+		}
+	}
+
+	private static Object bytes(ByteBuffer buffer) {
+		byte[] bytes = new byte[buffer.remaining()];
+		buffer.get(bytes);
+		return bytes;
+	}
+
+	private synchronized void warn(Throwable refusal) {
+		if (!this.warned) {
+			this.warned = true;
+			logger
+				.warn("Node '{}' returned '{}': near cache disabled for this node. It requires Redis 6 or later, RESP3"
+						+ " and permission for CLIENT TRACKING", this.node, refusal.getMessage());
+		}
+	}
+
+}

@@ -1,0 +1,59 @@
+package dev.sm.internal.storage.redis;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+import dev.sm.storage.NodeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Future response that converts Lettuce's result to that of the command. Errors reach the
+ * caller as they are, not wrapped.
+ *
+ * @param <T> the type of the response from Redis
+ * @param <R> the type of the command's result
+ */
+final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
+		implements BiConsumer<T, @Nullable Throwable> {
+
+	private final Function<T, R> mapper;
+
+	private final Function<Throwable, NodeException> failure;
+
+	private final NodeConnection link;
+
+	private final long answersBefore;
+
+	private final RedisConnectionManager driver;
+
+	Reply(RedisConnectionManager driver, NodeConnection link, Function<T, R> mapper,
+			Function<Throwable, NodeException> failure) {
+		this.mapper = mapper;
+		this.failure = failure;
+		this.link = link;
+		this.driver = driver;
+		this.answersBefore = link.answers();
+	}
+
+	@Override
+	public void accept(T answer, @Nullable Throwable error) {
+		if (error != null) {
+			fail(error);
+			return;
+		}
+		this.link.answered();
+		try {
+			complete(this.mapper.apply(answer));
+		}
+		catch (RuntimeException ex) {
+			completeExceptionally(RedisErrors.unexpected(this.driver.node(), ex));
+		}
+	}
+
+	private void fail(Throwable error) {
+		this.driver.failed(this.link, this.answersBefore, error);
+		completeExceptionally(this.failure.apply(error));
+	}
+
+}

@@ -1,0 +1,117 @@
+package dev.sm.internal.storage.redis;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.TimeoutScheduler;
+import dev.sm.internal.storage.AnswerThread;
+import io.lettuce.core.metrics.CommandLatencyRecorder;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.Delay;
+import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.channel.Channel;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holder of the threads that all Redis nodes of this JVM share. Lettuce's own exist from
+ * the first connection of the first node until the last node is closed; a few others open
+ * connections.
+ */
+final class SharedClientResources {
+
+	private static final AtomicInteger threads = new AtomicInteger();
+
+	/** Loading the client and resolving host names block, so both run here. */
+	private static final Executor connecting = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS,
+			new SynchronousQueue<>(),
+			(task) -> DaemonThreads.create("sm-redis-connect-" + threads.incrementAndGet(), task));
+
+	private static @Nullable ClientResources resources;
+
+	private static volatile TimeoutScheduler deadlines = newDeadlines();
+
+	private static int users;
+
+	private SharedClientResources() {
+	}
+
+	static Executor connecting() {
+		return connecting;
+	}
+
+	static TimeoutScheduler deadlines() {
+		return deadlines;
+	}
+
+	private static TimeoutScheduler newDeadlines() {
+		return new TimeoutScheduler("sm-redis-deadlines", System::nanoTime);
+	}
+
+	static synchronized ClientResources acquire() {
+		if (resources == null) {
+			resources = ClientResources.builder()
+				.threadFactoryProvider(AnswerThreads::new)
+				.nettyCustomizer(new BatchedWrites())
+				.commandLatencyRecorder(CommandLatencyRecorder.disabled())
+				.reconnectDelay(
+						Delay.exponential(Duration.ofMillis(50), Duration.ofSeconds(1), 2, TimeUnit.MILLISECONDS))
+				.build();
+		}
+		users++;
+		return resources;
+	}
+
+	static synchronized void release() {
+		users--;
+		if (users == 0 && resources != null) {
+			resources.shutdown(0, 2, TimeUnit.SECONDS);
+			resources = null;
+			deadlines.close();
+			deadlines = newDeadlines();
+		}
+	}
+
+	/** Customizer that sends the commands of concurrent callers in one system call. */
+	private static final class BatchedWrites implements NettyCustomizer {
+
+		private static final int MAX_COMMANDS = 64;
+
+		@Override
+		public void afterChannelInitialized(Channel channel) {
+			channel.pipeline().addFirst(new FlushConsolidationHandler(MAX_COMMANDS, true));
+		}
+
+	}
+
+	/** Factory of Netty threads that are marked as {@link AnswerThread}. */
+	private static final class AnswerThreads extends DefaultThreadFactory {
+
+		private AnswerThreads(String name) {
+			super(name, true);
+		}
+
+		@Override
+		protected Thread newThread(Runnable task, String name) {
+			return new NettyThread(task, name);
+		}
+
+	}
+
+	/** Netty thread that receives responses. */
+	private static final class NettyThread extends FastThreadLocalThread implements AnswerThread {
+
+		private NettyThread(Runnable task, String name) {
+			super(task, name);
+		}
+
+	}
+
+}

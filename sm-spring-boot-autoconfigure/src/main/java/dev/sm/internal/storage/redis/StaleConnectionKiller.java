@@ -1,0 +1,147 @@
+package dev.sm.internal.storage.redis;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import dev.sm.internal.concurrent.Futures;
+import io.lettuce.core.KillArgs;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Protection against late commands: a node's new connection is only used after the server
+ * has closed the previous one.
+ * <p>
+ * An abandoned command may still be on its way: in the socket of a server that hangs, or
+ * in a packet that is sent again. The server could execute it after commands of a newer
+ * connection, so that an old value replaces a newer, acknowledged one. A fence does not
+ * help, because both have the same owner. Closing a connection on the client does not
+ * revoke what was sent. So each connection requests its id, and the next one to that
+ * server kills it before any other command. Commands that the server has executed by then
+ * precede all later ones, and all others are dropped.
+ * <p>
+ * Connection ids are stored with the run id of the server. After a restart, the same id
+ * could belong to another client. Commands that a server had not read are lost with it.
+ */
+final class StaleConnectionKiller {
+
+	private static final Logger logger = LoggerFactory.getLogger(StaleConnectionKiller.class);
+
+	private static final Pattern RUN = Pattern.compile("(?m)^run_id:(\\w+)");
+
+	/**
+	 * The maximum number of remembered server runs, sufficient for all servers that
+	 * sentinels may choose.
+	 */
+	private static final int MAX_RUNS = 16;
+
+	private final String node;
+
+	/**
+	 * The last connection to each run of a server, by the id of the run. One is enough,
+	 * because it was not used before its predecessor had ended.
+	 */
+	private final Map<String, Long> last = new LinkedHashMap<>(16, 0.75f, true) {
+
+		@Override
+		protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+			return size() > MAX_RUNS;
+		}
+
+	};
+
+	private boolean warned;
+
+	StaleConnectionKiller(String node) {
+		this.node = node;
+	}
+
+	/**
+	 * Closes the previous connection. This takes one round trip for a first connection,
+	 * and two for a later one. If the server does not permit it, only a warning is
+	 * logged. It is not supported for a Redis Cluster, whose connections Lettuce opens
+	 * automatically.
+	 * @param next the new connection, not used yet; closed on failure
+	 * @return the same connection, ready for use
+	 */
+	CompletionStage<NodeConnection> begin(NodeConnection next) {
+		if (next.cluster() != null) {
+			return CompletableFuture.completedFuture(next);
+		}
+		return CompletableFuture.completedFuture(next.commands())
+			.thenCompose(this::endPrevious)
+			.handle((ended, error) -> settle(next, error))
+			.thenCompose(Function.identity());
+	}
+
+	private CompletionStage<Long> endPrevious(RedisClusterAsyncCommands<byte[], byte[]> commands) {
+		CompletionStage<Long> number = commands.clientId();
+		CompletionStage<String> server = commands.info("server");
+		return number.thenCombine(server, (id, info) -> endPrevious(commands, run(info), id))
+			.thenCompose(Function.identity());
+	}
+
+	private CompletionStage<Long> endPrevious(RedisClusterAsyncCommands<byte[], byte[]> commands, String run, long id) {
+		Long previous = previous(run);
+		if (previous == null) {
+			remember(run, id);
+			return CompletableFuture.completedFuture(0L);
+		}
+		return commands.clientKill(KillArgs.Builder.id(previous)).whenComplete((killed, error) -> {
+			if (error == null || refused(error)) {
+				remember(run, id);
+			}
+		});
+	}
+
+	private CompletionStage<NodeConnection> settle(NodeConnection next, @Nullable Throwable error) {
+		if (error == null) {
+			return CompletableFuture.completedFuture(next);
+		}
+		if (refused(error)) {
+			warn(Futures.unwrap(error));
+			return CompletableFuture.completedFuture(next);
+		}
+		next.connection().closeAsync();
+		return CompletableFuture.failedFuture(Futures.unwrap(error));
+	}
+
+	private synchronized @Nullable Long previous(String run) {
+		return this.last.get(run);
+	}
+
+	private synchronized void remember(String run, long id) {
+		this.last.put(run, id);
+	}
+
+	private synchronized void warn(Throwable refusal) {
+		if (!this.warned) {
+			this.warned = true;
+			logger.warn(
+					"Node '{}' returned '{}': after a lost connection, Redis may execute an old command"
+							+ " after newer ones. Give the Redis user permission for CLIENT ID, CLIENT KILL and INFO",
+					this.node, refusal.getMessage());
+		}
+	}
+
+	static boolean refused(Throwable error) {
+		return Futures.unwrap(error) instanceof RedisCommandExecutionException refusal && !RedisErrors.passing(refusal);
+	}
+
+	private static String run(String info) {
+		Matcher matcher = RUN.matcher(info);
+		if (!matcher.find()) {
+			throw new RedisCommandExecutionException("INFO without a run_id");
+		}
+		return matcher.group(1);
+	}
+
+}

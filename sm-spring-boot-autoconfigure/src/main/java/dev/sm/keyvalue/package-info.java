@@ -1,7 +1,0 @@
-/**
- * HTTP API for keys and leases, for clients in other languages.
- */
-@NullMarked
-package dev.sm.keyvalue;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * The participant, which registers, calls handlers, and reports its status.
- */
-@NullMarked
-package dev.sm.manager.participant;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The session of this instance in the coordination store, and the event loop of its state
- * machines.
- */
-@NullMarked
-package dev.sm.membership;
-
-import org.jspecify.annotations.NullMarked;

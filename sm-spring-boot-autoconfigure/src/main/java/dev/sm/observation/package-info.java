@@ -1,8 +1,0 @@
-/**
- * Observations of commands to nodes, calls of shard handlers, and handoffs, which also
- * create traces.
- */
-@NullMarked
-package dev.sm.observation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Nodes in relational databases: {@code jdbc:}.
- */
-@NullMarked
-package dev.sm.storage.jdbc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Nodes on Redis servers: {@code redis://}, {@code redis-sentinel://}, and both with TLS.
- */
-@NullMarked
-package dev.sm.storage.redis;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,166 @@
+package dev.sm.internal.coordination.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.Transaction;
+import dev.sm.testkit.StoreMirror;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * What the store does when the application uses up its pool, or the database loses what
+ * it had, on an embedded H2.
+ */
+class JdbcFaultTests {
+
+	private final HikariDataSource application = JdbcStoreContract
+		.pool("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1", "sa", "");
+
+	private final JdbcTemplate jdbc = new JdbcTemplate(this.application);
+
+	private final JdbcCoordinationStore store = open(true);
+
+	private JdbcCoordinationStore open(boolean initializeSchema) {
+		return new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(this.application, "APP_", initializeSchema,
+				Duration.ofSeconds(15), null));
+	}
+
+	@AfterEach
+	void close() {
+		this.store.close();
+		this.application.close();
+	}
+
+	@Test
+	void exhaustedPoolOfTheApplicationCostsNoSession() throws SQLException {
+		Session session = answer(this.store.openSession(Duration.ofSeconds(1)));
+		put("/k", "v", session.id());
+		Connection[] all = new Connection[this.application.getMaximumPoolSize()];
+		for (int i = 0; i < all.length; i++) {
+			all[i] = this.application.getConnection();
+		}
+		assertThat(this.application.getHikariPoolMXBean().getIdleConnections()).isZero();
+		answer(session.renew());
+		assertThat(get("/k")).isEqualTo("v");
+		put("/k", "w", session.id());
+		for (Connection connection : all) {
+			connection.close();
+		}
+	}
+
+	@Test
+	void missingTablesAreNamedWithTheRemedy() {
+		try (JdbcCoordinationStore stranger = open(false)) {
+			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(stranger.get("/k")))
+				.withMessageContaining("'APP_STORE'")
+				.withMessageContaining("'sm.coordination.jdbc.initialize-schema'");
+		}
+	}
+
+	@Test
+	void wrongPasswordIsNamed() {
+		put("/k", "v", null);
+		HikariDataSource stranger = JdbcStoreContract.pool(this.application.getJdbcUrl(), "sa", "wrong");
+		try (JdbcCoordinationStore store = new JdbcCoordinationStore(
+				new JdbcCoordinationStore.Settings(stranger, "APP_", false, Duration.ofSeconds(1), null))) {
+			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(store.get("/k")))
+				.withMessageContaining("Wrong user name or password");
+		}
+	}
+
+	@Test
+	void serverThatLacksTheLastWritesUsesNoRevisionTwice() {
+		long before = put("/k", "old", null);
+		List<long[]> head = this.jdbc.query("select revision, oldest from APP_STORE",
+				(row, number) -> new long[] { row.getLong(1), row.getLong(2) });
+		long lost = put("/k", "lost", null);
+		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
+			// the replica that takes over: another start, and a write less
+			this.jdbc.execute("delete from APP_START");
+			this.jdbc.update("update APP_KEY set revision = ?, entry_value = ?", before, "old".getBytes());
+			this.jdbc.update("update APP_STORE set revision = ?, oldest = ?", head.get(0)[0], head.get(0)[1]);
+			long next = put("/other", "v", null);
+			assertThat(next).isGreaterThan(lost + 1_000_000);
+			assertThat(answer(this.store.commit(Transaction.builder().ifUnchanged("/k", lost).put("/k", "x").build()))
+				.applied()).isFalse();
+			eventually().until(() -> mirror.gaps() > 0);
+			eventually().until(() -> mirror.entries().stream().map(Entry::value).toList().equals(List.of("old")));
+		}
+	}
+
+	@Test
+	void serverThatMayLackARenewalGivesSessionsTheirTimeToLiveAgain() {
+		Session session = answer(this.store.openSession(Duration.ofSeconds(1)));
+		put("/k", "v", session.id());
+		List<Long> renewals = this.jdbc.queryForList("select renewals from APP_SESSION", Long.class);
+		answer(session.renew());
+		this.jdbc.execute("delete from APP_START");
+		this.jdbc.update("update APP_SESSION set renewals = ?", renewals.get(0));
+		long start = System.nanoTime();
+		put("/other", "v", null);
+		eventually().until(() -> get("/k") == null);
+		assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(session.ttl());
+	}
+
+	@Test
+	void removedKeysAreForgottenAndLateWatchesReadAnew() {
+		long early = put("/k", "v", null);
+		put("/gone", "v", null);
+		answer(this.store.commit(Transaction.builder().delete("/gone").build()));
+		this.jdbc.update("update APP_STORE set revision = 3000000999 where id = 1");
+		put("/k", "w", null);
+		assertThat(this.jdbc.queryForObject("select count(*) from APP_KEY", Integer.class)).isEqualTo(1);
+		try (StoreMirror mirror = new StoreMirror(this.store, "/k").startAfter(early)) {
+			eventually().until(() -> mirror.gaps() > 0);
+		}
+	}
+
+	private ConditionFactory eventually() {
+		return Awaitility.await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(20));
+	}
+
+	private long put(String key, String value, String sessionId) {
+		return answer(this.store.commit(Transaction.builder().put(key, value, sessionId).build())).revision();
+	}
+
+	private String get(String key) {
+		Entry entry = answer(((CoordinationStore) this.store).get(key));
+		return (entry != null) ? entry.value() : null;
+	}
+
+	private static <T> T answer(CompletionStage<T> stage) {
+		try {
+			return stage.toCompletableFuture().get(20, TimeUnit.SECONDS);
+		}
+		catch (ExecutionException ex) {
+			if (ex.getCause() instanceof RuntimeException cause) {
+				throw cause;
+			}
+			throw new AssertionError(ex);
+		}
+		catch (InterruptedException | TimeoutException ex) {
+			throw new AssertionError("no answer", ex);
+		}
+	}
+
+}

@@ -1,0 +1,17 @@
+package dev.sm.internal.coordination.jdbc;
+
+import javax.sql.DataSource;
+
+import dev.sm.testkit.DatabaseServerFixture;
+import org.junit.jupiter.api.Tag;
+
+@Tag("full")
+class MariaDbCoordinationStoreContractTests extends JdbcStoreContract {
+
+	@Override
+	DataSource dataSource() {
+		DatabaseServerFixture server = DatabaseServerFixture.mariaDb();
+		return pool(server.url(), server.username(), server.password());
+	}
+
+}

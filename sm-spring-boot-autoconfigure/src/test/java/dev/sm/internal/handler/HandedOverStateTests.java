@@ -1,0 +1,215 @@
+package dev.sm.internal.handler;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.OnShardDrop;
+import dev.sm.handler.OnShardPrepare;
+import dev.sm.handler.ShardHandler;
+import dev.sm.internal.cache.json.JsonCacheCodec;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateRepository;
+import dev.sm.internal.state.StateValues;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.context.support.GenericApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * What a drop returns, and what an add takes.
+ */
+class HandedOverStateTests {
+
+	private static final byte[] STATE = "läuft".getBytes(StandardCharsets.UTF_8);
+
+	private final List<String> calls = new ArrayList<>();
+
+	@Test
+	void textGoesFromDropToAdd() throws Exception {
+		ShardCallback callback = callback(new Texts(this.calls));
+		callback.add(ShardHandlersTests.SHARD, STATE);
+		assertThat(callback.release(ShardHandlersTests.SHARD)).isEqualTo(STATE);
+		callback.add(ShardHandlersTests.SHARD);
+		assertThat(this.calls).containsExactly("add 7 läuft", "add 7 null");
+	}
+
+	@Test
+	void bytesGoFromDropToAdd() throws Exception {
+		ShardCallback callback = callback(new Bytes(this.calls));
+		callback.add(ShardHandlersTests.SHARD, STATE);
+		assertThat(callback.release(ShardHandlersTests.SHARD)).isEqualTo(STATE);
+		assertThat(this.calls).containsExactly("add 7 6");
+	}
+
+	@Test
+	void valuesGoFromDropToAdd() throws Exception {
+		ShardCallback callback = callback(new Values(this.calls));
+		callback.add(ShardHandlersTests.SHARD);
+		callback.add(ShardHandlersTests.SHARD, callback.release(ShardHandlersTests.SHARD));
+		assertThat(this.calls).containsExactly("add null", "add {a=[Item[name=b]]}");
+	}
+
+	@Test
+	void streamsGoFromDropToAdd() throws Exception {
+		ShardCallback callback = callback(new Streams(this.calls));
+		callback.add(ShardHandlersTests.SHARD);
+		callback.add(ShardHandlersTests.SHARD, callback.release(ShardHandlersTests.SHARD));
+		assertThat(this.calls).containsExactly("add nothing", "add läuft");
+	}
+
+	@Test
+	void anAddThatWantsNoneIsCalledAllTheSame() throws Exception {
+		ShardCallback callback = callback(new Plain(this.calls));
+		callback.add(ShardHandlersTests.SHARD, STATE);
+		assertThat(callback.release(ShardHandlersTests.SHARD)).isNull();
+		assertThat(this.calls).containsExactly("add 7");
+	}
+
+	@Test
+	void whatWasNeverAddedLeavesNothing() throws Exception {
+		assertThat(callback(new Texts(this.calls)).release(ShardHandlersTests.SHARD)).isNull();
+	}
+
+	@Test
+	void whatCannotBeAStateIsRefused() {
+		assertThatExceptionOfType(InvalidShardHandlerException.class).isThrownBy(() -> callback(new Futures()))
+			.withMessageContaining("@OnShardDrop must return nothing, or the state for the next owner as a byte[]");
+	}
+
+	@Test
+	void snapshotWithoutChangesIsRefused() {
+		assertThatExceptionOfType(InvalidShardHandlerException.class).isThrownBy(() -> callback(new OnlyPrepares()))
+			.withMessageContaining("@OnShardDrop must leave the changes since");
+	}
+
+	private static ShardCallback callback(Object handler) {
+		try (GenericApplicationContext context = new GenericApplicationContext()) {
+			context.getBeanFactory().registerSingleton("handler", handler);
+			context.refresh();
+			ShardStates states = new ShardStates(() -> {
+				throw new IllegalStateException("nobody else is there");
+			}, new StateValues(() -> new JsonCacheCodec(new JsonMapper())),
+					new StateRepository(() -> null, Duration.ZERO));
+			return ShardHandlers.of(context, "orders", (service) -> {
+				throw new IllegalStateException("nothing is scheduled");
+			}, states).callbacks().get("orders");
+		}
+	}
+
+	record Item(String name) {
+
+	}
+
+	@ShardHandler
+	record Values(List<String> calls) {
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable Map<String, List<Item>> state) {
+			this.calls.add("add " + state);
+		}
+
+		@OnShardDrop
+		Map<String, List<Item>> drop() {
+			return Map.of("a", List.of(new Item("b")));
+		}
+
+	}
+
+	@ShardHandler
+	record Streams(List<String> calls) {
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable InputStream state) throws IOException {
+			this.calls
+				.add("add " + ((state != null) ? new String(state.readAllBytes(), StandardCharsets.UTF_8) : "nothing"));
+		}
+
+		@OnShardDrop
+		void drop(Shard shard, OutputStream state) throws IOException {
+			try (Writer writer = new OutputStreamWriter(state, StandardCharsets.UTF_8)) {
+				writer.write("läuft");
+			}
+		}
+
+	}
+
+	@ShardHandler
+	record Texts(List<String> calls) {
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable String state) {
+			this.calls.add("add " + shard.id() + " " + state);
+		}
+
+		@OnShardDrop
+		String drop() {
+			return "läuft";
+		}
+
+	}
+
+	@ShardHandler
+	record Bytes(List<String> calls) {
+
+		@OnShardAdd
+		void add(String id, byte[] state) {
+			this.calls.add("add " + id + " " + state.length);
+		}
+
+		@OnShardDrop
+		byte[] drop() {
+			return STATE;
+		}
+
+	}
+
+	@ShardHandler
+	record Plain(List<String> calls) {
+
+		@OnShardAdd
+		void add(String id) {
+			this.calls.add("add " + id);
+		}
+
+		@OnShardDrop
+		void drop() {
+		}
+
+	}
+
+	@ShardHandler
+	record Futures() {
+
+		@OnShardDrop
+		CompletableFuture<String> drop() {
+			return CompletableFuture.completedFuture("late");
+		}
+
+	}
+
+	@ShardHandler
+	record OnlyPrepares() {
+
+		@OnShardPrepare
+		void prepare(Shard shard, String snapshot) {
+		}
+
+	}
+
+}

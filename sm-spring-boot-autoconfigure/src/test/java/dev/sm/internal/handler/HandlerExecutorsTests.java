@@ -1,0 +1,24 @@
+package dev.sm.internal.handler;
+
+import java.util.concurrent.CompletableFuture;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+class HandlerExecutorsTests {
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void threadsDoNotKeepTheJvmAlive(boolean virtual) {
+		assumeTrue(!virtual || Runtime.version().feature() >= 21);
+		Thread thread = CompletableFuture
+			.supplyAsync(Thread::currentThread, HandlerExecutors.create("sm-test-", virtual))
+			.join();
+		assertThat(thread.isDaemon()).isTrue();
+		assertThat(thread.getName()).startsWith("sm-test-");
+	}
+
+}

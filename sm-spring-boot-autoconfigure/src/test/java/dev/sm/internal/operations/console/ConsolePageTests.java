@@ -1,0 +1,216 @@
+package dev.sm.internal.operations.console;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+import dev.sm.internal.operations.console.ConsoleApplication.Nothing;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.openqa.selenium.Dimension;
+import org.openqa.selenium.Keys;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The page in a real browser.
+ */
+@Tag("full")
+@Timeout(300)
+class ConsolePageTests {
+
+	private static final String MARKUP = "'\"><img src=x onerror=window.owned=1></a>";
+
+	private static Browser browser;
+
+	@BeforeAll
+	static void startBrowser() {
+		browser = Browser.started();
+	}
+
+	@AfterAll
+	static void stopBrowser() {
+		if (browser != null) {
+			browser.close();
+		}
+	}
+
+	@Test
+	void showsTheRunningApplicationBehindAPrefix() {
+		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class,
+				Stream
+					.concat(Stream.of("server.servlet.context-path=/app", "sm.console.read-only=false"),
+							Arrays.stream(ConsoleApplication.prefixes()))
+					.toArray(String[]::new))) {
+			browser.open(application.url() + "/app/sm/console");
+			patiently().until(() -> browser.text("#connection").equals("Live, seen from me"));
+			assertThat(browser.text("#application")).isEqualTo("orders");
+			patiently().until(() -> browser.text(".says").equals("7 of 8 shards are served. 1 is not."));
+			assertThat(browser.text(".issue")).contains("orders 5 cannot be opened", "IllegalStateException",
+					"Try now");
+			patiently().until(() -> browser.text("#timeline").contains("orders 5 not served"));
+			patiently().until(() -> browser.text("[data-pool=default]").contains("every key can be read"));
+			assertThat(browser.text(".prefixes")).contains("session: other", "anything else default");
+			browser.picture("application");
+			browser.find("body").sendKeys("/");
+			browser.driver().switchTo().activeElement().sendKeys("session:17");
+			patiently().until(() -> browser.text("#answer").contains("Its cached value is on pool other"));
+			assertThat(browser.text("#answer")).contains("session:17 \u2192 shard", "me");
+			assertThat(browser.run("return document.querySelectorAll('.tile.found').length")).isEqualTo(1L);
+			browser.find("#find").sendKeys(Keys.ESCAPE);
+			// by keyboard alone: to a participant, to what would happen, and back
+			browser.find("[data-participant=me]").sendKeys(Keys.ENTER);
+			patiently().until(() -> browser.text("#dialog-title").equals("me"));
+			browser.find("#dialog button.main").sendKeys(Keys.ENTER);
+			patiently()
+				.until(() -> browser.text("#dialog").contains("Drain me? No other participant can take its shards"));
+			browser.driver().switchTo().activeElement().sendKeys(Keys.ESCAPE);
+			patiently().until(() -> !browser.find("#dialog").isDisplayed());
+			assertThat(loadedFromElsewhere(application.url())).isEmpty();
+		}
+		patiently().until(() -> browser.text(".says").startsWith("Cut off from me. This is how it was at"));
+		browser.picture("cut-off");
+		// only that the application is gone
+		assertThat(browser.errors()).allMatch((error) -> error.contains("ERR_") && error.contains("api/events"));
+	}
+
+	@Test
+	void saysThatNothingIsServedWithoutASession() {
+		try (ConsoleApplication application = ConsoleApplication.start(Away.class)) {
+			browser.open(application.url() + "/sm/console/");
+			patiently().until(() -> browser.text(".says")
+				.equals("No shard is served here. The coordination store does not respond."));
+			assertThat(browser.text(".issue")).contains("The coordination store (etcd) last answered",
+					"no route to host");
+			assertThat(browser.text("#connection")).startsWith("Old since");
+			assertThat(browser.text("#lanes")).contains("holds none").doesNotContain("2 shards");
+			assertThat(browser.run("return document.querySelectorAll('.tile:not(.unserved)').length")).isEqualTo(0L);
+			browser.picture("away");
+			assertThat(browser.errors()).isEmpty();
+		}
+	}
+
+	@Test
+	void fitsAPhone() {
+		browser.driver().manage().window().setSize(new Dimension(500, 900));
+		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class)) {
+			browser.open(application.url() + "/sm/console/");
+			patiently().until(() -> browser.text(".issue").contains("IllegalStateException"));
+			assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth")).isEqualTo(true);
+			assertThat(browser.run(
+					"return [...document.querySelectorAll('.issue, .issue *')].every((one) => one.scrollWidth <= Math.max(one.clientWidth, innerWidth))"))
+				.isEqualTo(true);
+			browser.picture("phone");
+		}
+		finally {
+			browser.driver().manage().window().setSize(new Dimension(1400, 1100));
+		}
+	}
+
+	@Test
+	void staysUsableWithAThousandParticipantsAndAHundredThousandShards() {
+		try (ConsoleApplication application = ConsoleApplication.start(Large.class)) {
+			browser.open(application.url() + "/sm/console/");
+			patiently().until(() -> browser.text(".says").contains("100,000 shards"));
+			assertThat(browser.text(".says")).isEqualTo("99,900 of 100,000 shards are served. 100 are not.");
+			assertThat(browser.text(".issue")).contains("devices 7, 1007, 2007 and 97 more", "no space left on device");
+			patiently().until(() -> browser.text(".migration").contains("Moving a quarter of the keys to n4"));
+			assertThat(browser.text("[data-pool=default]")).contains("does not respond");
+			Object longest = browser.driver()
+				.executeAsyncScript("const done = arguments[0]; let longest = 0; let last = performance.now();"
+						+ "const end = last + 5000; const tick = () => { const now = performance.now();"
+						+ "longest = Math.max(longest, now - last); last = now; document.querySelector('.crowd').scrollTop += 40;"
+						+ "if (now < end) { requestAnimationFrame(tick); } else { done(longest); } };"
+						+ "requestAnimationFrame(tick);");
+			System.getLogger(getClass().getName())
+				.log(System.Logger.Level.INFO, "longest frame while scrolling: " + longest + " ms");
+			browser.run("document.querySelector('.crowd').scrollTop = 0");
+			browser.picture("large");
+			browser.find("#theme").click();
+			browser.picture("large-dark");
+			browser.find("#theme").click();
+			browser.find(".filter").sendKeys("worker-77");
+			browser.find(".crowd").sendKeys(Keys.ARROW_DOWN, Keys.ENTER);
+			patiently().until(() -> browser.text("#dialog-title").startsWith("worker-77"));
+			assertThat(browser.errors()).isEmpty();
+		}
+	}
+
+	@Test
+	void whateverNamesSayTheyAreText() {
+		try (ConsoleApplication application = ConsoleApplication.start(Hostile.class, "sm.console.read-only=false")) {
+			browser.open(application.url() + "/sm/console/");
+			patiently().until(() -> browser.text("#timeline").contains("<img"));
+			assertThat(browser.text(".issue")).contains(MARKUP);
+			assertThat(browser.text("#lanes")).contains(MARKUP);
+			assertThat(browser.text(".migration")).contains("<img");
+			browser.find("#find").sendKeys(MARKUP);
+			patiently().until(() -> browser.text("#answer").contains("<img"));
+			browser.find("#find").sendKeys(Keys.ESCAPE);
+			browser.find("[data-participant]").sendKeys(Keys.ENTER);
+			patiently().until(() -> browser.text("#dialog-title").contains("<img"));
+			assertThat(browser.run("return String(window.owned)")).isEqualTo("undefined");
+			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
+			assertThat(browser.errors()).isEmpty();
+		}
+	}
+
+	private static List<?> loadedFromElsewhere(String url) {
+		return (List<?>) browser.run("return performance.getEntriesByType('resource').map((one) => one.name)"
+				+ ".filter((name) => !name.startsWith('" + url + "'))");
+	}
+
+	private static ConditionFactory patiently() {
+		return Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions();
+	}
+
+	/** An instance without a session; it knows how things were. */
+	@Configuration(proxyBeanMethods = false)
+	static class Away {
+
+		@Bean
+		ConsoleSource consoleSource() {
+			ConsoleView known = Views.of(Views.service(1, Views.held("0", "p1", 5), Views.held("1", "p1", 6)));
+			SessionState session = new SessionState("p1", "etcd", false, System.currentTimeMillis() - 20_000,
+					"no route to host", false);
+			return () -> new ConsoleView(session, known.services(), known.pools(), known.migrations(), null,
+					known.nodes(), known.timeline(), known.handoffs());
+		}
+
+	}
+
+	/** More than can be run here. */
+	@Configuration(proxyBeanMethods = false)
+	static class Large {
+
+		@Bean
+		ConsoleSource consoleSource() {
+			AtomicInteger turn = new AtomicInteger();
+			return () -> Views.large(1000, 100_000, turn.getAndIncrement());
+		}
+
+	}
+
+	/** Names that are markup. */
+	@Configuration(proxyBeanMethods = false)
+	static class Hostile {
+
+		@Bean
+		ConsoleSource consoleSource() {
+			AtomicInteger turn = new AtomicInteger();
+			return () -> Views.saying(MARKUP, turn.getAndIncrement());
+		}
+
+	}
+
+}

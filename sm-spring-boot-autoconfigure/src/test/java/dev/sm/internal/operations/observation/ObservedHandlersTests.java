@@ -1,0 +1,26 @@
+package dev.sm.internal.operations.observation;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+import dev.sm.internal.ownership.ShardCallInterceptor.Event;
+import dev.sm.internal.ownership.TestShard;
+import io.micrometer.observation.ObservationRegistry;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ObservedHandlersTests {
+
+	@Test
+	void thousandsOfCallsAllRunAndFewAreObserved() throws Exception {
+		AtomicInteger observed = new AtomicInteger();
+		ObservationRegistry registry = ObservationRegistry.create();
+		registry.observationConfig().observationHandler((context) -> observed.incrementAndGet() > 0);
+		ObservedHandlers handlers = new ObservedHandlers(registry);
+		for (int call = 0; call < 5000; call++) {
+			assertThat(handlers.intercept(Event.DROP, TestShard.held("7"), () -> new byte[1])).hasSize(1);
+		}
+		assertThat(observed).hasValueBetween(500, 2500);
+	}
+
+}

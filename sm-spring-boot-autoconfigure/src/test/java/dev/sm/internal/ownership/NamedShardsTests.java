@@ -1,0 +1,154 @@
+package dev.sm.internal.ownership;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+
+import dev.sm.internal.ownership.Instances.Instance;
+import dev.sm.internal.ownership.document.EncodedId;
+import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardManagerException;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * Shards that are named all at once: by a handler, or by {@link ShardManager#ensure}.
+ */
+@Timeout(60)
+class NamedShardsTests {
+
+	private final Instances instances = new Instances().with(ServiceSettings.of(Instances.SERVICE, 0));
+
+	private final List<String> rows = new CopyOnWriteArrayList<>();
+
+	private @Nullable RuntimeException failure;
+
+	@AfterEach
+	void close() {
+		assertThat(this.instances.journal.violations()).isEmpty();
+		this.instances.close();
+	}
+
+	@Test
+	void shardsFollowTheHandler() {
+		Instance one = this.instances.start("p1", new Rows());
+		Instance two = this.instances.start("p2", new Rows());
+		this.rows.addAll(List.of("a", "b", "c", "d"));
+		two.manager().refresh();
+		eventually(() -> this.instances.settled(4) && this.instances.counts().equals(List.of(2, 2)));
+		this.rows.remove("b");
+		this.rows.add("e");
+		one.manager().refresh();
+		eventually(() -> this.instances.settled(4) && this.instances.counts().equals(List.of(2, 2)));
+		assertThat(one.manager().assignment().owners()).containsOnlyKeys("a", "c", "d", "e");
+	}
+
+	@Test
+	void nothingGoesWhenTheHandlerFailsOrNamesNothing() {
+		Instance one = this.instances.start("p1", new Rows());
+		this.rows.addAll(IntStream.range(0, 30).mapToObj(Integer::toString).toList());
+		one.manager().refresh();
+		eventually(() -> this.instances.settled(30));
+		this.failure = new IllegalStateException("no connection");
+		assertThatExceptionOfType(ShardManagerException.class).isThrownBy(() -> one.manager().refresh())
+			.withMessageContaining("no connection");
+		this.failure = null;
+		List<String> all = new ArrayList<>(this.rows);
+		this.rows.clear();
+		one.manager().refresh();
+		this.rows.addAll(all.subList(0, 12));
+		one.manager().refresh();
+		assertThat(one.manager().describe().shards()).hasSize(30);
+		this.rows.addAll(all.subList(12, 25));
+		one.manager().refresh();
+		eventually(() -> this.instances.settled(25));
+	}
+
+	@Test
+	void allGoWhereThatIsAllowed() {
+		this.instances.with(ServiceSettings.of(Instances.SERVICE, 0).withMaxRemoval(1));
+		Instance one = this.instances.start("p1", new Rows());
+		this.rows.addAll(List.of("a", "b"));
+		one.manager().refresh();
+		eventually(() -> this.instances.settled(2));
+		this.rows.clear();
+		one.manager().refresh();
+		eventually(() -> this.instances.settled(0));
+	}
+
+	@Test
+	void everyInstanceMayEnsureTheSameShards() {
+		Instance one = this.instances.start("p1");
+		Instance two = this.instances.start("p2");
+		List<ShardSpec> specs = IntStream.range(0, 3000).mapToObj((id) -> ShardSpec.of("d" + id)).toList();
+		one.manager().ensure(specs);
+		two.manager().ensure(specs);
+		eventually(() -> this.instances.settled(3000));
+		two.manager().ensure(List.of(ShardSpec.builder("d7").task("again").build(), ShardSpec.of("d8")));
+		eventually(() -> this.instances.held().size() == 2 && task(one, two).equals("again"));
+	}
+
+	@Test
+	void findsOneThatIsHeldByItsName() {
+		Instance one = this.instances.start("p1");
+		one.manager().ensure(List.of(ShardSpec.of(EncodedId.encode("rack 1/a"))));
+		eventually(() -> one.manager().held("rack 1/a").isPresent());
+		assertThat(one.manager().held("rack 1/a").map(Shard::id)).contains("rack 1/a");
+		assertThat(one.manager().held("rack 2/a")).isEmpty();
+	}
+
+	@Test
+	void instanceWithoutHandlerTakesPartOnceAsked() {
+		Instance one = this.instances.start("p1", null);
+		one.manager().ensure(List.of(ShardSpec.of("a")));
+		one.manager().participate();
+		one.manager().participate();
+		eventually(() -> one.manager().held("a").isPresent());
+	}
+
+	private static void eventually(Callable<Boolean> condition) {
+		Instances.eventually().until(condition);
+	}
+
+	private static String task(Instance... instances) {
+		for (Instance instance : instances) {
+			String task = instance.manager().held("d7").map(Shard::task).orElse(null);
+			if (task != null) {
+				return task;
+			}
+		}
+		return "";
+	}
+
+	/** A handler that names a shard for each row. */
+	private final class Rows implements ShardCallback {
+
+		@Override
+		public Collection<ShardSpec> shards() {
+			if (NamedShardsTests.this.failure != null) {
+				throw NamedShardsTests.this.failure;
+			}
+			return NamedShardsTests.this.rows.stream().map(ShardSpec::of).toList();
+		}
+
+		@Override
+		public void add(Shard shard) {
+		}
+
+		@Override
+		public void drop(Shard shard) {
+		}
+
+	}
+
+}

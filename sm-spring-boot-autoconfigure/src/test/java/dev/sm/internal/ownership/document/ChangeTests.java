@@ -1,0 +1,42 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.TreeMap;
+
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.ownership.controller.AssignmentTransaction;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.state.SafetyInvariants;
+import dev.sm.internal.ownership.state.ServiceState;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ChangeTests {
+
+	@Test
+	void takesNoMoreDocumentsThanTheirBytesAllow() {
+		ServiceKeys keys = new ServiceKeys("/sm/orders");
+		ServiceState state = new ServiceState(keys, new SafetyInvariants(), Keys.MAX_VALUE_BYTES);
+		for (int participant = 0; participant < 12; participant++) {
+			TreeMap<String, Item> entries = new TreeMap<>();
+			for (int shard = 0; shard < 4000; shard++) {
+				entries.put("s" + (participant * 4000 + shard), new Item(Mark.OWN, 1L << 50));
+			}
+			String key = keys.assignment("p" + participant);
+			state.apply(key, new Entry(key, new AssignmentDocument("i", entries).encode(), 7, null));
+		}
+		AssignmentTransaction change = new AssignmentTransaction(state, new SafetyInvariants(), 1, 1L << 50);
+		int taken = 0;
+		while (taken < 12 && change.take("s" + taken * 4000, "p" + taken)) {
+			taken++;
+		}
+		Transaction transaction = change.build();
+		assertThat(taken).isBetween(4, 11);
+		assertThat(transaction).isNotNull();
+		assertThat(transaction.operations()).hasSize(taken);
+	}
+
+}

@@ -1,0 +1,143 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.sm.internal.coordination.session.SessionEvent;
+import dev.sm.internal.coordination.session.SessionStateMachine;
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class AddedShardsTests {
+
+	private final List<String> calls = new ArrayList<>();
+
+	private final List<Runnable> drops = new ArrayList<>();
+
+	private final SessionValidity incarnation = incarnation();
+
+	private final Seven seven = new Seven();
+
+	private long now = this.incarnation.validUntil();
+
+	private final AddedShards shards = new AddedShards(new Handler(), this.drops::add, () -> this.now);
+
+	@Test
+	void endOfTheSessionDropsAShardOnce() throws Exception {
+		this.shards.add(this.seven);
+		this.seven.held = false;
+		this.shards.expire(this.incarnation);
+		this.shards.expire(this.incarnation);
+		this.drops.forEach(Runnable::run);
+		assertThat(this.shards.release(this.seven)).asString(StandardCharsets.UTF_8).isEqualTo("left");
+		assertThat(this.calls).containsExactly("add", "drop");
+		assertThat(this.shards.late()).isZero();
+	}
+
+	@Test
+	void dropThatBeginsWhenAnotherInstanceMayHaveTheShardIsCounted() throws Exception {
+		this.shards.add(this.seven);
+		this.seven.held = false;
+		this.shards.expire(this.incarnation);
+		this.now = this.incarnation.goneAt();
+		this.drops.forEach(Runnable::run);
+		assertThat(this.shards.late()).isOne();
+	}
+
+	@Test
+	void shardThatIsStillOwnedStays() throws Exception {
+		this.shards.add(this.seven);
+		this.shards.expire(this.incarnation);
+		assertThat(this.drops).isEmpty();
+	}
+
+	@Test
+	void shardThatWasLostBeforeItsTurnIsNotAdded() throws Exception {
+		this.seven.held = false;
+		this.shards.add(this.seven);
+		assertThat(this.shards.release(this.seven)).isNull();
+		assertThat(this.calls).isEmpty();
+	}
+
+	@Test
+	void shardThatIsLostWhileItIsAddedIsDroppedAfterwards() throws Exception {
+		this.seven.whileAdding = () -> {
+			this.seven.held = false;
+			this.shards.expire(this.incarnation);
+		};
+		this.shards.add(this.seven);
+		assertThat(this.drops).isEmpty();
+		assertThat(this.calls).containsExactly("add", "drop");
+	}
+
+	private static SessionValidity incarnation() {
+		SessionStateMachine session = new SessionStateMachine(Duration.ofSeconds(10));
+		session.on(new SessionEvent.Start(), 0);
+		session.on(new SessionEvent.Opened("s1", Duration.ofSeconds(10), 0), 0);
+		return session.incarnation().orElseThrow();
+	}
+
+	private final class Handler implements ShardCallback {
+
+		@Override
+		public void add(Shard shard) {
+			AddedShardsTests.this.calls.add("add");
+			AddedShardsTests.this.seven.whileAdding.run();
+		}
+
+		@Override
+		public void drop(Shard shard) {
+			AddedShardsTests.this.calls.add("drop");
+		}
+
+		@Override
+		public byte @Nullable [] release(Shard shard) {
+			drop(shard);
+			return "left".getBytes(StandardCharsets.UTF_8);
+		}
+
+	}
+
+	/** A shard that can be lost. */
+	private static final class Seven implements Shard {
+
+		private boolean held = true;
+
+		private Runnable whileAdding = () -> {
+		};
+
+		@Override
+		public String id() {
+			return "7";
+		}
+
+		@Override
+		public String service() {
+			return "orders";
+		}
+
+		@Override
+		public @Nullable String task() {
+			return null;
+		}
+
+		@Override
+		public long epoch() {
+			return 1;
+		}
+
+		@Override
+		public boolean held() {
+			return this.held;
+		}
+
+	}
+
+}

@@ -1,0 +1,76 @@
+package dev.sm.internal.ownership.runtime;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class HandlerThreadsTests {
+
+	private final Deque<Runnable> begun = new ArrayDeque<>();
+
+	private final HandlerThreads threads = new HandlerThreads(this.begun::add);
+
+	private final List<Integer> called = new ArrayList<>();
+
+	@Test
+	void quickCallsShareThreads() {
+		call(10_000);
+		assertThat(this.begun).hasSizeLessThan(20);
+		this.begun.forEach(Runnable::run);
+		assertThat(this.called).hasSize(10_000);
+		assertThat(this.threads.isWaiting()).isFalse();
+	}
+
+	@Test
+	void callsThatWaitGetMoreThreads() {
+		Semaphore end = new Semaphore(0);
+		HandlerThreads real = new HandlerThreads((work) -> new Thread(work).start());
+		for (int i = 0; i < 2 * HandlerThreads.MAX; i++) {
+			real.execute(end::acquireUninterruptibly);
+		}
+		try {
+			Awaitility.await()
+				.atMost(Duration.ofSeconds(60))
+				.until(() -> real.grow() && end.getQueueLength() == HandlerThreads.MAX);
+		}
+		finally {
+			end.release(2 * HandlerThreads.MAX);
+		}
+	}
+
+	@Test
+	void executorThatHasNoFreeThreadIsNotAskedForMore() {
+		call(10_000);
+		for (int i = 0; i < 10; i++) {
+			assertThat(this.threads.grow()).isTrue();
+		}
+		assertThat(this.begun).hasSizeLessThan(20);
+	}
+
+	@Test
+	void threadsEndWithTheLastCall() {
+		call(1);
+		this.begun.pop().run();
+		call(1);
+		this.begun.pop().run();
+		assertThat(this.called).containsExactly(0, 0);
+		assertThat(this.threads.grow()).isFalse();
+		assertThat(this.begun).isEmpty();
+	}
+
+	private void call(int times) {
+		for (int i = 0; i < times; i++) {
+			int number = i;
+			this.threads.execute(() -> this.called.add(number));
+		}
+	}
+
+}

@@ -1,0 +1,74 @@
+package dev.sm.internal.state;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.UUID;
+
+import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.cache.node.TestPools;
+import dev.sm.internal.ownership.TestShard;
+import dev.sm.shard.Shard;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+/**
+ * Where states outlive all instances.
+ */
+class StateStoresTests {
+
+	@Test
+	void directoryKeepsTheLatest(@TempDir Path directory) throws IOException {
+		keepsTheLatest(new DirectoryStates(directory.resolve("states")));
+	}
+
+	@Test
+	void databaseKeepsTheLatest() throws IOException {
+		JdbcDataSource dataSource = new JdbcDataSource();
+		dataSource.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+		new DatabaseStates(dataSource);
+		keepsTheLatest(new DatabaseStates(dataSource));
+	}
+
+	@Test
+	void poolKeepsTheLatest() throws IOException {
+		try (Pools pools = TestPools.open(TestPools.memory(1, (pool) -> pool))) {
+			keepsTheLatest(new PoolStates(() -> pools.get("p")));
+		}
+	}
+
+	static void keepsTheLatest(StateStore store) throws IOException {
+		byte[] large = ShardStatesTests.bytes(2_500_000);
+		assertThat(store.get(shard(5))).isNull();
+		put(store, 5, large);
+		assertThat(read(store)).isEqualTo(large);
+		put(store, 5, new byte[] { 1 });
+		put(store, 7, new byte[] { 2 });
+		assertThat(read(store)).containsExactly(2);
+		// an owner whose session was over before
+		assertThatIOException().isThrownBy(() -> put(store, 6, large)).withMessageContaining("epoch");
+		assertThat(read(store)).containsExactly(2);
+		put(store, 8, new byte[0]);
+		assertThat(store.get(shard(9))).isNull();
+	}
+
+	private static void put(StateStore store, long epoch, byte[] state) throws IOException {
+		store.put(shard(epoch), new ByteArrayInputStream(state));
+	}
+
+	private static byte[] read(StateStore store) throws IOException {
+		try (InputStream state = store.get(shard(9))) {
+			return state.readAllBytes();
+		}
+	}
+
+	private static Shard shard(long epoch) {
+		return new TestShard("orders", "a=2Fb", epoch, false);
+	}
+
+}

@@ -1,0 +1,25 @@
+package dev.sm.internal.storage.jdbc;
+
+import dev.sm.storage.NodeStorage;
+import dev.sm.testkit.DatabaseServerFixture;
+import dev.sm.testkit.NodeMigrationContractTests;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+
+@Tag("full")
+class MySqlNodeMigrationTests extends NodeMigrationContractTests {
+
+	private static DatabaseServerFixture server;
+
+	@BeforeAll
+	static void useServer() {
+		server = DatabaseServerFixture.mySql();
+	}
+
+	@Override
+	protected NodeStorage createNode() {
+		server.clear();
+		return JdbcNodes.on(server, server.url());
+	}
+
+}
