@@ -16,27 +16,17 @@ public interface CacheListener {
 
 	/**
 	 * Called when a command has ended.
-	 * @param pool the pool
-	 * @param node the node
 	 * @param operation the operation, such as {@code get}
-	 * @param outcome the outcome of the command
 	 * @param nanos its duration in nanoseconds
 	 */
 	void onCommand(String pool, String node, String operation, Outcome outcome, long nanos);
 
-	/**
-	 * Called when the state of a node changes, or when a node is repaired.
-	 * @param pool the pool
-	 * @param node the node
-	 * @param event the event
-	 */
+	/** Called when the state of a node changes, or when a node is repaired. */
 	default void onEvent(String pool, String node, Event event) {
 	}
 
 	/**
 	 * Called when a pool enters another step of a migration, or uses other weights.
-	 * @param pool the pool
-	 * @param migration the id of the migration
 	 * @param step the step, as in the pool's status; {@code STABLE} if no migration is
 	 * running
 	 * @param weights the weights of its nodes; during a migration, the target weights

@@ -10,11 +10,7 @@ public final class KeyText {
 	private KeyText() {
 	}
 
-	/**
-	 * Abbreviates a key to one line of at most 64 characters.
-	 * @param key the key
-	 * @return the text
-	 */
+	/** Abbreviates a key to one line of at most 64 characters. */
 	public static String abbreviate(String key) {
 		boolean plain = key.length() <= SHOWN && key.chars().noneMatch(Character::isISOControl);
 		if (plain) {

@@ -32,7 +32,6 @@ public record LoadSettings(Duration deadline, Duration staleTtl, double earlyRef
 	/**
 	 * Returns settings with a deadline, and all other features disabled.
 	 * @param deadline how long a load may take
-	 * @return the settings
 	 */
 	public static LoadSettings within(Duration deadline) {
 		return new LoadSettings(deadline, Duration.ZERO, 0, null);

@@ -19,10 +19,7 @@ public interface NearCache {
 	 */
 	NearStorage of(TrackingStorage node);
 
-	/**
-	 * Returns the statistics since the start.
-	 * @return the statistics
-	 */
+	/** Returns the statistics since the start. */
 	Counts counts();
 
 	/** Factory of near caches, called for each pool that has one. */
@@ -31,7 +28,6 @@ public interface NearCache {
 
 		/**
 		 * Creates a near cache.
-		 * @param settings its settings
 		 * @param clock returns nanoseconds from an arbitrary origin
 		 * @return the near cache of one pool
 		 */
@@ -45,28 +41,22 @@ public interface NearCache {
 		/**
 		 * Returns a view of this node that reads only from the node itself. Its writes
 		 * still invalidate the near cache.
-		 * @return the view
 		 */
 		NodeStorage direct();
 
 		/**
 		 * Returns a view of this node that reads from the node itself and caches the
 		 * response, so that {@link #kept} finds it.
-		 * @return the view
 		 */
 		NodeStorage through();
 
 		/**
 		 * Returns cached values without a request to the node.
-		 * @param keys the keys
 		 * @return the value of each key, or {@code null} if it is not cached
 		 */
 		List<byte @Nullable []> kept(List<byte[]> keys);
 
-		/**
-		 * Invalidates a key, also if it is being read.
-		 * @param key the key
-		 */
+		/** Invalidates a key, also if it is being read. */
 		void forget(byte[] key);
 
 	}

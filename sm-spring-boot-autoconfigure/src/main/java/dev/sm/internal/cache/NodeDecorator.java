@@ -15,10 +15,6 @@ public interface NodeDecorator {
 
 	/**
 	 * Decorates a node.
-	 * @param pool the name of its pool
-	 * @param node the id of the node
-	 * @param timeout the pool's timeout for responses
-	 * @param storage the node to decorate
 	 * @return the decorated node, which is a {@link dev.sm.storage.TrackingStorage} if
 	 * the given one is
 	 */

@@ -43,8 +43,6 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	/**
 	 * Creates the settings of a node without a zone.
 	 * @param id the node's id in its pool
-	 * @param url the node's URL
-	 * @param weight its weight
 	 * @param label the name by which the continuum places it, or {@code null}
 	 * @param index its position, or {@code null}
 	 * @param username the user name, or {@code null}
@@ -59,9 +57,6 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	/**
 	 * Returns the settings of a node without label, index and credentials.
 	 * @param id the node's id in its pool
-	 * @param url the node's URL
-	 * @param weight its weight
-	 * @return the settings
 	 */
 	public static NodeSettings of(String id, String url, int weight) {
 		return new NodeSettings(id, url, weight, null, null, null, null, null);
@@ -70,7 +65,6 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	/**
 	 * Returns these settings with another label.
 	 * @param label the name by which the continuum places the node
-	 * @return the new settings
 	 */
 	public NodeSettings label(String label) {
 		return new NodeSettings(this.id, this.url, this.weight, label, this.index, this.username, this.password,
@@ -80,7 +74,6 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	/**
 	 * Returns these settings with another index.
 	 * @param index the node's position: 0 or more
-	 * @return the new settings
 	 */
 	public NodeSettings index(int index) {
 		return new NodeSettings(this.id, this.url, this.weight, this.label, index, this.username, this.password,
@@ -90,18 +83,13 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	/**
 	 * Returns these settings with another zone.
 	 * @param zone the availability zone of the node, or {@code null}
-	 * @return the new settings
 	 */
 	public NodeSettings zone(@Nullable String zone) {
 		return new NodeSettings(this.id, this.url, this.weight, this.label, this.index, this.username, this.password,
 				this.ssl, zone, this.readFrom);
 	}
 
-	/**
-	 * Returns these settings with read replicas, which have the node's credentials.
-	 * @param urls the URLs of the replicas
-	 * @return the new settings
-	 */
+	/** Returns these settings with read replicas, which have the node's credentials. */
 	public NodeSettings readFrom(List<String> urls) {
 		return new NodeSettings(this.id, this.url, this.weight, this.label, this.index, this.username, this.password,
 				this.ssl, this.zone, urls);

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * Settings of a pool. Immutable; {@link #toString()} contains no secrets. Create them
  * with {@link #named(String)}.
  *
- * @param name the pool's name
- * @param type how its nodes are used
  * @param algorithm the name of the continuum algorithm, which places keys
  * @param hash the hash function, for algorithms that accept one, or {@code null} for
  * their default
@@ -25,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param keyPrefix the prefix of every stored key; may be empty
  * @param defaultTtl the TTL of values that are written without one, or {@code null} if
  * they do not expire
- * @param timeout the timeout of an operation
  * @param load the settings for loading missing values
  * @param onChange what to do if the stored weights differ from the configured ones
  * @param migrationRate the maximum number of keys that a migration moves per second, or
@@ -37,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * @param near the settings of the near cache, or {@code null} for none
  * @param gutter the settings of the failover pool, or {@code null} for none
  * @param values the settings for the size and compression of values
- * @param nodes the nodes, in any order
  */
 public record PoolSettings(String name, Type type, String algorithm, @Nullable String hash, @Nullable String hashTag,
 		String keyPrefix, @Nullable Duration defaultTtl, Duration timeout, LoadSettings load, OnChange onChange,
@@ -74,11 +70,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 		hashTag = tag;
 	}
 
-	/**
-	 * Starts to build the settings of a pool.
-	 * @param name the pool's name
-	 * @return a builder with the defaults
-	 */
+	/** Starts to build the settings of a pool. */
 	public static Builder named(String name) {
 		return new Builder(name);
 	}
@@ -92,7 +84,6 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 
 	/**
 	 * Returns these settings with another continuum.
-	 * @param other the name of its algorithm
 	 * @param itsHash its hash function, or {@code null} for the algorithm's default
 	 * @param itsTag its hash tag, or {@code null} for the configured one, if any, and
 	 * otherwise the algorithm's default
@@ -225,9 +216,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 
 	}
 
-	/**
-	 * Builder of a pool's settings. Not thread-safe.
-	 */
+	/** Builder of a pool's settings. Not thread-safe. */
 	public static final class Builder {
 
 		private final String name;
@@ -361,7 +350,6 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 
 		/**
 		 * Builds the settings.
-		 * @return the settings
 		 * @throws InvalidPoolException if they are invalid
 		 */
 		public PoolSettings build() {

@@ -3,10 +3,8 @@ package dev.sm.internal.cache;
 /**
  * Rule that assigns keys with a prefix to a pool. Immutable.
  *
- * @param name the rule's name, for messages
  * @param prefix the prefix of the application's keys, without the pool's own key prefix:
  * 1 to 256 characters
- * @param pool the name of the pool
  */
 public record PrefixRule(String name, String prefix, String pool) {
 

@@ -41,8 +41,6 @@ public final class PrefixRules {
 	/**
 	 * Creates a set of rules.
 	 * @param defaultPool the pool of keys that match no rule
-	 * @param rules the rules, in any order
-	 * @return the rules
 	 * @throws IllegalArgumentException if two rules have the same prefix or name
 	 */
 	public static PrefixRules of(String defaultPool, Collection<PrefixRule> rules) {
@@ -54,7 +52,6 @@ public final class PrefixRules {
 
 	/**
 	 * Returns the rule that applies to a key.
-	 * @param key the application's key
 	 * @return the rule with the longest matching prefix, or {@code null} if none matches
 	 */
 	public @Nullable PrefixRule ruleOf(String key) {
@@ -76,11 +73,6 @@ public final class PrefixRules {
 		return known;
 	}
 
-	/**
-	 * Returns the pool of a key.
-	 * @param key the application's key
-	 * @return the name of the pool
-	 */
 	public String poolOf(String key) {
 		PrefixRule rule = ruleOf(key);
 		return (rule != null) ? rule.pool() : this.defaultPool;
@@ -99,18 +91,11 @@ public final class PrefixRules {
 		return pools;
 	}
 
-	/**
-	 * Returns the pool of keys that match no rule.
-	 * @return its name
-	 */
+	/** Returns the pool of keys that match no rule. */
 	public String defaultPool() {
 		return this.defaultPool;
 	}
 
-	/**
-	 * Returns the rules.
-	 * @return the rules, sorted by prefix
-	 */
 	public List<PrefixRule> rules() {
 		return this.byPrefix.values().stream().map(Known::rule).toList();
 	}
@@ -134,7 +119,6 @@ public final class PrefixRules {
 	/**
 	 * Rule with its parent rule.
 	 *
-	 * @param rule the rule
 	 * @param above the rule with the longest prefix of this rule's prefix
 	 */
 	private record Known(PrefixRule rule, @Nullable Known above) {

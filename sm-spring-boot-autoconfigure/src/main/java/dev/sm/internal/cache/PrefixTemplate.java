@@ -9,28 +9,17 @@ import dev.sm.cache.ShardedOperations;
  */
 public interface PrefixTemplate extends ShardedOperations {
 
-	/**
-	 * Returns the current rules.
-	 * @return the rules
-	 */
+	/** Returns the current rules. */
 	PrefixRules rules();
 
-	/**
-	 * Replaces the rules for operations that start from now on.
-	 * @param next the new rules
-	 */
+	/** Replaces the rules for operations that start from now on. */
 	void rules(PrefixRules next);
 
-	/**
-	 * Returns the name of the pool that a key belongs to.
-	 * @param key the key
-	 * @return the name of the pool
-	 */
+	/** Returns the name of the pool that a key belongs to. */
 	String poolFor(String key);
 
 	/**
 	 * Explains the placement of a key.
-	 * @param key the key
 	 * @return its placement, including the pool and the rule
 	 */
 	Placement explain(String key);

@@ -37,7 +37,6 @@ public record ReplicaSettings(Write write, double hedgeBudget, boolean askOthers
 	/**
 	 * Returns these settings with another number of acknowledgements.
 	 * @param other the number of nodes that must acknowledge a write
-	 * @return the new settings
 	 */
 	public ReplicaSettings write(Write other) {
 		return new ReplicaSettings(other, this.hedgeBudget, this.askOthers, this.repairTtl, this.warmUp, this.maxMissed,

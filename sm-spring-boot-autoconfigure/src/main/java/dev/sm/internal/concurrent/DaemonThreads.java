@@ -13,7 +13,6 @@ public final class DaemonThreads {
 	/**
 	 * Returns a factory whose threads all have the same name.
 	 * @param name the name of the threads
-	 * @return the factory
 	 */
 	public static ThreadFactory named(String name) {
 		return (task) -> create(name, task);

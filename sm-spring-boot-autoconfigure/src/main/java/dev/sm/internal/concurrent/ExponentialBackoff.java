@@ -12,7 +12,6 @@ public final class ExponentialBackoff {
 	/**
 	 * Returns the delay before a retry, in the unit of the arguments.
 	 * @param first the delay before the first retry, 0 or more
-	 * @param max the longest delay
 	 * @param retries the number of retries so far; less than 0 counts as 0
 	 * @return the delay, which never overflows
 	 */

@@ -20,7 +20,6 @@ public final class Futures {
 	 * Returns the exception that made a future fail, without the exceptions that futures
 	 * wrap around it.
 	 * @param failure the exception that a future reports
-	 * @return the original exception
 	 */
 	public static Throwable unwrap(Throwable failure) {
 		Throwable cause = failure;
@@ -33,10 +32,7 @@ public final class Futures {
 
 	/**
 	 * Maps the result of a stage.
-	 * @param stage the stage
 	 * @param function converts the result; its exception fails the new future
-	 * @param <T> the type of the result
-	 * @param <R> the new type
 	 * @return completes with the converted result, and fails with the original exception
 	 */
 	public static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> map(

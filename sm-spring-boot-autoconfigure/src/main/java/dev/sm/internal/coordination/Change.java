@@ -8,14 +8,11 @@ import dev.sm.coordination.WatchEvent;
 /**
  * Set of all changes at one revision of the store.
  *
- * @param revision the revision
  * @param events the changes, one for each key
  */
 public record Change(long revision, List<WatchEvent> events) {
 
-	/**
-	 * Copies the events.
-	 */
+	/** Copies the events. */
 	public Change {
 		events = List.copyOf(events);
 	}
@@ -29,10 +26,7 @@ public record Change(long revision, List<WatchEvent> events) {
 		return this.events.stream().filter((event) -> Keys.covers(prefix, event.key())).toList();
 	}
 
-	/**
-	 * Estimates the memory that this change takes.
-	 * @return the number of characters
-	 */
+	/** Estimates the memory that this change takes. */
 	int weight() {
 		int weight = 0;
 		for (WatchEvent event : this.events) {

@@ -49,7 +49,6 @@ public final class ChangeHistory {
 
 	/**
 	 * Returns the changes after a revision.
-	 * @param revision the revision
 	 * @return the changes in order, or {@code null} if some of them were discarded
 	 */
 	public @Nullable List<Change> after(long revision) {

@@ -41,18 +41,12 @@ public final class Election {
 
 	private long term;
 
-	/**
-	 * Creates an election without a session.
-	 * @param key the key
-	 */
+	/** Creates an election without a session. */
 	public Election(String key) {
 		this.key = Keys.check(key);
 	}
 
-	/**
-	 * Starts a new session; a term with an earlier one has ended.
-	 * @param sessionId the session
-	 */
+	/** Starts a new session; a term with an earlier one has ended. */
 	public void begin(String sessionId) {
 		this.session = sessionId;
 		this.term = 0;
@@ -78,10 +72,7 @@ public final class Election {
 		return this.term != before;
 	}
 
-	/**
-	 * Whether the key is vacant, as far as is known, and this instance has a session.
-	 * @return whether to commit {@link #claim}
-	 */
+	/** Whether the key is vacant, as far as is known, and this instance has a session. */
 	public boolean isVacant() {
 		return this.session != null && (this.entry == null || this.entry.sessionId() == null);
 	}
@@ -111,10 +102,7 @@ public final class Election {
 		return this.term;
 	}
 
-	/**
-	 * Whether this instance is elected, as far as it knows.
-	 * @return whether it has a term
-	 */
+	/** Whether this instance is elected, as far as it knows. */
 	public boolean isElected() {
 		return this.term != 0;
 	}
@@ -130,8 +118,6 @@ public final class Election {
 
 	/**
 	 * Adds the condition that this instance is still elected in its present term.
-	 * @param transaction a transaction
-	 * @return the transaction
 	 * @throws IllegalStateException if it is not elected
 	 */
 	public Transaction.Builder compare(Transaction.Builder transaction) {

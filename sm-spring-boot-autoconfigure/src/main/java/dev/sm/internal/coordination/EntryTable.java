@@ -40,7 +40,6 @@ public final class EntryTable {
 	/**
 	 * Creates an empty table.
 	 * @param historyCapacity the maximum size of the stored changes, in characters
-	 * @param revision the first revision
 	 * @param nextRevision returns a larger revision than the last one
 	 */
 	public EntryTable(int historyCapacity, long revision, LongUnaryOperator nextRevision) {
@@ -49,10 +48,7 @@ public final class EntryTable {
 		this.nextRevision = nextRevision;
 	}
 
-	/**
-	 * Returns the revision of the last change.
-	 * @return the revision
-	 */
+	/** Returns the revision of the last change. */
 	public long revision() {
 		return this.revision;
 	}
@@ -67,7 +63,6 @@ public final class EntryTable {
 
 	/**
 	 * Returns an entry.
-	 * @param key its key
 	 * @return the entry, or {@code null} if the key is absent
 	 */
 	public @Nullable Entry get(String key) {
@@ -84,7 +79,6 @@ public final class EntryTable {
 
 	/**
 	 * Returns the entries below a prefix.
-	 * @param prefix the prefix, without trailing slash
 	 * @return the entries at the current revision
 	 */
 	public Snapshot list(String prefix) {
@@ -102,7 +96,6 @@ public final class EntryTable {
 
 	/**
 	 * Whether all compares of a transaction hold.
-	 * @param transaction the transaction
 	 * @return whether it may be applied
 	 */
 	public boolean allows(Transaction transaction) {
@@ -112,10 +105,7 @@ public final class EntryTable {
 		});
 	}
 
-	/**
-	 * Executes operations as one change, unless they have no effect.
-	 * @param operations the operations
-	 */
+	/** Executes operations as one change, unless they have no effect. */
 	public void write(List<Operation> operations) {
 		List<Operation> effective = operations.stream()
 			.filter((operation) -> operation instanceof Operation.Put || this.entries.containsKey(operation.key()))
@@ -137,10 +127,7 @@ public final class EntryTable {
 		this.history.add(new Change(this.revision, events));
 	}
 
-	/**
-	 * Removes the keys that are bound to a session.
-	 * @param sessionId the session, which has ended
-	 */
+	/** Removes the keys that are bound to a session. */
 	public void removeKeysOf(String sessionId) {
 		Set<String> keys = this.keysBySession.remove(sessionId);
 		if (keys != null) {
@@ -173,7 +160,6 @@ public final class EntryTable {
 
 	/**
 	 * Returns the changes after a revision.
-	 * @param revision the revision
 	 * @return the changes in order, or {@code null} if some of them were discarded
 	 */
 	public @Nullable List<Change> changesAfter(long revision) {

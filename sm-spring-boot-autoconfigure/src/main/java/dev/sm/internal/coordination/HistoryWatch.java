@@ -37,7 +37,6 @@ public final class HistoryWatch implements Watch {
 
 	/**
 	 * Creates a watch, which does nothing until it is woken.
-	 * @param source the source of the changes
 	 * @param prefix the prefix of the keys, without trailing slash
 	 * @param afterRevision the revision after which the watch starts
 	 * @param listener receives the changes, from one thread at a time
@@ -59,9 +58,7 @@ public final class HistoryWatch implements Watch {
 		}
 	}
 
-	/**
-	 * Reports that later changes are lost: the listener gets a gap.
-	 */
+	/** Reports that later changes are lost: the listener gets a gap. */
 	public void lose() {
 		this.lost = true;
 		signal();
@@ -110,10 +107,7 @@ public final class HistoryWatch implements Watch {
 		return this.position;
 	}
 
-	/**
-	 * Whether the watch has ended.
-	 * @return whether it has
-	 */
+	/** Whether the watch has ended. */
 	public boolean isClosed() {
 		return this.closed;
 	}
@@ -124,14 +118,11 @@ public final class HistoryWatch implements Watch {
 		this.source.forget(this);
 	}
 
-	/**
-	 * Source of the changes; its {@code toString} is its name in messages.
-	 */
+	/** Source of the changes; its {@code toString} is its name in messages. */
 	public interface Source {
 
 		/**
 		 * Returns the changes after a revision.
-		 * @param revision the revision
 		 * @return the changes in order, or {@code null} if some of them were discarded or
 		 * the store never had the revision
 		 */
@@ -140,14 +131,10 @@ public final class HistoryWatch implements Watch {
 		/**
 		 * Runs a delivery soon, on a thread that may block on a listener; discards it if
 		 * the store was closed.
-		 * @param delivery the delivery
 		 */
 		void deliver(Runnable delivery);
 
-		/**
-		 * Stops signalling a watch.
-		 * @param watch the watch
-		 */
+		/** Stops signalling a watch. */
 		void forget(HistoryWatch watch);
 
 	}

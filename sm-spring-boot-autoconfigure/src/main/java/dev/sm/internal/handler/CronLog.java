@@ -43,7 +43,6 @@ final class CronLog {
 
 	/**
 	 * Continues the log of the last owner, which can no longer write.
-	 * @param now the time
 	 * @return the time up to which no run is missing, or {@code null} if that is now
 	 */
 	@Nullable Instant begin(Instant now) {

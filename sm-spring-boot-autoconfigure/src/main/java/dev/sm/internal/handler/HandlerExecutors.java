@@ -15,7 +15,6 @@ public final class HandlerExecutors {
 	 * Creates an executor without a limit, whose threads do not keep the JVM alive.
 	 * @param threadNamePrefix the prefix of the threads' names
 	 * @param virtual whether to use virtual threads, which need Java 21
-	 * @return the executor
 	 */
 	public static SimpleAsyncTaskExecutor create(String threadNamePrefix, boolean virtual) {
 		SimpleAsyncTaskExecutor executor = new SimpleAsyncTaskExecutor(threadNamePrefix);

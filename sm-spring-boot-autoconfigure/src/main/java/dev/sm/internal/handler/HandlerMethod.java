@@ -13,9 +13,6 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Method of a handler bean, which sm calls with the arguments that it declares.
- *
- * @param bean the handler, or its proxy
- * @param method the method
  */
 record HandlerMethod(Object bean, Method method) {
 
@@ -27,7 +24,6 @@ record HandlerMethod(Object bean, Method method) {
 	 * Calls the method.
 	 * @param shard the shard, or {@code null} if the method takes none
 	 * @param state the argument after the shard, or {@code null}
-	 * @return the result
 	 */
 	@Nullable Object invoke(@Nullable Shard shard, @Nullable Object state) throws Exception {
 		try {

@@ -35,9 +35,6 @@ final class HandlerMethods {
 
 	/**
 	 * Finds the methods.
-	 * @param type the handler's own class
-	 * @param bean the handler, or its proxy
-	 * @param resolver resolves placeholders
 	 * @throws InvalidShardHandlerException if a method is invalid
 	 */
 	HandlerMethods(Class<?> type, Object bean, UnaryOperator<@Nullable String> resolver) {

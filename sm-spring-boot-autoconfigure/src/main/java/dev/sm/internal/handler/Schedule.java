@@ -35,8 +35,6 @@ record Schedule(@Nullable CronTrigger cron, Duration period, boolean fixedRate, 
 
 	/**
 	 * Creates a schedule from an annotation.
-	 * @param annotation the annotation
-	 * @param resolver resolves placeholders
 	 * @return the schedule, or {@code null} if it is disabled
 	 * @throws IllegalArgumentException if the annotation is invalid, with the reason
 	 */
@@ -84,8 +82,6 @@ record Schedule(@Nullable CronTrigger cron, Duration period, boolean fixedRate, 
 	 * Creates the trigger for the runs of a shard. The first runs are spread over the
 	 * period by the shards' ids, so that the next owner of a shard continues at the same
 	 * pace.
-	 * @param shard the shard
-	 * @param clock the time of day
 	 * @return the trigger, for one owner's runs
 	 */
 	Trigger trigger(Shard shard, Clock clock) {

@@ -12,7 +12,6 @@ import org.springframework.scheduling.TaskScheduler;
  *
  * @param scheduler runs them; should use a thread for each run
  * @param observations receives an observation of each run
- * @param runs the log of cron runs
  * @param patience how long a drop waits for a run in progress before it interrupts it
  */
 public record Scheduling(TaskScheduler scheduler, ObservationRegistry observations, RunLog runs, Duration patience) {

@@ -37,9 +37,7 @@ public final class ShardHandlers {
 
 	/**
 	 * Finds handlers that have no scheduled methods.
-	 * @param beanFactory the bean factory
 	 * @param defaultService the service of handlers that name none
-	 * @return the handlers
 	 */
 	public static ShardHandlers of(ListableBeanFactory beanFactory, String defaultService) {
 		return of(beanFactory, defaultService, (service) -> {
@@ -51,11 +49,9 @@ public final class ShardHandlers {
 	 * Finds the handlers of a bean factory, including lazy ones, and creates those that
 	 * do not exist yet. Call it when the singletons exist. For a lazy bean of a factory
 	 * method, the return type must have the annotation.
-	 * @param beanFactory the bean factory
 	 * @param defaultService the service of handlers that name none
 	 * @param scheduling the environment of scheduled methods, by service
 	 * @param states hands states to the next owners
-	 * @return the handlers
 	 * @throws InvalidShardHandlerException if a handler has an invalid method
 	 * @throws DuplicateShardHandlerException if a service has two handlers
 	 */
@@ -84,18 +80,13 @@ public final class ShardHandlers {
 		return new ShardHandlers(callbacks, scheduledTasks);
 	}
 
-	/**
-	 * Whether there is a handler, without creating a bean.
-	 * @param beanFactory the bean factory
-	 * @return whether there is one
-	 */
+	/** Whether there is a handler, without creating a bean. */
 	public static boolean anyIn(ListableBeanFactory beanFactory) {
 		return !new ShardHandlerBeans(beanFactory).names().isEmpty();
 	}
 
 	/**
 	 * Whether a handler defines the shards, so that its service has no fixed ones.
-	 * @param type the handler's class
 	 * @return whether it has a method with {@link ShardIds}
 	 */
 	public static boolean namesShards(Class<?> type) {
@@ -104,9 +95,7 @@ public final class ShardHandlers {
 
 	/**
 	 * Returns the services whose handlers define the shards, without creating a bean.
-	 * @param beanFactory the bean factory
 	 * @param defaultService the service of handlers that name none
-	 * @return the names of the services
 	 */
 	public static Set<String> servicesWithNamedShards(ListableBeanFactory beanFactory, String defaultService) {
 		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
@@ -120,18 +109,11 @@ public final class ShardHandlers {
 		return services;
 	}
 
-	/**
-	 * Returns the services that have a handler.
-	 * @return their names, ordered
-	 */
+	/** Returns the services that have a handler. */
 	public Set<String> services() {
 		return this.callbacks.keySet();
 	}
 
-	/**
-	 * Returns the callbacks of the handlers.
-	 * @return a callback by service, ordered
-	 */
 	public Map<String, ShardCallback> callbacks() {
 		return this.callbacks;
 	}

@@ -176,7 +176,6 @@ final class ShardTask implements Runnable {
 	 * Waits until the run in progress has ended, and interrupts it if that takes too long
 	 * or the caller is interrupted. To be called after {@link #cancel()}.
 	 * @param patience the maximum time to wait, in nanoseconds
-	 * @return the remaining time
 	 */
 	long awaitEnd(long patience) {
 		long left = patience;

@@ -7,7 +7,6 @@ import dev.sm.shard.Shard;
 /**
  * Scheduled methods of a handler for one shard, from its add to its drop.
  *
- * @param tasks one for each method
  * @param patience how long a drop waits for runs in progress, in nanoseconds
  */
 record ShardTasks(List<ShardTask> tasks, long patience) {

@@ -15,10 +15,6 @@ public abstract class ForwardingCallback implements ShardCallback {
 	/** The callback that receives the calls. */
 	protected final ShardCallback delegate;
 
-	/**
-	 * Creates a callback.
-	 * @param delegate receives every call
-	 */
 	protected ForwardingCallback(ShardCallback delegate) {
 		this.delegate = delegate;
 	}

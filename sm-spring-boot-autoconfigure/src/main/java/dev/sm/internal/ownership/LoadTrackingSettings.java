@@ -21,7 +21,6 @@ public record LoadTrackingSettings(Duration halfLife, Duration maxAge, Duration 
 	/**
 	 * The defaults: a half-life of two minutes, a maximum age and a cool-down of five
 	 * minutes.
-	 * @return the defaults
 	 */
 	public static LoadTrackingSettings defaults() {
 		return new LoadTrackingSettings(Duration.ofMinutes(2), Duration.ofMinutes(5), Duration.ofMinutes(5));

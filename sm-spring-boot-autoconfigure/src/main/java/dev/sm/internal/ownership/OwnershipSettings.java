@@ -56,8 +56,6 @@ public record OwnershipSettings(String prefix, String participantId, @Nullable U
 	/**
 	 * Creates settings with the defaults for a participant.
 	 * @param prefix the key prefix for all data in the coordination store
-	 * @param participantId identifies this instance
-	 * @return the settings
 	 */
 	public static OwnershipSettings of(String prefix, String participantId) {
 		return new OwnershipSettings(prefix, participantId, null, "", 1, null, Set.of(), true, Duration.ofSeconds(10),
@@ -68,7 +66,6 @@ public record OwnershipSettings(String prefix, String participantId, @Nullable U
 	 * Returns these settings with another address.
 	 * @param address the address for requests to its shards, or {@code null} if it serves
 	 * none
-	 * @return the new settings
 	 */
 	public OwnershipSettings withAddress(@Nullable URI address) {
 		return new OwnershipSettings(this.prefix, this.participantId, address, this.zone, this.weight, this.maxShards,

@@ -14,7 +14,6 @@ public interface RunLog {
 
 	/**
 	 * Reads the last entry.
-	 * @param shard the shard
 	 * @param task the name of the scheduled task
 	 * @return the entry, or {@code null} if there is none
 	 * @throws ShardManagerException if the store does not respond
@@ -23,9 +22,7 @@ public interface RunLog {
 
 	/**
 	 * Replaces the entry, unless a later owner of the shard has written one.
-	 * @param shard the shard
 	 * @param task the name of the scheduled task
-	 * @param entry the entry
 	 * @throws ShardManagerException if the store does not accept it
 	 */
 	void write(Shard shard, String task, Entry entry);

@@ -58,8 +58,6 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 
 	/**
 	 * Creates settings with the largest documents that fit into one key.
-	 * @param service the name of the service
-	 * @param count the number of fixed shards
 	 * @param ownership what happens while the store is unavailable
 	 * @param handlerTimeout the timeout of one call of a handler
 	 * @param hungDrop the policy for a drop that exceeds this timeout
@@ -80,8 +78,6 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 
 	/**
 	 * Creates settings with the defaults for loads.
-	 * @param service the name of the service
-	 * @param count the number of fixed shards
 	 * @param ownership what happens while the store is unavailable
 	 * @param handlerTimeout the timeout of one call of a handler
 	 * @param hungDrop the policy for a drop that exceeds this timeout
@@ -99,12 +95,7 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 				zoneSpread, LoadTrackingSettings.defaults());
 	}
 
-	/**
-	 * Creates settings with the defaults for a service.
-	 * @param service the name of the service
-	 * @param count the number of fixed shards
-	 * @return the settings
-	 */
+	/** Creates settings with the defaults for a service. */
 	public static ServiceSettings of(String service, int count) {
 		return new ServiceSettings(service, count, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(20),
 				DropTimeoutPolicy.FENCE, null, PlanOptions.defaults().tolerance(), Duration.ZERO, true);
@@ -113,7 +104,6 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 	/**
 	 * Returns these settings with smaller documents, for tests.
 	 * @param documentBytes the maximum size of a document in one key
-	 * @return the settings
 	 */
 	public ServiceSettings withDocumentBytes(int documentBytes) {
 		return new ServiceSettings(this.service, this.count, this.ownership, this.handlerTimeout, this.hungDrop,
@@ -124,7 +114,6 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 	/**
 	 * Returns these settings with another limit for removals.
 	 * @param maxRemoval the largest part of the shards that one refresh may remove
-	 * @return the settings
 	 */
 	public ServiceSettings withMaxRemoval(double maxRemoval) {
 		return new ServiceSettings(this.service, this.count, this.ownership, this.handlerTimeout, this.hungDrop,
@@ -132,10 +121,7 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 				this.documentBytes, maxRemoval);
 	}
 
-	/**
-	 * The options for the planner of this service.
-	 * @return the options
-	 */
+	/** The options for the planner of this service. */
 	public PlanOptions planOptions() {
 		return new PlanOptions(this.tolerance, this.zoneSpread);
 	}

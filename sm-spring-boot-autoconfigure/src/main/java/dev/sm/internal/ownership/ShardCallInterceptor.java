@@ -14,7 +14,6 @@ public interface ShardCallInterceptor {
 	/**
 	 * Intercepts a call.
 	 * @param event the event that the callback is told
-	 * @param shard its shard
 	 * @param call calls the next interceptor or the callback
 	 * @return what the call returned: the state for the shard's next owner, if any
 	 * @throws Exception if the call failed
@@ -23,7 +22,6 @@ public interface ShardCallInterceptor {
 
 	/**
 	 * Wraps a callback.
-	 * @param callback the callback
 	 * @return a callback whose calls this interceptor gets first
 	 */
 	default ShardCallback around(ShardCallback callback) {
@@ -33,7 +31,6 @@ public interface ShardCallInterceptor {
 	/**
 	 * Creates an interceptor that acts before each shard is added.
 	 * @param action the action; if it throws, the shard is not added
-	 * @return the interceptor
 	 */
 	static ShardCallInterceptor beforeAdd(Consumer<Shard> action) {
 		return (event, shard, call) -> {

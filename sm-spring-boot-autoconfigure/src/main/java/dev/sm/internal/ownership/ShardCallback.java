@@ -42,14 +42,12 @@ public interface ShardCallback {
 
 	/**
 	 * Adds a shard, which this participant owns from now on.
-	 * @param shard the shard, held
 	 * @throws Exception if it cannot be added; sm retries, then tries another participant
 	 */
 	void add(Shard shard) throws Exception;
 
 	/**
 	 * Adds a shard together with the state that its last owner handed over.
-	 * @param shard the shard, held
 	 * @param state the value that {@link #release(Shard)} returned there
 	 * @throws Exception if it cannot be added; sm retries, then tries another
 	 * participant, with the same state
@@ -77,7 +75,6 @@ public interface ShardCallback {
 	 * because no other participant is running or the session has ended. This is the last
 	 * chance to save it.
 	 * @param shard the shard, no longer held
-	 * @param state the returned state
 	 * @return whether a later owner will find the state
 	 * @throws Exception if it could not be saved
 	 */
@@ -104,7 +101,6 @@ public interface ShardCallback {
 	/**
 	 * Measures the current load of a shard. This call may overlap other calls for the
 	 * shard, also its drop.
-	 * @param shard the shard
 	 * @return the load; one without metrics if it is not measured
 	 * @throws Exception if it is unknown; the last known load stays valid for a while
 	 */
@@ -112,10 +108,7 @@ public interface ShardCallback {
 		return ShardLoad.none();
 	}
 
-	/**
-	 * Describes how this participant hands shards over. Called once, at the start.
-	 * @return the description
-	 */
+	/** Describes how this participant hands shards over. Called once, at the start. */
 	default HandoffSupport handoffSupport() {
 		return HandoffSupport.DEFAULT;
 	}

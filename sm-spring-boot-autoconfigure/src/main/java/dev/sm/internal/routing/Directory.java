@@ -52,9 +52,7 @@ final class Directory {
 		return this.standbys.getOrDefault(shardId, List.of());
 	}
 
-	/**
-	 * An address comes from another instance, so it may be invalid.
-	 */
+	/** An address comes from another instance, so it may be invalid. */
 	private static Optional<URI> parse(@Nullable String address) {
 		try {
 			return (address != null) ? Optional.of(new URI(address)) : Optional.empty();

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * Mapping of keys to fixed shards. It must not change between versions, because another
  * mapping would send every key elsewhere.
  *
- * @param count the number of fixed shards
  * @param continuum maps keys to shards, or {@code null} if there are none
  */
 record FixedShards(int count, @Nullable Continuum continuum) {

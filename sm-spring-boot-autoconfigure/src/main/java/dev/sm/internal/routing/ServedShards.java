@@ -73,8 +73,6 @@ public final class ServedShards implements ShardCallInterceptor {
 
 	/**
 	 * Starts a request, if this instance serves the shard.
-	 * @param service the name of the service
-	 * @param shardId the shard
 	 * @return the request, to be closed at its end, or {@code null} if this instance does
 	 * not serve the shard
 	 */
@@ -164,10 +162,7 @@ public final class ServedShards implements ShardCallInterceptor {
 			this.changes = changes;
 		}
 
-		/**
-		 * Returns the shard of the request.
-		 * @return the shard, at its epoch
-		 */
+		/** Returns the shard of the request. */
 		public Shard shard() {
 			return this.served.shard;
 		}

@@ -18,8 +18,6 @@ import org.springframework.dao.DataAccessException;
 /**
  * State store in a pool of the sharded cache, which splits states into pieces of 512 KB.
  * The pool's nodes reject the state of an owner once a later one has written.
- *
- * @param pool supplies the pool
  */
 public record PoolStates(Supplier<? extends ShardedOperations> pool) implements StateStore {
 

@@ -128,7 +128,6 @@ public final class ShardStates {
 
 	/**
 	 * Lets the next owner download a snapshot while this instance still owns the shard.
-	 * @return the reference to it
 	 */
 	public byte[] offer(Shard shard, StateBuffer snapshot) {
 		return publish(shard, snapshot, false);
@@ -143,7 +142,6 @@ public final class ShardStates {
 	/**
 	 * Keeps a state for the next owner.
 	 * @param shard the shard, which was dropped here
-	 * @param state its state
 	 * @return the bytes for the next owner in the coordination store
 	 */
 	public byte[] leave(Shard shard, StateBuffer state) throws IOException {
@@ -207,7 +205,6 @@ public final class ShardStates {
 
 	/**
 	 * Saves a state that has no next owner.
-	 * @param shard the shard, which was dropped
 	 * @param handed the bytes that the next owner would have received
 	 * @return whether there is a state store
 	 */
@@ -246,7 +243,6 @@ public final class ShardStates {
 
 	/**
 	 * Deletes the state of a shard that was added, because it is no longer needed.
-	 * @param shard the shard
 	 * @param handed the bytes from the coordination store, or {@code null}
 	 */
 	public void taken(Shard shard, byte @Nullable [] handed) {
@@ -290,7 +286,6 @@ public final class ShardStates {
 	 * Waits until other instances have read the states that this one keeps for them.
 	 * After half of the time, unread states are also saved in the state store, so that
 	 * they are there if the other instances do not finish.
-	 * @param budget the maximum time
 	 */
 	public void awaitTaken(Duration budget) {
 		Instant deadline = Instant.now().plus(budget);
@@ -347,9 +342,7 @@ public final class ShardStates {
 	/**
 	 * State that this instance keeps for its next owner.
 	 *
-	 * @param shard the shard of the state
 	 * @param secret the secret that gives access to the state
-	 * @param state the state
 	 * @param awaited whether this instance waits until the state was read before it stops
 	 */
 	record Left(Shard shard, StateSecret secret, StateBuffer state, boolean awaited) {

@@ -122,7 +122,6 @@ public final class StateBuffer extends OutputStream {
 	/**
 	 * Reads the bytes.
 	 * @param from the number of bytes to skip
-	 * @return the remaining bytes
 	 */
 	public InputStream open(long from) {
 		return open(from, Long.MAX_VALUE);

@@ -66,7 +66,6 @@ public final class StateOffers {
 
 	/**
 	 * Asks the owner of a shard whether it can hand over the state.
-	 * @param download whether to download a snapshot
 	 * @return the snapshot, or {@code null}
 	 * @throws HandoffBlockedException if the owner is unreachable, or its snapshot fails
 	 */

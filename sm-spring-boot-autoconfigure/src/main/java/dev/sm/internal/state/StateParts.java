@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * snapshot, so a next owner that has the snapshot only resumes its download. A trailer
  * marks the end of the snapshot; a state without it has no changes.
  *
- * @param state all bytes
  * @param snapshotLength the size of the snapshot in bytes
  * @param snapshotChecksum the SHA-256 of the snapshot
  */

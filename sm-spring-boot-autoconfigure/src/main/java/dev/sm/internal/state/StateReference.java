@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param source the URL at which the last owner serves it, or {@code null} if it has no
  * address
  * @param secret the secret that gives access to the state
- * @param length the size in bytes
  * @param checksum the SHA-256 of the bytes
- * @param since when the shard was dropped
  */
 record StateReference(@Nullable URI source, StateSecret secret, long length, String checksum, Instant since) {
 

@@ -53,10 +53,7 @@ public final class StateRepository {
 		return this.snapshotInterval;
 	}
 
-	/**
-	 * Notes that the handler of a service uses states.
-	 * @param service the name of the service
-	 */
+	/** Notes that the handler of a service uses states. */
 	public void use(String service) {
 		this.used = true;
 		if (!possible()) {
@@ -116,7 +113,6 @@ public final class StateRepository {
 
 	/**
 	 * Saves a state, if there is a state store.
-	 * @param shard the shard
 	 * @param state its state; an empty one deletes the saved state
 	 */
 	public void put(Shard shard, StateBuffer state) throws IOException {

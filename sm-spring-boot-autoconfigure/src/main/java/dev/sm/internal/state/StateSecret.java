@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * An eavesdropper sees only its name and its proof, which are derived from it, and
  * encrypted bytes. With these, it can neither read the state nor delete it before the
  * transfer is complete.
- *
- * @param text the text
  */
 record StateSecret(String text) {
 
@@ -58,7 +56,6 @@ record StateSecret(String text) {
 
 	/**
 	 * Encrypts or decrypts a part of the state.
-	 * @param bytes the part
 	 * @param from the number of bytes before it
 	 */
 	byte[] crypt(byte[] bytes, long from) {

@@ -60,7 +60,6 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 
 	/**
 	 * Creates a server without opening a port.
-	 * @param states the states to serve
 	 * @param host supplies the host at which others reach this instance
 	 */
 	public StateServer(ShardStates states, Supplier<String> host) {

@@ -23,7 +23,6 @@ public interface StateStore {
 
 	/**
 	 * Reads the state of an earlier owner.
-	 * @param shard the shard
 	 * @return its state, to be closed, or {@code null} if it has none
 	 * @throws IOException if it cannot be read
 	 */

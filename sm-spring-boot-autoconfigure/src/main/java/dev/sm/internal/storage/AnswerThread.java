@@ -6,10 +6,7 @@ package dev.sm.internal.storage;
  */
 public interface AnswerThread {
 
-	/**
-	 * Returns whether the current thread is such a thread.
-	 * @return whether it receives responses
-	 */
+	/** Returns whether the current thread is such a thread. */
 	static boolean isCurrent() {
 		return Thread.currentThread() instanceof AnswerThread;
 	}

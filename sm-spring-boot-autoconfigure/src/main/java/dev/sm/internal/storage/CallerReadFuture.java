@@ -7,8 +7,6 @@ import dev.sm.storage.NodeStorage;
 /**
  * Future of a response that the caller's own thread reads. Only
  * {@link NodeStorage#executeBlocking} may return one.
- *
- * @param <R> the type of the response
  */
 public abstract class CallerReadFuture<R> extends CompletableFuture<R> {
 

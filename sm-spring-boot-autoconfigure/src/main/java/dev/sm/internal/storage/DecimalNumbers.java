@@ -13,21 +13,14 @@ public final class DecimalNumbers {
 	private DecimalNumbers() {
 	}
 
-	/**
-	 * Encodes a number.
-	 * @param number the number
-	 * @return its digits
-	 */
+	/** Encodes a number. */
 	public static byte[] encode(long number) {
 		return Long.toString(number).getBytes(StandardCharsets.US_ASCII);
 	}
 
 	/**
 	 * Adds to a stored number.
-	 * @param node the node's id, for messages
 	 * @param value the stored value, or {@code null} for 0
-	 * @param delta the number to add
-	 * @return the sum
 	 * @throws NodeCommandException if the value is not a number or the sum overflows
 	 */
 	public static long add(String node, byte @Nullable [] value, long delta) {

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Migrations of pools that are created on first use.
- *
- * @param pools the pools
  */
 record LazyPoolMigrations(Pools pools) implements PoolMigrations {
 

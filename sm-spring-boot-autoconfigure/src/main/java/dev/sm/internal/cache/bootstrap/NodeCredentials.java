@@ -35,9 +35,7 @@ final class NodeCredentials {
 
 	/**
 	 * Lets new connections use the configured credentials.
-	 * @param now the settings in use
 	 * @param next the settings that were read, of the same nodes or more
-	 * @param nodes the nodes in use
 	 * @throws InvalidPoolException if a node cannot do this
 	 */
 	static void apply(PoolSettings now, PoolSettings next, List<PoolNode> nodes) {

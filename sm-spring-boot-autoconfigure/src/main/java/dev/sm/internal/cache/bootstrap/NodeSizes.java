@@ -27,7 +27,6 @@ final class NodeSizes {
 
 	/**
 	 * Measures nodes.
-	 * @param nodes the nodes
 	 * @param prefix the prefix of the pool's keys
 	 * @return the sizes that were returned in time, by node id
 	 */

@@ -36,11 +36,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Factory of pools.
  *
- * @param factory creates continua and nodes
- * @param deadlines ends operations that time out
- * @param codec encodes and decodes values
- * @param listener receives the results of commands
- * @param loadExecutor runs loaders
  * @param zone the availability zone of this instance, or {@code null}
  */
 record PoolAssembler(TopologyFactory factory, TimeoutDriver deadlines, CacheCodec codec, CacheListener listener,

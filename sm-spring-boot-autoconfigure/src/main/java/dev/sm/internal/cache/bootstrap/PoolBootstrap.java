@@ -121,8 +121,6 @@ final class PoolBootstrap {
 	/**
 	 * Components that the pools share.
 	 *
-	 * @param migrations the migrations of the pools
-	 * @param deadlines ends operations that time out
 	 * @param driver takes part in migrations, or {@code null} without a store
 	 * @param refresher applies reloaded configuration, or {@code null} without a store
 	 * @param rules the prefix rules, or {@code null} for none

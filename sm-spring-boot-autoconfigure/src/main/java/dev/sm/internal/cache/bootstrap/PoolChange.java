@@ -22,8 +22,6 @@ import dev.sm.internal.cache.migration.Phase;
  *
  * @param settings the new settings, including the nodes that are no longer configured,
  * with weight 0
- * @param added the new nodes
- * @param weights the decision about the weights
  */
 record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeights weights) {
 
@@ -38,8 +36,6 @@ record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeight
 
 	/**
 	 * Compares two configurations of a pool.
-	 * @param now the current settings
-	 * @param next the reloaded settings
 	 * @param phase the migration phase of the pool
 	 * @throws InvalidPoolException if a setting cannot change at runtime
 	 */
@@ -67,8 +63,6 @@ record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeight
 
 	/**
 	 * Checks the changes of a pool without a coordination store.
-	 * @param now the settings in use
-	 * @param next the settings that were read
 	 * @throws InvalidPoolException if more than credentials has changed
 	 */
 	static void refuseAllButCredentials(PoolSettings now, PoolSettings next) {

@@ -137,8 +137,6 @@ final class PoolMigrationsView implements PoolMigrations {
 
 	/**
 	 * Returns the layout after a migration.
-	 * @param pool the pool
-	 * @param now the current layout
 	 * @param weights the requested weights; empty for the current ones if the continuum
 	 * changes
 	 * @param continuum the requested continuum, or {@code null}

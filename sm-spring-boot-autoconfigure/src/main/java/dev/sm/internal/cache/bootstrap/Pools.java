@@ -40,10 +40,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 		this.builder = builder;
 	}
 
-	/**
-	 * Returns a new builder.
-	 * @return the builder
-	 */
+	/** Returns a new builder. */
 	public static PoolsBuilder builder() {
 		return new PoolsBuilder();
 	}
@@ -51,10 +48,8 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	/**
 	 * Returns pools that are created on first use, so that they cost nothing before.
 	 * Errors in their settings also show only then.
-	 * @param names the names of the pools
 	 * @param builder supplies a builder with these pools; concurrent first uses may each
 	 * call it
-	 * @return the pools
 	 */
 	public static Pools lazy(Collection<String> names, Supplier<PoolsBuilder> builder) {
 		return new Pools(names, builder);
@@ -91,7 +86,6 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	/**
 	 * Runs a task once the pools exist: at once if they do, otherwise on the thread that
 	 * creates them, before it continues.
-	 * @param task the task
 	 */
 	public void whenInitialized(Runnable task) {
 		synchronized (this) {
@@ -134,20 +128,13 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 		return Optional.ofNullable(made().byPrefix());
 	}
 
-	/**
-	 * Returns the migrations of these pools.
-	 * @return the migrations
-	 */
+	/** Returns the migrations of these pools. */
 	public PoolMigrations migrations() {
 		PoolRegistry pools = this.made;
 		return (pools != null) ? pools.migrations() : new LazyPoolMigrations(this);
 	}
 
-	/**
-	 * Applies reloaded settings, see {@link PoolRefresh}.
-	 * @param settings the settings of all pools
-	 * @return the outcome for each pool
-	 */
+	/** Applies reloaded settings, see {@link PoolRefresh}. */
 	public Map<String, PoolRefresh.Outcome> refresh(Collection<PoolSettings> settings) {
 		return made().refresh(settings);
 	}
@@ -165,16 +152,13 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 
 	/**
 	 * Returns the problems of a pool's nodes.
-	 * @param pool the name of the pool
 	 * @return the problems, for operators; empty if there are none
 	 */
 	public List<String> problems(String pool) {
 		return made().problems(pool);
 	}
 
-	/**
-	 * Closes all nodes. Operations in flight fail, as do all later ones.
-	 */
+	/** Closes all nodes. Operations in flight fail, as do all later ones. */
 	@Override
 	public synchronized void close() {
 		this.closed = true;

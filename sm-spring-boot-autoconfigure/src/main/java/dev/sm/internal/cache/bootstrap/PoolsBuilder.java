@@ -63,11 +63,7 @@ public final class PoolsBuilder {
 	PoolsBuilder() {
 	}
 
-	/**
-	 * Adds pools.
-	 * @param settings their settings
-	 * @return this
-	 */
+	/** Adds pools. */
 	public PoolsBuilder pools(Collection<PoolSettings> settings) {
 		this.settings.addAll(settings);
 		return this;
@@ -76,19 +72,13 @@ public final class PoolsBuilder {
 	/**
 	 * Adds factories for types of nodes. The first factory that supports a URL's scheme
 	 * is used.
-	 * @param factories the factories
-	 * @return this
 	 */
 	public PoolsBuilder nodeFactories(Collection<? extends NodeFactory> factories) {
 		this.factories.addAll(factories);
 		return this;
 	}
 
-	/**
-	 * Adds continuum algorithms to the built-in ones.
-	 * @param algorithms the algorithms, with unique names
-	 * @return this
-	 */
+	/** Adds continuum algorithms to the built-in ones. */
 	public PoolsBuilder algorithms(Collection<? extends ContinuumAlgorithm> algorithms) {
 		this.algorithms.addAll(algorithms);
 		return this;
@@ -97,39 +87,25 @@ public final class PoolsBuilder {
 	/**
 	 * Sets the codec for values other than {@code byte[]} and {@code String}. Without a
 	 * codec, only those, numbers and booleans can be stored.
-	 * @param codec the codec
-	 * @return this
 	 */
 	public PoolsBuilder codec(@Nullable CacheCodec codec) {
 		this.codec = codec;
 		return this;
 	}
 
-	/**
-	 * Sets the listener for the results of commands.
-	 * @param listener the listener
-	 * @return this
-	 */
+	/** Sets the listener for the results of commands. */
 	public PoolsBuilder listener(CacheListener listener) {
 		this.listener = listener;
 		return this;
 	}
 
-	/**
-	 * Sets the factory of near caches, for pools that have one.
-	 * @param near the factory
-	 * @return this
-	 */
+	/** Sets the factory of near caches, for pools that have one. */
 	public PoolsBuilder near(NearCache.@Nullable Factory near) {
 		this.near = near;
 		return this;
 	}
 
-	/**
-	 * Sets the decorator of all nodes. By default, nodes are not decorated.
-	 * @param decorator the decorator
-	 * @return this
-	 */
+	/** Sets the decorator of all nodes. By default, nodes are not decorated. */
 	public PoolsBuilder decorator(NodeDecorator decorator) {
 		this.decorator = decorator;
 		return this;
@@ -141,7 +117,6 @@ public final class PoolsBuilder {
 	 * @param store the store, which is not closed with the pools
 	 * @param prefix the prefix of all of sm's keys, such as {@code /sm}
 	 * @param timeout the maximum time that startup waits for the store
-	 * @return this
 	 */
 	public PoolsBuilder coordinationStore(CoordinationStore store, String prefix, Duration timeout) {
 		this.store = store;
@@ -153,20 +128,13 @@ public final class PoolsBuilder {
 	/**
 	 * Sets whether other processes share the store, which is the default. If they do not,
 	 * pools on servers that other processes may use reject migrations.
-	 * @param shared whether the store is shared
-	 * @return this
 	 */
 	public PoolsBuilder sharedStore(boolean shared) {
 		this.sharedStore = shared;
 		return this;
 	}
 
-	/**
-	 * Sets the participant that this instance is in migrations.
-	 * @param id the participant's id, for messages
-	 * @param sessionTtl the TTL of its session
-	 * @return this
-	 */
+	/** Sets the participant that this instance is in migrations. */
 	public PoolsBuilder participant(String id, Duration sessionTtl) {
 		this.participant = id;
 		this.sessionTtl = sessionTtl;
@@ -175,8 +143,6 @@ public final class PoolsBuilder {
 
 	/**
 	 * Sets the executor for asynchronous loads. By default, they run on the common pool.
-	 * @param executor the executor
-	 * @return this
 	 */
 	public PoolsBuilder loadExecutor(Executor executor) {
 		this.loadExecutor = executor;
@@ -186,7 +152,6 @@ public final class PoolsBuilder {
 	/**
 	 * Sets the clock. By default, it is the JVM's.
 	 * @param clock returns nanoseconds from an arbitrary origin and never goes back
-	 * @return this
 	 */
 	public PoolsBuilder clock(LongSupplier clock) {
 		this.clock = clock;
@@ -197,7 +162,6 @@ public final class PoolsBuilder {
 	 * Sets the availability zone of this instance. Replicated pools prefer to read from
 	 * nodes in the same zone.
 	 * @param zone the zone, or {@code null}
-	 * @return this
 	 */
 	public PoolsBuilder zone(@Nullable String zone) {
 		this.zone = zone;
@@ -207,7 +171,6 @@ public final class PoolsBuilder {
 	/**
 	 * Sets the prefix rules that assign keys to pools, for {@link Pools#byPrefix}.
 	 * @param rules the rules, or {@code null} for none
-	 * @return this
 	 */
 	public PoolsBuilder rules(@Nullable PrefixRules rules) {
 		this.rules = rules;
@@ -218,7 +181,6 @@ public final class PoolsBuilder {
 	 * Creates the pools. Waits for the store, but not for the nodes. Each node gets a
 	 * ping, so that it connects and loads its client before the first operation. The
 	 * listener is not notified of these pings.
-	 * @return the pools
 	 * @throws InvalidPoolException if the settings of a pool are invalid
 	 * @throws InvalidPrefixRuleException if a rule names an unknown pool
 	 * @throws dev.sm.storage.InvalidNodeException if the settings of a node are invalid

@@ -79,7 +79,6 @@ public final class TopologyFactory {
 
 	/**
 	 * Creates the continuum of a pool.
-	 * @param settings the pool
 	 * @param weights the weight of each node by id
 	 * @throws InvalidPoolException if the algorithm does not accept the settings
 	 */
@@ -133,12 +132,7 @@ public final class TopologyFactory {
 		return nodes;
 	}
 
-	/**
-	 * Returns the fingerprint of the placement of a node's keys.
-	 * @param settings the pool
-	 * @param node the node
-	 * @param places the layout of the pool
-	 */
+	/** Returns the fingerprint of the placement of a node's keys. */
 	static String fingerprint(PoolSettings settings, String node, Layout places) {
 		StringBuilder text = new StringBuilder(
 				PlacementDocument.format(places.apply(settings), Phase.holding(places.weights())));

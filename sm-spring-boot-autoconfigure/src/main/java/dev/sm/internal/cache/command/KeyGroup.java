@@ -9,10 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Group of an operation's keys that are placed on the same node.
  *
- * @param node the node
  * @param placed the stored form of the only key, if that key may be on two nodes;
  * otherwise {@code null}
- * @param keys the application's keys
  * @param stored the same keys as the node stores them
  * @param positions the positions of these keys among all keys of the operation
  */

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Request for several keys, with one command for each node that holds some of them.
  *
  * @param <R> the type of a node's response
- * @param <T> the type of the result
- * @param verb the operation
- * @param keys the application's keys
  * @param stored the same keys as nodes store them
  * @param command creates the command for a group of keys
  * @param fence the ownership whose epoch the nodes must know first, or {@code null}
@@ -30,7 +27,6 @@ public record MultiRequest<R, T>(String verb, List<String> keys, List<byte[]> st
 	 * Groups the keys by node, in the order of their first key. A key that may be on two
 	 * nodes gets a group of its own. All commands are created before the first is sent,
 	 * because one of them may be invalid.
-	 * @param topology the topology
 	 * @param alone whether each key gets a group of its own
 	 * @param together whether all keys are on every node
 	 */
@@ -64,13 +60,7 @@ public record MultiRequest<R, T>(String verb, List<String> keys, List<byte[]> st
 		return this.verb + " of " + ((size == 1) ? first : size + " keys, the first being " + first + ",");
 	}
 
-	/**
-	 * Part of a request that is sent to one node.
-	 *
-	 * @param <R> the type of its response
-	 * @param group the keys
-	 * @param command the command
-	 */
+	/** Part of a request that is sent to one node. */
 	public record Part<R>(KeyGroup group, NodeCommand<R> command) {
 
 	}

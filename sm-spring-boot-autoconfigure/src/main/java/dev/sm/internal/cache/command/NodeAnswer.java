@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Response of one node to its part of a request, or the reason for its failure.
  *
- * @param <R> the type of the response
- * @param group the keys
  * @param answer the response, or {@code null} if the node failed
  * @param failure the reason for the failure, or {@code null}
  */

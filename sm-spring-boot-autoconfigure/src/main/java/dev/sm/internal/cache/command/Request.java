@@ -14,12 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Request with one command for one key.
  *
  * @param <R> the type of the node's response
- * @param <T> the type of the result
- * @param verb the operation
- * @param key the application's key
  * @param placed the stored form of the key, or {@code null} if the node is fixed
  * @param fixed the node, or {@code null} if the key decides
- * @param command the command
  * @param fence the ownership whose epoch the node must know first, or {@code null}
  * @param answer converts the response to the result
  * @param rule the prefix rule that selected the pool, for messages, or {@code null}

@@ -24,9 +24,7 @@ public final class JsonCacheCodec implements CacheCodec {
 	 * Object}. It only creates objects of trusted types, because anyone who can write to
 	 * a node chooses the types: values and collections of the JDK, enums, and the types
 	 * of some packages.
-	 * @param mapper the mapper to start from
 	 * @param trusted the trusted packages, including their subpackages
-	 * @return the codec
 	 */
 	public static CacheCodec typed(JsonMapper mapper, Collection<String> trusted) {
 		return new TypedJsonCodec(mapper, trusted);

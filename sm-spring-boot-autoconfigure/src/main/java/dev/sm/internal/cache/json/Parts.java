@@ -13,7 +13,6 @@ import java.util.function.Function;
  * Converter between a type's values and their parts, for types whose Jackson format loses
  * information.
  *
- * @param type the type
  * @param take splits a value into its parts
  * @param make creates a value from its parts
  */

@@ -122,9 +122,7 @@ final class TypeNames extends ClassNameIdResolver {
 		}
 	}
 
-	/**
-	 * Internal types of libraries, such as views, are written as public collections.
-	 */
+	/** Internal types of libraries, such as views, are written as public collections. */
 	private static Class<?> publicType(Object value, Class<?> type) {
 		if (!isHidden(type) || type.isEnum() || value instanceof EnumSet<?>) {
 			return type;

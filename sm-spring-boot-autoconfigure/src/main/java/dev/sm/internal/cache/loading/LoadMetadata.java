@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * contains no time of day, because clocks of instances may differ: the remaining TTL on
  * the node is what counts.
  *
- * @param sum the checksum of the value
  * @param took the duration of the load in milliseconds
  * @param stale the last part of the value's time on the node in which it is stale, in
  * milliseconds
@@ -49,7 +48,6 @@ public record LoadMetadata(String sum, long took, long stale, String load) {
 
 	/**
 	 * Whether to reload a value: always after its TTL, and earlier at random.
-	 * @param value the value
 	 * @param remaining the remaining time on the node in milliseconds; negative if it
 	 * does not expire
 	 * @param eagerness how early to reload; 0 for not before the TTL has passed

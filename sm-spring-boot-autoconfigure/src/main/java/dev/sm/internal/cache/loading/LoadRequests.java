@@ -41,8 +41,6 @@ final class LoadRequests {
 
 	/**
 	 * Creates requests for one load.
-	 * @param requests creates other requests
-	 * @param key the application's key
 	 * @param token the unique id of the load, without spaces
 	 */
 	LoadRequests(RequestFactory requests, String key, String token) {

@@ -14,12 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Steps of one load: requests to the node, and the call of the loader.
  *
- * @param requests creates the requests
- * @param sender sends them
  * @param loader runs the loader, and completes with the encoded value, or {@code null}
- * @param settings the pool's settings for loading
  * @param ttl the TTL of a loaded value
- * @param later schedules tasks
  * @param clock returns nanoseconds
  */
 record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFuture<byte @Nullable []>> loader,

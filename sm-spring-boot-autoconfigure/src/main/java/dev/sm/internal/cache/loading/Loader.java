@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Single call of the application's loader on an executor, whose result is encoded.
- *
- * @param <T> the type of the value
  */
 final class Loader<T> implements Supplier<CompletableFuture<byte @Nullable []>> {
 

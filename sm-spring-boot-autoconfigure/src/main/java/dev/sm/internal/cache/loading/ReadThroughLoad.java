@@ -31,8 +31,6 @@ import org.springframework.dao.DataAccessResourceFailureException;
  * Read-through operation: reads a value, or loads it if it is absent. Only one of all
  * instances loads. The loaded value never replaces one that was written in the meantime.
  * Concurrent callers in one instance share the load.
- *
- * @param <T> the type of the value
  */
 public final class ReadThroughLoad<T> {
 

@@ -18,12 +18,6 @@ final class RefreshAhead {
 
 	private final LoadMetadata note;
 
-	/**
-	 * Creates a reload.
-	 * @param steps its steps
-	 * @param seen the value to replace
-	 * @param note its metadata
-	 */
 	RefreshAhead(LoadSteps steps, byte[] seen, LoadMetadata note) {
 		this.steps = steps;
 		this.seen = seen;

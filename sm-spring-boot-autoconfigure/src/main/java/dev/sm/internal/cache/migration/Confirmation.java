@@ -6,9 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Confirmation by a participant that none of its operations from an earlier phase is
  * still in progress.
  *
- * @param m the id of its migration
  * @param aware whether keys may be on their old or on their new node
- * @param connections the name of its connections
  */
 record Confirmation(long m, boolean aware, String connections) {
 

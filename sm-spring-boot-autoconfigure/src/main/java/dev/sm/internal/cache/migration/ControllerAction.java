@@ -20,8 +20,6 @@ sealed interface ControllerAction {
 	 * Request to run a job, answered with {@link ControllerEvent.Done} or
 	 * {@link ControllerEvent.Failed}.
 	 *
-	 * @param kind the kind of the job
-	 * @param phase the phase of the migration
 	 * @param keep the names of connections that must not be closed
 	 */
 	record Job(Kind kind, Phase phase, Set<String> keep) implements ControllerAction {

@@ -25,7 +25,6 @@ sealed interface ControllerEvent {
 	 *
 	 * @param revision the revision at which they were read
 	 * @param phase the phase, or {@code null} if there is no valid one
-	 * @param phaseRevision the revision of its document
 	 * @param controller the key of the election, or {@code null}
 	 * @param confirmations the confirmations of participants, by their keys
 	 */
@@ -34,9 +33,7 @@ sealed interface ControllerEvent {
 
 	}
 
-	/**
-	 * Response to a claim or a commit, or its failure; {@link Seen} shows the effect.
-	 */
+	/** Response to a claim or a commit, or its failure; {@link Seen} shows the effect. */
 	record Answered() implements ControllerEvent {
 
 	}
@@ -56,7 +53,6 @@ sealed interface ControllerEvent {
 	 * same placement, which the store has lost.
 	 *
 	 * @param phase the phase in which this was discovered
-	 * @param m the id of that migration
 	 */
 	record Behind(Phase phase, long m) implements ControllerEvent {
 

@@ -38,7 +38,6 @@ final class CopyRateLimiter {
 
 	/**
 	 * Reserves a batch.
-	 * @param keys the number of its keys
 	 * @param now the time in nanoseconds
 	 * @return the delay before the batch may be sent, in nanoseconds
 	 */

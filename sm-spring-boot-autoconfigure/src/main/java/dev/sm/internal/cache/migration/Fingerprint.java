@@ -6,12 +6,6 @@ import dev.sm.internal.cache.node.PoolNode;
 @FunctionalInterface
 public interface Fingerprint {
 
-	/**
-	 * Returns the fingerprint.
-	 * @param node the node
-	 * @param places the places of all keys
-	 * @return printable characters without spaces
-	 */
 	String of(PoolNode node, Layout places);
 
 }

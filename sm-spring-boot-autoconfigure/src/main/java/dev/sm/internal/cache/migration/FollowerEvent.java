@@ -15,12 +15,7 @@ sealed interface FollowerEvent {
 
 	}
 
-	/**
-	 * Current phase of the pool.
-	 *
-	 * @param phase the phase
-	 * @param revision the revision of its document
-	 */
+	/** Current phase of the pool. */
 	record Seen(Phase phase, long revision) implements FollowerEvent {
 
 	}

@@ -191,12 +191,7 @@ public final class InitialPhaseLoader {
 				+ this.timeout.toMillis() + "ms" + ((failure != null) ? ": " + failure.getMessage() : ""), failure);
 	}
 
-	/**
-	 * Phase in which a pool starts.
-	 *
-	 * @param phase the phase
-	 * @param revision the revision of its document
-	 */
+	/** Phase in which a pool starts. */
 	public record Start(Phase phase, long revision) {
 
 	}

@@ -17,7 +17,6 @@ import dev.sm.internal.cache.PoolWeightsChangedException;
  * them. Pure.
  *
  * @param weights the weight of each configured node
- * @param warnings warnings for operators
  */
 public record InitialWeights(Map<String, Integer> weights, List<String> warnings) {
 

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Scan of all keys that a node holds for a pool, page by page.
  *
  * @param pool the encoded name of the pool
- * @param prefix the prefix of its keys
  * @param page the approximate number of keys per page
  * @param gap the delay after a page, in nanoseconds
- * @param later schedules the next page
  */
 record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler later) {
 
@@ -41,7 +39,6 @@ record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler la
 
 	/**
 	 * Scans a node.
-	 * @param node the node
 	 * @param each handles a page; the next one is read when its future completes
 	 * @return a future that completes after the last page
 	 */

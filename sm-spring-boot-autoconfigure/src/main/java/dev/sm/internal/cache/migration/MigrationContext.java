@@ -11,13 +11,9 @@ import dev.sm.internal.cache.topology.TopologyHistory;
 /**
  * Context of a participant in the migrations of one pool.
  *
- * @param pool the name of the pool
  * @param names the keys of the pool's documents
  * @param connections the name of this instance's connections
- * @param store the coordination store
- * @param topologies the topologies of the pool
  * @param topology creates the topology of a view
- * @param nodes the configured nodes
  * @param placement returns the fingerprint of a node's placement for given weights
  * @param patience the time that a participant has to confirm a phase, in nanoseconds
  */

@@ -106,10 +106,7 @@ public final class MigrationDriver implements AutoCloseable {
 		return System.currentTimeMillis();
 	}
 
-	/**
-	 * Waits briefly until a future completes.
-	 * @return whether it has completed
-	 */
+	/** Waits briefly until a future completes. */
 	public boolean await(CompletableFuture<?> seen, Duration patience) {
 		try {
 			seen.get(patience.toMillis(), TimeUnit.MILLISECONDS);

@@ -155,9 +155,7 @@ final class MigrationJobs {
 		return CompletableFuture.allOf(nodes.stream().map(job).toArray(CompletableFuture<?>[]::new));
 	}
 
-	/**
-	 * Predicate for keys that do not belong on a node, by their routing key.
-	 */
+	/** Predicate for keys that do not belong on a node, by their routing key. */
 	private interface Misplaced {
 
 		boolean test(PoolNode node, byte[] placed);

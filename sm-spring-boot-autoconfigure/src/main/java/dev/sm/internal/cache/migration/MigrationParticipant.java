@@ -76,11 +76,7 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	/**
 	 * Creates a participant that does nothing until it is started.
-	 * @param parts the context of the participant
-	 * @param tools the tools for migration jobs
 	 * @param first the phase that the instance starts in
-	 * @param revision the revision of its document
-	 * @param listener receives the steps of migrations
 	 */
 	public MigrationParticipant(MigrationContext parts, MigrationSupport tools, Phase first, long revision,
 			CacheListener listener) {
@@ -394,12 +390,7 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	}
 
-	/**
-	 * Last known state of a migration.
-	 *
-	 * @param phase the phase
-	 * @param progress the progress of copying
-	 */
+	/** Last known state of a migration. */
 	public record Known(Phase phase, Progress progress) {
 
 	}

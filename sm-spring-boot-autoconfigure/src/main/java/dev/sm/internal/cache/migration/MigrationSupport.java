@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Tools that the jobs of a migration share.
  *
  * @param pool the encoded name of the pool
- * @param mover moves keys
- * @param survey scans nodes
  * @param rate the maximum number of keys to move per second, or {@code null}
- * @param loop the event loop
  * @param later schedules tasks on the event loop
  * @param clock returns nanoseconds
  */

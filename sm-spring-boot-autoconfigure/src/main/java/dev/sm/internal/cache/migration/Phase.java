@@ -13,11 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param migrationId the id of the migration, which grows with every migration and every
  * abort
- * @param step the step of the migration
  * @param mode the mode, or {@code null} if no migration is running
- * @param from the old layout
  * @param to the new layout; the current one if no migration is running
- * @param copying whether keys are being copied
  * @param automatic whether the migration ends automatically once all keys have moved
  * @param sweep whether leftovers must still be removed
  * @param startedAt when the migration started, in milliseconds since 1970, or 0
@@ -36,7 +33,6 @@ public record Phase(long migrationId, Step step, @Nullable MigrationMode mode, L
 	 * Starts a migration, whose first step removes leftovers from the new nodes.
 	 * Leftovers of the previous migration must still be removed if this one is aborted.
 	 * @param source the current layout, which names its continuum if the new one does
-	 * @param target the new layout
 	 */
 	public Phase begin(Layout source, Layout target, MigrationMode how, boolean auto, long now) {
 		return new Phase(this.migrationId + 1, Step.PURGE, how, source, target, how == MigrationMode.ACTIVE, auto,
@@ -110,9 +106,7 @@ public record Phase(long migrationId, Step step, @Nullable MigrationMode mode, L
 		/** No migration is running. */
 		STABLE,
 
-		/**
-		 * Leftovers are removed from the new nodes; all instances use the old nodes.
-		 */
+		/** Leftovers are removed from the new nodes; all instances use the old nodes. */
 		PURGE,
 
 		/** All instances learn about the migration; keys are on their old nodes. */
@@ -138,9 +132,7 @@ public record Phase(long migrationId, Step step, @Nullable MigrationMode mode, L
 	/**
 	 * View that an instance has of a migration, whose id its commands carry.
 	 *
-	 * @param migrationId the id of the migration
 	 * @param isMigrating whether keys may be on their old or on their new node
-	 * @param from the old layout
 	 * @param to the new layout, the same unless keys may move
 	 */
 	public record View(long migrationId, boolean isMigrating, Layout from, Layout to) {

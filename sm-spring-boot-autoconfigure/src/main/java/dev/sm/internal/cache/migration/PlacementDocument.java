@@ -42,7 +42,6 @@ public final class PlacementDocument {
 
 	/**
 	 * Describes the differences, for operators.
-	 * @param stored the stored text
 	 * @param configured the text of the configured placement, for the same nodes
 	 * @param migrated whether the pool has migrated to another continuum since, which the
 	 * phase names

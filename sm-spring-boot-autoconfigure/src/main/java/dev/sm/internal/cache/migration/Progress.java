@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Progress of copying keys in a migration.
  *
- * @param m the id of the migration
  * @param moved the number of keys that have moved
  * @param remaining the number of keys that have yet to move, or {@code null} while it is
  * unknown
@@ -16,9 +15,7 @@ public record Progress(long m, long moved, @Nullable Long remaining, boolean cle
 
 	private static final String HEADER = "sm-progress 1";
 
-	/**
-	 * It is only certain that nothing remains once all old nodes were scanned again.
-	 */
+	/** It is only certain that nothing remains once all old nodes were scanned again. */
 	public Progress {
 		remaining = (!clean && remaining != null && remaining == 0) ? null : remaining;
 	}

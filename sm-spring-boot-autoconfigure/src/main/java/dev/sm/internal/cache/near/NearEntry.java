@@ -3,9 +3,7 @@ package dev.sm.internal.cache.near;
 /**
  * Entry of a near cache.
  *
- * @param value the value
  * @param watch the watch in which the node reports changes of the value
- * @param expires whether the value expires
  * @param expiresAt when it expires, by this instance's clock and not later than on the
  * node
  */

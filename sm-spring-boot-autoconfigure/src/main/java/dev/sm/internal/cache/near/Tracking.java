@@ -30,10 +30,7 @@ final class Tracking {
 		this.watch = new Watch();
 	}
 
-	/**
-	 * Called when the connection is lost.
-	 * @return whether there was a watch
-	 */
+	/** Called when the connection is lost. */
 	boolean ended() {
 		boolean had = this.watch != null;
 		this.watch = null;
@@ -60,7 +57,6 @@ final class Tracking {
 	/**
 	 * Called when the node has responded to a request.
 	 * @param asked the watch in which the request was sent
-	 * @param sentAt when it was sent
 	 */
 	void answered(Watch asked, long sentAt) {
 		synchronized (asked) {

@@ -50,7 +50,6 @@ public final class ConfiguredNodes {
 	/**
 	 * Snapshot of a pool's settings and its nodes.
 	 *
-	 * @param settings the settings
 	 * @param nodes the nodes, each at its position
 	 */
 	public record State(PoolSettings settings, List<PoolNode> nodes) {

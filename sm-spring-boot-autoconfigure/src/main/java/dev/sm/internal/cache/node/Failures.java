@@ -37,8 +37,6 @@ public final class Failures {
 	/**
 	 * Translates a failure.
 	 * @param what the operation and its key, as in <code>get of key 'k'</code>
-	 * @param node the node's id
-	 * @param failure the failure of the node
 	 */
 	public DataAccessException translate(String what, String node, Throwable failure) {
 		Throwable cause = Futures.unwrap(failure);

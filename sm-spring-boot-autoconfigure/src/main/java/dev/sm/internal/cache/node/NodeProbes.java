@@ -15,12 +15,8 @@ import org.slf4j.LoggerFactory;
  * Health checks of nodes whose circuit breaker is open, so that no operation has to test
  * whether they have recovered.
  *
- * @param pool the pool
- * @param later schedules tasks
  * @param clock returns nanoseconds
  * @param timeout the timeout of a probe in nanoseconds
- * @param closed whether the pool is closed
- * @param returned receives nodes that have recovered
  */
 public record NodeProbes(String pool, Scheduler later, LongSupplier clock, long timeout, BooleanSupplier closed,
 		Consumer<PoolNode> returned) {

@@ -29,10 +29,7 @@ public final class OperationGate {
 		this.inside.computeIfPresent(Thread.currentThread(), (thread, times) -> (times > 1) ? times - 1 : null);
 	}
 
-	/**
-	 * Lets no one in.
-	 * @return whether nobody is inside
-	 */
+	/** Lets no one in. */
 	public synchronized boolean close() {
 		this.closed = true;
 		return this.inside.isEmpty();

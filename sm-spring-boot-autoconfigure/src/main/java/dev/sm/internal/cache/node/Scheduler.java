@@ -16,7 +16,6 @@ public interface Scheduler {
 	/**
 	 * Waits without a thread.
 	 * @param nanos the delay in nanoseconds
-	 * @return completes after the delay
 	 */
 	default CompletableFuture<Boolean> pause(long nanos) {
 		CompletableFuture<Boolean> paused = new CompletableFuture<>();
@@ -26,7 +25,6 @@ public interface Scheduler {
 
 	/**
 	 * Runs a task after a delay, unless a future has completed by then.
-	 * @param future the future
 	 * @param nanos the delay in nanoseconds
 	 * @param task the task; must not block
 	 */

@@ -86,9 +86,7 @@ public final class CommandDispatcher {
 				: null;
 	}
 
-	/**
-	 * Returns the failover pool, or {@code null} if there is none.
-	 */
+	/** Returns the failover pool, or {@code null} if there is none. */
 	public @Nullable FailoverPool gutter() {
 		return this.gutter;
 	}
@@ -276,9 +274,7 @@ public final class CommandDispatcher {
 		}
 	}
 
-	/**
-	 * Records a value that this version of the application cannot decode and reloads.
-	 */
+	/** Records a value that this version of the application cannot decode and reloads. */
 	public void unreadable(String node, CacheCodecException reason) {
 		this.listener.onEvent(this.pool, node, Event.UNREADABLE);
 		if (this.unreadable.compareAndSet(false, true)) {

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Translator of a pool's commands into commands for its failover pool. Each key is sent
  * on its own, with a prefix and a short TTL.
  *
- * @param target the failover pool
  * @param prefix the prefix of the pool's keys there
  * @param ttl the maximum TTL of its values
  */

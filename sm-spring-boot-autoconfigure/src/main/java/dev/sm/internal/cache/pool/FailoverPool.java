@@ -129,10 +129,7 @@ public final class FailoverPool {
 				+ this.gutter.target().name() + "', its failover pool, cannot execute this: " + reason));
 	}
 
-	/**
-	 * Sends a write to a node, after removing its keys from the failover pool.
-	 * @param send sends the write
-	 */
+	/** Sends a write to a node, after removing its keys from the failover pool. */
 	<R> CompletableFuture<R> direct(PoolNode node, NodeCommand<R> command,
 			Function<NodeCommand<R>, CompletableFuture<R>> send) {
 		StandIn failover = of(node);

@@ -39,9 +39,7 @@ public final class InFlightLoads {
 	/**
 	 * Starts a load, or joins the one in progress. The load waits for other instances a
 	 * little longer than the deadline, so that it can take over from one that died.
-	 * @param key the key of the load
 	 * @param owner the thread that will run the loader, or {@code null} if it is unknown
-	 * @return the ticket of the caller
 	 */
 	public Ticket begin(Key key, @Nullable Thread owner) {
 		long now = this.driver.clock().getAsLong();
@@ -115,7 +113,6 @@ public final class InFlightLoads {
 	/**
 	 * Ticket of a caller of a load.
 	 *
-	 * @param load the load
 	 * @param isLeader whether the caller runs the load; otherwise it waits for the value
 	 */
 	public record Ticket(Load load, boolean isLeader) {
@@ -125,7 +122,6 @@ public final class InFlightLoads {
 	/**
 	 * Key of a load in progress.
 	 *
-	 * @param key the application's key
 	 * @param fence the ownership, or {@code null}
 	 * @param again whether an existing value is reloaded
 	 */

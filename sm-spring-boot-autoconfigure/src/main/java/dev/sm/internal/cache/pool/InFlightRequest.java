@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Command that was sent to a node, with its future response.
  *
- * @param <R> the type of the response
  * @param node the node that receives the command, or receives it first
- * @param future the response
  * @param inFlight the counter of the command, which also holds the node's permission, or
  * {@code null} if the command counts itself or was not sent
  */

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * with its response or at the deadline; the last one completes the future.
  *
  * @param <R> the type of a node's response
- * @param <T> the type of the result
  */
 final class PendingMultiRequest<R, T> extends CompletableFuture<T> implements TimeoutQueue.Expiring {
 

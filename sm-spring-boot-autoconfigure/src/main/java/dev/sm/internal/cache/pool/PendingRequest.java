@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * Future result of an asynchronous request.
  *
  * @param <R> the type of the node's response
- * @param <T> the type of the result
  */
 final class PendingRequest<R, T> extends CompletableFuture<T>
 		implements BiConsumer<@Nullable R, @Nullable Throwable>, TimeoutQueue.Expiring {

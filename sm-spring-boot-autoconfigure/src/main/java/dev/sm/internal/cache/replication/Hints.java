@@ -45,12 +45,7 @@ public interface Hints {
 	/** Removes all hints. */
 	void clear();
 
-	/**
-	 * Content of the hints.
-	 *
-	 * @param keys the keys
-	 * @param overflowed whether some keys were dropped
-	 */
+	/** Content of the hints. */
 	record Content(List<String> keys, boolean overflowed) {
 
 	}

@@ -239,12 +239,7 @@ public final class PendingWrites {
 		return new String(key, StandardCharsets.ISO_8859_1);
 	}
 
-	/**
-	 * Removal of a missed key.
-	 *
-	 * @param key the key
-	 * @param number the number of the removal
-	 */
+	/** Removal of a missed key. */
 	record Removal(byte[] key, long number) {
 
 	}

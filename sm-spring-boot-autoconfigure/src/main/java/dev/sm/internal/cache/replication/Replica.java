@@ -64,7 +64,6 @@ public final class Replica {
 
 	/**
 	 * Creates a replica.
-	 * @param node the node
 	 * @param writes the pending and missed writes of the node
 	 * @param near whether the node is in the same zone as this instance
 	 */

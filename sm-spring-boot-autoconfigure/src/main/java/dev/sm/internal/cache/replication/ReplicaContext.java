@@ -13,15 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Context that all components for the nodes of a replicated pool share.
  *
- * @param pool the pool
- * @param prefix the prefix of its keys
  * @param settings the settings for writes and reads
  * @param timeout the timeout of an operation in nanoseconds
- * @param later schedules tasks
  * @param clock returns nanoseconds
- * @param closed whether the pool is closed
  * @param record receives the result of a command
- * @param listener receives events
  */
 public record ReplicaContext(String pool, byte[] prefix, ReplicaSettings settings, long timeout, Scheduler later,
 		LongSupplier clock, BooleanSupplier closed, Record record, CacheListener listener) {

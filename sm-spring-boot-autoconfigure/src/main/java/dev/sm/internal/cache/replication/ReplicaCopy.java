@@ -98,9 +98,7 @@ final class ReplicaCopy {
 		});
 	}
 
-	/**
-	 * Whether this instance was paused meanwhile, so that the responses are outdated.
-	 */
+	/** Whether this instance was paused meanwhile, so that the responses are outdated. */
 	private boolean late(long asked) {
 		return this.replicas.context().clock().getAsLong() - asked > this.replicas.context().timeout();
 	}

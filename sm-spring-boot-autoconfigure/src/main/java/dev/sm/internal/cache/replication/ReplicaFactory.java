@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Factory of the replicas of a pool.
  *
- * @param settings the settings of the pool
- * @param nodes its nodes
  * @param zone the availability zone of this instance, or {@code null}
  * @param missed creates the pending writes of a node
  */

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Write in progress, which is sent to every node and ends when {@link WriteQuorum}
  * decides.
- *
- * @param <R> the type of the response
  */
 final class ReplicaPut<R> extends CompletableFuture<R> {
 

@@ -42,8 +42,6 @@ final class ReplicaRead {
 	/**
 	 * Creates a read.
 	 * @param nodes the number of nodes to read from, 1 or more
-	 * @param reserve the number of reserve nodes
-	 * @param keys the number of keys
 	 * @param needed the number of nodes that must lack a key before it counts as absent
 	 * @param others whether to read from other nodes what one node lacks
 	 */
@@ -74,7 +72,6 @@ final class ReplicaRead {
 
 	/**
 	 * Called when a node has responded.
-	 * @param node the node
 	 * @param keys the keys that were requested from it
 	 * @param values their values, or {@code null} for those that it lacks
 	 * @return the nodes to read from as well
@@ -186,12 +183,7 @@ final class ReplicaRead {
 		return this.missed.stream().filter((miss) -> this.found[miss.key()] != null).toList();
 	}
 
-	/**
-	 * Key that a node lacks.
-	 *
-	 * @param node the node
-	 * @param key the key
-	 */
+	/** Key that a node lacks. */
 	record Miss(int node, int key) {
 
 	}

@@ -226,7 +226,6 @@ public final class Replicas {
 	/**
 	 * Order in which nodes are read.
 	 *
-	 * @param nodes the nodes, the best first
 	 * @param first how many of them are as good as the first
 	 */
 	record Order(List<Replica> nodes, int first) {

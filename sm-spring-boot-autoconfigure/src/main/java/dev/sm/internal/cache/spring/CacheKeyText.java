@@ -167,9 +167,7 @@ final class CacheKeyText {
 		return (anyOrder ? parts.sorted() : parts).collect(Collectors.joining(",", "[", "]"));
 	}
 
-	/**
-	 * The {@code toString} of a class may be incomplete, so every field counts.
-	 */
+	/** The {@code toString} of a class may be incomplete, so every field counts. */
 	private Stream<String> fields(Object key) {
 		Method text = ReflectionUtils.findMethod(key.getClass(), "toString");
 		if (text == null || text.getDeclaringClass() == Object.class) {

@@ -48,7 +48,6 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 	 * @param pools returns the operations of a pool by its name
 	 * @param codec the codec, which must store type names: values are decoded as {@code
 	 * Object}
-	 * @return the builder
 	 */
 	public static Builder builder(Function<String, ? extends ShardedOperations> pools, CacheCodec codec) {
 		return new Builder(pools, codec);
@@ -73,7 +72,6 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 	/**
 	 * Settings of a cache. Immutable.
 	 *
-	 * @param pool the name of the pool
 	 * @param ttl the TTL of entries, or {@code null} for the pool's default
 	 * @param nullValues whether to cache {@code null}; otherwise, {@code null} removes an
 	 * existing entry
@@ -85,10 +83,7 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 	/** Cache with statistics. */
 	public interface Counted extends Cache {
 
-		/**
-		 * Returns the statistics of this instance.
-		 * @return the statistics
-		 */
+		/** Returns the statistics of this instance. */
 		Counts counts();
 
 	}
@@ -105,9 +100,7 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 
 	}
 
-	/**
-	 * Builder of a cache manager. Not thread-safe.
-	 */
+	/** Builder of a cache manager. Not thread-safe. */
 	public static final class Builder {
 
 		private final Function<String, ? extends ShardedOperations> pools;
@@ -127,12 +120,7 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 			this.codec = codec;
 		}
 
-		/**
-		 * Adds a cache that exists from the start.
-		 * @param name its name
-		 * @param settings its settings
-		 * @return this
-		 */
+		/** Adds a cache that exists from the start. */
 		public Builder cache(String name, Settings settings) {
 			this.caches.put(name, settings);
 			return this;
@@ -141,8 +129,6 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 		/**
 		 * Sets the settings of caches that were not added. Without these settings, there
 		 * are no other caches.
-		 * @param settings their settings
-		 * @return this
 		 */
 		public Builder others(@Nullable Settings settings) {
 			this.others = settings;
@@ -152,7 +138,6 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 		/**
 		 * Sets whether writes and removals in a transaction wait for its commit.
 		 * @param transactionAware whether they wait; {@code false} by default
-		 * @return this
 		 */
 		public Builder transactionAware(boolean transactionAware) {
 			this.transactionAware = transactionAware;
@@ -164,7 +149,6 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 		 * a cache miss.
 		 * @param executor the executor, whose threads may block; by default the JVM's
 		 * common pool
-		 * @return this
 		 */
 		public Builder executor(Executor executor) {
 			this.executor = executor;
@@ -173,7 +157,6 @@ public final class ShardedCacheManager extends AbstractTransactionSupportingCach
 
 		/**
 		 * Creates the manager and its caches.
-		 * @return the manager
 		 * @throws IllegalArgumentException if the name of a cache is invalid, or a pool
 		 * does not exist
 		 */

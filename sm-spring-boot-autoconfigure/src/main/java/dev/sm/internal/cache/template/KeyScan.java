@@ -156,7 +156,6 @@ final class KeyScan implements Iterator<String> {
 	/**
 	 * Scan of one node.
 	 *
-	 * @param node the node
 	 * @param target whether the node is scanned as the new place of keys
 	 */
 	private record Look(PoolNode node, boolean target) {

@@ -8,8 +8,6 @@ import dev.sm.internal.cache.pool.MultiRunner;
 
 /**
  * Operation on several keys that has not been sent yet.
- *
- * @param <T> the type of the result
  */
 interface MultiCall<T> {
 

@@ -19,10 +19,6 @@ import dev.sm.internal.concurrent.Futures;
  * Operation on keys of several pools, which is sent to all of them in parallel.
  *
  * @param <T> the type of the result, and of each pool's response
- * @param verb the operation
- * @param routes the routes of its keys
- * @param keys all keys
- * @param parts the parts for the pools
  * @param results extracts the result of each key from the response for these keys, as in
  * {@link PartialResultException}
  * @param merge merges all responses into the result
@@ -98,8 +94,6 @@ record PrefixCall<T>(String verb, PrefixRoutes routes, List<String> keys, List<P
 	 * Part that is sent to one pool.
 	 *
 	 * @param <T> the type of the pool's response
-	 * @param keys its keys
-	 * @param call the operation on these keys
 	 */
 	record Part<T>(List<String> keys, MultiCall<T> call) {
 

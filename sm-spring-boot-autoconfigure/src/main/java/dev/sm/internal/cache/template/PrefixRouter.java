@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * Router that chooses the pool by the prefix of a key. It splits operations on several
  * keys. All arguments are validated before the first pool receives its part.
  *
- * @param routes the current routes
  * @param fence the epoch that operations carry, or {@code null}
  */
 record PrefixRouter(Supplier<PrefixRoutes> routes, @Nullable Fence fence) implements OperationRouter {

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Target of operations: a single pool.
  *
- * @param pool the pool
- * @param requests creates its requests
  * @param rule the prefix rule that chose the pool, or {@code null}
  */
 record Target(Pool pool, RequestFactory requests, @Nullable PrefixRule rule) implements OperationRouter {

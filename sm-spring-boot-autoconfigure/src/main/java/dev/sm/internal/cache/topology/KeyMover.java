@@ -48,10 +48,6 @@ public final class KeyMover {
 
 	/**
 	 * Moves keys. A key that changes in the meantime stays where it is.
-	 * @param m the id of the migration
-	 * @param source their old node
-	 * @param target their new node
-	 * @param keys the keys
 	 * @return the result; the future fails if a node rejects a step or does not respond
 	 */
 	public CompletableFuture<Result> move(long m, PoolNode source, PoolNode target, List<byte[]> keys) {

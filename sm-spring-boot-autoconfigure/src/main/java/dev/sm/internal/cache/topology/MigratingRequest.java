@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * with the token under which the key has moved. Only the last command has an effect. So a
  * node in another phase of the migration causes a retry, but never a second effect. A
  * command without a response is not sent again.
- *
- * @param <R> the type of the response
  */
 public final class MigratingRequest<R> extends CompletableFuture<R> {
 
@@ -51,8 +49,6 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	/**
 	 * Creates a request.
 	 * @param context the context that all requests of the pool share
-	 * @param placed the stored key
-	 * @param command a command for one key
 	 * @param fence the ownership whose epoch the nodes must know first, or {@code null}
 	 * @param deadline the time after which no further command may be sent
 	 */
@@ -172,8 +168,6 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	 * Context that all requests of a pool share.
 	 *
 	 * @param pool the encoded name of the pool
-	 * @param topologies the topologies of the pool
-	 * @param later schedules retries
 	 * @param clock returns nanoseconds
 	 */
 	public record Context(String pool, TopologyHistory topologies, Scheduler later, LongSupplier clock) {

@@ -33,23 +33,10 @@ public interface MigrationHooks {
 	 */
 	void refused();
 
-	/**
-	 * Called when a key was used on its old node.
-	 * @param key the stored key
-	 * @param source its old node
-	 * @param target its new node
-	 * @param m the id of the migration
-	 */
+	/** Called when a key was used on its old node. */
 	void used(byte[] key, PoolNode source, PoolNode target, long m);
 
-	/**
-	 * Moves a key now.
-	 * @param key the stored key
-	 * @param source its old node
-	 * @param target its new node
-	 * @param m the id of the migration
-	 * @return the result
-	 */
+	/** Moves a key now. */
 	CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long m);
 
 }

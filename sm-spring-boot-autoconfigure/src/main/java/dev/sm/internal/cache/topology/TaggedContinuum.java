@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Continuum that adds hash tags to an algorithm without them, by placing only the part of
  * a key that the tag encloses.
- *
- * @param continuum places that part
- * @param hashTag two ASCII characters
  */
 public record TaggedContinuum(Continuum continuum, String hashTag) implements Continuum {
 

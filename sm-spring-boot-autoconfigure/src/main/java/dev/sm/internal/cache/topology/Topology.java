@@ -44,10 +44,8 @@ public final class Topology {
 
 	/**
 	 * Creates a topology.
-	 * @param m the id of the migration
 	 * @param continuum the current continuum, or the old one while keys move
 	 * @param target the new continuum while keys move, or {@code null}
-	 * @param nodes all nodes
 	 * @param weights the weight of each node by id
 	 * @param targetWeights the weight of each node by id after the migration
 	 */
@@ -101,8 +99,6 @@ public final class Topology {
 
 	/**
 	 * Returns the new node of a key, if the key moves.
-	 * @param key the stored key
-	 * @param owner its old node
 	 * @return the node, or {@code null} if the key stays
 	 */
 	public @Nullable PoolNode destination(byte[] key, PoolNode owner) {

@@ -22,7 +22,6 @@ public class TopologyHistory {
 
 	/**
 	 * Creates the history of a pool.
-	 * @param first the first topology
 	 * @param scripted whether every command carries the id of the migration, because
 	 * connections cannot be closed
 	 */
@@ -82,10 +81,7 @@ public class TopologyHistory {
 		return this.older.isEmpty();
 	}
 
-	/**
-	 * Whether all operations that started before a migration have ended.
-	 * @param m the id of the migration
-	 */
+	/** Whether all operations that started before a migration have ended. */
 	public synchronized boolean drainedBefore(long m) {
 		return this.older.stream().allMatch((topology) -> topology.migrationId() >= m || topology.inFlight().none());
 	}

@@ -10,9 +10,7 @@ import org.springframework.http.ResponseEntity;
 /**
  * Response of a Consul agent.
  *
- * @param status the HTTP status
  * @param index the index in its header; 0 if there is none
- * @param body the body
  */
 record ConsulAnswer(int status, long index, byte[] body) {
 

@@ -14,8 +14,6 @@ interface ConsulCalls {
 	 * connection, or the request is repeatable and failed temporarily.
 	 * @param name the name of the request, for messages
 	 * @param repeatable whether it may be sent again when its outcome is unknown
-	 * @param request sends it
-	 * @return the response
 	 * @throws dev.sm.coordination.CoordinationException if there is none in time
 	 */
 	ConsulAnswer ask(String name, boolean repeatable, Function<ConsulApi, ResponseEntity<byte[]>> request);
@@ -26,12 +24,7 @@ interface ConsulCalls {
 	 */
 	boolean pause();
 
-	/**
-	 * Creates the exception for an error response.
-	 * @param name the name of the request
-	 * @param answer the response
-	 * @return the exception
-	 */
+	/** Creates the exception for an error response. */
 	RuntimeException refused(String name, ConsulAnswer answer);
 
 }

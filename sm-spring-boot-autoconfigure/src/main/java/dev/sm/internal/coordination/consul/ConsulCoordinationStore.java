@@ -40,10 +40,7 @@ public final class ConsulCoordinationStore implements CoordinationStore {
 
 	private final ConsulBases bases = new ConsulBases();
 
-	/**
-	 * Opens the store, without waiting for a connection.
-	 * @param settings the connection settings
-	 */
+	/** Opens the store, without waiting for a connection. */
 	public ConsulCoordinationStore(Settings settings) {
 		this.settings = settings;
 		this.driver = new ConsulDriver(settings);

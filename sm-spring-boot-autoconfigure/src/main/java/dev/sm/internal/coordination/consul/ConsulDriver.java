@@ -86,8 +86,6 @@ final class ConsulDriver {
 
 	/**
 	 * Runs a task that sends requests to the agent, on another thread.
-	 * @param <T> the type of the result
-	 * @param task the task
 	 * @return completes with the result, or the exception of the task
 	 */
 	<T> CompletableFuture<T> submit(Task<T> task) {
@@ -111,10 +109,7 @@ final class ConsulDriver {
 		}
 	}
 
-	/**
-	 * Starts the thread of a watch; has no effect if the store is closed.
-	 * @param watch the watch
-	 */
+	/** Starts the thread of a watch; has no effect if the store is closed. */
 	void start(ConsulWatch watch) {
 		this.watches.add(watch);
 		try {
@@ -177,11 +172,7 @@ final class ConsulDriver {
 		this.io.shutdown();
 	}
 
-	/**
-	 * Task that sends requests to the agent.
-	 *
-	 * @param <T> the type of the result
-	 */
+	/** Task that sends requests to the agent. */
 	interface Task<T> {
 
 		T run(ConsulCalls calls);

@@ -20,7 +20,6 @@ record ConsulEntry(@JsonProperty("Key") @Nullable String key, @JsonProperty("Val
 
 	/**
 	 * Converts it to an entry of the SPI.
-	 * @return the entry
 	 * @throws IllegalArgumentException if it was not written by this store
 	 */
 	Entry toEntry() {

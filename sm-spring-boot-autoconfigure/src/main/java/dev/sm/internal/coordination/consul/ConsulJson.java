@@ -31,8 +31,6 @@ final class ConsulJson {
 
 	/**
 	 * Reads a list of keys.
-	 * @param answer the response
-	 * @param prefix the prefix of the keys
 	 * @return the entries in the natural order of their keys, without foreign ones
 	 */
 	static List<Entry> entries(ConsulAnswer answer, String prefix) {
@@ -130,21 +128,12 @@ final class ConsulJson {
 
 	}
 
-	/**
-	 * Result of one operation of a transaction.
-	 *
-	 * @param kv the entry
-	 */
+	/** Result of one operation of a transaction. */
 	record Result(@JsonProperty("KV") @Nullable ConsulEntry kv) {
 
 	}
 
-	/**
-	 * Error of one operation of a transaction.
-	 *
-	 * @param operation the position of the operation
-	 * @param reason the reason
-	 */
+	/** Error of one operation of a transaction. */
 	record Failure(@JsonProperty("OpIndex") int operation, @JsonProperty("What") @Nullable String reason) {
 
 		boolean says(String part) {

@@ -41,8 +41,6 @@ final class ConsulKeys {
 
 	/**
 	 * Decodes a key.
-	 * @param encoded the key in Consul's encoding
-	 * @return the key
 	 * @throws IllegalArgumentException if it was not written by {@link #encode}
 	 */
 	static String decode(String encoded) {
@@ -68,8 +66,6 @@ final class ConsulKeys {
 	/**
 	 * Returns a key below another one that never exists. Reading it returns the revision
 	 * of the whole store and needs no other permission.
-	 * @param key the key
-	 * @return the key to read
 	 */
 	static String absentBelow(String key) {
 		return encode(key) + NOBODYS;

@@ -10,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Operation of a Consul transaction, together with its role, which decides how to treat a
  * failure.
- *
- * @param key the key
- * @param role the role
- * @param body the operation in Consul's format
  */
 record ConsulOp(String key, Role role, Map<String, Object> body) {
 

@@ -30,8 +30,6 @@ final class ConsulReads {
 	 * Reads all keys below a prefix. Consul returns the index of the last change below
 	 * the prefix, not that of the store. So the index of the store is read first, and no
 	 * change up to it can be missing.
-	 * @param prefix the prefix
-	 * @return the keys
 	 */
 	Snapshot list(String prefix) {
 		long revision = revision(prefix);
@@ -45,7 +43,6 @@ final class ConsulReads {
 	/**
 	 * Reads the revision of the store, which Consul returns for an absent key.
 	 * @param key a key that may be read
-	 * @return the revision
 	 */
 	long revision(String key) {
 		ConsulAnswer answer = this.calls.ask("read revision", true, (api) -> api.get(ConsulKeys.absentBelow(key)));

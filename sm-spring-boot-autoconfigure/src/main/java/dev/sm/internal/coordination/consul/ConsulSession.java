@@ -9,10 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Consul session with the check that it is bound to. Thread-safe.
  *
- * @param driver sends its requests
- * @param id its id
  * @param check the check, or {@code null} for none
- * @param ttl its TTL
  */
 record ConsulSession(ConsulDriver driver, String id, @Nullable String check, Duration ttl) implements Session {
 

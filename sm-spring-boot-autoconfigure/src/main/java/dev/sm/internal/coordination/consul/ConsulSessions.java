@@ -101,8 +101,6 @@ final class ConsulSessions {
 	/**
 	 * Renews a session. The check comes first, so that a confirmed renewal implies a
 	 * passing check.
-	 * @param calls sends the requests
-	 * @param session the session
 	 */
 	@SuppressWarnings("NullAway") // the only value of Void
 	Void renew(ConsulCalls calls, ConsulSession session) {

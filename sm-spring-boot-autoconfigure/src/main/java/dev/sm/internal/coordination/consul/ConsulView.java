@@ -25,7 +25,6 @@ final class ConsulView {
 
 	/**
 	 * Creates a view.
-	 * @param prefix the prefix
 	 * @param revision the revision that the listener has seen
 	 * @param known the keys at that revision, with their own revisions, or {@code null}
 	 * if unknown
@@ -46,9 +45,7 @@ final class ConsulView {
 
 	/**
 	 * Processes the first state, if the listener's last state is unknown.
-	 * @param entries all keys
 	 * @param index the index of the last change below the prefix
-	 * @param storeRevision the revision of the store
 	 * @return why changes may be missing, or {@code null}
 	 */
 	@Nullable String begin(List<Entry> entries, long index, long storeRevision) {
@@ -65,9 +62,7 @@ final class ConsulView {
 
 	/**
 	 * Processes a newer state.
-	 * @param entries all keys
 	 * @param index the index of the last change below the prefix
-	 * @return the changes to report
 	 */
 	Step take(List<Entry> entries, long index) {
 		Map<String, Long> before = (this.known != null) ? this.known : Map.of();

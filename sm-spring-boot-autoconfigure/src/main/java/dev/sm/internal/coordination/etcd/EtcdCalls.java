@@ -37,11 +37,7 @@ final class EtcdCalls implements ClientInterceptor {
 		};
 	}
 
-	/**
-	 * Listener that forwards etcd's responses.
-	 *
-	 * @param <A> the type of the response
-	 */
+	/** Listener that forwards etcd's responses. */
 	private static final class Answer<A> extends SimpleForwardingClientCallListener<A> {
 
 		private boolean answered;

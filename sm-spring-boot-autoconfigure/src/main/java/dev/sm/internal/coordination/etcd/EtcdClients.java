@@ -35,9 +35,7 @@ final class EtcdClients {
 
 	/**
 	 * Creates a client, which connects in the background.
-	 * @param settings the connection settings
 	 * @param anonymous whether to connect without the configured user
-	 * @return the client
 	 */
 	static Client open(EtcdCoordinationStore.Settings settings, boolean anonymous) {
 		ClientBuilder builder = Client.builder()

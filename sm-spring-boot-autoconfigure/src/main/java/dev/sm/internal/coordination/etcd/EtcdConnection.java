@@ -157,11 +157,7 @@ final class EtcdConnection {
 		return false;
 	}
 
-	/**
-	 * Replaces a client whose server does not respond, unless it is still new.
-	 * @param unanswered the client
-	 * @param failure the failure of its request
-	 */
+	/** Replaces a client whose server does not respond, unless it is still new. */
 	void leave(Client unanswered, EtcdFailure failure) {
 		if (this.client != unanswered || this.closed) {
 			return;
@@ -223,8 +219,6 @@ final class EtcdConnection {
 
 	/**
 	 * Runs a task later, even if the store is closed meanwhile.
-	 * @param delay the delay
-	 * @param task the task
 	 * @return whether it will run: not if the store is closed already
 	 */
 	boolean later(Duration delay, Runnable task) {

@@ -44,10 +44,7 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 
 	private final EtcdConnection driver;
 
-	/**
-	 * Opens the store, without waiting for a connection.
-	 * @param settings the connection settings
-	 */
+	/** Opens the store, without waiting for a connection. */
 	public EtcdCoordinationStore(Settings settings) {
 		this.settings = settings;
 		this.driver = new EtcdConnection(settings);
@@ -160,7 +157,6 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 	 * @param endpoints the URLs of its members, {@code http} or {@code https} with host
 	 * and port; requests go to any of them
 	 * @param username the user, or {@code null} for none
-	 * @param password the password of the user
 	 * @param sslContext the keys and trust for {@code https}, or {@code null} for those
 	 * of the JVM
 	 * @param requestTimeout the timeout of one request, including the connection; should

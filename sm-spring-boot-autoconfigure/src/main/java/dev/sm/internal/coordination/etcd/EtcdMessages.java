@@ -66,7 +66,6 @@ final class EtcdMessages {
 	 * watch and one read see them in order. '0' follows '/', so the range also has keys
 	 * that continue the prefix with a character before '/', such as '-'. The caller
 	 * filters them out.
-	 * @param prefix the prefix
 	 * @return the first key after the range
 	 */
 	static ByteSequence end(String prefix) {

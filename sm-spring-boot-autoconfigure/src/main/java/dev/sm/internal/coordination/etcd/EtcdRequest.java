@@ -9,11 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Request to etcd.
  *
- * @param <T> the type of the response
  * @param name the name of the request, for messages
  * @param repeatable whether it may be sent again when its outcome is unknown
  * @param sessionId the session that it uses, or {@code null}
- * @param call sends it with a client
  */
 record EtcdRequest<T>(String name, boolean repeatable, @Nullable String sessionId,
 		Function<Client, CompletableFuture<T>> call) {

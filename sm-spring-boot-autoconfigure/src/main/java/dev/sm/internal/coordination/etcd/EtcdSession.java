@@ -11,8 +11,6 @@ import dev.sm.coordination.SessionLostException;
  * Session that is an etcd lease. Each renewal is a separate call with its own response,
  * so the holder knows when the new TTL started. Thread-safe.
  *
- * @param driver sends the requests
- * @param leaseId the id of the lease
  * @param ttl the TTL that etcd has granted
  */
 record EtcdSession(EtcdConnection driver, long leaseId, Duration ttl) implements Session {

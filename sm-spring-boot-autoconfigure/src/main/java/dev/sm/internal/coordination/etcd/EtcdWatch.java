@@ -84,9 +84,7 @@ final class EtcdWatch implements Watch {
 		}
 	}
 
-	/**
-	 * Starts a new stream on the current client.
-	 */
+	/** Starts a new stream on the current client. */
 	void restart() {
 		EtcdWatchStream left = this.stream;
 		if (left != null) {
@@ -106,11 +104,7 @@ final class EtcdWatch implements Watch {
 		}
 	}
 
-	/**
-	 * Runs a task for a stream, unless that was replaced meanwhile.
-	 * @param source the stream
-	 * @param task the task
-	 */
+	/** Runs a task for a stream, unless that was replaced meanwhile. */
 	void run(EtcdWatchStream source, Runnable task) {
 		this.serial.execute(() -> {
 			if (this.stream == source && !this.closed) {

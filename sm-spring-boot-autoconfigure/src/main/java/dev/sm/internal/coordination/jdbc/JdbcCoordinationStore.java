@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcCoordinationStore extends PollingCoordinationStore {
 
-	/**
-	 * Opens the store, without waiting for a connection.
-	 * @param settings the settings
-	 */
+	/** Opens the store, without waiting for a connection. */
 	public JdbcCoordinationStore(Settings settings) {
 		super("the coordination database", new JdbcBackend(settings), settings.requestTimeout(),
 				settings.pollInterval());

@@ -166,10 +166,7 @@ final class LockedStore {
 				session) > 0;
 	}
 
-	/**
-	 * Writes the revision.
-	 * @return the revision of the store
-	 */
+	/** Writes the revision. */
 	long save() {
 		if (!this.changed && !this.head.isMoved()) {
 			return this.head.revision();
@@ -187,10 +184,8 @@ final class LockedStore {
 	/**
 	 * Row of the store.
 	 *
-	 * @param revision the last revision
 	 * @param oldest the oldest revision from which a watch can start
 	 * @param server the server start that wrote last
-	 * @param present the current server start
 	 */
 	private record Head(long revision, long oldest, String server, String present) {
 
@@ -200,12 +195,7 @@ final class LockedStore {
 
 	}
 
-	/**
-	 * Row of a key.
-	 *
-	 * @param revision its last revision
-	 * @param present whether it has a value
-	 */
+	/** Row of a key. */
 	private record Row(long revision, boolean present) {
 
 	}

@@ -8,10 +8,6 @@ import org.springframework.jdbc.core.RowMapper;
 
 /**
  * Executor of SQL statements, in which it replaces the default table prefix {@code SM_}.
- *
- * @param jdbc the connection of one request
- * @param database the kind of database
- * @param prefix the configured table prefix
  */
 record Tables(JdbcOperations jdbc, Database database, String prefix) {
 

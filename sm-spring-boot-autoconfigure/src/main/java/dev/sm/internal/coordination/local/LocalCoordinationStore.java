@@ -36,11 +36,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 		this.driver = SharedLocalStore.acquire(name);
 	}
 
-	/**
-	 * Opens a view of the store with a name, which is created if there is none.
-	 * @param name the name
-	 * @return the view, to be closed
-	 */
+	/** Opens a view of the store with a name, which is created if there is none. */
 	public static LocalCoordinationStore shared(String name) {
 		return new LocalCoordinationStore(name);
 	}
@@ -107,13 +103,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 		return "local store '" + this.name + "'";
 	}
 
-	/**
-	 * View of a session for the caller that opened it.
-	 *
-	 * @param store the store
-	 * @param id its id
-	 * @param ttl its TTL
-	 */
+	/** View of a session for the caller that opened it. */
 	private record View(LocalCoordinationStore store, String id, Duration ttl) implements Session {
 
 		@Override

@@ -75,10 +75,7 @@ final class SharedLocalStore implements HistoryWatch.Source {
 		}
 	}
 
-	/**
-	 * Ends a view's use of this store and its watches.
-	 * @param view the view
-	 */
+	/** Ends a view's use of this store and its watches. */
 	void release(Object view) {
 		this.watches.forEach((watch, of) -> {
 			if (of == view) {
@@ -111,8 +108,6 @@ final class SharedLocalStore implements HistoryWatch.Source {
 	 * Runs an action on the state at the current time, and wakes the watches if that
 	 * changed it.
 	 * @param action a quick action that calls no listener
-	 * @param <T> the type of the result
-	 * @return the result of the action
 	 */
 	<T> @Nullable T locked(Action<T> action) {
 		this.lock.lock();
@@ -186,11 +181,7 @@ final class SharedLocalStore implements HistoryWatch.Source {
 		return "the local store";
 	}
 
-	/**
-	 * Action on the state.
-	 *
-	 * @param <T> the type of the result
-	 */
+	/** Action on the state. */
 	interface Action<T> {
 
 		@Nullable T apply(LocalState state, long now);

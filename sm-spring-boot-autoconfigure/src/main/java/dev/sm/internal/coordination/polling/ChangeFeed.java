@@ -42,7 +42,6 @@ final class ChangeFeed implements HistoryWatch.Source {
 	/**
 	 * Adds a watch, which the next poll serves first: only a poll that starts later knows
 	 * whether the store ever had the watch's revision.
-	 * @param watch the watch
 	 */
 	void join(HistoryWatch watch) {
 		this.joining.add(watch);
@@ -51,7 +50,6 @@ final class ChangeFeed implements HistoryWatch.Source {
 	/**
 	 * Reads new changes and wakes the watches.
 	 * @param read reads the changes after a revision
-	 * @return whether there were changes
 	 */
 	boolean poll(LongFunction<Changes> read) {
 		List<HistoryWatch> joined = new ArrayList<>();

@@ -25,71 +25,41 @@ public interface PollingBackend extends AutoCloseable {
 	/**
 	 * Stores a session.
 	 * @param id its id, never used before
-	 * @param ttl its TTL
-	 * @param deadline the time limit
 	 */
 	void openSession(String id, Duration ttl, Deadline deadline);
 
-	/**
-	 * Counts a renewal.
-	 * @param id the session
-	 * @param deadline the time limit
-	 * @return whether the session still exists
-	 */
+	/** Counts a renewal. */
 	boolean renewSession(String id, Deadline deadline);
 
-	/**
-	 * Removes a session and the keys that are bound to it, if it exists.
-	 * @param id the session
-	 * @param deadline the time limit
-	 */
+	/** Removes a session and the keys that are bound to it, if it exists. */
 	void closeSession(String id, Deadline deadline);
 
 	/**
 	 * Removes a session as {@link #closeSession} does, unless it was renewed since, or
 	 * the server was restarted or replaced since and may have lost a renewal.
 	 * @param seen the session as it was read
-	 * @param deadline the time limit
 	 */
 	void expireSession(SessionState seen, Deadline deadline);
 
-	/**
-	 * Reads all sessions.
-	 * @param deadline the time limit
-	 * @return the sessions
-	 */
+	/** Reads all sessions. */
 	List<SessionState> sessions(Deadline deadline);
 
 	/**
 	 * Reads a key, linearizably.
-	 * @param key the key
-	 * @param deadline the time limit
 	 * @return the entry, or {@code null} if the key is absent
 	 */
 	@Nullable Entry get(String key, Deadline deadline);
 
-	/**
-	 * Reads the keys below a prefix, linearizably and at one revision.
-	 * @param prefix the prefix, without trailing slash
-	 * @param deadline the time limit
-	 * @return the entries, ordered by key
-	 */
+	/** Reads the keys below a prefix, linearizably and at one revision. */
 	Snapshot list(String prefix, Deadline deadline);
 
 	/**
 	 * Applies a transaction, or nothing of it.
-	 * @param transaction the transaction
 	 * @param deadline the time after which no request is sent
-	 * @return whether it was applied
 	 */
 	CommitResult commit(Transaction transaction, Deadline deadline);
 
-	/**
-	 * Reads the changes after a revision, in one consistent read.
-	 * @param revision the revision
-	 * @param deadline the time limit
-	 * @return the changes
-	 */
+	/** Reads the changes after a revision, in one consistent read. */
 	Changes changesAfter(long revision, Deadline deadline);
 
 	/**
@@ -100,17 +70,13 @@ public interface PollingBackend extends AutoCloseable {
 	default void listen(Runnable changed) {
 	}
 
-	/**
-	 * Closes connections. Returns within seconds even if the server is unavailable.
-	 */
+	/** Closes connections. Returns within seconds even if the server is unavailable. */
 	@Override
 	void close();
 
 	/**
 	 * State of a session on the server.
 	 *
-	 * @param id the id
-	 * @param ttl the TTL
 	 * @param renewals how often the session was renewed
 	 * @param server identifies one start of one server: a restart or a failover changes
 	 * it
@@ -122,9 +88,7 @@ public interface PollingBackend extends AutoCloseable {
 	/**
 	 * Changes after some revision.
 	 *
-	 * @param revision the revision of the store
 	 * @param oldest the oldest revision after which no change was discarded
-	 * @param changes the changes in order
 	 */
 	record Changes(long revision, long oldest, List<Change> changes) {
 
@@ -134,9 +98,7 @@ public interface PollingBackend extends AutoCloseable {
 
 	}
 
-	/**
-	 * Time limit of one request.
-	 */
+	/** Time limit of one request. */
 	interface Deadline {
 
 		/**

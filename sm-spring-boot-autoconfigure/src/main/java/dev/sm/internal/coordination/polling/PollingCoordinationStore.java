@@ -33,7 +33,6 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 	 * Opens the store, without waiting for a connection.
 	 * @param name the name of the store in messages
 	 * @param backend sends requests to the server, and is closed with the store
-	 * @param requestTimeout the timeout of one request
 	 * @param pollInterval how often an idle instance looks for changes, or {@code null}
 	 * for an interval that grows with the number of instances
 	 */
@@ -91,13 +90,7 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 		return this.driver.toString();
 	}
 
-	/**
-	 * View of a session for the instance that opened it.
-	 *
-	 * @param store the store
-	 * @param id its id
-	 * @param ttl its TTL
-	 */
+	/** View of a session for the instance that opened it. */
 	private record PolledSession(PollingCoordinationStore store, String id, Duration ttl) implements Session {
 
 		@Override

@@ -26,19 +26,12 @@ final class SessionExpiry {
 
 	private long readAt;
 
-	/**
-	 * Starts to watch sessions.
-	 * @param now the time
-	 */
+	/** Starts to watch sessions. */
 	SessionExpiry(long now) {
 		this.readAt = now;
 	}
 
-	/**
-	 * Processes the sessions that were read.
-	 * @param sessions all sessions
-	 * @param now the time after the response
-	 */
+	/** Processes the sessions that were read. */
 	void see(List<SessionState> sessions, long now) {
 		Map<String, Sighting> next = new HashMap<>();
 		for (SessionState session : sessions) {
@@ -52,7 +45,6 @@ final class SessionExpiry {
 
 	/**
 	 * Returns the expired sessions.
-	 * @param now the time
 	 * @return the sessions, which are returned again a little later if they still exist
 	 */
 	List<SessionState> takeOverdue(long now) {
@@ -70,7 +62,6 @@ final class SessionExpiry {
 	/**
 	 * Returns when to read the sessions again. The interval grows with their number: the
 	 * first instance that sees a renewal counts, and each reads at another time.
-	 * @return the time
 	 */
 	long nextRead() {
 		long interval = READ_INTERVAL * Math.max(2, this.sightings.size());
@@ -85,12 +76,7 @@ final class SessionExpiry {
 		return this.sightings.size();
 	}
 
-	/**
-	 * Session with the time at which it expires unless it changes.
-	 *
-	 * @param session the session
-	 * @param end the time
-	 */
+	/** Session with the time at which it expires unless it changes. */
 	private record Sighting(SessionState session, long end) {
 
 	}

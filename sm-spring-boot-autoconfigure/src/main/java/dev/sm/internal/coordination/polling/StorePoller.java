@@ -212,7 +212,6 @@ final class StorePoller {
 
 	/**
 	 * Reads the changes.
-	 * @param before the interval until now
 	 * @return how long to wait before the next poll
 	 */
 	private long pollChanges(long before) {
@@ -273,20 +272,14 @@ final class StorePoller {
 		return this.name;
 	}
 
-	/**
-	 * Request to the server.
-	 *
-	 * @param <T> the type of the result
-	 */
+	/** Request to the server. */
 	interface Request<T> {
 
 		T run(Deadline deadline);
 
 	}
 
-	/**
-	 * Deadline that starts with the request.
-	 */
+	/** Deadline that starts with the request. */
 	private final class RequestDeadline implements Deadline {
 
 		private final long end = System.nanoTime() + StorePoller.this.timeout.toNanos();

@@ -87,8 +87,6 @@ final class Codec {
 
 	/**
 	 * Decodes a command.
-	 * @param bytes the result of {@link #encode(Command)}
-	 * @return the command
 	 * @throws IOException if this version does not know it
 	 */
 	static Command command(byte[] bytes) throws IOException {

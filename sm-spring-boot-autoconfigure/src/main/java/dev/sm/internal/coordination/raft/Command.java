@@ -11,26 +11,17 @@ sealed interface Command {
 	 * Command that opens a session, without effect if it is open already.
 	 *
 	 * @param id the id that the client has generated
-	 * @param ttlNanos its TTL
 	 */
 	record Open(String id, long ttlNanos) implements Command {
 
 	}
 
-	/**
-	 * Command that renews a session.
-	 *
-	 * @param id the session
-	 */
+	/** Command that renews a session. */
 	record Renew(String id) implements Command {
 
 	}
 
-	/**
-	 * Command that ends a session.
-	 *
-	 * @param id the session
-	 */
+	/** Command that ends a session. */
 	record Close(String id) implements Command {
 
 	}
@@ -41,7 +32,6 @@ sealed interface Command {
 	 * @param client identifies one run of the client
 	 * @param number the number of the request in this run
 	 * @param floor the client no longer waits for requests below this number
-	 * @param transaction the transaction
 	 */
 	record Commit(long client, long number, long floor, Transaction transaction) implements Command {
 

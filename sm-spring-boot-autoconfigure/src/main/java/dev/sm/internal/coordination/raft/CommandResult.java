@@ -3,7 +3,6 @@ package dev.sm.internal.coordination.raft;
 /**
  * Result of a command.
  *
- * @param kind the kind of the result
  * @param revision the revision of the keys that it wrote, else that of the store
  * @param text the session that has ended, or the reason for a rejection, else empty
  */

@@ -42,10 +42,7 @@ final class DataDirectory implements AutoCloseable {
 
 	/**
 	 * Opens and locks a data directory, and creates it if there is none.
-	 * @param folder the directory
 	 * @param self the member that it must belong to
-	 * @param configured the members in the configuration
-	 * @return the directory, to be closed
 	 */
 	static DataDirectory open(Path folder, MemberAddress self, List<MemberAddress> configured) {
 		FileChannel lockFile = lock(folder);
@@ -156,8 +153,6 @@ final class DataDirectory implements AutoCloseable {
 
 	/**
 	 * Saves the group of this member.
-	 * @param membership the group
-	 * @param self the member
 	 * @throws IOException if it cannot be saved
 	 */
 	void join(Membership membership, MemberAddress self) throws IOException {
@@ -245,10 +240,8 @@ final class DataDirectory implements AutoCloseable {
 	/**
 	 * Group that a member belongs to.
 	 *
-	 * @param group the id of the group
 	 * @param founder whether the group was bootstrapped with this member; if not, it
 	 * reads the members from the log, and does not vote until then
-	 * @param peers the members when it joined
 	 */
 	record Membership(UUID group, boolean founder, List<MemberAddress> peers) {
 

@@ -37,8 +37,6 @@ final class Decoder {
 
 	/**
 	 * Reads a count.
-	 * @param max the largest valid count
-	 * @return the count
 	 * @throws IOException if it is negative or above the largest
 	 */
 	int count(int max) throws IOException {

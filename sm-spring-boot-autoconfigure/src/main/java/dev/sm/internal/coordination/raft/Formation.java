@@ -28,10 +28,7 @@ final class Formation {
 
 	/**
 	 * Decides.
-	 * @param self this member
-	 * @param configured the members in the configuration
 	 * @param answers the responses of the members, by id
-	 * @return the decision
 	 */
 	static Decision decide(MemberAddress self, List<MemberAddress> configured, Map<String, Answer> answers) {
 		UUID founded = groupOf(configured);
@@ -63,11 +60,7 @@ final class Formation {
 				: Decision.waitFor("only " + empty + " of the " + configured.size() + " configured members are there");
 	}
 
-	/**
-	 * Returns the id of the group that these members found.
-	 * @param members the members, in any order
-	 * @return the id
-	 */
+	/** Returns the id of the group that these members found. */
 	static UUID groupOf(List<MemberAddress> members) {
 		String names = String.join(",", members.stream().map(MemberAddress::toString).sorted().toList());
 		return UUID.nameUUIDFromBytes(("sm raft group of " + names).getBytes(StandardCharsets.UTF_8));
@@ -100,9 +93,7 @@ final class Formation {
 	/**
 	 * Decision of the member.
 	 *
-	 * @param action the next step
 	 * @param group the group to found or to join
-	 * @param reason why it has to wait
 	 */
 	record Decision(Action action, @Nullable UUID group, String reason) {
 

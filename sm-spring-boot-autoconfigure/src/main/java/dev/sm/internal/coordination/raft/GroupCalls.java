@@ -56,7 +56,6 @@ final class GroupCalls implements Closeable {
 
 	/**
 	 * Asks a member for its group.
-	 * @param member the member
 	 * @return its response; {@code null} if it does not respond
 	 */
 	Formation.@Nullable Answer ask(RaftPeer member) {
@@ -86,9 +85,7 @@ final class GroupCalls implements Closeable {
 
 	/**
 	 * Adds a member; has no effect if it is a member already.
-	 * @param group the group
 	 * @param known members that may know the leader
-	 * @param added the member
 	 * @throws IOException if it cannot be added now
 	 */
 	void add(RaftGroupId group, List<RaftPeer> known, MemberAddress added) throws IOException {
@@ -103,10 +100,7 @@ final class GroupCalls implements Closeable {
 
 	/**
 	 * Removes a member; has no effect if it is not a member.
-	 * @param group the group
 	 * @param known members that may know the leader
-	 * @param removed the id of the member
-	 * @return the members that remain
 	 * @throws IOException if it cannot be removed now
 	 */
 	List<MemberAddress> remove(RaftGroupId group, List<RaftPeer> known, String removed) throws IOException {

@@ -66,7 +66,6 @@ final class LocalReplica implements HistoryWatch.Source {
 
 	/**
 	 * Restores the state from a snapshot, or an empty one.
-	 * @param restored the state
 	 * @param index the last log entry that it includes, or -1
 	 */
 	void restore(RaftState restored, long index) {
@@ -96,11 +95,7 @@ final class LocalReplica implements HistoryWatch.Source {
 		}
 	}
 
-	/**
-	 * Returns a stage that completes once a log entry has been applied here.
-	 * @param index the entry
-	 * @return completes then
-	 */
+	/** Returns a stage that completes once a log entry has been applied here. */
 	@SuppressWarnings("NullAway") // the only value of Void
 	synchronized CompletableFuture<Void> reached(long index) {
 		if (index <= this.applied) {
@@ -124,9 +119,6 @@ final class LocalReplica implements HistoryWatch.Source {
 	/**
 	 * Reads the state if a log entry has been applied here. While the replica is rebuilt,
 	 * an entry may be missing that was applied before.
-	 * @param <T> the type of the result
-	 * @param index the entry
-	 * @param reader reads the state
 	 * @return supplies the result; {@code null} if the entry has not been applied
 	 */
 	synchronized <T extends @Nullable Object> @Nullable Supplier<T> readAt(long index, Function<RaftState, T> reader) {

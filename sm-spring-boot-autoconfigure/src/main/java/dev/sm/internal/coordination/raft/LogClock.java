@@ -27,10 +27,8 @@ final class LogClock {
 
 	/**
 	 * Adds the time between the last entry and this one.
-	 * @param term the term of the entry
 	 * @param stamp the leader's clock in this term, in nanoseconds, or {@code null} if
 	 * the entry has none
-	 * @return whether the term has changed
 	 */
 	boolean pass(long term, @Nullable Long stamp) {
 		boolean changed = term != this.term;
@@ -60,8 +58,6 @@ final class LogClock {
 
 	/**
 	 * Whether a leader must write an entry to advance the time.
-	 * @param term the term of the leader
-	 * @param stamp its clock
 	 * @param deadline a time of the log at which an event is due
 	 * @return whether it must
 	 */

@@ -15,9 +15,7 @@ import org.apache.ratis.protocol.RaftPeer;
  * Address of a group member, written as {@code host:port}, or as {@code id@host:port} if
  * its id is different.
  *
- * @param id identifies it in the group
  * @param host its host, an IPv6 address in brackets
- * @param port its port
  */
 record MemberAddress(String id, String host, int port) {
 
@@ -27,8 +25,6 @@ record MemberAddress(String id, String host, int port) {
 	/**
 	 * Parses an address.
 	 * @param name the name of the setting, for messages
-	 * @param text the address
-	 * @return the address
 	 * @throws IllegalArgumentException if it has another form
 	 */
 	static MemberAddress of(String name, String text) {
@@ -46,7 +42,6 @@ record MemberAddress(String id, String host, int port) {
 	/**
 	 * Parses several addresses.
 	 * @param name the name of the setting, for messages
-	 * @param texts the addresses
 	 * @return the addresses, each with an id of its own
 	 * @throws IllegalArgumentException if one has another form, or two have one id
 	 */

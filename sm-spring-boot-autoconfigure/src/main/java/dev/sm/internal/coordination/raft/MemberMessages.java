@@ -42,8 +42,6 @@ final class MemberMessages implements GrpcServices.Customizer, ServerInterceptor
 	/**
 	 * Listener that takes the lock before it calls the server: for each message of a
 	 * stream, otherwise once the request is complete.
-	 *
-	 * @param <A> the type of the message
 	 */
 	private final class OneAtATime<A> extends SimpleForwardingServerCallListener<A> {
 

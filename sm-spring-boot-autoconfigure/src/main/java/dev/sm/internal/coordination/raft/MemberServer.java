@@ -66,7 +66,6 @@ final class MemberServer {
 	 * Returns the initial group of a member. A member that joined later reads the members
 	 * from the log.
 	 * @param membership the group in the data directory
-	 * @return the group
 	 */
 	static RaftGroup group(DataDirectory.Membership membership) {
 		List<RaftPeer> peers = membership.founder() ? membership.peers().stream().map(MemberAddress::peer).toList()

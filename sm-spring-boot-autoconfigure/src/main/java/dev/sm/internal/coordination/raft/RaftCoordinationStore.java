@@ -47,7 +47,6 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	/**
 	 * Opens the store: locks the data directory, binds the address, and continues in the
 	 * background.
-	 * @param settings the settings of this member
 	 * @throws RefusedException if the directory or the address cannot be used
 	 */
 	public RaftCoordinationStore(Settings settings) {
@@ -58,10 +57,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 		this.driver = driver;
 	}
 
-	/**
-	 * Opens another view of this member, which runs until all are closed.
-	 * @return the view, to be closed
-	 */
+	/** Opens another view of this member, which runs until all are closed. */
 	RaftCoordinationStore share() {
 		return new RaftCoordinationStore(this.driver.retain());
 	}
@@ -75,8 +71,6 @@ public final class RaftCoordinationStore implements CoordinationStore {
 
 	/**
 	 * Returns a session that another instance has opened.
-	 * @param id its id
-	 * @param ttl its TTL
 	 * @return the session, which may have ended
 	 */
 	public Session session(String id, Duration ttl) {
@@ -85,7 +79,6 @@ public final class RaftCoordinationStore implements CoordinationStore {
 
 	/**
 	 * Returns the remaining time of a session unless it is renewed.
-	 * @param id its id
 	 * @return the time; {@code null} if it has ended
 	 */
 	public CompletionStage<@Nullable Duration> timeToLive(String id) {
@@ -111,7 +104,6 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	/**
 	 * Reads all keys below a prefix from this member's replica, without a request to the
 	 * others. This never blocks and needs no majority, but the result may be stale.
-	 * @param prefix the prefix, without trailing slash
 	 * @return the entries and the revision of this replica
 	 */
 	public Snapshot listStale(String prefix) {
@@ -138,7 +130,6 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	 * Adds a member to the group, which must be running and waiting for it. A member that
 	 * starts with another member's address in its peers does so itself.
 	 * @param member the new member, as {@code host:port} or {@code id@host:port}
-	 * @return completes when it can vote
 	 */
 	public CompletionStage<Void> add(String member) {
 		return this.driver.group().add(MemberAddress.of("member", member));
@@ -147,17 +138,12 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	/**
 	 * Removes a member from the group; has no effect if it is not a member. It can join
 	 * again after a restart.
-	 * @param id its id
 	 * @return completes when it can no longer vote
 	 */
 	public CompletionStage<Void> remove(String id) {
 		return this.driver.group().remove(id);
 	}
 
-	/**
-	 * Returns the id of this member.
-	 * @return its id
-	 */
 	public String memberId() {
 		return this.driver.self().id();
 	}
@@ -228,9 +214,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 		return this.driver.toString();
 	}
 
-	/**
-	 * Thrown when the data directory or the address of a member cannot be used.
-	 */
+	/** Thrown when the data directory or the address of a member cannot be used. */
 	@SuppressWarnings("serial")
 	public static final class RefusedException extends CoordinationException {
 
@@ -240,12 +224,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 
 	}
 
-	/**
-	 * Keys and trust for mutual TLS between members.
-	 *
-	 * @param keyManager the certificate of this member
-	 * @param trustManager the trusted certificates
-	 */
+	/** Keys and trust for mutual TLS between members. */
 	public record Tls(KeyManager keyManager, TrustManager trustManager) {
 
 	}

@@ -85,9 +85,7 @@ final class RaftGroupManager {
 		this.worker = new ScheduledThreadPoolExecutor(1, threads);
 	}
 
-	/**
-	 * Locks the data directory, binds the address, and starts.
-	 */
+	/** Locks the data directory, binds the address, and starts. */
 	void start() {
 		keepTheProcess();
 		this.directory = DataDirectory.open(this.settings.dataDir(), this.self, this.settings.members());

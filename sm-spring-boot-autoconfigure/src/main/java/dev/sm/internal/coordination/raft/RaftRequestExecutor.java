@@ -167,9 +167,6 @@ final class RaftRequestExecutor {
 	/**
 	 * Reads the state once this replica has everything that the group had committed at
 	 * the time of the call.
-	 * @param <T> the type of the result
-	 * @param reader reads the state
-	 * @return the result
 	 */
 	<T extends @Nullable Object> CompletableFuture<T> read(Function<RaftState, T> reader) {
 		CompletableFuture<T> result = new CompletableFuture<>();
@@ -208,10 +205,7 @@ final class RaftRequestExecutor {
 
 	/**
 	 * Sends a request once.
-	 * @param target the member
-	 * @param message the request
 	 * @param deadline the time after which it is no longer sent
-	 * @return the response
 	 */
 	CompletableFuture<RaftClientReply> submit(RaftPeerId target, byte[] message, long deadline) {
 		Message content = Message.valueOf(ByteString.copyFrom(message));
@@ -354,12 +348,7 @@ final class RaftRequestExecutor {
 		return "raft member " + this.self;
 	}
 
-	/**
-	 * Watch with its owner.
-	 *
-	 * @param owner the caller that started it
-	 * @param watch the watch
-	 */
+	/** Watch with its owner. */
 	private record View(Object owner, HistoryWatch watch) {
 
 	}

@@ -44,11 +44,6 @@ final class RaftRequests implements Closeable {
 
 	/**
 	 * Sends a request and waits for its response, for the request timeout at most.
-	 * @param group the group
-	 * @param target the member
-	 * @param type the kind of request
-	 * @param content the request
-	 * @return the response
 	 * @throws IOException if there is none
 	 */
 	RaftClientReply send(RaftGroupId group, RaftPeer target, RaftClientRequest.Type type, Message content)

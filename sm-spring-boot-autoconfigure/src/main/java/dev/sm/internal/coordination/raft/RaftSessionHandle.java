@@ -8,10 +8,6 @@ import dev.sm.internal.concurrent.Futures;
 
 /**
  * Handle of a session for its holder.
- *
- * @param store the store
- * @param id its id
- * @param ttl its TTL
  */
 record RaftSessionHandle(RaftCoordinationStore store, String id, Duration ttl) implements Session {
 

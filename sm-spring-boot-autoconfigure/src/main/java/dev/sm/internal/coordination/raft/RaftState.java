@@ -54,11 +54,8 @@ final class RaftState {
 
 	/**
 	 * Applies one entry of the log.
-	 * @param term the term of its leader
 	 * @param stamp the leader's clock, in nanoseconds, read in this term after the leader
 	 * received the command; {@code null} if there is none
-	 * @param command the command
-	 * @return its result
 	 */
 	CommandResult apply(long term, @Nullable Long stamp, Command command) {
 		pass(term, stamp);
@@ -163,7 +160,6 @@ final class RaftState {
 
 	/**
 	 * Returns the remaining time of a session after the last entry, unless it is renewed.
-	 * @param id the session
 	 * @return the time in nanoseconds; {@code null} if it has ended
 	 */
 	@Nullable Long remaining(String id) {
@@ -182,8 +178,6 @@ final class RaftState {
 	/**
 	 * Whether a leader must write an entry to advance the time, because a session is due,
 	 * or there was no entry in this leader's term or for long.
-	 * @param term the term of the leader
-	 * @param stamp its clock
 	 * @return whether it must
 	 */
 	boolean isDue(long term, long stamp) {

@@ -26,9 +26,7 @@ final class RatisSettings {
 	/** The number of entries after which a snapshot is taken. */
 	private static final long ENTRIES_PER_SNAPSHOT = 20_000;
 
-	/**
-	 * The number of entries before the snapshot that are kept for slow members.
-	 */
+	/** The number of entries before the snapshot that are kept for slow members. */
 	private static final long ENTRIES_KEPT = 5_000;
 
 	/**
@@ -104,9 +102,6 @@ final class RatisSettings {
 	/**
 	 * Creates the client for requests to other members.
 	 * @param settings may have keys and trust
-	 * @param clientId the id of the client
-	 * @param requestTimeout the timeout of one request
-	 * @return the client, to be closed
 	 */
 	static RaftClientRpc rpc(RaftCoordinationStore.Settings settings, ClientId clientId, Duration requestTimeout) {
 		return new GrpcFactory(tls(settings)).newRaftClientRpc(clientId, client(requestTimeout));
@@ -123,7 +118,6 @@ final class RatisSettings {
 	/**
 	 * Creates the parameters of a server, in addition to its properties.
 	 * @param settings may have keys and trust
-	 * @return the parameters, for one server
 	 */
 	static Parameters parameters(RaftCoordinationStore.Settings settings) {
 		Parameters parameters = tls(settings);

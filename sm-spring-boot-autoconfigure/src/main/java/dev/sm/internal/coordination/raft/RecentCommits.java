@@ -25,8 +25,6 @@ final class RecentCommits {
 
 	/**
 	 * Returns the known result of a repeated commit.
-	 * @param commit the commit
-	 * @param revision the revision of the store
 	 * @return the result, or {@code null} if the commit is new and must take effect
 	 */
 	@Nullable CommandResult known(Command.Commit commit, long revision) {

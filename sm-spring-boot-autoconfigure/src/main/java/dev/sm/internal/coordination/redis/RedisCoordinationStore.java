@@ -18,7 +18,6 @@ public final class RedisCoordinationStore extends PollingCoordinationStore {
 
 	/**
 	 * Opens the store, without waiting for a connection.
-	 * @param factory has the connection settings
 	 * @param requestTimeout the timeout of one request; should be shorter than the
 	 * interval of session renewals
 	 */

@@ -49,10 +49,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 		return System.nanoTime();
 	}
 
-	/**
-	 * Runs a task on the loop, unless the loop is closed.
-	 * @param task the task
-	 */
+	/** Runs a task on the loop, unless the loop is closed. */
 	@Override
 	public void execute(Runnable task) {
 		this.executor.execute(() -> run(task));
@@ -61,7 +58,6 @@ public final class EventLoop implements Executor, AutoCloseable {
 	/**
 	 * Runs a task on the loop after a delay, unless the loop is closed.
 	 * @param nanos the delay in nanoseconds
-	 * @param task the task
 	 */
 	public void later(long nanos, Runnable task) {
 		execute(() -> wakeUp(task).set(OptionalLong.of(now() + nanos), 0));
@@ -78,16 +74,12 @@ public final class EventLoop implements Executor, AutoCloseable {
 	/**
 	 * Creates a timer that is not set.
 	 * @param task the task to run on the loop when the time has come
-	 * @return the timer
 	 */
 	public WakeUp wakeUp(Runnable task) {
 		return new WakeUp(task);
 	}
 
-	/**
-	 * Ends the loop after all submitted tasks, and waits for them.
-	 * @param nanos the maximum time to wait
-	 */
+	/** Ends the loop after all submitted tasks, and waits for them. */
 	public void close(long nanos) {
 		this.executor.shutdown();
 		try {

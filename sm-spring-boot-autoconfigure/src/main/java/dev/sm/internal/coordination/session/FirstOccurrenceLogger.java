@@ -24,7 +24,6 @@ public final class FirstOccurrenceLogger {
 	/**
 	 * Logs a failure.
 	 * @param what where it happened, without data that differs each time
-	 * @param error the exception
 	 */
 	public void report(String what, Throwable error) {
 		if (this.kinds.size() < MAX_KINDS && this.kinds.add(what + '|' + error.getClass().getName())) {

@@ -8,32 +8,21 @@ import dev.sm.coordination.StoreAccessException;
  */
 public interface MembershipListener {
 
-	/**
-	 * Called when a session has begun.
-	 * @param incarnation the session
-	 */
+	/** Called when a session has begun. */
 	void began(SessionValidity incarnation);
 
-	/**
-	 * Called when the store rejects this instance, and retries cannot help.
-	 * @param refusal the error of the store
-	 */
+	/** Called when the store rejects this instance, and retries cannot help. */
 	default void refused(StoreAccessException refusal) {
 	}
 
 	/**
 	 * Called as soon as a session has ended, on the thread of renewals, because the event
 	 * loop may be busy. {@link #ended} follows on the loop.
-	 * @param incarnation the session
 	 */
 	default void expired(SessionValidity incarnation) {
 	}
 
-	/**
-	 * Called on the event loop when a session has ended.
-	 * @param incarnation the session
-	 * @param reason the reason, for messages
-	 */
+	/** Called on the event loop when a session has ended. */
 	void ended(SessionValidity incarnation, String reason);
 
 }

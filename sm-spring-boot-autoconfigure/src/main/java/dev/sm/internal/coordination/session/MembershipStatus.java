@@ -19,7 +19,6 @@ public record MembershipStatus(boolean valid, @Nullable String incarnation, @Nul
 
 	/**
 	 * Creates a status without the time of the last response.
-	 * @param valid whether the session is valid
 	 * @param incarnation its id, or {@code null}
 	 * @param lastError the last error, or {@code null}
 	 */

@@ -10,8 +10,6 @@ public sealed interface SessionAction {
 	/**
 	 * Request to open a session, answered with {@link SessionEvent.Opened} or
 	 * {@link SessionEvent.OpenFailed}.
-	 *
-	 * @param ttl its TTL
 	 */
 	record Open(Duration ttl) implements SessionAction {
 
@@ -21,37 +19,22 @@ public sealed interface SessionAction {
 	 * Request to renew a session, answered with {@link SessionEvent.Renewed},
 	 * {@link SessionEvent.RenewFailed} or {@link SessionEvent.Lost}. Renewals may
 	 * overlap.
-	 *
-	 * @param sessionId the session
 	 */
 	record Renew(String sessionId) implements SessionAction {
 
 	}
 
-	/**
-	 * Request to close a session, which needs no response.
-	 *
-	 * @param sessionId the session
-	 */
+	/** Request to close a session, which needs no response. */
 	record Close(String sessionId) implements SessionAction {
 
 	}
 
-	/**
-	 * Request to notify all services that a session has begun.
-	 *
-	 * @param incarnation the session
-	 */
+	/** Request to notify all services that a session has begun. */
 	record Began(SessionValidity incarnation) implements SessionAction {
 
 	}
 
-	/**
-	 * Request to notify all services that a session has ended.
-	 *
-	 * @param incarnation the session
-	 * @param reason the reason, for messages
-	 */
+	/** Request to notify all services that a session has ended. */
 	record Ended(SessionValidity incarnation, String reason) implements SessionAction {
 
 	}

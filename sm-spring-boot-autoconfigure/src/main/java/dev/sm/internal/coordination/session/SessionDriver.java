@@ -84,7 +84,6 @@ public final class SessionDriver {
 	/**
 	 * Creates a driver that does nothing before it is started.
 	 * @param store the coordination store; it is not closed
-	 * @param ttl the session TTL
 	 * @param loop the thread on which listeners are called; it is not closed
 	 */
 	public SessionDriver(CoordinationStore store, Duration ttl, EventLoop loop) {
@@ -99,10 +98,7 @@ public final class SessionDriver {
 		this.wakeUp = this.renewals.wakeUp(() -> step(new SessionEvent.Tick()));
 	}
 
-	/**
-	 * Adds a listener. It is notified at once if there is a session.
-	 * @param listener the listener
-	 */
+	/** Adds a listener. It is notified at once if there is a session. */
 	public void addListener(MembershipListener listener) {
 		this.renewals.execute(() -> {
 			this.listeners.add(listener);
@@ -112,9 +108,7 @@ public final class SessionDriver {
 		});
 	}
 
-	/**
-	 * Opens a session and renews it; opens a new one whenever it ends.
-	 */
+	/** Opens a session and renews it; opens a new one whenever it ends. */
 	public void start() {
 		post(new SessionEvent.Start());
 	}
@@ -142,10 +136,7 @@ public final class SessionDriver {
 		return stopped;
 	}
 
-	/**
-	 * Returns the current state of the session.
-	 * @return the state
-	 */
+	/** Returns the current state of the session. */
 	public MembershipStatus status() {
 		MembershipStatus known = this.status;
 		SessionValidity life = this.incarnation;

@@ -17,19 +17,13 @@ public sealed interface SessionEvent {
 	/**
 	 * Event for an opened session.
 	 *
-	 * @param sessionId its id
-	 * @param ttl its granted TTL
 	 * @param sentAt when the request was <em>sent</em>, read before that
 	 */
 	record Opened(String sessionId, Duration ttl, long sentAt) implements SessionEvent {
 
 	}
 
-	/**
-	 * Event for a session that could not be opened, or whose outcome is unknown.
-	 *
-	 * @param reason the reason, for messages
-	 */
+	/** Event for a session that could not be opened, or whose outcome is unknown. */
 	record OpenFailed(String reason) implements SessionEvent {
 
 	}
@@ -37,28 +31,18 @@ public sealed interface SessionEvent {
 	/**
 	 * Event for a successful renewal.
 	 *
-	 * @param sessionId the session
 	 * @param sentAt when the renewal was <em>sent</em>, read before that
 	 */
 	record Renewed(String sessionId, long sentAt) implements SessionEvent {
 
 	}
 
-	/**
-	 * Event for a renewal without a response.
-	 *
-	 * @param sessionId the session
-	 * @param reason the reason, for messages
-	 */
+	/** Event for a renewal without a response. */
 	record RenewFailed(String sessionId, String reason) implements SessionEvent {
 
 	}
 
-	/**
-	 * Event for a session that has ended in the store.
-	 *
-	 * @param sessionId the session
-	 */
+	/** Event for a session that has ended in the store. */
 	record Lost(String sessionId) implements SessionEvent {
 
 	}
@@ -66,8 +50,6 @@ public sealed interface SessionEvent {
 	/**
 	 * Event that ends the session until the next {@link Start}, because this instance
 	 * cannot react to events.
-	 *
-	 * @param reason the reason, for messages
 	 */
 	record Suspend(String reason) implements SessionEvent {
 

@@ -63,10 +63,7 @@ public final class SessionStateMachine {
 
 	private @Nullable String lastError;
 
-	/**
-	 * Creates a state machine that waits for {@link SessionEvent.Start}.
-	 * @param ttl the requested TTL
-	 */
+	/** Creates a state machine that waits for {@link SessionEvent.Start}. */
 	public SessionStateMachine(Duration ttl) {
 		this(ttl, MARGIN);
 	}
@@ -78,9 +75,7 @@ public final class SessionStateMachine {
 
 	/**
 	 * Processes an event.
-	 * @param event the event
 	 * @param now the monotonic time in nanoseconds
-	 * @return the actions, in order
 	 */
 	public List<SessionAction> on(SessionEvent event, long now) {
 		this.actions.clear();
@@ -216,7 +211,6 @@ public final class SessionStateMachine {
 	/**
 	 * Returns the current session, if there is one; it may have ended by the clock
 	 * already.
-	 * @return the session
 	 */
 	public Optional<SessionValidity> incarnation() {
 		return Optional.ofNullable(this.incarnation);
@@ -225,7 +219,6 @@ public final class SessionStateMachine {
 	/**
 	 * Returns the status of the session.
 	 * @param now the monotonic time in nanoseconds
-	 * @return the status
 	 */
 	public MembershipStatus status(long now) {
 		SessionValidity current = this.incarnation;

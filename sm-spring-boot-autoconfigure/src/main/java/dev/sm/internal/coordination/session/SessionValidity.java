@@ -26,10 +26,6 @@ public final class SessionValidity {
 		this.afterLoss = afterLoss;
 	}
 
-	/**
-	 * Returns the id of the session.
-	 * @return the id
-	 */
 	public String id() {
 		return this.id;
 	}
@@ -63,7 +59,6 @@ public final class SessionValidity {
 	/**
 	 * Whether the store has lost an earlier session of this instance that was renewed in
 	 * time, less than one TTL ago. Then it may have lost everything.
-	 * @return whether it has
 	 */
 	public boolean afterLoss() {
 		return this.afterLoss;
@@ -73,7 +68,6 @@ public final class SessionValidity {
 	 * Whether the session is valid. Once this method has returned {@code false}, it
 	 * always does, even if a response arrives at the very instant of the end.
 	 * @param now an instant of the instance's monotonic clock, in nanoseconds
-	 * @return whether it is valid
 	 */
 	public boolean validAt(long now) {
 		if (now - this.validUntil >= 0) {

@@ -37,11 +37,7 @@ public final class SharedSecret implements AutoCloseable {
 
 	private volatile List<String> secrets = List.of();
 
-	/**
-	 * Creates a driver, which reads nothing before the {@linkplain #start() start}.
-	 * @param store the coordination store
-	 * @param key the key of the secret
-	 */
+	/** Creates a driver, which reads nothing before the {@linkplain #start() start}. */
 	public SharedSecret(CoordinationStore store, String key) {
 		this.store = store;
 		this.key = Keys.check(key);

@@ -42,9 +42,6 @@ public final class StoreCache {
 
 	/**
 	 * Creates an empty cache, which the first {@link #read()} fills.
-	 * @param store the store
-	 * @param prefix the prefix of the keys
-	 * @param loop the event loop
 	 * @param later runs a task on the loop after a pause, to read again after a failure
 	 * @param changed called on the loop after each change
 	 */
@@ -126,7 +123,6 @@ public final class StoreCache {
 
 	/**
 	 * Returns an entry.
-	 * @param key its key
 	 * @return the entry, or {@code null} if the key is absent
 	 */
 	public @Nullable Entry get(String key) {
@@ -135,17 +131,13 @@ public final class StoreCache {
 
 	/**
 	 * Returns the entries below a path.
-	 * @param path the path, without trailing slash
 	 * @return the entries in the order of their keys
 	 */
 	public Iterable<Entry> below(String path) {
 		return this.entries.subMap(path + "/", path + "0").values();
 	}
 
-	/**
-	 * Returns the revision up to which all changes are known.
-	 * @return the revision
-	 */
+	/** Returns the revision up to which all changes are known. */
 	public long revision() {
 		return this.revision;
 	}

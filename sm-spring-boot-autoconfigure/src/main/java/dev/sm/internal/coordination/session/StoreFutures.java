@@ -16,12 +16,7 @@ public final class StoreFutures {
 	private StoreFutures() {
 	}
 
-	/**
-	 * Sends a request. If it throws an exception, the returned stage fails with it.
-	 * @param <T> the type of the response
-	 * @param request sends it
-	 * @return the future response
-	 */
+	/** Sends a request. If it throws an exception, the returned stage fails with it. */
 	public static <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
 		try {
 			return request.get();
@@ -33,7 +28,6 @@ public final class StoreFutures {
 
 	/**
 	 * Describes an exception for messages.
-	 * @param error the exception
 	 * @return its message, or its type if it has none
 	 */
 	public static String reason(Throwable error) {

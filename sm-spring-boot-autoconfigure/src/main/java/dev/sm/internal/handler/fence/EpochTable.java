@@ -62,7 +62,6 @@ final class EpochTable {
 
 	/**
 	 * Locks the row of a shard, and raises its epoch if that is lower.
-	 * @param shard the shard
 	 * @return whether that was possible; if not, the shard has a later owner
 	 */
 	boolean claim(Shard shard) {
@@ -98,7 +97,6 @@ final class EpochTable {
 	 * Database product with its differences from others.
 	 *
 	 * @param embedded whether its data ends with this JVM
-	 * @param script creates the table
 	 * @param shareLock locks a row against changes only, or {@code null} if there is no
 	 * such lock
 	 */

@@ -40,7 +40,6 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 
 	/**
 	 * Creates fenced transactions.
-	 * @param dataSource the database
 	 * @param transactionManager runs the application's transactions in that database
 	 * @param raiseTimeout how long the next owner waits for a former one that was paused
 	 * while it committed: 1 s or more

@@ -82,22 +82,14 @@ final class Changes {
 	/**
 	 * State of a service without its shards.
 	 *
-	 * @param service its name
-	 * @param generation the generation of its assignment
 	 * @param controller the participant that computes the assignment
-	 * @param participants its participants
 	 */
 	record ServiceState(String service, long generation, @Nullable String controller,
 			List<ParticipantInfo> participants) {
 
 	}
 
-	/**
-	 * Message with all shards of a service.
-	 *
-	 * @param service its name
-	 * @param shards its shards
-	 */
+	/** Message with all shards of a service. */
 	record AllShards(String service, ShardRows shards) {
 
 	}
@@ -105,8 +97,6 @@ final class Changes {
 	/**
 	 * Message with the changed shards of a service.
 	 *
-	 * @param service its name
-	 * @param rows the new or changed shards
 	 * @param gone the ids of the removed shards
 	 */
 	record ShardChanges(String service, List<ShardRow> rows, List<String> gone) {

@@ -21,7 +21,6 @@ public final class ConsoleAddress implements ApplicationListener<WebServerInitia
 
 	/**
 	 * Creates the listener.
-	 * @param path the path of the console
 	 * @param environment has the address of the web server
 	 */
 	public ConsoleAddress(String path, Environment environment) {

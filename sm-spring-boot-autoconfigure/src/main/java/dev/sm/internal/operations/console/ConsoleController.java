@@ -50,8 +50,6 @@ public final class ConsoleController {
 	/**
 	 * Creates the controller.
 	 * @param driver sends the current state to browsers
-	 * @param lookup finds the places of keys
-	 * @param timeline has the latest changes
 	 * @param operations the allowed operations, or {@code null} for none
 	 * @param role the required role, or {@code null} for none
 	 */

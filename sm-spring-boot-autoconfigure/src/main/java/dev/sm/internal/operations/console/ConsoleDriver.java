@@ -55,7 +55,6 @@ public final class ConsoleDriver implements AutoCloseable {
 
 	/**
 	 * Creates a driver, which starts to read the state at once.
-	 * @param source supplies the state
 	 * @param hello the first message to a browser, for JSON
 	 * @param clock supplies the time of the samples
 	 */
@@ -86,7 +85,6 @@ public final class ConsoleDriver implements AutoCloseable {
 
 	/**
 	 * Starts to send updates to a browser: first the whole state, then changes.
-	 * @return the stream of updates
 	 * @throws TooManyViewersException if there are too many browsers, or the application
 	 * is stopping
 	 */

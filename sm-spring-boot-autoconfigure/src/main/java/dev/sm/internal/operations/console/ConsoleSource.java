@@ -9,7 +9,6 @@ public interface ConsoleSource {
 	/**
 	 * Returns the current state. One thread calls this about once a second; it must not
 	 * block.
-	 * @return the view
 	 */
 	ConsoleView view();
 

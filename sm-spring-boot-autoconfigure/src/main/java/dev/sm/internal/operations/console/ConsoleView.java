@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * State that the console shows at one time. Immutable.
  *
  * @param session the state of this instance's session
- * @param services the services, by name
- * @param pools the pools, by name
  * @param migrations the status of each pool's migration, by the pool's name
  * @param prefixes the rules that route keys to pools, or {@code null} if there are none
  * @param nodes the metrics of the cache nodes

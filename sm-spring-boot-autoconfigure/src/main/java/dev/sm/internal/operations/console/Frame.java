@@ -11,7 +11,6 @@ import dev.sm.internal.operations.event.TimelineEntry;
 /**
  * Complete content of the page at one time. Immutable.
  *
- * @param view the state
  * @param flows the migrations as flows between nodes
  * @param samples the metrics of the last minutes, the oldest first
  */

@@ -36,8 +36,6 @@ public final class KeyLookup {
 	/**
 	 * Creates a lookup.
 	 * @param services supplies the managers of the services by name
-	 * @param templates the pools
-	 * @param router finds owners
 	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
 	 */
 	public KeyLookup(Supplier<Map<String, ShardManager>> services, ShardedTemplates templates, ShardRouter router,
@@ -88,9 +86,7 @@ public final class KeyLookup {
 	/**
 	 * Result of a lookup.
 	 *
-	 * @param key the key
 	 * @param pool the pool that the rules select, or {@code null} without rules
-	 * @param pools its place in each pool
 	 * @param services its place in each service that maps keys to shards
 	 */
 	record Found(String key, @Nullable String pool, List<InPool> pools, List<InService> services) {
@@ -100,10 +96,7 @@ public final class KeyLookup {
 	/**
 	 * Place of a key in a pool.
 	 *
-	 * @param pool the pool
-	 * @param node its node
 	 * @param nodes the nodes in the order of preference
-	 * @param why the details of the decision
 	 */
 	record InPool(String pool, String node, List<String> nodes, Map<String, Object> why) {
 
@@ -112,13 +105,8 @@ public final class KeyLookup {
 	/**
 	 * Place of a key in a service.
 	 *
-	 * @param service the service
-	 * @param shard its shard
 	 * @param owner the owner of the shard, or {@code null}
 	 * @param address the address for requests to the shard
-	 * @param epoch the epoch of its ownership
-	 * @param state its state
-	 * @param standbys the participants that keep copies
 	 * @param reason why it has this owner, or none
 	 */
 	record InService(String service, String shard, @Nullable String owner, @Nullable String address, long epoch,

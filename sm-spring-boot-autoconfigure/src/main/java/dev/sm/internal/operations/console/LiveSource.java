@@ -59,11 +59,8 @@ public final class LiveSource implements ConsoleSource {
 	 * Creates a source.
 	 * @param session returns the state of this instance's session
 	 * @param services supplies the managers of the services by name
-	 * @param templates the pools
 	 * @param migrations their migrations, or {@code null} if there are none
 	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
-	 * @param timeline has the latest changes
-	 * @param traffic counts the commands of nodes
 	 * @param addresses the address of each node, by {@code pool/node}, without secrets
 	 * @param clock supplies the time in milliseconds since 1970
 	 */

@@ -9,12 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Migration of a pool as a flow between nodes.
  *
- * @param pool the pool
  * @param phase its phase, {@code STABLE} if none is running
- * @param mode how keys are moved
- * @param from the weights before
- * @param to the weights afterwards
- * @param moved the number of moved keys
  * @param remaining the number of remaining keys, if that is known
  * @param share the share of the key space that moves
  * @param startedAt when it started, in milliseconds since 1970

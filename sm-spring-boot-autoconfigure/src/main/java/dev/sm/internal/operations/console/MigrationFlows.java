@@ -58,12 +58,7 @@ final class MigrationFlows {
 		return Continuum.of(spec);
 	}
 
-	/**
-	 * Change of weights by a migration.
-	 *
-	 * @param from the weights before
-	 * @param to the weights afterwards
-	 */
+	/** Change of weights by a migration. */
 	private record Change(Map<String, Integer> from, Map<String, Integer> to) {
 
 	}

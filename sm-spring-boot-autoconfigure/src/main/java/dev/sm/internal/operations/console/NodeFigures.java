@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Metrics of a cache node, as this instance sees it. Immutable.
  *
- * @param pool its pool
- * @param node its id
  * @param address its address, without user and password, or {@code null}
  * @param keys the number of keys, or {@code null} if that is unknown
  * @param commands the number of commands per second that this instance sends

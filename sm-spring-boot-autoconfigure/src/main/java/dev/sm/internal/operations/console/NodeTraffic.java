@@ -48,8 +48,6 @@ public final class NodeTraffic implements CacheListener {
 
 	/**
 	 * Returns the counts since the last call.
-	 * @param pool the pool
-	 * @param node the node
 	 * @return the number of commands, and the 99th percentile of their duration
 	 */
 	Taken take(String pool, String node) {
@@ -73,7 +71,6 @@ public final class NodeTraffic implements CacheListener {
 	/**
 	 * Counted commands.
 	 *
-	 * @param commands the number of commands
 	 * @param slow the 99th percentile of their duration, in milliseconds
 	 */
 	record Taken(long commands, @Nullable Double slow) {

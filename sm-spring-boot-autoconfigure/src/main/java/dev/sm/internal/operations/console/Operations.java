@@ -30,7 +30,6 @@ public final class Operations {
 	 * Creates the operations.
 	 * @param services supplies the managers of the services by name
 	 * @param migrations the migrations of the pools, or {@code null} if there are none
-	 * @param log records the requests
 	 */
 	public Operations(Supplier<Map<String, ShardManager>> services, @Nullable PoolMigrations migrations,
 			OperatorLog log) {
@@ -114,7 +113,6 @@ public final class Operations {
 	/**
 	 * Request of an operator.
 	 *
-	 * @param action the operation
 	 * @param service the service, if the operation has one
 	 * @param shard the shard, if the operation has one
 	 * @param participant the participant, if the operation has one

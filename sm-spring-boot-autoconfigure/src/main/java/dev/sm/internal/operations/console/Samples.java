@@ -54,7 +54,6 @@ final class Samples {
 	 * Sample of five seconds.
 	 *
 	 * @param at their end, in milliseconds since 1970
-	 * @param handoffs the number of handoffs
 	 * @param gap the longest time that a shard had no owner, in milliseconds
 	 * @param served the share of the cached keys that could be read: 0 to 1
 	 */

@@ -7,9 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * State of this instance's session with the coordination store. Immutable.
  *
- * @param participant the id of this instance
  * @param store the type of the store, such as {@code etcd}
- * @param valid whether its session is valid
  * @param answeredAt when the store last responded, in milliseconds since 1970; 0 while it
  * responds, or if it never has
  * @param error the last error, or {@code null}

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Details of one shard, for the page. Immutable.
  *
- * @param service its service
- * @param shard its id
  * @param since when it got its owner, in milliseconds since 1970, or {@code null} if that
  * was before this instance started to watch
  */

@@ -8,13 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changed shard, as one row for the page.
  *
- * @param id its id
  * @param owner its owner, or {@code null}
- * @param epoch its epoch
  * @param state the first letter of its state
- * @param load its load
  * @param reason why it has this owner, or none
- * @param standbys the participants that keep copies
  */
 record ShardRow(String id, @Nullable String owner, long epoch, String state, double load, String reason,
 		List<String> standbys) {

@@ -13,11 +13,8 @@ import dev.sm.manager.ServiceDescription.ShardInfo;
  * of JSON.
  *
  * @param names the participants to which {@code owners} refers
- * @param ids the ids of the shards
  * @param owners the owner of each shard: an index into {@code names}, or -1
- * @param epochs the epoch of each shard
  * @param states the first letter of each shard's state
- * @param loads the load of each shard
  * @param reasons why a shard has its owner, or none, by position; only shards with a
  * reason
  * @param standbys the participants that keep copies, by position; only shards with copies

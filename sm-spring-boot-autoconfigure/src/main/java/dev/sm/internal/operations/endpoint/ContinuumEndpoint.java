@@ -36,7 +36,6 @@ public class ContinuumEndpoint {
 
 	/**
 	 * Creates the endpoint.
-	 * @param templates the pools
 	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
 	 */
 	public ContinuumEndpoint(ShardedTemplates templates, @Nullable PrefixTemplate byPrefix) {
@@ -76,7 +75,6 @@ public class ContinuumEndpoint {
 
 	/**
 	 * Returns one pool, or its placement of a key.
-	 * @param pool the name of the pool
 	 * @param key the key, or {@code null} for the pool
 	 * @return the placement of the key; without a key, the pool
 	 */
@@ -109,21 +107,12 @@ public class ContinuumEndpoint {
 			.exceptionally((any) -> template.describe());
 	}
 
-	/**
-	 * Response with all pools.
-	 *
-	 * @param continua the pools by name
-	 */
+	/** Response with all pools. */
 	public record Continua(Map<String, Pool> continua) implements OperationResponseBody {
 
 	}
 
-	/**
-	 * Response for a pool.
-	 *
-	 * @param algorithm the algorithm that places keys
-	 * @param nodes its nodes
-	 */
+	/** Response for a pool. */
 	public record Pool(String algorithm, List<Node> nodes) implements OperationResponseBody {
 
 		private static Pool of(PoolDescription pool) {
@@ -139,10 +128,7 @@ public class ContinuumEndpoint {
 	/**
 	 * Node of a pool.
 	 *
-	 * @param name its id
-	 * @param weight its weight
 	 * @param share its share of the key space: 0 to 1
-	 * @param up whether it responded
 	 */
 	public record Node(String name, int weight, double share, boolean up) {
 
@@ -151,10 +137,7 @@ public class ContinuumEndpoint {
 	/**
 	 * Placement of a key.
 	 *
-	 * @param key the key
-	 * @param node its node
 	 * @param nodes the nodes in the order of preference
-	 * @param why the details of the decision
 	 */
 	public record KeyPlacement(String key, String node, List<String> nodes,
 			Map<String, Object> why) implements OperationResponseBody {

@@ -22,11 +22,7 @@ final class EndpointResponses {
 	private EndpointResponses() {
 	}
 
-	/**
-	 * Returns the data of a supplier, or the error for its exception.
-	 * @param answer supplies the data
-	 * @return the response
-	 */
+	/** Returns the data of a supplier, or the error for its exception. */
 	static WebEndpointResponse<OperationResponseBody> of(Supplier<OperationResponseBody> answer) {
 		try {
 			return new WebEndpointResponse<>(answer.get());
@@ -55,9 +51,6 @@ final class EndpointResponses {
 	/**
 	 * Creates the exception for an unknown name.
 	 * @param what the type of the name, such as {@code pool}
-	 * @param name the name
-	 * @param known the existing names
-	 * @return the exception to throw
 	 */
 	static IllegalArgumentException unknown(String what, String name, Collection<String> known) {
 		return new UnknownNameException(
@@ -70,11 +63,7 @@ final class EndpointResponses {
 				status);
 	}
 
-	/**
-	 * Response for a failed request.
-	 *
-	 * @param error the reason
-	 */
+	/** Response for a failed request. */
 	record ErrorBody(String error) implements OperationResponseBody {
 
 	}

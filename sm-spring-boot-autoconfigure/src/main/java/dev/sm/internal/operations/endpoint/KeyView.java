@@ -13,14 +13,12 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 /**
  * Response with the owner of a key. Immutable.
  *
- * @param key the key
  * @param shard the shard that it belongs to
  * @param owner the participant that owns the shard, or {@code null}
  * @param address the address for requests to the shard, or {@code null}
  * @param since when the shard got its owner, or {@code null} if that was before this
  * instance started to watch
  * @param epoch the fencing token of its ownership
- * @param state its state
  * @param standbys the participants that keep a copy
  * @param reason why it has this owner, or none
  */

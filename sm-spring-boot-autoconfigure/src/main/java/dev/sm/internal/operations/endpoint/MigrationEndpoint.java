@@ -45,7 +45,6 @@ public class MigrationEndpoint {
 	/**
 	 * Creates the endpoint.
 	 * @param pools supplies the names of the pools
-	 * @param migrations their migrations
 	 */
 	public MigrationEndpoint(Supplier<Set<String>> pools, PoolMigrations migrations) {
 		this(pools, migrations, OperatorLog.NONE, Operators.ANYBODY);
@@ -54,8 +53,6 @@ public class MigrationEndpoint {
 	/**
 	 * Creates an endpoint that logs the requests of operators.
 	 * @param pools supplies the names of the pools
-	 * @param migrations their migrations
-	 * @param log records the requests
 	 * @param operators the users who may write
 	 */
 	public MigrationEndpoint(Supplier<Set<String>> pools, PoolMigrations migrations, OperatorLog log,
@@ -66,10 +63,7 @@ public class MigrationEndpoint {
 		this.operators = operators;
 	}
 
-	/**
-	 * Returns the status of all pools' migrations.
-	 * @return the status of each pool
-	 */
+	/** Returns the status of all pools' migrations. */
 	@ReadOperation
 	public Migrations migrations() {
 		Map<String, Status> all = new LinkedHashMap<>();
@@ -81,9 +75,6 @@ public class MigrationEndpoint {
 
 	/**
 	 * Plans, begins, ends or aborts a migration.
-	 * @param security the user
-	 * @param pool the name of the pool
-	 * @param action the operation
 	 * @param nodes the new weights, such as {@code n1=100,n2=150}
 	 * @param mode how keys are moved: {@code active} or {@code passive}
 	 * @param continuum the new algorithm, or {@code null} for the current one
@@ -157,9 +148,6 @@ public class MigrationEndpoint {
 	 *
 	 * @param phase the phase; {@code STABLE} if none is running
 	 * @param mode {@code active}, {@code passive}, or {@code null} if none is running
-	 * @param from the weights before
-	 * @param to the weights afterwards
-	 * @param moved the number of moved keys
 	 * @param remaining the number of remaining keys, or {@code null} while that is
 	 * unknown
 	 * @param share the share of the key space that moves: 0 to 1

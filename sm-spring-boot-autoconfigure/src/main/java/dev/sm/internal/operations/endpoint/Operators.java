@@ -16,7 +16,6 @@ public record Operators(@Nullable String role) {
 
 	/**
 	 * Rejects users without the role. JMX has no roles, but its own access rules.
-	 * @param user the user
 	 * @throws NotAllowedException if the user lacks the role
 	 */
 	void check(SecurityContext user) {

@@ -28,7 +28,6 @@ public class PushgatewayEndpoint {
 
 	/**
 	 * Creates the endpoint.
-	 * @param router selects the gateways of groups
 	 * @param status supplies the status of the gateways
 	 */
 	public PushgatewayEndpoint(PushgatewayRouter router, Supplier<PushgatewayStatus> status) {

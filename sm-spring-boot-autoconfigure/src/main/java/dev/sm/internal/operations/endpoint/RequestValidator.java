@@ -18,13 +18,7 @@ final class RequestValidator {
 	private RequestValidator() {
 	}
 
-	/**
-	 * Checks a required field.
-	 * @param name the name of the field
-	 * @param value its value
-	 * @param action the action that needs it
-	 * @return the value
-	 */
+	/** Checks a required field. */
 	static String required(String name, @Nullable String value, String action) {
 		if (value == null || value.isBlank()) {
 			throw new IllegalArgumentException("'" + name + "' is required for the action '" + action + "'");
@@ -34,10 +28,7 @@ final class RequestValidator {
 
 	/**
 	 * Parses a number.
-	 * @param name the name of the field
 	 * @param value its value, or {@code null}
-	 * @param otherwise the default
-	 * @return the number
 	 */
 	static double number(String name, @Nullable String value, double otherwise) {
 		try {
@@ -50,12 +41,7 @@ final class RequestValidator {
 
 	/**
 	 * Parses a whole number in a range.
-	 * @param name the name of the field
 	 * @param value its value, or {@code null}
-	 * @param otherwise the default
-	 * @param min the smallest value
-	 * @param max the largest value
-	 * @return the number
 	 */
 	static int integer(String name, @Nullable String value, int otherwise, int min, int max) {
 		if (value == null) {
@@ -78,7 +64,6 @@ final class RequestValidator {
 	/**
 	 * Parses comma-separated names.
 	 * @param value the names, or {@code null} for none
-	 * @return the names
 	 */
 	static Set<String> names(@Nullable String value) {
 		Set<String> names = new TreeSet<>();
@@ -112,12 +97,7 @@ final class RequestValidator {
 		return Collections.unmodifiableMap(weights);
 	}
 
-	/**
-	 * Checks that there is an action.
-	 * @param value the requested action
-	 * @param known all actions, as one text
-	 * @return the action
-	 */
+	/** Checks that there is an action. */
 	static String action(@Nullable String value, String known) {
 		if (value == null || value.isBlank()) {
 			throw new IllegalArgumentException("'action' is required: one of " + known);
@@ -125,12 +105,6 @@ final class RequestValidator {
 		return value.strip();
 	}
 
-	/**
-	 * Creates the exception for an unknown action.
-	 * @param value the requested action
-	 * @param known all actions, as one text
-	 * @return the exception to throw
-	 */
 	static IllegalArgumentException unknownAction(String value, String known) {
 		return new IllegalArgumentException("'action' must be one of " + known + " (was '" + shortened(value) + "')");
 	}

@@ -19,12 +19,8 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 /**
  * Response with the state of a service. Immutable.
  *
- * @param generation the generation of the assignment
  * @param controller the participant that computes the assignment, or {@code null}
  * @param outdated why this state may be outdated, or {@code null}
- * @param participants the participants
- * @param shards some of the shards
- * @param total the number of all shards
  * @param fixedShards the number of fixed shards in force, and why it differs from the
  * configured one
  */

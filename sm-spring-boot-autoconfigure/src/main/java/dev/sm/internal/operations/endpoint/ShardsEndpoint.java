@@ -50,7 +50,6 @@ public class ShardsEndpoint {
 	/**
 	 * Creates an endpoint that logs the requests of operators.
 	 * @param services supplies the managers of the services by name
-	 * @param log records the requests
 	 * @param operators the users who may write
 	 */
 	public ShardsEndpoint(Supplier<Map<String, ShardManager>> services, OperatorLog log, Operators operators) {
@@ -60,9 +59,7 @@ public class ShardsEndpoint {
 	/**
 	 * Creates an endpoint with additional data.
 	 * @param services supplies the managers of the services by name
-	 * @param log records the requests of operators
 	 * @param operators the users who may write
-	 * @param knowledge the additional data
 	 */
 	public ShardsEndpoint(Supplier<Map<String, ShardManager>> services, OperatorLog log, Operators operators,
 			Knowledge knowledge) {
@@ -72,10 +69,7 @@ public class ShardsEndpoint {
 		this.knowledge = knowledge;
 	}
 
-	/**
-	 * Returns all services, each with its first 1,000 shards.
-	 * @return the services
-	 */
+	/** Returns all services, each with its first 1,000 shards. */
 	@ReadOperation
 	public OperationResponseBody services() {
 		Map<String, ServiceView> views = new LinkedHashMap<>();
@@ -86,7 +80,6 @@ public class ShardsEndpoint {
 
 	/**
 	 * Returns one service with some of its shards, or the owner of a key.
-	 * @param service the name of the service
 	 * @param offset the number of shards to skip: 0 or more; 0 by default
 	 * @param limit the maximum number of shards: 1 to 1,000; 1,000 by default
 	 * @param key a key, for a response with its shard and owner only
@@ -115,17 +108,8 @@ public class ShardsEndpoint {
 	/**
 	 * Adds, updates, removes, moves or resumes a shard, or drains or resumes a
 	 * participant.
-	 * @param security the user
-	 * @param service the name of the service
-	 * @param action the operation
-	 * @param shard the id of the shard
-	 * @param participant the id of the participant
-	 * @param task the payload of the shard
-	 * @param weight the weight of the shard
 	 * @param tags the required tags of the owner, separated by commas
 	 * @param pin the only participant that may own the shard
-	 * @param group the group of the shard
-	 * @return the accepted request
 	 */
 	@WriteOperation
 	public WebEndpointResponse<OperationResponseBody> userRequest(SecurityContext security, @Selector String service,

@@ -38,10 +38,6 @@ public final class AsyncEventPublisher implements AutoCloseable {
 	/** The thread that finds out what has changed; listeners cannot delay it. */
 	private final ThreadPoolExecutor work = thread("sm-timeline");
 
-	/**
-	 * Creates a driver.
-	 * @param listeners receive each event
-	 */
 	public AsyncEventPublisher(List<Consumer<? super SmEvent>> listeners) {
 		this.listeners.addAll(listeners);
 	}
@@ -56,7 +52,6 @@ public final class AsyncEventPublisher implements AutoCloseable {
 	/**
 	 * Runs a task that finds out what has changed: one task after the other, never on the
 	 * caller's thread. After the driver was closed, no task runs.
-	 * @param task the task
 	 * @param delay the delay in milliseconds
 	 */
 	void execute(Runnable task, long delay) {
@@ -76,10 +71,7 @@ public final class AsyncEventPublisher implements AutoCloseable {
 			});
 	}
 
-	/**
-	 * Publishes an event without waiting for its listeners.
-	 * @param event the event
-	 */
+	/** Publishes an event without waiting for its listeners. */
 	public void publish(SmEvent event) {
 		try {
 			this.thread.execute(() -> deliver(event));

@@ -25,7 +25,6 @@ final class Digest {
 	/**
 	 * Merges causes.
 	 * @param causes the causes, the oldest first; they stay unchanged
-	 * @return fewer causes
 	 */
 	static List<Cause> of(Collection<Cause> causes) {
 		List<Cause> merged = new ArrayList<>();

@@ -8,15 +8,11 @@ public interface HandoffListener {
 
 	/**
 	 * Called when a shard has a new owner.
-	 * @param service its service
 	 * @param gap how long it had no owner, in milliseconds
 	 */
 	void handedOver(String service, long gap);
 
-	/**
-	 * Called when a participant's session has expired while it had shards.
-	 * @param service the service
-	 */
+	/** Called when a participant's session has expired while it had shards. */
 	void lost(String service);
 
 }

@@ -23,11 +23,6 @@ public final class OperatorAudit implements OperatorLog {
 
 	private final ApplicationEventPublisher publisher;
 
-	/**
-	 * Creates a log.
-	 * @param delegate records each action first
-	 * @param publisher publishes the audit events
-	 */
 	public OperatorAudit(OperatorLog delegate, ApplicationEventPublisher publisher) {
 		this.delegate = delegate;
 		this.publisher = publisher;

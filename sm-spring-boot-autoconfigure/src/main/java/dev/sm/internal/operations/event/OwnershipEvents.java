@@ -50,10 +50,8 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 
 	/**
 	 * Creates an observer.
-	 * @param participantId identifies this instance
 	 * @param services supplies the managers of the services by name
 	 * @param events publishes the events, and runs slow tasks
-	 * @param timeline stores the causes
 	 * @param clock supplies the time in milliseconds since 1970
 	 * @param listeners receive the observations of this instance while it is the
 	 * controller

@@ -17,10 +17,6 @@ public final class PublishedOperatorLog implements OperatorLog {
 
 	private final ApplicationEventPublisher publisher;
 
-	/**
-	 * Creates a log.
-	 * @param publisher publishes the events
-	 */
 	public PublishedOperatorLog(ApplicationEventPublisher publisher) {
 		this.publisher = publisher;
 	}

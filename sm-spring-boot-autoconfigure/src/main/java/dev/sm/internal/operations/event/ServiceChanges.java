@@ -43,10 +43,7 @@ final class ServiceChanges {
 
 	private Map<String, ShardInfo> shards = Map.of();
 
-	/**
-	 * Creates an instance without a state.
-	 * @param participantId identifies this instance
-	 */
+	/** Creates an instance without a state. */
 	ServiceChanges(String participantId) {
 		this.participantId = participantId;
 	}

@@ -89,9 +89,7 @@ final class ServiceTimeline {
 		return taken;
 	}
 
-	/**
-	 * Returns the longest time that a shard had no owner since the last call.
-	 */
+	/** Returns the longest time that a shard had no owner since the last call. */
 	long takeLongestGap(long now) {
 		long longest = this.longestGap;
 		for (Absence absence : this.absent.values()) {

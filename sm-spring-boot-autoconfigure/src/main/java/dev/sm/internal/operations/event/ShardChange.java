@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * Change of a shard, with its state before and after. Immutable.
  *
  * @param before the state before, or {@code null} if the shard is new
- * @param after the state after
  */
 record ShardChange(@Nullable ShardInfo before, ShardInfo after) {
 

@@ -74,9 +74,6 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 
 	/**
 	 * Processes the state of a service.
-	 * @param events its new events
-	 * @param changes the shards that have changed
-	 * @param now the current description
 	 * @return how long each shard had no owner that has changed owners, in milliseconds
 	 */
 	synchronized List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription now) {
@@ -102,10 +99,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		return cause;
 	}
 
-	/**
-	 * Adds the request of an operator.
-	 * @param action the request
-	 */
+	/** Adds the request of an operator. */
 	public synchronized void asked(OperatorAction action) {
 		if (action.outcome() != OperatorAction.Outcome.DONE) {
 			return;
@@ -140,10 +134,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		return Character.toUpperCase(verb.charAt(0)) + verb.substring(1) + shard + participant + pool;
 	}
 
-	/**
-	 * Processes a change of a cache node.
-	 * @param event the change
-	 */
+	/** Processes a change of a cache node. */
 	public synchronized void node(NodeEvent event) {
 		String key = event.pool() + "/" + event.node();
 		if (event.kind() == NodeEvent.Kind.OPENED) {
@@ -155,10 +146,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		}
 	}
 
-	/**
-	 * Processes the step of a migration.
-	 * @param event the step
-	 */
+	/** Processes the step of a migration. */
 	public synchronized void migration(MigrationEvent event) {
 		String key = "migration/" + event.pool();
 		if (event.step().equals(STABLE)) {
@@ -170,11 +158,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		}
 	}
 
-	/**
-	 * Processes the state of this instance's session.
-	 * @param valid whether it is valid
-	 * @param reason why not, or {@code ""}
-	 */
+	/** Processes the state of this instance's session. */
 	public synchronized void session(boolean valid, String reason) {
 		if (valid) {
 			end("session");
@@ -214,17 +198,13 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		return this.services.values().stream().anyMatch(ServiceTimeline::isBusy);
 	}
 
-	/**
-	 * Returns the latest entries.
-	 * @return the entries, the oldest first
-	 */
+	/** Returns the latest entries. */
 	public synchronized List<TimelineEntry> entries() {
 		return Digest.of(this.causes).stream().map(Cause::entry).toList();
 	}
 
 	/**
 	 * Returns one entry with the shards that moved.
-	 * @param number the number of the entry
 	 * @return the entry, or {@code null} if it was removed
 	 */
 	public synchronized TimelineEntry.@Nullable Details details(long number) {
@@ -238,8 +218,6 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 
 	/**
 	 * Returns when a shard got its owner.
-	 * @param service its service
-	 * @param shard its id
 	 * @return the time in milliseconds since 1970, or {@code null} if it had its owner
 	 * when this instance first saw it
 	 */
@@ -262,7 +240,6 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	/**
 	 * Number of handoffs, with the longest gap.
 	 *
-	 * @param count the number since the start
 	 * @param longestGap the longest time that a shard had no owner, in milliseconds
 	 */
 	public record Handoffs(long count, long longestGap) {

@@ -9,12 +9,10 @@ import java.util.List;
  * @param number counts entries, from 1
  * @param at when it started, in milliseconds since 1970
  * @param until when it ended, or 0 while it is in progress
- * @param level the severity
  * @param service the service, or {@code ""} if it concerns no service
  * @param subject the participant, node or pool that it is about, or {@code ""}
  * @param who the operator who requested it, or {@code ""}
  * @param title the cause, in a few words
- * @param text its effects
  * @param done the number of shards that have moved
  * @param total the number of shards that have to move, or 0 if that is unknown
  * @param gap the longest time that a shard had no owner, in milliseconds
@@ -48,21 +46,14 @@ public record TimelineEntry(long number, long at, long until, Level level, Strin
 	 * Move of a shard.
 	 *
 	 * @param at when it got its new owner, in milliseconds since 1970
-	 * @param shard its id
 	 * @param from its former owner, or {@code ""}
 	 * @param to its new owner, or {@code ""}
 	 * @param gap how long it had no owner, in milliseconds
-	 * @param reason why it moved
 	 */
 	public record Move(long at, String shard, String from, String to, long gap, String reason) {
 	}
 
-	/**
-	 * Entry with its moves.
-	 *
-	 * @param entry the entry
-	 * @param moves its first moves
-	 */
+	/** Entry with its moves. */
 	public record Details(TimelineEntry entry, List<Move> moves) {
 
 		public Details {

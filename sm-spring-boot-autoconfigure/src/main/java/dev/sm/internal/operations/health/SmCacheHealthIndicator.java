@@ -27,10 +27,6 @@ public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 
 	private final ShardedTemplates templates;
 
-	/**
-	 * Creates the indicator.
-	 * @param templates the pools
-	 */
 	public SmCacheHealthIndicator(ShardedTemplates templates) {
 		super("Could not read the state of the pools");
 		this.templates = templates;

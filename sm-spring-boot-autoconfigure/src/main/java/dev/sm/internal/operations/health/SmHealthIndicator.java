@@ -38,7 +38,6 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 	/**
 	 * Creates the indicator.
 	 * @param coordination the type of the coordination store, such as {@code local}
-	 * @param participantId identifies this instance
 	 * @param membership supplies the status of its session
 	 * @param services supplies the managers of its services by name
 	 * @param states supplies the details about the state of shards

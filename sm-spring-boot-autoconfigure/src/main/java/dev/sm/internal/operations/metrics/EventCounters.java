@@ -9,8 +9,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 
 /**
  * Set of counters for rare events, in all bound registries. Thread-safe.
- *
- * @param <K> identifies the counters
  */
 final class EventCounters<K> {
 

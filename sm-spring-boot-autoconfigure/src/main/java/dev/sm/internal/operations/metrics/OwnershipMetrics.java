@@ -40,8 +40,6 @@ public class OwnershipMetrics implements MeterBinder {
 
 	/**
 	 * Creates the metrics; nothing is measured before they are bound.
-	 * @param participantId identifies this instance
-	 * @param services the names of its services
 	 * @param membership supplies the status of its session
 	 * @param managers returns the manager of a service
 	 * @param lateDrops returns how many shards of a service were dropped too late

@@ -29,7 +29,6 @@ public class PoolMetrics implements MeterBinder {
 
 	/**
 	 * Creates the metrics; nothing is measured before they are bound.
-	 * @param templates the pools
 	 * @param migrations their migrations, or {@code null} if there are none
 	 */
 	public PoolMetrics(ShardedTemplates templates, @Nullable PoolMigrations migrations) {

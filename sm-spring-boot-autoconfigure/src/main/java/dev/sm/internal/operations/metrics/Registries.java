@@ -13,8 +13,6 @@ import io.micrometer.core.instrument.Timer;
 /**
  * Set of timers in all bound registries, which looks up each timer only once per
  * registry. Thread-safe.
- *
- * @param <K> identifies the timers
  */
 final class Registries<K> {
 

@@ -33,11 +33,7 @@ public class StoreMetrics implements MeterBinder {
 		this.timers.add(registry);
 	}
 
-	/**
-	 * Decorates a store so that its requests are timed.
-	 * @param store the store
-	 * @return the decorated store
-	 */
+	/** Decorates a store so that its requests are timed. */
 	public CoordinationStore timed(CoordinationStore store) {
 		return new TimedStore(store);
 	}

@@ -26,10 +26,6 @@ public final class ObservedHandlers implements ShardCallInterceptor {
 
 	private int calls;
 
-	/**
-	 * Creates an interceptor.
-	 * @param registry the registry of the observations
-	 */
 	public ObservedHandlers(ObservationRegistry registry) {
 		this.registry = registry;
 	}

@@ -25,10 +25,6 @@ public final class ObservedHandoffs implements Consumer<SmEvent> {
 
 	private final Map<String, Observation> running = new ConcurrentHashMap<>();
 
-	/**
-	 * Creates a listener.
-	 * @param registry the registry of the observations
-	 */
 	public ObservedHandoffs(ObservationRegistry registry) {
 		this.registry = registry;
 	}

@@ -8,8 +8,6 @@ import dev.sm.storage.NodeStorage;
 
 /**
  * Node storage whose commands are observed.
- *
- * @param <S> the type of the node
  */
 class ObservedNode<S extends NodeStorage> implements NodeStorage {
 

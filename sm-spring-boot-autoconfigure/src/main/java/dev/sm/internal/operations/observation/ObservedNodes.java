@@ -15,10 +15,6 @@ public final class ObservedNodes implements NodeDecorator {
 
 	private final ObservationRegistry registry;
 
-	/**
-	 * Creates a decorator.
-	 * @param registry the registry of the observations
-	 */
 	public ObservedNodes(ObservationRegistry registry) {
 		this.registry = registry;
 	}

@@ -85,7 +85,6 @@ public final class AssignmentTransaction {
 	/**
 	 * Assigns a shard to a registered participant, and removes all other entries of the
 	 * shard.
-	 * @return whether it fitted
 	 */
 	boolean give(String shard, String participant, String incarnation) {
 		Set<String> touched = new HashSet<>();
@@ -151,7 +150,6 @@ public final class AssignmentTransaction {
 	/**
 	 * Orders an owner to drop a shard and hand it to another participant, whose document
 	 * must not have changed. The entry stays until the owner has dropped it.
-	 * @return whether it fitted
 	 */
 	boolean take(String shard, String participant, String nextOwner, String incarnation) {
 		Item item = this.state.item(participant, shard);
@@ -186,7 +184,6 @@ public final class AssignmentTransaction {
 	 * Removes entries of a shard that make no participant its owner.
 	 * @param owner the owner, which must not have been ordered to hand the shard to one
 	 * of these participants
-	 * @return whether it fitted
 	 */
 	boolean forget(String shard, Set<String> participants, @Nullable String owner) {
 		if (!fits(shard, participants, owner, 0)) {

@@ -41,11 +41,7 @@ public final class KnownOwners {
 		this.changed = new ChangedEntries(state);
 	}
 
-	/**
-	 * Updates the owners.
-	 * @param participants the participants that are registered
-	 * @param now the time
-	 */
+	/** Updates the owners. */
 	public void look(Map<String, Participant> participants, long now) {
 		Set<String> touched = this.changed.next();
 		touchPrepared(touched, participants);
@@ -109,10 +105,7 @@ public final class KnownOwners {
 		return (next != null) ? next : owner;
 	}
 
-	/**
-	 * Returns the owners for a plan request.
-	 * @return by shard
-	 */
+	/** Returns the owners for a plan request. */
 	public Map<String, String> owners() {
 		return (this.plan != null) ? this.plan.targetsBut(this.differing, this.owners) : this.owners;
 	}
@@ -120,8 +113,6 @@ public final class KnownOwners {
 	/**
 	 * Returns the shards that have moved recently.
 	 * @param coolDown how long a move counts as recent
-	 * @param now the time
-	 * @return the shards
 	 */
 	public Set<String> resting(long coolDown, long now) {
 		this.movedAt.values().removeIf((at) -> now - at - coolDown >= 0);

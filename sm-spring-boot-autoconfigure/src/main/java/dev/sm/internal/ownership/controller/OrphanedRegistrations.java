@@ -46,7 +46,6 @@ final class OrphanedRegistrations {
 	/**
 	 * Removes a registration that was not restored.
 	 * @param term the revision of the controller key
-	 * @param now the time
 	 * @return the transaction, or {@code null} if there is none to remove
 	 */
 	@Nullable Transaction removal(long term, long now) {
@@ -93,7 +92,6 @@ final class OrphanedRegistrations {
 	/**
 	 * Overwritten registration.
 	 *
-	 * @param revision the revision of the key
 	 * @param since when this revision was first seen
 	 */
 	private record Seen(long revision, long since) {

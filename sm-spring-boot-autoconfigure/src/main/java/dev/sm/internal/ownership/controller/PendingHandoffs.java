@@ -45,7 +45,6 @@ final class PendingHandoffs {
 	/**
 	 * Updates the handoffs in progress.
 	 * @param shards the shards that are not on their planned owner
-	 * @param now the time
 	 */
 	void look(Collection<String> shards, long now) {
 		this.busy.clear();

@@ -68,7 +68,6 @@ final class PlanRequestFactory {
 	/**
 	 * Computes a plan.
 	 * @param awaited participants that have left, but may come back
-	 * @param now the time
 	 * @return the planned owner of each shard; an awaited participant keeps its shards
 	 * and gets no others
 	 */

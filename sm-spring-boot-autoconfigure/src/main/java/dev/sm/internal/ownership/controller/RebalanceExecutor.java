@@ -86,7 +86,6 @@ final class RebalanceExecutor {
 
 	/**
 	 * Starts to execute a new plan.
-	 * @param plan the plan
 	 * @param awaited participants that have left, but may come back: they keep their
 	 * shards
 	 */
@@ -186,11 +185,7 @@ final class RebalanceExecutor {
 				&& document.value().incarnation().equals(this.state.incarnation(target));
 	}
 
-	/**
-	 * Adds all steps that are possible now.
-	 * @param change receives the steps
-	 * @param now the time
-	 */
+	/** Adds all steps that are possible now. */
 	void take(AssignmentTransaction change, long now) {
 		this.refused.clear();
 		this.handoffs.look(this.underWay, now);

@@ -27,7 +27,6 @@ final class RecoveryGracePeriod {
 
 	/**
 	 * Updates the missing participants.
-	 * @param now the time
 	 * @return the participants whose grace period has not ended
 	 */
 	Set<String> at(long now) {

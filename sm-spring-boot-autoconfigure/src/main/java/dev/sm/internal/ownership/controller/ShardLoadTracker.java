@@ -38,7 +38,6 @@ public final class ShardLoadTracker {
 
 	/**
 	 * Returns the current loads.
-	 * @param now the time
 	 * @return by shard, immutable; a shard without a load is absent
 	 */
 	public Map<String, ShardLoad> at(long now) {
@@ -132,11 +131,9 @@ public final class ShardLoadTracker {
 	/**
 	 * Known load of one shard.
 	 *
-	 * @param participant the participant that reported it
 	 * @param epoch the ownership in which it was measured
 	 * @param load the load that its owner reported last
 	 * @param before the known load when the owner first reported one
-	 * @param since when that was
 	 * @param at the time of the last report
 	 */
 	private record Known(String participant, long epoch, ShardLoad load, ShardLoad before, long since, long at) {

@@ -50,7 +50,6 @@ final class StoreLossGuard {
 
 	/**
 	 * Whether an instance may still own shards that the store has lost.
-	 * @param now the time
 	 * @return whether to assign no shards yet
 	 */
 	boolean lasts(long now) {

@@ -130,7 +130,6 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 	 * Entry of one shard in a document. Versions that know neither next owners nor
 	 * handoff states read it without them, and act as if there were none.
 	 *
-	 * @param mark the order
 	 * @param epoch the epoch of its ownership; 0 to prepare it or to keep a copy
 	 * @param nextOwner the next owner once this participant has dropped the shard, or
 	 * {@code null} if the controller decides then

@@ -60,12 +60,7 @@ public final class AssignmentDocumentBuilder {
 		return this.entries.extent(bits);
 	}
 
-	/**
-	 * Whether a shard fits into the document once that is addressed to a session.
-	 * @param shard the shard
-	 * @param incarnation the session
-	 * @return whether it fits
-	 */
+	/** Whether a shard fits into the document once that is addressed to a session. */
 	public boolean hasRoomFor(String shard, String incarnation) {
 		ShardMap<Item> present = incarnation.equals(this.incarnation) ? this.entries : AssignmentDocument.NOTHING;
 		return this.entries.containsKey(shard) || fits(shard, present, AssignmentDocument.bytes(shard));
@@ -84,7 +79,6 @@ public final class AssignmentDocumentBuilder {
 	/**
 	 * Addresses the document to a session. This removes the entries of an earlier
 	 * session: that session has ended, and no other may treat them as its own.
-	 * @param incarnation the session
 	 */
 	public void address(String incarnation) {
 		if (!incarnation.equals(this.incarnation)) {

@@ -37,8 +37,6 @@ public record ChunkHead(String first, SortedMap<String, String> hashes) {
 	/**
 	 * Creates a head from the first line of a document.
 	 * @param line the line, as it is in a document of one key
-	 * @param hashes the hashes of its chunks
-	 * @return the head
 	 */
 	static ChunkHead of(String line, SortedMap<String, String> hashes) {
 		return new ChunkHead(line.substring(TabSeparatedFormat.VERSION.length()), hashes);
@@ -85,7 +83,6 @@ public record ChunkHead(String first, SortedMap<String, String> hashes) {
 
 	/**
 	 * Returns the text of a chunk.
-	 * @param lines some lines of a document
 	 * @return the text, {@code ""} if there are none
 	 */
 	public static String chunk(Collection<String> lines) {

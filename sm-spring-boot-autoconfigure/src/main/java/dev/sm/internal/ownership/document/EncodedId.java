@@ -27,7 +27,6 @@ public final class EncodedId {
 
 	/**
 	 * Encodes a name.
-	 * @param name the name
 	 * @return a valid shard id, if it is not too long
 	 */
 	public static String encode(String name) {
@@ -39,11 +38,7 @@ public final class EncodedId {
 					(match) -> "=" + HEX.withDelimiter("=").formatHex(match.group().getBytes(StandardCharsets.UTF_8)));
 	}
 
-	/**
-	 * Decodes the id of a shard.
-	 * @param id the id
-	 * @return the original name
-	 */
+	/** Decodes the id of a shard. */
 	public static String decode(String id) {
 		if (id.indexOf('=') < 0) {
 			return id;

@@ -8,7 +8,6 @@ import java.util.Base64;
  * removed when the next owner has added the shard.
  *
  * @param epoch the epoch of the owner that handed it over
- * @param state the state
  */
 public record HandoffStateDocument(long epoch, byte[] state) {
 

@@ -35,11 +35,7 @@ public final class PlacementIndex {
 		return this.entries.getOrDefault(shard, Map.of()).get(participant);
 	}
 
-	/**
-	 * Returns the participants that have an entry of a shard.
-	 * @param shard the shard
-	 * @return participants, ordered
-	 */
+	/** Returns the participants that have an entry of a shard. */
 	public Set<String> participants(String shard) {
 		return this.entries.getOrDefault(shard, Map.of()).keySet();
 	}

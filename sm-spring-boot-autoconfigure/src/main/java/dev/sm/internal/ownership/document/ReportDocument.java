@@ -12,8 +12,6 @@ import dev.sm.internal.ownership.planner.Plan;
 /**
  * Document {@code report}: the reasons why shards have their owners, or none. It is meant
  * for operators; sm bases no decision on it.
- *
- * @param reasons the reasons, by shard
  */
 public record ReportDocument(Map<String, String> reasons) {
 
@@ -29,10 +27,7 @@ public record ReportDocument(Map<String, String> reasons) {
 	 * Creates a report with as many reasons as fit. Shards without an owner come first,
 	 * then shards that should move, are overloaded or lack standbys, then shards that
 	 * have moved.
-	 * @param plan the plan
 	 * @param refused why shards cannot go to their planned owners
-	 * @param moved why shards were moved
-	 * @return the report
 	 */
 	public static ReportDocument of(Plan plan, Map<String, String> refused, Map<String, String> moved) {
 		Map<String, String> kept = new TreeMap<>();

@@ -8,8 +8,6 @@ import dev.sm.coordination.Keys;
 
 /**
  * Keys of a service's documents in the coordination store.
- *
- * @param root {@code {prefix}/{service}}
  */
 public record ServiceKeys(String root) {
 
@@ -103,7 +101,6 @@ public record ServiceKeys(String root) {
 
 	/**
 	 * Splits a key into kind and name.
-	 * @param key a key below the root
 	 * @return the first segment below the root, and the rest or {@code ""}
 	 */
 	public Path path(String key) {

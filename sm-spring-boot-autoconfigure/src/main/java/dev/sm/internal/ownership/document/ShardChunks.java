@@ -63,7 +63,6 @@ public final class ShardChunks {
 
 	/**
 	 * Whether chunks of these names contain every shard exactly once.
-	 * @param names the names
 	 * @return whether they are those of one document
 	 */
 	static boolean cover(Set<String> names) {
@@ -184,7 +183,6 @@ public final class ShardChunks {
 	/**
 	 * What a document says of some shards.
 	 *
-	 * @param shards the number of these shards
 	 * @param bytes the size of what it says
 	 */
 	public record Extent(int shards, int bytes) {

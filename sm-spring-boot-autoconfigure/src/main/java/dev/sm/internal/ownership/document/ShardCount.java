@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * Document {@code count}: the number of fixed shards of a service, whatever its instances
  * are configured with.
  *
- * @param count the number in force
  * @param next the number that replaces it once no participant holds a fixed shard any
  * longer, or {@code null}
  */
@@ -39,8 +38,6 @@ public record ShardCount(int count, @Nullable Integer next) {
 
 	/**
 	 * Whether an id is that of a fixed shard.
-	 * @param shard the id
-	 * @param count the number of fixed shards
 	 * @return whether it is a number from 0 to {@code count - 1}
 	 */
 	public static boolean isFixed(String shard, int count) {

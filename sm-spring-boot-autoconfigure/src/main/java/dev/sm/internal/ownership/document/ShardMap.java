@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Immutable map of shards, in the order of their {@linkplain ShardChunks#path positions}.
  * A changed map shares all else with the one that it was made from. So a change, and the
  * search for differences, take time in proportion to what has changed.
- *
- * @param <V> the type of the values
  */
 public final class ShardMap<V> extends AbstractMap<String, V> {
 
@@ -74,7 +72,6 @@ public final class ShardMap<V> extends AbstractMap<String, V> {
 
 	/**
 	 * Finds the differences from an earlier map.
-	 * @param before the earlier map
 	 * @param difference receives each shard that has another value, or is in one map only
 	 */
 	public void differences(ShardMap<V> before, Difference<V> difference) {

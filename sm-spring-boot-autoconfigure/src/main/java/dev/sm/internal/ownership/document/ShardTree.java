@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Immutable tree with the entries of shards whose {@linkplain ShardChunks#path positions}
  * start with the same bits. Trees with the same entries have the same shape.
- *
- * @param <V> the type of the values
  */
 abstract sealed class ShardTree<V> {
 

@@ -13,7 +13,6 @@ import dev.sm.shard.ShardLoad;
 /**
  * Document {@code status/{id}}: the progress of a participant with its assignment.
  *
- * @param incarnation the session that wrote it
  * @param docRevision the revision of the assignment document that it reflects
  * @param held the shards that it holds, or whose handler may still act on them
  * @param prepared the prepared shards; {@code false} for those whose state cannot be
@@ -98,7 +97,6 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 
 	/**
 	 * Finds the shards of which an earlier status says something else.
-	 * @param before the earlier status
 	 * @param difference receives each of them, some several times
 	 */
 	public void differences(StatusDocument before, Consumer<String> difference) {
@@ -166,8 +164,6 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 	/**
 	 * State of a held shard.
 	 *
-	 * @param stage the stage of its handler
-	 * @param epoch its epoch
 	 * @param load its load as measured and smoothed
 	 */
 	public record Held(Stage stage, long epoch, ShardLoad load) {

@@ -41,8 +41,6 @@ public record StoredChunks(long revision, SortedMap<String, String> hashes, Map<
 
 	/**
 	 * Writes a document in chunks, only those that are not in the store yet.
-	 * @param transaction receives the writes
-	 * @param key the key of the head
 	 * @param line the first line, as it is in a document of one key
 	 * @param chunks the texts of the chunks that may have changed; a chunk without a text
 	 * stays unchanged in the store

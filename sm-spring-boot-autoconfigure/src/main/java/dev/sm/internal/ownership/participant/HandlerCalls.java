@@ -90,10 +90,7 @@ final class HandlerCalls {
 		this.changed = true;
 	}
 
-	/**
-	 * Looks at the waiting shards if a call has timed out, or is no longer wanted.
-	 * @param seen receives their ids
-	 */
+	/** Looks at the waiting shards if a call has timed out, or is no longer wanted. */
 	void watchOver(long now, Consumer<String> seen) {
 		if (!this.changed && (this.late.isEmpty() || now - this.late.getAsLong() < 0)) {
 			return;

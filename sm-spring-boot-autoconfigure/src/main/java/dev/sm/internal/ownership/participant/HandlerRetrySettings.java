@@ -14,12 +14,9 @@ import dev.sm.manager.DropTimeoutPolicy;
  * @param timeout how long a call may take before it is interrupted
  * @param hungDrop the policy for a drop that takes longer
  * @param retryDelay the delay before a failed add is retried; doubles each time
- * @param maxRetryDelay the longest of these delays
  * @param attempts how often an add is tried before the shard is quarantined
  * @param quarantine how long another participant should own a shard that failed here;
  * doubles each time until it succeeds
- * @param maxQuarantine the longest of these times
- * @param loads how measured loads are smoothed
  */
 record HandlerRetrySettings(long timeout, DropTimeoutPolicy hungDrop, long retryDelay, long maxRetryDelay, int attempts,
 		long quarantine, long maxQuarantine, LoadTrackingSettings loads) {

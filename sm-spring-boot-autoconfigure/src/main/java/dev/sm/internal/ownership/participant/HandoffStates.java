@@ -179,7 +179,6 @@ final class HandoffStates {
 	 * Returns shards whose state is still in the store although they were added here
 	 * since.
 	 * @param localShards knows the shards that were added
-	 * @return some of these shards
 	 */
 	List<String> spent(LocalShards localShards) {
 		Map<String, Long> present = new TreeMap<>(this.fetched);
@@ -194,10 +193,7 @@ final class HandoffStates {
 		return spent;
 	}
 
-	/**
-	 * Looks for the state that the last owner handed to this participant.
-	 * @return whether it was found
-	 */
+	/** Looks for the state that the last owner handed to this participant. */
 	boolean fetch(String shard, IncomingHandoffState inheritance, long now) {
 		Versioned<HandoffStateDocument> known = this.state.states().get(shard);
 		if (known != null && known.value().epoch() == inheritance.epoch()) {

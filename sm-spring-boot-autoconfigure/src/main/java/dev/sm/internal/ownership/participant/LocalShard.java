@@ -66,7 +66,6 @@ final class LocalShard {
 	 * Updates the desired state.
 	 * @param item the entry in the document, or {@code null} if there is none, so that
 	 * another participant may own the shard already
-	 * @return whether it has changed
 	 */
 	boolean desired(AssignmentDocument.@Nullable Item item) {
 		boolean changed = !Objects.equals(this.desired, item);

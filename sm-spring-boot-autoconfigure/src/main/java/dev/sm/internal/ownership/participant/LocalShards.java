@@ -237,12 +237,10 @@ public final class LocalShards {
 
 	/**
 	 * Creates the status document.
-	 * @param incarnation the session that writes it
 	 * @param docRevision the revision of the assignment document that was processed last
 	 * @param written the shards whose handoff states are written with it; other shards
 	 * with such a state do not count as dropped until theirs is written
 	 * @param known the status in the store, if that is known
-	 * @return the status
 	 */
 	StatusDocument status(String incarnation, long docRevision, Set<String> written, @Nullable StatusDocument known) {
 		Map<String, HandoffStateDocument> left = new TreeMap<>(this.handoffStates.all());

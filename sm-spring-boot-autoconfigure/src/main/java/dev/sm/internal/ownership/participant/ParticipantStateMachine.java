@@ -312,10 +312,7 @@ public final class ParticipantStateMachine {
 	/**
 	 * Last written status.
 	 *
-	 * @param status the status
-	 * @param changes all changes until then
 	 * @param urgentChanges those that other participants waited for
-	 * @param at when it was written
 	 */
 	private record WrittenStatus(StatusDocument status, long changes, long urgentChanges, long at) {
 

@@ -54,7 +54,6 @@ final class ReportedShards {
 
 	/**
 	 * Creates a status document, which shares what is equal with the one in the store.
-	 * @param incarnation the session that writes it
 	 * @param docRevision the revision of the assignment document that it reflects
 	 * @param left the handoff states that are not written yet: their shards do not count
 	 * as dropped

@@ -27,7 +27,6 @@ final class SmoothedLoad {
 	/**
 	 * Adds a measurement.
 	 * @param measured the load; one without metrics only advances the time
-	 * @param now the time
 	 */
 	void measured(ShardLoad measured, long now) {
 		long maxAge = this.settings.maxAge().toNanos();

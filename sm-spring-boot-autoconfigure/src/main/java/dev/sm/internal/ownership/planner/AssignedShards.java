@@ -46,8 +46,6 @@ final class AssignedShards {
 
 	/**
 	 * Returns the first of a participant's shards that is no larger than a limit.
-	 * @param taker the participant
-	 * @param limit the limit
 	 * @return its position in the list, or the length of the list
 	 */
 	int atMost(int taker, double limit) {

@@ -46,7 +46,6 @@ final class Candidates {
 	/**
 	 * Returns the smallest number of copies of a shard, including the shard itself, in a
 	 * zone with room for another.
-	 * @param shard the shard
 	 * @param copies the participants with copies of it
 	 * @return the number; the largest integer if there is no such zone
 	 */
@@ -62,7 +61,6 @@ final class Candidates {
 
 	/**
 	 * Selects the participant for another copy.
-	 * @param shard the shard
 	 * @param copies the participants with copies of it
 	 * @param least the maximum number of copies, including the shard itself, that the
 	 * zone may have

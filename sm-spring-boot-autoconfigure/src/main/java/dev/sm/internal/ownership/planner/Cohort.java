@@ -7,7 +7,6 @@ package dev.sm.internal.ownership.planner;
  * @param group the load of the group's shards so far
  * @param counted whether all shards of the group have the same weight, so that counts are
  * balanced
- * @param shards the shards, ordered
  * @param eligible the participants that may own them, ordered: not draining, with a
  * weight, the required tags and room
  */

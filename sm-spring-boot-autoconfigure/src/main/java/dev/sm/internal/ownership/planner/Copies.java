@@ -55,7 +55,6 @@ final class Copies {
 
 	/**
 	 * Returns the registered participants that currently keep a copy.
-	 * @param shard the shard
 	 * @return participants, the preferred next owner first
 	 */
 	int[] current(int shard) {
@@ -64,7 +63,6 @@ final class Copies {
 
 	/**
 	 * Returns the participants that should keep a copy.
-	 * @param shard the shard
 	 * @return participants, the preferred next owner first
 	 */
 	int[] planned(int shard) {

@@ -100,7 +100,6 @@ final class EligibleParticipants {
 
 	/**
 	 * Returns the participant that currently holds a shard.
-	 * @param shard the shard
 	 * @return its position, or -1 if none of them holds it
 	 */
 	int holder(int shard) {
@@ -110,7 +109,6 @@ final class EligibleParticipants {
 
 	/**
 	 * Returns the participant to which a shard was assigned.
-	 * @param shard the shard
 	 * @return its position, or -1
 	 */
 	int givenTo(int shard) {
@@ -137,7 +135,6 @@ final class EligibleParticipants {
 	 * of a plan, so it updates the totals once for each participant.
 	 * @param counts how many shards each participant may get; reduced by those that it
 	 * keeps
-	 * @return the remaining shards
 	 */
 	int[] keep(int[] counts) {
 		int[] allowed = counts.clone();
@@ -176,10 +173,8 @@ final class EligibleParticipants {
 
 	/**
 	 * Assigns shards to participants that already keep a copy of them.
-	 * @param shards the shards
 	 * @param fits whether a participant has room for one more
 	 * @param given receives the participant of each assigned shard
-	 * @return the remaining shards
 	 */
 	int[] toStandbys(int[] shards, IntPredicate fits, IntConsumer given) {
 		if (this.model.copies.known().length == 0) {
@@ -198,12 +193,7 @@ final class EligibleParticipants {
 		}).toArray();
 	}
 
-	/**
-	 * Moves a shard to another participant for load balancing.
-	 * @param shard the shard
-	 * @param from the current participant
-	 * @param to the new participant
-	 */
+	/** Moves a shard to another participant for load balancing. */
 	void move(int shard, int from, int to) {
 		if (holder(shard) == from) {
 			this.model.why.putIfAbsent(shard, Reasons.load(name(from), this.model.sized.names()[0], this.load[from],
@@ -217,11 +207,7 @@ final class EligibleParticipants {
 
 	/**
 	 * Records the metric that causes a move.
-	 * @param shard the shard
-	 * @param from the current participant
-	 * @param had its load by the metric
 	 * @param share the even share of the load
-	 * @param metric the number of the metric
 	 */
 	void because(int shard, int from, double had, double share, int metric) {
 		if (holder(shard) == from) {
@@ -230,12 +216,7 @@ final class EligibleParticipants {
 		}
 	}
 
-	/**
-	 * Records that a shard moves in exchange for another.
-	 * @param shard the shard
-	 * @param from the current participant
-	 * @param other the other shard
-	 */
+	/** Records that a shard moves in exchange for another. */
 	void because(int shard, int from, int other) {
 		if (holder(shard) == from) {
 			this.model.why.put(shard, Reasons.exchange(this.model.shards[other].id()));
@@ -248,7 +229,6 @@ final class EligibleParticipants {
 
 	/**
 	 * Returns the load at which balancing stops for a participant.
-	 * @param i the participant
 	 * @return the load that is within half the tolerance
 	 */
 	double goal(int i) {

@@ -15,9 +15,7 @@ final class EvenShares {
 
 	/**
 	 * Distributes an amount.
-	 * @param amount the amount
 	 * @param weight the weight of each participant, more than 0
-	 * @param base the present load of each
 	 * @param room the maximum that each may get
 	 * @return the share of each; the sum is the amount, or the total room if that is less
 	 */

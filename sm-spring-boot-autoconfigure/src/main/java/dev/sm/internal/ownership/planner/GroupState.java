@@ -47,27 +47,18 @@ final class GroupState {
 		this.load[participant] += size;
 	}
 
-	/**
-	 * Returns how many of the group's shards a participant was assigned.
-	 * @param participant the participant
-	 * @return the count
-	 */
+	/** Returns how many of the group's shards a participant was assigned. */
 	int count(int participant) {
 		return (this.count != null) ? this.count[participant] : 0;
 	}
 
-	/**
-	 * Returns the total size of these shards.
-	 * @param participant the participant
-	 * @return the load
-	 */
+	/** Returns the total size of these shards. */
 	double load(int participant) {
 		return (this.load != null) ? this.load[participant] : 0;
 	}
 
 	/**
 	 * Returns the expected share of the remaining cohorts on a participant.
-	 * @param participant the participant
 	 * @return the number of shards, possibly a fraction; 0 for groups that are not
 	 * balanced by count
 	 */

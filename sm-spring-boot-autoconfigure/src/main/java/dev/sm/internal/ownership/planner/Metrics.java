@@ -61,11 +61,7 @@ final class Metrics {
 		}
 	}
 
-	/**
-	 * Returns the metric by which a participant exceeds its even share most.
-	 * @param taker the participant
-	 * @return the number of the metric
-	 */
+	/** Returns the metric by which a participant exceeds its even share most. */
 	int worst(int taker) {
 		int worst = 0;
 		for (int m = 1; m < this.load.length; m++) {
@@ -84,9 +80,7 @@ final class Metrics {
 
 	/**
 	 * Returns the larger load ratio of two participants after an exchange of shards.
-	 * @param from one participant
 	 * @param shard the shard that it gives away
-	 * @param to the other participant
 	 * @param back the shard that it gets in exchange, or {@link Model#NONE}
 	 * @return the ratio by the worst metric
 	 */

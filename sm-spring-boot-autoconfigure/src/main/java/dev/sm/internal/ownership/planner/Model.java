@@ -125,10 +125,7 @@ final class Model {
 		return resting;
 	}
 
-	/**
-	 * Returns the model of the same request after this plan was executed.
-	 * @return a model without targets
-	 */
+	/** Returns the model of the same request after this plan was executed. */
 	Model after() {
 		return new Model(this);
 	}
@@ -177,7 +174,6 @@ final class Model {
 
 	/**
 	 * Returns the number of shards for which a participant has room.
-	 * @param participant the participant
 	 * @return 0 or more
 	 */
 	int room(int participant) {
@@ -199,7 +195,6 @@ final class Model {
 
 	/**
 	 * Orders shards by size.
-	 * @param some shards
 	 * @return the same shards, the largest first
 	 */
 	int[] largestFirst(int[] some) {
@@ -211,8 +206,6 @@ final class Model {
 
 	/**
 	 * Whether a participant could own a shard if it were not draining and had room.
-	 * @param shard the shard
-	 * @param participant the participant
 	 * @return whether tags, weight, pin and failures allow it
 	 */
 	boolean suits(int shard, int participant) {

@@ -26,7 +26,6 @@ final class OverloadRebalancer {
 
 	/**
 	 * Whether rebalancing is needed.
-	 * @param takers the participants
 	 * @return whether one is overloaded, or has no shards
 	 */
 	static boolean needed(EligibleParticipants takers) {
@@ -43,7 +42,6 @@ final class OverloadRebalancer {
 
 	/**
 	 * Gives participants without shards the surplus of the others above the even share.
-	 * @return whether a shard has moved
 	 */
 	boolean welcome() {
 		boolean moved = false;

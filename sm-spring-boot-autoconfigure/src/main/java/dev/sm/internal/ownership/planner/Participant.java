@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Running instance as the planner sees it. Immutable.
  *
- * @param id identifies it
  * @param zone the zone that it runs in, or {@code ""} if that is unknown
  * @param weight its share relative to other participants: 0 (holds nothing) or more
  * @param maxShards the maximum number of shards that it may hold, or {@code null} for no

@@ -42,7 +42,6 @@ public record Plan(Map<String, String> targets, Map<String, List<String>> standb
 	/**
 	 * Creates a plan without standbys and notes.
 	 * @param targets the participant that should own each shard
-	 * @param moves the required moves
 	 * @param unplaced why a shard has no target
 	 */
 	public Plan(Map<String, String> targets, List<Move> moves, Map<String, String> unplaced) {
@@ -52,9 +51,7 @@ public record Plan(Map<String, String> targets, Map<String, List<String>> standb
 	/**
 	 * Returns the targets, with the values of another map for some shards. If they are
 	 * the owners of the next request for the same list of shards, planning is fastest.
-	 * @param shards the shards
 	 * @param others the other map; shards that it lacks are removed
-	 * @return the map, immutable
 	 */
 	public Map<String, String> targetsBut(Collection<String> shards, Map<String, String> others) {
 		if (this.targets instanceof Targets known) {
@@ -73,11 +70,9 @@ public record Plan(Map<String, String> targets, Map<String, List<String>> standb
 	/**
 	 * Move of one shard, or of one copy of a shard.
 	 *
-	 * @param shardId the shard
 	 * @param from the participant that has it and is still running, or {@code null}
 	 * @param to the participant that should have it, or {@code null} if it is only
 	 * removed
-	 * @param reason the reason, for messages
 	 */
 	public record Move(String shardId, @Nullable String from, @Nullable String to, String reason) {
 

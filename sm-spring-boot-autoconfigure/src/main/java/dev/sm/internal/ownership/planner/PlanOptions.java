@@ -19,10 +19,7 @@ public record PlanOptions(double tolerance, boolean zoneSpread) {
 		}
 	}
 
-	/**
-	 * Returns the defaults: a tolerance of 10 percent, and a spread over zones.
-	 * @return the defaults
-	 */
+	/** Returns the defaults: a tolerance of 10 percent, and a spread over zones. */
 	public static PlanOptions defaults() {
 		return new PlanOptions(0.1, true);
 	}

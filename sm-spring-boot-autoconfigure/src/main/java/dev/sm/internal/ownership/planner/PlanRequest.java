@@ -14,8 +14,6 @@ import dev.sm.shard.ShardSpec;
 /**
  * Input of the planner. Immutable.
  *
- * @param shards the shards to place
- * @param participants the running participants
  * @param owners the current owner of each shard, by shard id; an owner may have left
  * @param standbys the participants that currently keep a copy of each shard, the
  * preferred next owner first, by shard id; they may have left
@@ -28,7 +26,6 @@ import dev.sm.shard.ShardSpec;
  * @param resting the shards that load balancing must currently not move, by id
  * @param excluded participants that must not get a shard, by shard id, for example
  * because it failed there
- * @param options the options for balancing
  */
 public record PlanRequest(List<ShardSpec> shards, List<Participant> participants, Map<String, String> owners,
 		Map<String, List<String>> standbys, Map<String, String> preferred, Map<String, ShardLoad> loads,
@@ -55,10 +52,7 @@ public record PlanRequest(List<ShardSpec> shards, List<Participant> participants
 
 	/**
 	 * Creates a request without standbys, preferences, loads and exclusions.
-	 * @param shards the shards to place
-	 * @param participants the running participants
 	 * @param owners the current owner of each shard, by shard id
-	 * @return the request, with default options
 	 */
 	public static PlanRequest of(Collection<ShardSpec> shards, Collection<Participant> participants,
 			Map<String, String> owners) {

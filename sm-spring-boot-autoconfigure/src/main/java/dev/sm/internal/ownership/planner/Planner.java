@@ -20,11 +20,7 @@ public final class Planner {
 	/** The maximum number of rounds, enough for cohorts that affect each other. */
 	private static final int ROUNDS = 8;
 
-	/**
-	 * Computes a plan.
-	 * @param request the input
-	 * @return the plan
-	 */
+	/** Computes a plan. */
 	public Plan plan(PlanRequest request) {
 		Model model = new Model(request);
 		boolean settled = place(model);

@@ -42,11 +42,7 @@ final class Reasons {
 		return BALANCE + ": in exchange for shard '" + shard + "'";
 	}
 
-	/**
-	 * Explains why a shard has too much load, and what would help.
-	 * @param shard the shard
-	 * @return the reason
-	 */
+	/** Explains why a shard has too much load, and what would help. */
 	String hot(int shard) {
 		int metric = 0;
 		double times = 0;
@@ -84,11 +80,7 @@ final class Reasons {
 		return "'" + participant.id() + "' may hold at most " + participant.maxShards() + " (max-shards)";
 	}
 
-	/**
-	 * Explains why a shard had to leave its owner, regardless of the balance.
-	 * @param shard the shard
-	 * @return the reason
-	 */
+	/** Explains why a shard had to leave its owner, regardless of the balance. */
 	String left(int shard) {
 		int owner = this.model.owner[shard];
 		if (owner == Model.NONE) {
@@ -117,11 +109,7 @@ final class Reasons {
 		return full(from);
 	}
 
-	/**
-	 * Explains why a shard has no owner.
-	 * @param shard the shard
-	 * @return the reason
-	 */
+	/** Explains why a shard has no owner. */
 	String unplaced(int shard) {
 		ShardSpec spec = this.model.shards[shard];
 		if (spec.pin() != null) {

@@ -27,13 +27,11 @@ final class Rounding {
 
 	/**
 	 * Prepares the rounding.
-	 * @param shares the even shares
 	 * @param current the number of the cohort's shards that each participant currently
 	 * holds
 	 * @param total the number of shards of all cohorts that each participant has so far;
 	 * fewer come first
 	 * @param zone the zone of each participant, by number
-	 * @param zones the number of zones
 	 */
 	Rounding(double[] shares, int[] current, int[] total, int[] zone, int zones) {
 		this.shares = shares;

@@ -56,7 +56,6 @@ final class ShardLayout {
 
 	/**
 	 * Returns the layout of a request's shards.
-	 * @param request the request
 	 * @return the layout of the last plan if the list is the same, else a new one
 	 */
 	static ShardLayout of(PlanRequest request) {
@@ -124,9 +123,7 @@ final class ShardLayout {
 	/**
 	 * Shards of one group with the same requirements.
 	 *
-	 * @param group the number of the group
 	 * @param tags the tags that a participant must have
-	 * @param shards the shards, ordered
 	 */
 	record Kind(int group, Set<String> tags, int[] shards) {
 

@@ -25,11 +25,7 @@ final class ShardSwap {
 		this.holdings = holdings;
 	}
 
-	/**
-	 * Whether an exchange is needed.
-	 * @param takers the participants
-	 * @return whether one is overloaded
-	 */
+	/** Whether an exchange is needed. */
 	static boolean needed(EligibleParticipants takers) {
 		return IntStream.range(0, takers.size()).anyMatch(takers::overloaded);
 	}

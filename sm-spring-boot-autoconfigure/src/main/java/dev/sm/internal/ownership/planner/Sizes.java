@@ -14,7 +14,6 @@ import dev.sm.shard.ShardSpec;
  * @param mean the mean over all metrics, by shard
  * @param metrics the size by each metric, by metric and shard; only the mean if there is
  * one metric or none
- * @param names the names of the metrics
  */
 record Sizes(double[] mean, double[][] metrics, String[] names) {
 
@@ -25,8 +24,6 @@ record Sizes(double[] mean, double[][] metrics, String[] names) {
 	 * Computes the sizes. Each metric is scaled so that the total of the measured shards
 	 * equals that of their weights. So units do not matter, and shards without a load
 	 * count with their weight.
-	 * @param layout the shards
-	 * @param request the request
 	 * @return the sizes, each more than 0
 	 */
 	static Sizes of(ShardLayout layout, PlanRequest request) {
@@ -84,11 +81,7 @@ record Sizes(double[] mean, double[][] metrics, String[] names) {
 		return this.metrics.length > 1;
 	}
 
-	/**
-	 * Returns the shards that exceed any participant's even share alone.
-	 * @param model the model
-	 * @return the shards
-	 */
+	/** Returns the shards that exceed any participant's even share alone. */
 	BitSet hot(Model model) {
 		BitSet hot = new BitSet();
 		if (this.mean == model.layout.weights && model.layout.isUniform()) {

@@ -39,11 +39,7 @@ final class Targets extends AbstractMap<String, String> {
 		return this.layout;
 	}
 
-	/**
-	 * Returns the owners with the participants' numbers in another model.
-	 * @param model the other model
-	 * @return the owner of each shard
-	 */
+	/** Returns the owners with the participants' numbers in another model. */
 	int[] owners(Model model) {
 		int[] renumbered = new int[this.names.length];
 		for (int p = 0; p < renumbered.length; p++) {
@@ -58,9 +54,7 @@ final class Targets extends AbstractMap<String, String> {
 
 	/**
 	 * Returns these targets, with the values of another map for some shards.
-	 * @param shards the shards
 	 * @param others the other map; shards that it lacks are removed
-	 * @return the new map
 	 */
 	Targets but(Collection<String> shards, Map<String, String> others) {
 		int[] changed = this.target.clone();

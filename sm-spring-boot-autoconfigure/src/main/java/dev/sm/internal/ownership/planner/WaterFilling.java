@@ -26,12 +26,7 @@ final class WaterFilling {
 
 	private final double[] later;
 
-	/**
-	 * Computes the shares.
-	 * @param model the model
-	 * @param group the group
-	 * @param cohorts its cohorts
-	 */
+	/** Computes the shares. */
 	WaterFilling(Model model, GroupState group, List<Cohort> cohorts) {
 		this.model = model;
 		this.group = group;
@@ -78,11 +73,7 @@ final class WaterFilling {
 		}
 	}
 
-	/**
-	 * Removes a cohort that is about to be placed.
-	 * @param cohort the cohort
-	 * @return its shares
-	 */
+	/** Removes a cohort that is about to be placed. */
 	double[] take(Cohort cohort) {
 		double[] amounts = this.shares.remove(cohort);
 		if (amounts == null) {
@@ -96,7 +87,6 @@ final class WaterFilling {
 
 	/**
 	 * Returns the expected share of the remaining cohorts on a participant.
-	 * @param participant the participant
 	 * @return the number of shards, possibly a fraction
 	 */
 	double later(int participant) {

@@ -46,7 +46,6 @@ final class Zones {
 
 	/**
 	 * Counts a shard and its copies in the zone of a participant.
-	 * @param shard the shard
 	 * @param copies the participants with copies of it
 	 * @param participant the participant, which is not counted
 	 * @return the number; 0 if the zone is unknown

@@ -40,7 +40,6 @@ final class AddedShards extends ForwardingCallback {
 
 	/**
 	 * Creates a callback without a shard.
-	 * @param callback adds and drops
 	 * @param threads run the drops after the end of a session
 	 * @param clock the monotonic time in nanoseconds
 	 */
@@ -50,10 +49,7 @@ final class AddedShards extends ForwardingCallback {
 		this.clock = clock;
 	}
 
-	/**
-	 * Drops the shards of a session that has ended.
-	 * @param incarnation the session
-	 */
+	/** Drops the shards of a session that has ended. */
 	void expire(SessionValidity incarnation) {
 		Expiry expiry = new Expiry(incarnation.goneAt());
 		this.added.values().forEach((shard) -> {

@@ -26,8 +26,6 @@ final class AskedCounts {
 
 	/**
 	 * Describes why the number in force has not changed yet.
-	 * @param count the number
-	 * @param registrations the registered participants
 	 * @return the text, {@code ""} if all instances are configured with that number
 	 */
 	static String waitsFor(ShardCount count, Map<String, Versioned<Registration>> registrations) {

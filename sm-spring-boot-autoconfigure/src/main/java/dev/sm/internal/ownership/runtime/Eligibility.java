@@ -18,8 +18,6 @@ final class Eligibility {
 
 	/**
 	 * Returns the reason why a participant may not own a shard.
-	 * @param shard the spec of the shard
-	 * @param participant the participant
 	 * @return the reason, or {@code null} if it may
 	 */
 	static @Nullable String reasonAgainst(ShardSpec shard, Participant participant) {

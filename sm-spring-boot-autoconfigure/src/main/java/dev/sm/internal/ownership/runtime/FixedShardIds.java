@@ -4,8 +4,6 @@ import dev.sm.internal.ownership.document.ShardCount;
 
 /**
  * Set of the ids of a service's fixed shards, {@code "0"} to {@code count - 1}.
- *
- * @param count the number of fixed shards
  */
 record FixedShardIds(int count) {
 

@@ -57,7 +57,6 @@ final class HandlerActions {
 
 	/**
 	 * Executes an action.
-	 * @param action the action
 	 * @return whether it was one for the handler
 	 */
 	boolean perform(ServiceAction action) {
@@ -89,10 +88,7 @@ final class HandlerActions {
 		}
 	}
 
-	/**
-	 * Adds threads if calls are waiting for one.
-	 * @return whether calls are waiting
-	 */
+	/** Adds threads if calls are waiting for one. */
 	boolean grow() {
 		return this.threads.grow();
 	}
@@ -101,10 +97,7 @@ final class HandlerActions {
 		return this.threads.isWaiting();
 	}
 
-	/**
-	 * Drops all shards of a session that has ended. Thread-safe.
-	 * @param incarnation the session
-	 */
+	/** Drops all shards of a session that has ended. Thread-safe. */
 	void expire(SessionValidity incarnation) {
 		this.shards.expire(incarnation);
 	}

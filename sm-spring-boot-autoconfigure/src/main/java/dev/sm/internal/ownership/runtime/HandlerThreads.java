@@ -69,7 +69,6 @@ final class HandlerThreads implements Executor {
 	/**
 	 * Doubles the number of threads if calls are waiting and few have returned since the
 	 * last time.
-	 * @return whether calls are waiting
 	 */
 	boolean grow() {
 		try {

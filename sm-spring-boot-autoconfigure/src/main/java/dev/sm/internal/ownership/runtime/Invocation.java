@@ -33,8 +33,6 @@ final class Invocation implements Runnable {
 
 	/**
 	 * Creates an invocation.
-	 * @param action the call
-	 * @param callback the handler
 	 * @param failed receives the exception of a failed call
 	 * @param done is called once, after the call has returned
 	 */
@@ -63,9 +61,7 @@ final class Invocation implements Runnable {
 		}
 	}
 
-	/**
-	 * A drop is not skipped: a handler that added a shard must also drop it.
-	 */
+	/** A drop is not skipped: a handler that added a shard must also drop it. */
 	private synchronized boolean begin() {
 		if (this.givenUp && this.action.call() != ServiceAction.Call.DROP) {
 			return false;

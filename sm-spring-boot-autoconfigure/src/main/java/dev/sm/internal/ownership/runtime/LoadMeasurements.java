@@ -59,10 +59,7 @@ final class LoadMeasurements {
 		this.measured = measured;
 	}
 
-	/**
-	 * Starts a measurement, unless the last one is still in progress.
-	 * @param shards the shards
-	 */
+	/** Starts a measurement, unless the last one is still in progress. */
 	void measure(List<Shard> shards) {
 		if (this.run != null && !this.run.isOver() && !this.run.giveUp()) {
 			return;
@@ -78,9 +75,7 @@ final class LoadMeasurements {
 		}
 	}
 
-	/**
-	 * Measurement of all shards, one after the other.
-	 */
+	/** Measurement of all shards, one after the other. */
 	private final class Run implements Runnable {
 
 		private final List<Shard> shards;
@@ -118,10 +113,7 @@ final class LoadMeasurements {
 			LoadMeasurements.this.measured.accept(new HashMap<>(this.results));
 		}
 
-		/**
-		 * Ends the measurement if the current shard takes too long.
-		 * @return whether it has ended
-		 */
+		/** Ends the measurement if the current shard takes too long. */
 		private synchronized boolean giveUp() {
 			Shard shard = this.current;
 			if (this.over || shard == null

@@ -76,8 +76,6 @@ public final class OwnershipStateMachine {
 
 	/**
 	 * Creates a state machine that waits for {@link ServiceEvent.Start}.
-	 * @param settings the settings of this instance
-	 * @param service the settings of the service
 	 * @param participates whether this instance may hold shards of this service and
 	 * compute its assignment; otherwise it only observes
 	 * @param clock the monotonic time in nanoseconds, which only {@link Shard#held()}
@@ -113,9 +111,7 @@ public final class OwnershipStateMachine {
 
 	/**
 	 * Processes an event.
-	 * @param event the event
 	 * @param now the monotonic time in nanoseconds
-	 * @return the actions, in order
 	 */
 	public List<ServiceAction> on(ServiceEvent event, long now) {
 		return on(List.of(event), now);
@@ -124,9 +120,7 @@ public final class OwnershipStateMachine {
 	/**
 	 * Processes all events since the last call together, so that expensive checks run
 	 * once. An event that fails does not affect the others.
-	 * @param events the events, in order
 	 * @param now the monotonic time in nanoseconds
-	 * @return the actions, in order
 	 */
 	public List<ServiceAction> on(List<ServiceEvent> events, long now) {
 		RuntimeException failure = null;
@@ -372,18 +366,12 @@ public final class OwnershipStateMachine {
 				isFullySynced());
 	}
 
-	/**
-	 * Returns the last known assignment, computed on request.
-	 * @return the assignment
-	 */
+	/** Returns the last known assignment, computed on request. */
 	public Assignment assignment() {
 		return snapshot().assignment();
 	}
 
-	/**
-	 * Returns the description of the service, computed on request.
-	 * @return the description
-	 */
+	/** Returns the description of the service, computed on request. */
 	public ServiceDescription describe() {
 		return snapshot().description();
 	}
@@ -406,10 +394,7 @@ public final class OwnershipStateMachine {
 		return (this.participant != null) ? this.participant.localShards().owned() : Map.of();
 	}
 
-	/**
-	 * The last reported defects of keys in the store, by key.
-	 * @return the reasons
-	 */
+	/** The last reported defects of keys in the store, by key. */
 	public Map<String, String> unreadableKeys() {
 		return this.state.corrupt();
 	}

@@ -21,7 +21,6 @@ final class RepeatedWarnings {
 
 	/**
 	 * Whether a warning is the first of its kind for a while.
-	 * @param message the warning
 	 * @param now the monotonic time in nanoseconds
 	 */
 	boolean isFirst(String message, long now) {

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Source of a service's snapshots that also works before the start.
  *
- * @param service the name of the service
  * @param driver returns its driver, or {@code null} before the start
  * @param look notes requests for the whole service before the start
  */

@@ -134,7 +134,6 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 
 	/**
 	 * Hands off all shards.
-	 * @param budget the maximum time
 	 * @return completes when that is done, or the state machine has stopped trying
 	 */
 	CompletableFuture<Void> stop(Duration budget) {

@@ -44,9 +44,7 @@ final class ShardRefresh {
 
 	/**
 	 * Creates a refresh.
-	 * @param service the name of the service
 	 * @param source returns the shards, or nothing if the handler does not define them
-	 * @param writer writes the changes
 	 * @param known the service as last known, if this instance follows all of it
 	 * @param maxRemoval the largest part of the shards that one refresh may remove; 1 for
 	 * all

@@ -91,7 +91,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	/**
 	 * Creates a driver that does nothing before it is {@linkplain #start() started}.
 	 * @param store the coordination store; it is not closed by the driver
-	 * @param settings the settings of this instance
 	 * @param services the services in which it participates, by distinct names
 	 * @param handlerExecutor runs handlers; should not reject work, and should have as
 	 * many threads as there may be slow handlers at once
@@ -121,8 +120,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	/**
 	 * Registers the callback for the shards of a service. Without one, this instance
 	 * participates in the service but holds none of its shards.
-	 * @param service the name of the service
-	 * @param callback receives the shards
 	 * @throws IllegalStateException if the driver was started, or the service has a
 	 * callback
 	 * @throws IllegalArgumentException if this instance does not participate in the
@@ -145,11 +142,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		return (callback != null) ? callback.shards() : null;
 	}
 
-	/**
-	 * Returns the log of the scheduled runs of a service's shards.
-	 * @param service the name of the service
-	 * @return its run log
-	 */
+	/** Returns the log of the scheduled runs of a service's shards. */
 	public RunLog runs(String service) {
 		return new StoredRunLog(this.store, ServiceKeys.of(this.settings.prefix(), service),
 				this.settings.requestTimeout(), this.loop::now);
@@ -171,7 +164,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	/**
 	 * Starts to register and to acquire shards, at the address of the settings. Returns
 	 * at once.
-	 * @return {@link #ready()}
 	 */
 	public CompletionStage<Void> start() {
 		return start(this.settings.address());
@@ -182,7 +174,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * was created, such as one with the port of a web server.
 	 * @param address the address for requests to this instance's shards, in place of that
 	 * of the settings, or {@code null} if it serves none
-	 * @return {@link #ready()}
 	 * @throws IllegalStateException if the driver was started before
 	 */
 	public synchronized CompletionStage<Void> start(@Nullable URI address) {
@@ -238,7 +229,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * Completes exceptionally if that is impossible, for example with
 	 * {@link dev.sm.internal.coordination.session.DuplicateParticipantException}. Stays
 	 * incomplete while the store is unavailable.
-	 * @return the stage
 	 */
 	public CompletionStage<Void> ready() {
 		return this.ready.minimalCompletionStage();
@@ -246,7 +236,6 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	/**
 	 * Waits until this instance is {@linkplain #ready() ready}.
-	 * @param timeout the maximum time to wait
 	 * @throws dev.sm.internal.coordination.session.DuplicateParticipantException if
 	 * another live instance has its id
 	 * @throws StoreAccessException if the store rejects this instance's credentials
@@ -277,7 +266,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * Completes with the reason when this instance has ended its session for good,
 	 * because a drop has timed out and the service's {@link DropTimeoutPolicy} requires
 	 * it.
-	 * @return the stage
 	 */
 	public CompletionStage<String> exited() {
 		return this.exited.minimalCompletionStage();
@@ -287,7 +275,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * Hands off all shards, ends the session and stops the thread. Returns when that is
 	 * done or the budget is used up; the end of the session then fences the remaining
 	 * shards. Has no effect if the driver was stopped before.
-	 * @param budget the maximum time
 	 */
 	public void stop(Duration budget) {
 		if (!markStopped()) {
@@ -310,9 +297,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		this.changes.close();
 	}
 
-	/**
-	 * Stops without a handoff: ends the session and releases all shards.
-	 */
+	/** Stops without a handoff: ends the session and releases all shards. */
 	@Override
 	public void close() {
 		stop(Duration.ZERO);
@@ -320,8 +305,6 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	/**
 	 * Returns the manager of a service; also before the start.
-	 * @param service the name of the service
-	 * @return its manager
 	 * @throws ShardManagerException if this instance does not participate in the service
 	 */
 	public ShardManager manager(String service) {
@@ -332,18 +315,12 @@ public final class ShardingRuntime implements AutoCloseable {
 		return manager;
 	}
 
-	/**
-	 * Returns the services in which this instance participates.
-	 * @return their names, ordered
-	 */
+	/** Returns the services in which this instance participates. */
 	public Set<String> services() {
 		return Collections.unmodifiableSet(this.services.keySet());
 	}
 
-	/**
-	 * Returns the state of this instance's session.
-	 * @return the state
-	 */
+	/** Returns the state of this instance's session. */
 	public MembershipStatus status() {
 		MembershipStatus status = this.membership.status();
 		String reason = this.exited.getNow("");
@@ -362,8 +339,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	/**
 	 * Returns how many shards of a service were dropped here so late after the end of a
 	 * session that another instance may have owned them already.
-	 * @param service the name of the service
-	 * @return their number since the start
 	 */
 	public long lateDrops(String service) {
 		ServiceDriver driver = this.running.get(service);
@@ -372,7 +347,6 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	/**
 	 * Returns where the current owner of a shard offers its state.
-	 * @param shard the shard
 	 * @return its {@link dev.sm.internal.ownership.HandoffSupport#stateSource()}, or
 	 * {@code null}
 	 */

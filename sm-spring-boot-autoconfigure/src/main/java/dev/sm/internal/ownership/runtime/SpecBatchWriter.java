@@ -45,7 +45,6 @@ final class SpecBatchWriter {
 
 	/**
 	 * Creates a writer.
-	 * @param store the coordination store
 	 * @param keys the keys of the service's documents
 	 * @param fixed the shards that exist without a spec
 	 * @param calls creates the deadline of a group of requests
@@ -67,7 +66,6 @@ final class SpecBatchWriter {
 
 	/**
 	 * Writes specs.
-	 * @param specs the specs to write
 	 * @param removed the ids of the shards to remove
 	 */
 	void write(Collection<ShardSpec> specs, Collection<String> removed) {

@@ -31,7 +31,6 @@ final class StoreActions {
 
 	/**
 	 * Creates an executor.
-	 * @param post receives the responses
 	 * @param refused receives errors that retries cannot fix
 	 */
 	StoreActions(CoordinationStore store, Consumer<ServiceEvent> post, Consumer<StoreAccessException> refused) {
@@ -42,7 +41,6 @@ final class StoreActions {
 
 	/**
 	 * Executes an action.
-	 * @param action the action
 	 * @return whether it was one for the store
 	 */
 	boolean perform(ServiceAction action) {
@@ -106,9 +104,7 @@ final class StoreActions {
 		}
 	}
 
-	/**
-	 * Watch listener that posts changes as events.
-	 */
+	/** Watch listener that posts changes as events. */
 	private final class Listener implements WatchListener {
 
 		private final long watchId;

@@ -169,7 +169,6 @@ final class UserRequestWriter {
 	/**
 	 * Returns the revision of a shard's spec.
 	 * @param calls sends the requests to the store
-	 * @param shardId the shard
 	 * @return the revision; 0 for a fixed shard without a spec of its own
 	 */
 	private long specRevision(StoreRequestDeadline calls, String shardId) {

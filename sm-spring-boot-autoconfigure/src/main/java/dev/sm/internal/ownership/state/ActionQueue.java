@@ -85,9 +85,7 @@ public final class ActionQueue {
 
 		/**
 		 * Called with the outcome.
-		 * @param outcome applied, rejected or unknown
 		 * @param reason the reason, for messages; {@code ""} if the store responded
-		 * @param now the time
 		 */
 		void done(Outcome outcome, String reason, long now);
 
@@ -99,8 +97,6 @@ public final class ActionQueue {
 		/**
 		 * Called with the result.
 		 * @param snapshot the keys, or {@code null} if the request failed
-		 * @param reason the reason of the failure
-		 * @param now the time
 		 */
 		void done(@Nullable Snapshot snapshot, String reason, long now);
 

@@ -72,7 +72,6 @@ final class ChunkedDocument {
 
 	/**
 	 * Checks that all chunks are present.
-	 * @return the head
 	 * @throws CorruptDocumentException if a chunk is missing
 	 */
 	Entry check(SafetyInvariants rules) {
@@ -92,7 +91,6 @@ final class ChunkedDocument {
 
 	/**
 	 * Reads a document from one key, or from several.
-	 * @param text the text of its key
 	 * @param chunks its chunks, if it has some
 	 */
 	static <T> T read(String text, @Nullable ChunkedDocument chunks, Class<T> type, Function<String, T> decode,
@@ -102,7 +100,6 @@ final class ChunkedDocument {
 
 	/**
 	 * Reads the document, after it was checked. Unchanged chunks are not parsed again.
-	 * @param type the type of the document
 	 * @param decode parses a text as it would be in one key
 	 * @param together joins the parts of a document
 	 */
@@ -133,10 +130,7 @@ final class ChunkedDocument {
 		return chunk;
 	}
 
-	/**
-	 * Whether keys have to be read again to confirm a defect.
-	 * @return whether the defect is new
-	 */
+	/** Whether keys have to be read again to confirm a defect. */
 	boolean doubts(String fault) {
 		String met = met(fault);
 		boolean first = !met.equals(this.doubt);

@@ -19,12 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Snapshot of a service's documents, readable by any thread. Its cost depends on the
  * number of participants, not on that of shards. Immutable.
  *
- * @param generation the generation of the assignment
- * @param registrations the registrations, by participant
- * @param statuses the status documents, by participant
- * @param assignments the assignment documents, by participant
  * @param specified the shards that have a spec, readable or not
- * @param drains the participants that are drained
  * @param corrupt the keys that cannot be read, with the reason
  * @param report the reasons why shards have their owners, or none
  * @param count the number of fixed shards, if that is known

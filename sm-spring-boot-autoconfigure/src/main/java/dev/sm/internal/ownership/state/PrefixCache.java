@@ -150,11 +150,7 @@ final class PrefixCache {
 		this.backoff.failed(now);
 	}
 
-	/**
-	 * Applies a transaction of this instance.
-	 * @param transaction the applied transaction
-	 * @param revision its revision
-	 */
+	/** Applies a transaction of this instance. */
 	void applied(Transaction transaction, long revision) {
 		// a late response must not replace what a later write has changed
 		if (revision <= Math.max(this.seenRevision, this.expectedRevision)) {

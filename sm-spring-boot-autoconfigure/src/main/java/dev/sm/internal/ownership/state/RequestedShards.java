@@ -35,7 +35,6 @@ final class RequestedShards {
 	 * Processes the spec of a shard.
 	 * @param read the spec, or {@code null}
 	 * @param present whether there is one, readable or not
-	 * @return whether it has changed
 	 */
 	boolean spec(String shard, @Nullable ShardSpec read, boolean present) {
 		boolean unreadable = present && read == null;
@@ -49,7 +48,6 @@ final class RequestedShards {
 	/**
 	 * Processes the number of fixed shards. The last known number stays in force if the
 	 * store has lost it, or it cannot be read.
-	 * @return whether it has changed
 	 */
 	boolean count(@Nullable ShardCount read) {
 		this.countStored = read != null;

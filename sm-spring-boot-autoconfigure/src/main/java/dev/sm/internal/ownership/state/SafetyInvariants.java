@@ -66,9 +66,7 @@ public class SafetyInvariants {
 		return new Item(Mark.DROP, item.epoch());
 	}
 
-	/**
-	 * Whether an owner drops a shard only after the next owner has prepared it.
-	 */
+	/** Whether an owner drops a shard only after the next owner has prepared it. */
 	public boolean waitsForPrepare() {
 		return true;
 	}
@@ -167,9 +165,7 @@ public class SafetyInvariants {
 		transaction.ifAbsent(key);
 	}
 
-	/**
-	 * Whether to wait for the end of another session that is registered with this id.
-	 */
+	/** Whether to wait for the end of another session that is registered with this id. */
 	public boolean waitsForOther() {
 		return true;
 	}
@@ -215,7 +211,6 @@ public class SafetyInvariants {
 	 * Whether a next owner with nothing to prepare gets a shard without that step. The
 	 * step also shows that the next owner responds, which is worth its cost unless there
 	 * are many shards.
-	 * @param shards the number of all shards
 	 */
 	public boolean skipsEmptyPrepare(int shards) {
 		return shards > 2000;

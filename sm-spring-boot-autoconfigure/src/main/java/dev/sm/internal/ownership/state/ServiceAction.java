@@ -36,9 +36,6 @@ public sealed interface ServiceAction {
 	/**
 	 * Request to list all keys of a prefix, answered with {@link ServiceEvent.Listed} or
 	 * {@link ServiceEvent.ListFailed}.
-	 *
-	 * @param requestId the id for the response
-	 * @param prefix the prefix
 	 */
 	record ListKeys(long requestId, String prefix) implements ServiceAction {
 
@@ -47,9 +44,6 @@ public sealed interface ServiceAction {
 	/**
 	 * Request to commit a transaction, answered with {@link ServiceEvent.Committed} or,
 	 * after any failure, {@link ServiceEvent.CommitFailed}.
-	 *
-	 * @param requestId the id for the response
-	 * @param transaction the transaction
 	 */
 	record Commit(long requestId, Transaction transaction) implements ServiceAction {
 
@@ -60,18 +54,13 @@ public sealed interface ServiceAction {
 	 * {@link ServiceEvent.Gap}.
 	 *
 	 * @param watchId the id for the events of the watch
-	 * @param prefix the prefix
 	 * @param afterRevision the revision that is known already
 	 */
 	record Watch(long watchId, String prefix, long afterRevision) implements ServiceAction {
 
 	}
 
-	/**
-	 * Request to close a watch.
-	 *
-	 * @param watchId the watch
-	 */
+	/** Request to close a watch. */
 	record Unwatch(long watchId) implements ServiceAction {
 
 	}
@@ -80,8 +69,6 @@ public sealed interface ServiceAction {
 	 * Request to call the handler, answered with {@link ServiceEvent.InvocationDone} when
 	 * it has returned, however late. Each shard has at most one call at a time.
 	 *
-	 * @param invocationId the id for the response
-	 * @param call the kind of the call
 	 * @param shard the shard that the handler receives
 	 * @param state to add: the state of the last owner, or {@code null}; to keep: the
 	 * state to save
@@ -96,11 +83,7 @@ public sealed interface ServiceAction {
 
 	}
 
-	/**
-	 * Request to interrupt the thread of a handler call that is still running.
-	 *
-	 * @param invocationId the id of the call
-	 */
+	/** Request to interrupt the thread of a handler call that is still running. */
 	record Interrupt(long invocationId) implements ServiceAction {
 
 	}
@@ -108,8 +91,6 @@ public sealed interface ServiceAction {
 	/**
 	 * Request to measure the loads of shards, answered with
 	 * {@link ServiceEvent.LoadsMeasured}, or not at all.
-	 *
-	 * @param shards the shards
 	 */
 	record MeasureLoads(List<Shard> shards) implements ServiceAction {
 
@@ -164,8 +145,6 @@ public sealed interface ServiceAction {
 	/**
 	 * Request to end the session at once, because a drop has timed out and the settings
 	 * require it.
-	 *
-	 * @param reason the reason, for messages
 	 */
 	record Exit(String reason) implements ServiceAction {
 

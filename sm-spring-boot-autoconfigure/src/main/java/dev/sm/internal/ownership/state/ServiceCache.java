@@ -110,11 +110,7 @@ public final class ServiceCache {
 		return null;
 	}
 
-	/**
-	 * Applies a transaction of this instance.
-	 * @param transaction the applied transaction
-	 * @param revision its revision
-	 */
+	/** Applies a transaction of this instance. */
 	public void applied(Transaction transaction, long revision) {
 		this.prefixes.values().forEach((part) -> part.applied(transaction, revision));
 	}

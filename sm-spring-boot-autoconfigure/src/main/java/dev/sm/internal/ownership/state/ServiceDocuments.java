@@ -27,8 +27,6 @@ public interface ServiceDocuments {
 
 	/**
 	 * The entry of a shard in a participant's document.
-	 * @param participant the participant
-	 * @param shard the shard
 	 * @return the entry, or {@code null}
 	 */
 	default AssignmentDocument.@Nullable Item item(String participant, String shard) {

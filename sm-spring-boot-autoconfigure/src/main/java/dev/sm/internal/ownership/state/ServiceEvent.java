@@ -25,59 +25,33 @@ public sealed interface ServiceEvent {
 	/**
 	 * Event for a new session of this instance.
 	 *
-	 * @param incarnation the session
 	 * @param wallMillis the time of day, for the first epoch of a store that has none
 	 */
 	record SessionBegan(SessionValidity incarnation, long wallMillis) implements ServiceEvent {
 
 	}
 
-	/**
-	 * Event for the end of a session.
-	 *
-	 * @param sessionId the session
-	 * @param reason the reason, for messages
-	 */
+	/** Event for the end of a session. */
 	record SessionEnded(String sessionId, String reason) implements ServiceEvent {
 
 	}
 
-	/**
-	 * Response to {@link ServiceAction.ListKeys}.
-	 *
-	 * @param requestId the request
-	 * @param snapshot the keys
-	 */
+	/** Response to {@link ServiceAction.ListKeys}. */
 	record Listed(long requestId, Snapshot snapshot) implements ServiceEvent {
 
 	}
 
-	/**
-	 * Failure of {@link ServiceAction.ListKeys}.
-	 *
-	 * @param requestId the request
-	 * @param reason the reason, for messages
-	 */
+	/** Failure of {@link ServiceAction.ListKeys}. */
 	record ListFailed(long requestId, String reason) implements ServiceEvent {
 
 	}
 
-	/**
-	 * Response to {@link ServiceAction.Commit}.
-	 *
-	 * @param requestId the request
-	 * @param result the result
-	 */
+	/** Response to {@link ServiceAction.Commit}. */
 	record Committed(long requestId, CommitResult result) implements ServiceEvent {
 
 	}
 
-	/**
-	 * Failure of {@link ServiceAction.Commit}, whose outcome is unknown.
-	 *
-	 * @param requestId the request
-	 * @param reason the reason, for messages
-	 */
+	/** Failure of {@link ServiceAction.Commit}, whose outcome is unknown. */
 	record CommitFailed(long requestId, String reason) implements ServiceEvent {
 
 	}
@@ -85,20 +59,13 @@ public sealed interface ServiceEvent {
 	/**
 	 * Event for changes below the prefix of a watch.
 	 *
-	 * @param watchId the watch
-	 * @param events the changes, in order
 	 * @param revision the revision up to which no change is missing
 	 */
 	record Watched(long watchId, List<WatchEvent> events, long revision) implements ServiceEvent {
 
 	}
 
-	/**
-	 * Event for the end of a watch, after which changes may be missing.
-	 *
-	 * @param watchId the watch
-	 * @param reason the reason, for messages
-	 */
+	/** Event for the end of a watch, after which changes may be missing. */
 	record Gap(long watchId, String reason) implements ServiceEvent {
 
 	}
@@ -106,7 +73,6 @@ public sealed interface ServiceEvent {
 	/**
 	 * Response to {@link ServiceAction.Invoke}, also after an interrupt.
 	 *
-	 * @param invocationId the call
 	 * @param error the exception, for messages, or {@code null}
 	 * @param state the state that a drop returned for the next owner, or {@code null}
 	 * @param blocked whether the error should keep the shard with its owner
@@ -121,7 +87,6 @@ public sealed interface ServiceEvent {
 
 		/**
 		 * Creates a response without state.
-		 * @param invocationId the call
 		 * @param error the exception, for messages, or {@code null}
 		 */
 		public InvocationDone(long invocationId, @Nullable String error) {
@@ -135,11 +100,7 @@ public sealed interface ServiceEvent {
 
 	}
 
-	/**
-	 * Response to {@link ServiceAction.MeasureLoads}.
-	 *
-	 * @param loads the measured loads, by shard
-	 */
+	/** Response to {@link ServiceAction.MeasureLoads}. */
 	record LoadsMeasured(Map<String, ShardLoad> loads) implements ServiceEvent {
 
 	}
@@ -147,8 +108,6 @@ public sealed interface ServiceEvent {
 	/**
 	 * Request for a graceful shutdown, which hands off all shards and ends with
 	 * {@link ServiceAction.Stopped}.
-	 *
-	 * @param budget the maximum time
 	 */
 	record StopRequested(Duration budget) implements ServiceEvent {
 

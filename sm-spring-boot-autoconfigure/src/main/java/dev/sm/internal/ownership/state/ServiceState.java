@@ -88,7 +88,6 @@ public final class ServiceState implements ServiceDocuments {
 
 	/**
 	 * Processes the change of one key.
-	 * @param key the key
 	 * @param entry the current entry, or {@code null} if the key is absent
 	 */
 	public void apply(String key, @Nullable Entry entry) {

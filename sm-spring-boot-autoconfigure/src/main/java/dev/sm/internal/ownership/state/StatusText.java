@@ -69,7 +69,6 @@ public final class StatusText {
 	 * Creates the texts of the chunks that have changed, and takes those of the others
 	 * from the store.
 	 * @param known the status as it is stored, if that is known
-	 * @return the texts of all chunks
 	 */
 	private Map<String, String> chunk(@Nullable Versioned<StatusDocument> known) {
 		ShardChunks chunks = new ShardChunks(this.state.maxBytes() / 2, this.stored.hashes().keySet(),

@@ -4,8 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Key in a cookie, decoded.
- *
- * @param name the name of the cookie
  */
 record Cookie(String name) implements RequestKey {
 

@@ -13,7 +13,6 @@ import org.springframework.expression.spel.support.StandardEvaluationContext;
 /**
  * Key that a SpEL expression returns for the request.
  *
- * @param expression the expression
  * @param context the evaluation context, which limits what the expression can access
  */
 record ExpressionKey(Expression expression, EvaluationContext context) implements RequestKey {

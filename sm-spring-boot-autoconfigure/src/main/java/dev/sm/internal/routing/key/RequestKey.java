@@ -18,15 +18,12 @@ public interface RequestKey {
 
 	/**
 	 * Extracts the key from a request.
-	 * @param request the request
 	 * @return its key, or {@code null} if it has none
 	 */
 	@Nullable String of(RequestView request);
 
 	/**
 	 * Parses one of the forms.
-	 * @param text the text
-	 * @return the function
 	 * @throws IllegalArgumentException if the form is invalid
 	 */
 	static RequestKey parse(String text) {
@@ -35,9 +32,7 @@ public interface RequestKey {
 
 	/**
 	 * Parses one of the forms, whose expressions may refer to beans.
-	 * @param text the text
 	 * @param beans resolves the beans, or {@code null} if there are none
-	 * @return the function
 	 * @throws IllegalArgumentException if the form is invalid
 	 */
 	static RequestKey parse(String text, @Nullable BeanResolver beans) {

@@ -31,14 +31,12 @@ public interface RequestView {
 	/**
 	 * Returns the value of a query parameter: on the client the first one, on the server
 	 * all of them, separated by commas, including those of a form.
-	 * @param name the name of the parameter
 	 * @return the decoded value, or {@code null} if there is none
 	 */
 	@Nullable String param(String name);
 
 	/**
 	 * Returns the value of the first cookie with a name.
-	 * @param name the name of the cookie
 	 * @return its value as it was sent, or {@code null} if there is none
 	 */
 	default @Nullable String cookie(String name) {
@@ -54,7 +52,6 @@ public interface RequestView {
 
 	/**
 	 * Returns a variable of the pattern that matches the path.
-	 * @param name the name of the variable
 	 * @return the decoded value, or {@code null} if there is none
 	 */
 	default @Nullable String variable(String name) {

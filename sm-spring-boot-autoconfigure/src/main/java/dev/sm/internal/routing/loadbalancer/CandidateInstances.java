@@ -15,7 +15,6 @@ final class CandidateInstances {
 	/**
 	 * Returns the next instance for a failed request.
 	 * @param candidates the instances in order of preference, at least one
-	 * @param failed the instance that has failed
 	 * @return the next one in another zone, otherwise the next one, otherwise the first
 	 */
 	static ServiceInstance after(List<ServiceInstance> candidates, ServiceInstance failed) {
@@ -36,7 +35,6 @@ final class CandidateInstances {
 	/**
 	 * Returns the next instance.
 	 * @param candidates the instances in order of preference, at least one
-	 * @param before the previous instance
 	 * @return the next one, otherwise the first
 	 */
 	static ServiceInstance next(List<ServiceInstance> candidates, ServiceInstance before) {
@@ -47,11 +45,7 @@ final class CandidateInstances {
 	/**
 	 * Returns the first instance whose requests in flight are below a bound, as in
 	 * "Consistent Hashing with Bounded Loads" (Mirrokni, Thorup, Zadimoghaddam, 2017).
-	 * @param instances the instances
-	 * @param key the key
 	 * @param maxLoad the maximum load of an instance relative to the average, more than 1
-	 * @param inFlight counts the requests in flight
-	 * @return the instance
 	 */
 	static ServiceInstance below(Instances instances, String key, double maxLoad, InFlightRequests inFlight) {
 		List<ServiceInstance> candidates = instances.candidates(key, instances.size());

@@ -101,8 +101,6 @@ final class Instances {
 
 	/**
 	 * Returns the instances for a key.
-	 * @param key the key
-	 * @param count the number of instances
 	 * @return the instances, in order of preference
 	 */
 	List<ServiceInstance> candidates(String key, int count) {
@@ -129,7 +127,6 @@ final class Instances {
 
 	/**
 	 * Returns the share of all keys that an instance should have.
-	 * @param node the name of the instance
 	 * @return its share of the total weight, from 0 to 1
 	 */
 	double share(String node) {

@@ -46,8 +46,6 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	/**
 	 * Creates a load balancer.
-	 * @param service the settings of the service
-	 * @param suppliers supplies the instances
 	 * @param health decides which of them are healthy
 	 * @param inFlight counts the requests in flight, to limit the load
 	 * @param clock the monotonic time in nanoseconds

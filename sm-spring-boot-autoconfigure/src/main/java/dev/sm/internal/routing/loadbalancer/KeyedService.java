@@ -10,10 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings of a discovered service whose requests are routed by key. Immutable.
  *
- * @param name the name of the service
  * @param key extracts the normalized key of a request
  * @param algorithm the name of the continuum algorithm
- * @param continuum creates a continuum
  * @param keepInstances how long the last instances are used if discovery returns none: 0
  * or more
  * @param maxLoad the maximum number of requests in flight of an instance relative to the
@@ -30,11 +28,6 @@ public record KeyedService(String name, RequestKey key, String algorithm, Contin
 	@FunctionalInterface
 	public interface ContinuumFactory {
 
-		/**
-		 * Creates a continuum.
-		 * @param spec the algorithm, nodes and weights
-		 * @return the continuum
-		 */
 		Continuum create(ContinuumSpec spec);
 
 	}

@@ -27,7 +27,6 @@ final class LastInstances {
 	 * Updates the cache with a result of discovery.
 	 * @param list the instances; empty if discovery returned none
 	 * @param now the monotonic time in nanoseconds
-	 * @return the instances to use
 	 */
 	Instances take(List<ServiceInstance> list, long now) {
 		Known before = this.known;

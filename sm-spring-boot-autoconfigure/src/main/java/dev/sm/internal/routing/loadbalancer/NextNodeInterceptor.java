@@ -58,10 +58,6 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 
 	/**
 	 * Creates an interceptor.
-	 * @param services the services by name
-	 * @param loadBalancer selects instances
-	 * @param requests creates requests to instances
-	 * @param others the interceptor for other services
 	 * @param executor sends requests to several instances in parallel
 	 */
 	public NextNodeInterceptor(Map<String, KeyedService> services, LoadBalancerClient loadBalancer,

@@ -53,8 +53,6 @@ final class ReplicatedCall {
 	 * @param replication the number of responses that are needed
 	 * @param instances the number of available instances, 1 or more
 	 * @param hedgeDelay the time without a response after which another instance is tried
-	 * @param budget the budget for hedged requests
-	 * @param now the current time
 	 */
 	ReplicatedCall(Replication replication, int instances, long hedgeDelay, HedgeBudget budget, long now) {
 		this.instances = instances;
@@ -89,10 +87,7 @@ final class ReplicatedCall {
 		}
 	}
 
-	/**
-	 * Called when an instance has failed in a way that another one may not.
-	 * @return the instances to try instead
-	 */
+	/** Called when an instance has failed in a way that another one may not. */
 	List<Integer> failed(long now) {
 		this.failed++;
 		if (this.state != State.OPEN) {

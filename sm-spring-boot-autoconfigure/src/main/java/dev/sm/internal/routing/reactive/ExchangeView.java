@@ -15,7 +15,6 @@ import org.springframework.http.server.reactive.ServerHttpRequest;
  * View of a received request, as Spring WebFlux presents it to a controller method.
  * Repeated values are joined with commas, and parameters do not include those of a form.
  *
- * @param request the request
  * @param sent the original path, before a filter has changed it
  * @param variables the variables of the matching pattern
  */

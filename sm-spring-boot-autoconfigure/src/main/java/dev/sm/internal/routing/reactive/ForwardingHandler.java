@@ -55,11 +55,8 @@ public final class ForwardingHandler implements HttpHandler {
 
 	/**
 	 * Creates the handler.
-	 * @param next serves requests on this instance
 	 * @param keys supplies the finder of keys, created for the first request
 	 * @param forwarder supplies the forwarder, created for the first request with a key
-	 * @param reader verifies the forwarding header
-	 * @param limit limits the headers of clients
 	 * @param served the shards that this instance serves
 	 * @param streams ends streams when their shard leaves
 	 * @param beforeForward may add headers to the response of a forwarded request

@@ -10,10 +10,6 @@ public final class HeaderLimit {
 
 	private volatile int bytes = Integer.MAX_VALUE;
 
-	/**
-	 * Sets the limit.
-	 * @param bytes the maximum size in bytes
-	 */
 	public void set(int bytes) {
 		this.bytes = bytes;
 	}

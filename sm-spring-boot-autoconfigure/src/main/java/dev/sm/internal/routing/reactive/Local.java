@@ -9,7 +9,6 @@ import reactor.core.publisher.Mono;
 /**
  * Request that this instance serves, in the context of its subscriber.
  *
- * @param sent the original path
  * @param target the shard that it is served for, or {@code null} if it had no key when it
  * arrived
  * @param again sends the request to the next owner, because this instance has lost the

@@ -33,10 +33,8 @@ public final class OwnerFilter implements WebFilter, Ordered {
 
 	/**
 	 * Creates the filter.
-	 * @param keys supplies the finder of keys
 	 * @param services supplies the owners, for requests with a key
 	 * @param served the shards that this instance serves
-	 * @param before called with each request
 	 */
 	public OwnerFilter(Supplier<ReactiveKeyFinder> keys, Supplier<TargetResolver> services, ServedShards served,
 			Consumer<ServerWebExchange> before) {

@@ -42,9 +42,7 @@ public final class ReactiveKeyFinder {
 
 	/**
 	 * Creates a finder.
-	 * @param context the application's context
 	 * @param mappings the mappings of Spring WebFlux in their order
-	 * @param configured the paths with configured keys
 	 */
 	public ReactiveKeyFinder(ApplicationContext context, List<HandlerMapping> mappings, List<PathRoute> configured) {
 		this.annotated = new KeyRoutes(new BeanFactoryResolver(context.getAutowireCapableBeanFactory()));
@@ -63,8 +61,6 @@ public final class ReactiveKeyFinder {
 
 	/**
 	 * Finds the key of a request.
-	 * @param request the request
-	 * @param response its response
 	 * @param sent the original path, before a filter has changed it
 	 * @return the key and its route; empty if any instance may serve the request
 	 */

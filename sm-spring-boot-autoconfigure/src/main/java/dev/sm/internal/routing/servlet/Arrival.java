@@ -18,7 +18,6 @@ public final class Arrival {
 
 	/**
 	 * Creates an arrival.
-	 * @param hop the verified forwarding header
 	 * @param toldAccepted tells the other instance that this one has accepted the request
 	 */
 	public Arrival(ForwardingInfo hop, Runnable toldAccepted) {

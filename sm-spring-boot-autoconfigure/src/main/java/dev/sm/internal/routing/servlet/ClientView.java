@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param scheme the scheme that the client used
  * @param server the host that the client requested
  * @param port the port that the client requested
- * @param address the address of the client
  * @param host the host name of the client, or its address
- * @param remotePort the port of the client
  * @param certificates the certificates of the client, each in Base64
  * @param added the headers that only the forwarding adds, separated by commas
  * @param connection the {@code Connection} header of the client, or {@code ""}

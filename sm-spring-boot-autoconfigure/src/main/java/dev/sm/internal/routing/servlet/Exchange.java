@@ -54,8 +54,6 @@ final class Exchange
 
 	/**
 	 * Creates an attempt.
-	 * @param forwarded notified of the outcome
-	 * @param request the request to send
 	 * @param entity its body, which is sent once the owner has accepted the request, or
 	 * {@code null}
 	 */

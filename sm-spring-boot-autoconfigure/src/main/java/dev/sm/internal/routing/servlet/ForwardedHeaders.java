@@ -36,7 +36,6 @@ public final class ForwardedHeaders {
 	/**
 	 * Returns the headers that the client did not send and that forwarding needs.
 	 * @param sent whether the client has sent a header
-	 * @return their names, separated by commas
 	 */
 	public static String added(Predicate<String> sent) {
 		return Stream.of("Expect", "Transfer-Encoding", "Content-Length")
@@ -56,9 +55,6 @@ public final class ForwardedHeaders {
 
 	/**
 	 * Creates the forwarded request.
-	 * @param request the original request
-	 * @param owner the owner
-	 * @param mark the signed forwarding header
 	 * @param more further headers, unless the client has sent them
 	 */
 	static HttpRequest request(ProxiedRequest request, ShardOwner owner, String mark, Map<String, String> more) {
@@ -85,7 +81,6 @@ public final class ForwardedHeaders {
 
 	/**
 	 * Copies the headers of the owner's response, except for its length.
-	 * @param answer the response
 	 * @param action called with the name and the value of each header
 	 * @return the length of its body, or -1 if it is unknown
 	 */

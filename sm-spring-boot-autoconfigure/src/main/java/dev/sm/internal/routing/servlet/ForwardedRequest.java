@@ -59,9 +59,7 @@ final class ForwardedRequest {
 
 	/**
 	 * Creates a forwarded request.
-	 * @param forwarder sends the request
 	 * @param inbound the original request, with the response for the client
-	 * @param target the shard of the request
 	 * @param body the body if it was read before or is empty
 	 */
 	ForwardedRequest(Forwarder forwarder, ProxiedRequest inbound, TargetResolver.Target target,

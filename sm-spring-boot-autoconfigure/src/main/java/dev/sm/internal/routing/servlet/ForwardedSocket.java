@@ -29,12 +29,6 @@ public final class ForwardedSocket {
 
 	private volatile boolean over;
 
-	/**
-	 * Creates a forwarded request.
-	 * @param forwarder sends the request
-	 * @param inbound the original request
-	 * @param target the shard of the request
-	 */
 	public ForwardedSocket(Forwarder forwarder, ProxiedRequest inbound, TargetResolver.Target target) {
 		this.forwarder = forwarder;
 		this.inbound = inbound;
@@ -63,10 +57,7 @@ public final class ForwardedSocket {
 		}
 	}
 
-	/**
-	 * Returns the reason for the client if no owner responds.
-	 * @return the reason
-	 */
+	/** Returns the reason for the client if no owner responds. */
 	public String unanswered() {
 		return "shard " + this.target.shardId() + " currently has no owner that responds";
 	}

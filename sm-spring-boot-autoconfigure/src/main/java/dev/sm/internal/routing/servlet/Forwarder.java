@@ -89,14 +89,9 @@ public final class Forwarder implements AutoCloseable {
 
 	/**
 	 * Creates a forwarder.
-	 * @param services provides the owners
 	 * @param served the shards that this instance serves
-	 * @param changes notifies about changes of either
-	 * @param marks signs forwarded requests
-	 * @param settings the settings for forwarding
 	 * @param tls the TLS context for owners with an https address, or {@code null} for
 	 * the JVM's default
-	 * @param observations the observation registry
 	 */
 	public Forwarder(TargetResolver services, ServedShards served, RoutingChanges changes, ForwardingSigner marks,
 			ForwardSettings settings, @Nullable SSLContext tls, ObservationRegistry observations) {
@@ -144,10 +139,7 @@ public final class Forwarder implements AutoCloseable {
 			.create();
 	}
 
-	/**
-	 * Returns the services that requests can belong to.
-	 * @return the services
-	 */
+	/** Returns the services that requests can belong to. */
 	public TargetResolver services() {
 		return this.services;
 	}
@@ -178,19 +170,11 @@ public final class Forwarder implements AutoCloseable {
 		return this.changes;
 	}
 
-	/**
-	 * Returns the settings.
-	 * @return the settings
-	 */
 	public ForwardSettings settings() {
 		return this.settings;
 	}
 
-	/**
-	 * Whether this instance serves a shard now.
-	 * @param target the shard
-	 * @return whether it does
-	 */
+	/** Whether this instance serves a shard now. */
 	public boolean isServedHere(TargetResolver.Target target) {
 		ServedShards.Visit visit = this.served.enter(target.service(), target.shardId());
 		if (visit != null) {
@@ -221,7 +205,6 @@ public final class Forwarder implements AutoCloseable {
 
 	/**
 	 * Returns the headers that inform a client about the owner of a shard.
-	 * @param target the shard
 	 * @param client the value of {@link ShardHeaders#CLIENT}, or {@code null}
 	 * @return the headers, empty unless the client asks for them and may know
 	 */
@@ -236,17 +219,13 @@ public final class Forwarder implements AutoCloseable {
 	/**
 	 * Forwards a request, as soon as its shard has an owner. Returns at once.
 	 * @param inbound the request, with the response for the client
-	 * @param target the shard of the request
 	 * @param body the body if it was read before or is empty, otherwise {@code null}
 	 */
 	public void forward(ProxiedRequest inbound, TargetResolver.Target target, byte @Nullable [] body) {
 		new ForwardedRequest(this, inbound, target, body).next();
 	}
 
-	/**
-	 * Sends a request to an owner.
-	 * @return whether that is currently possible
-	 */
+	/** Sends a request to an owner. */
 	boolean send(ForwardedRequest forwarded, ShardOwner owner) {
 		String mark = mark(forwarded.inbound(), owner);
 		if (mark == null) {

@@ -23,15 +23,12 @@ record ForwardingDecision(@Nullable ShardOwner target, int refusal, String reaso
 	 * Decides what to do with a request. Each hop needs a later epoch than the one
 	 * before, so that requests cannot loop, whatever the instances know. An instance that
 	 * knows less than the sender waits.
-	 * @param shardId the shard
 	 * @param owner the owner that this instance knows
 	 * @param here whether this instance now serves the shard
-	 * @param self the id of this participant
 	 * @param count how often the request was forwarded before it arrived here
 	 * @param epoch the epoch of the ownership that the sender knew, or 0
 	 * @param maxHops the maximum number of times that a request is forwarded
 	 * @param failed the owner that is unreachable, or {@code null}
-	 * @return the decision
 	 */
 	static ForwardingDecision of(String shardId, Optional<ShardOwner> owner, boolean here, String self, int count,
 			long epoch, int maxHops, @Nullable ShardOwner failed) {

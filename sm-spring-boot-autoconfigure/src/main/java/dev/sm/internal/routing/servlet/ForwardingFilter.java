@@ -53,7 +53,6 @@ public final class ForwardingFilter implements Filter {
 	 * Creates the filter.
 	 * @param keys supplies the finder of keys, created for the first request
 	 * @param forwarder supplies the forwarder, created for the first request to forward
-	 * @param reader verifies the forwarding header
 	 * @param served the shards that this instance serves
 	 * @param streams ends streams when their shard leaves
 	 * @param beforeForward may add headers to the response of a forwarded request

@@ -52,7 +52,6 @@ public final class ForwardingSigner {
 
 	/**
 	 * Verifies a header.
-	 * @param mark the header
 	 * @param bound the request that it must be valid for
 	 * @return its content, or {@code null} if no instance has signed it for this request
 	 * @throws StaleMarkException if an instance has signed it, but not within the last
@@ -101,8 +100,6 @@ public final class ForwardingSigner {
 	/**
 	 * Request that a signature is valid for.
 	 *
-	 * @param participantId the id of the receiver
-	 * @param method the method of the request
 	 * @param uri the path and query of the request
 	 */
 	record Bound(String participantId, String method, String uri) {

@@ -24,11 +24,7 @@ final class HeldForms {
 		this.max = max;
 	}
 
-	/**
-	 * Takes a form, if there is room.
-	 * @param bytes its length
-	 * @return whether there was
-	 */
+	/** Takes a form, if there is room. */
 	boolean take(int bytes) {
 		boolean fits = this.held.addAndGet(bytes) <= this.max;
 		if (!fits) {

@@ -19,11 +19,6 @@ public final class HopReader {
 
 	private final Supplier<String> participantId;
 
-	/**
-	 * Creates a reader.
-	 * @param marks verifies signatures
-	 * @param participantId the id of this participant
-	 */
 	public HopReader(Supplier<ForwardingSigner> marks, Supplier<String> participantId) {
 		this.marks = marks;
 		this.participantId = participantId;
@@ -31,8 +26,6 @@ public final class HopReader {
 
 	/**
 	 * Reads the header of a request.
-	 * @param mark the header
-	 * @param method the HTTP method
 	 * @param uri the path and the query as they were sent
 	 * @param certified whether the connection has a client certificate
 	 * @return its content, or {@code null} if a client has sent the request

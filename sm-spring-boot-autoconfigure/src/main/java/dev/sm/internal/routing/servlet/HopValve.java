@@ -31,19 +31,12 @@ public final class HopValve extends ValveBase {
 
 	private volatile int limit = Integer.MAX_VALUE;
 
-	/**
-	 * Creates the valve.
-	 * @param reader verifies the forwarding header
-	 */
 	public HopValve(HopReader reader) {
 		super(true);
 		this.reader = reader;
 	}
 
-	/**
-	 * Limits the size of clients' headers.
-	 * @param bytes the maximum size in bytes
-	 */
+	/** Limits the size of clients' headers. */
 	public void limitClients(int bytes) {
 		this.limit = bytes;
 	}

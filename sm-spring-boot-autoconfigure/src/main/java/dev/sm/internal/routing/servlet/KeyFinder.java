@@ -34,9 +34,7 @@ public final class KeyFinder {
 
 	/**
 	 * Creates a finder.
-	 * @param context the application's context
 	 * @param mappings the mappings of Spring MVC in their order
-	 * @param configured the paths with configured keys
 	 * @param hiddenMethods whether the form parameter {@code _method} overrides the HTTP
 	 * method
 	 */
@@ -59,7 +57,6 @@ public final class KeyFinder {
 
 	/**
 	 * Finds the key of a request.
-	 * @param request the request
 	 * @return the key and its route, or {@code null} if any instance may serve the
 	 * request
 	 * @throws FormTooLargeException if the key can only be in a form that is too large
@@ -83,8 +80,6 @@ public final class KeyFinder {
 
 	/**
 	 * Finds the key of a request that a method is about to serve.
-	 * @param request the request after all filters
-	 * @param handler the handler of the request
 	 * @return the key and its route, or {@code null} if any instance may serve the
 	 * request
 	 */

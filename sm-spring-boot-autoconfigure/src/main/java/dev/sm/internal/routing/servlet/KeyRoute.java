@@ -18,7 +18,6 @@ public record KeyRoute(String service, RequestKey key, boolean shardId, boolean 
 
 	/**
 	 * Extracts the key of a request.
-	 * @param request the request
 	 * @return the key, or {@code null} if it has none; the method then decides how to
 	 * respond
 	 */
@@ -27,12 +26,7 @@ public record KeyRoute(String service, RequestKey key, boolean shardId, boolean 
 		return (key != null) ? new Found(this, key) : null;
 	}
 
-	/**
-	 * Key of a request, with its route.
-	 *
-	 * @param route the route
-	 * @param key the key
-	 */
+	/** Key of a request, with its route. */
 	public record Found(KeyRoute route, String key) {
 
 	}

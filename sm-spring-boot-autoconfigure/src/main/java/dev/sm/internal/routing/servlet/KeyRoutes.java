@@ -43,17 +43,12 @@ public final class KeyRoutes {
 
 	private final BeanResolver beans;
 
-	/**
-	 * Creates a cache.
-	 * @param beans resolves the beans in expressions
-	 */
 	public KeyRoutes(BeanResolver beans) {
 		this.beans = beans;
 	}
 
 	/**
 	 * Returns the route of a controller method.
-	 * @param method the method
 	 * @return its route, or {@code null} if any instance may serve it
 	 * @throws IllegalStateException if its annotations are invalid
 	 */
@@ -72,9 +67,7 @@ public final class KeyRoutes {
 	/**
 	 * Returns the handler mappings that may find a method with a key. Those after the
 	 * last one with such a method cannot.
-	 * @param mappings the mappings in their order
 	 * @param methods returns the methods of a mapping; none for other handlers
-	 * @param <M> the type of the mappings
 	 * @return the first mappings, possibly none
 	 */
 	public static <M> List<M> needed(List<M> mappings, Function<M, Collection<HandlerMethod>> methods) {

@@ -35,7 +35,6 @@ final class LookupRequest extends ParameterRequest {
 
 	/**
 	 * Creates a wrapper.
-	 * @param request the original request
 	 * @param beforeRead runs before the body is read
 	 */
 	LookupRequest(HttpServletRequest request, Runnable beforeRead) {
@@ -49,9 +48,7 @@ final class LookupRequest extends ParameterRequest {
 		return this.form;
 	}
 
-	/**
-	 * Uses the form parameter {@code _method} as the HTTP method, if that is enabled.
-	 */
+	/** Uses the form parameter {@code _method} as the HTTP method, if that is enabled. */
 	void hideMethod(boolean counts) {
 		String hidden = (counts && this.method.equals("POST")) ? getParameter("_method") : null;
 		if (hidden != null) {

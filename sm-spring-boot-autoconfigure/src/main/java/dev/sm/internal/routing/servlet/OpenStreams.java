@@ -17,18 +17,13 @@ public final class OpenStreams implements Consumer<Shard> {
 
 	private final Map<Shard, Set<Runnable>> streams = new ConcurrentHashMap<>();
 
-	/**
-	 * Adds a stream.
-	 * @param shard its shard
-	 * @param end ends the stream
-	 */
+	/** Adds a stream. */
 	public void add(Shard shard, Runnable end) {
 		this.streams.computeIfAbsent(shard, (key) -> ConcurrentHashMap.newKeySet()).add(end);
 	}
 
 	/**
 	 * Removes a stream that has ended.
-	 * @param shard its shard
 	 * @param end the same as when it was added
 	 */
 	public void remove(Shard shard, Runnable end) {

@@ -36,7 +36,6 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 
 	/**
 	 * Creates the interceptor.
-	 * @param keys supplies the finder of keys
 	 * @param services supplies the owners, for requests with a key
 	 * @param served the shards that this instance serves
 	 */

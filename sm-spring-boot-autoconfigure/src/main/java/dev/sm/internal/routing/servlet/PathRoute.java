@@ -12,7 +12,6 @@ import org.springframework.web.util.pattern.PathPatternParser;
  * Route for a path pattern whose key is configured, whatever handler serves it.
  * Immutable.
  *
- * @param pattern the pattern of the path
  * @param route the route from its requests to their owner
  */
 public record PathRoute(PathPattern pattern, KeyRoute route) {
@@ -21,7 +20,6 @@ public record PathRoute(PathPattern pattern, KeyRoute route) {
 	 * Creates a route for a pattern.
 	 * @param pattern the pattern, in the syntax of Spring MVC
 	 * @param route the route from its requests to their owner
-	 * @return the route
 	 * @throws IllegalArgumentException if the pattern is invalid
 	 */
 	public static PathRoute of(String pattern, KeyRoute route) {

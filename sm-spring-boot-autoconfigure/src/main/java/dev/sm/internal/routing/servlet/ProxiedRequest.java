@@ -13,16 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ProxiedRequest {
 
-	/**
-	 * Returns the HTTP method.
-	 * @return the method
-	 */
+	/** Returns the HTTP method. */
 	String method();
 
-	/**
-	 * Returns the path and the query as the client sent them.
-	 * @return the path and the query
-	 */
+	/** Returns the path and the query as the client sent them. */
 	String uri();
 
 	/**
@@ -37,10 +31,7 @@ public interface ProxiedRequest {
 	 */
 	long length();
 
-	/**
-	 * Returns the client as this instance sees it.
-	 * @return the client
-	 */
+	/** Returns the client as this instance sees it. */
 	ClientView client();
 
 	/**
@@ -51,50 +42,34 @@ public interface ProxiedRequest {
 
 	/**
 	 * Returns the body, which is read once at most.
-	 * @return the body
 	 * @throws IOException if it cannot be read
 	 */
 	Source body() throws IOException;
 
 	/**
 	 * Starts the response with the status and headers of the owner.
-	 * @param answer the owner's response
-	 * @param body whether it has a body
 	 * @param watcher notified of the progress of the body
 	 * @return receives the body, or {@code null} if there is none
 	 * @throws IOException if the client has gone
 	 */
 	@Nullable Sink answer(HttpResponse answer, boolean body, Watcher watcher) throws IOException;
 
-	/**
-	 * Whether the client may have received a part of the response.
-	 * @return whether it may
-	 */
+	/** Whether the client may have received a part of the response. */
 	boolean isCommitted();
 
-	/**
-	 * Whether the response is an endless stream of events.
-	 * @return whether it is
-	 */
+	/** Whether the response is an endless stream of events. */
 	boolean isEventStream();
 
 	/** Discards a response that is not committed. */
 	void reset();
 
-	/**
-	 * Rejects the request, which ends it.
-	 * @param status the HTTP status
-	 * @param reason the reason for the client
-	 */
+	/** Rejects the request, which ends it. */
 	void refuse(int status, String reason);
 
 	/** Ends the request. */
 	void complete();
 
-	/**
-	 * Aborts a committed response, so that the client sees that it is incomplete.
-	 * @param cause the reason
-	 */
+	/** Aborts a committed response, so that the client sees that it is incomplete. */
 	void breakOff(Exception cause);
 
 	/** Body that a client sends. */
@@ -109,7 +84,6 @@ public interface ProxiedRequest {
 
 		/**
 		 * Reads what has arrived, without blocking. Only one thread reads at a time.
-		 * @param buffer receives the bytes
 		 * @return the number of bytes, 0 if nothing is there yet, or -1 at the end
 		 * @throws IOException if the client stopped before the end
 		 */
@@ -139,17 +113,13 @@ public interface ProxiedRequest {
 
 		/**
 		 * Called when the client has accepted some bytes, so that there is room for more.
-		 * @param bytes the number of bytes
 		 */
 		void written(int bytes);
 
 		/** Called when the client has accepted the whole body. */
 		void ended();
 
-		/**
-		 * Called when the client accepts no more data.
-		 * @param cause the reason
-		 */
+		/** Called when the client accepts no more data. */
 		void refused(Throwable cause);
 
 	}

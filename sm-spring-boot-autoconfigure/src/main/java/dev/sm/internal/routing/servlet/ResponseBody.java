@@ -36,7 +36,6 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 	 * Creates a body.
 	 * @param out the output stream of the client
 	 * @param streams whether to flush after each chunk, and to flush the headers first
-	 * @param watcher notified of the progress
 	 */
 	ResponseBody(ServletOutputStream out, boolean streams, ProxiedRequest.Watcher watcher) {
 		this.out = out;

@@ -35,8 +35,6 @@ final class ServletInbound implements ProxiedRequest {
 
 	/**
 	 * Wraps a request.
-	 * @param request the original request
-	 * @param response the response for the client
 	 * @param context its asynchronous processing, or {@code null} if its thread waits
 	 */
 	ServletInbound(HttpServletRequest request, HttpServletResponse response, @Nullable AsyncContext context) {

@@ -18,7 +18,6 @@ import org.springframework.web.util.WebUtils;
  * values are joined with commas, and path segments do not include parameters after {@code
  * ;}.
  *
- * @param request the request
  * @param variables the variables of the matching pattern
  */
 record ServletView(HttpServletRequest request, Map<String, ?> variables) implements RequestView {

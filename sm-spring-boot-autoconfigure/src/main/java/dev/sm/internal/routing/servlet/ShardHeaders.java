@@ -33,7 +33,6 @@ public final class ShardHeaders {
 	 * Returns the headers of an instance that is shutting down. Clients of sm send other
 	 * requests elsewhere.
 	 * @param client the value of {@link #CLIENT}, or {@code null}
-	 * @return the headers
 	 */
 	public static Map<String, String> leaving(@Nullable String client) {
 		return (client != null) ? Map.of("Connection", "close", LEAVING, "true") : Map.of("Connection", "close");
@@ -49,7 +48,6 @@ public final class ShardHeaders {
 
 	/**
 	 * Returns the body of a rejection.
-	 * @param reason the reason
 	 * @return {@code {"error": ...}} in UTF-8
 	 */
 	public static byte[] error(String reason) {

@@ -48,7 +48,6 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 
 	/**
 	 * Creates a handshake.
-	 * @param request the request for the owner
 	 * @param relays receives the relay of the WebSocket as long as it is open
 	 */
 	SocketHandshake(HttpRequest request, Set<SocketRelay> relays) {
@@ -65,10 +64,7 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 		return this.answered;
 	}
 
-	/**
-	 * Returns the status of the owner's response.
-	 * @return the HTTP status
-	 */
+	/** Returns the status of the owner's response. */
 	public int status() {
 		return Integer.parseInt(lines()[0].split(" ")[1]);
 	}
@@ -77,10 +73,7 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 		return new String(this.head, StandardCharsets.ISO_8859_1).split("\r\n");
 	}
 
-	/**
-	 * Whether the connection becomes a WebSocket.
-	 * @return whether it does
-	 */
+	/** Whether the connection becomes a WebSocket. */
 	public boolean isAgreed() {
 		return status() == SWITCHING_PROTOCOLS;
 	}

@@ -40,10 +40,6 @@ public final class SocketRelay implements IOEventHandler {
 
 	private volatile boolean over;
 
-	/**
-	 * Creates a relay.
-	 * @param client the connection to the client
-	 */
 	public SocketRelay(Client client) {
 		this.client = client;
 	}
@@ -51,7 +47,6 @@ public final class SocketRelay implements IOEventHandler {
 	/**
 	 * Connects the client with the owner, after the client has received the owner's
 	 * response.
-	 * @param handshake the handshake with the owner
 	 */
 	public void join(SocketHandshake handshake) {
 		IOSession owner = handshake.session();
@@ -198,7 +193,6 @@ public final class SocketRelay implements IOEventHandler {
 
 		/**
 		 * Sends data without waiting.
-		 * @param bytes the data
 		 * @return whether there is room for more; otherwise {@link #writable()} follows
 		 * @throws IOException if the client has disconnected
 		 */

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Services that requests can belong to, with the owners of their shards.
  *
- * @param participantId the id of this participant
- * @param service the application's own service
  * @param router the router of the application's own service
  * @param counts the configured number of fixed shards, by service
  * @param shards whether a service has a shard
@@ -22,11 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record TargetResolver(String participantId, String service, ShardRouter router, Map<String, Integer> counts,
 		BiPredicate<String, String> shards, BiFunction<String, String, Presence> presence) {
 
-	/**
-	 * Returns the target shard of a request.
-	 * @param found the key of the request
-	 * @return the target
-	 */
+	/** Returns the target shard of a request. */
 	public Target target(KeyRoute.Found found) {
 		KeyRoute route = found.route();
 		String name = route.service().isEmpty() ? this.service : route.service();
@@ -41,9 +35,7 @@ public record TargetResolver(String participantId, String service, ShardRouter r
 
 	/**
 	 * Whether this participant may serve a request as a standby.
-	 * @param target the shard of the request
 	 * @param read the value of {@link ShardHeaders#READ}, or {@code null}
-	 * @return whether it may
 	 */
 	public boolean isStandby(Target target, @Nullable String read) {
 		return target.route.standbys() && ShardHeaders.READ_STANDBY.equals(read)
@@ -75,26 +67,17 @@ public record TargetResolver(String participantId, String service, ShardRouter r
 	 * Target shard of a request. It may change with the number of fixed shards while the
 	 * request waits.
 	 *
-	 * @param route the route of the request
 	 * @param service the service that the shard belongs to
-	 * @param router the router of that service
 	 * @param key the key, or the id of the shard
 	 */
 	public record Target(KeyRoute route, String service, ShardRouter router, String key) {
 
-		/**
-		 * Returns the shard of the key.
-		 * @return the id of the shard
-		 */
+		/** Returns the shard of the key. */
 		public String shardId() {
 			return this.route.shardId() ? this.key : this.router.shardFor(this.key);
 		}
 
-		/**
-		 * Whether another target is the same shard.
-		 * @param other the other target
-		 * @return whether it is
-		 */
+		/** Whether another target is the same shard. */
 		public boolean isSame(Target other) {
 			return this.service.equals(other.service) && shardId().equals(other.shardId());
 		}

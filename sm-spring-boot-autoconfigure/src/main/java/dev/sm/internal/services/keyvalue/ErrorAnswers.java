@@ -62,12 +62,7 @@ abstract class ErrorAnswers {
 			.body(Map.of("error", (message != null) ? message : status.getReasonPhrase()));
 	}
 
-	/**
-	 * Waits for a response, which arrives within the store's request timeout.
-	 * @param stage the response
-	 * @param <T> its type
-	 * @return the result of the stage
-	 */
+	/** Waits for a response, which arrives within the store's request timeout. */
 	static <T extends @Nullable Object> T answer(CompletionStage<T> stage) {
 		try {
 			return stage.toCompletableFuture().join();

@@ -16,44 +16,34 @@ public interface GroupAccess {
 
 	/**
 	 * Reads the local state of this member, which may be stale.
-	 * @param prefix the prefix
 	 * @return the keys at or below the prefix
 	 */
 	Snapshot listStale(String prefix);
 
 	/**
 	 * Returns a session that was opened on any member of the group.
-	 * @param id its id
-	 * @param ttl its TTL
 	 * @return the session, which may have ended
 	 */
 	Session session(String id, Duration ttl);
 
 	/**
 	 * Returns the TTL of a session.
-	 * @param id its id
 	 * @return the TTL; {@code null} if the session has ended
 	 */
 	CompletionStage<@Nullable Duration> timeToLive(String id);
 
 	/**
 	 * Adds a member to the group.
-	 * @param member {@code host:port} or {@code id@host:port}
 	 * @return a stage that completes when the member has joined
 	 */
 	CompletionStage<Void> add(String member);
 
 	/**
 	 * Removes a member from the group.
-	 * @param id its id
 	 * @return a stage that completes when the member has left
 	 */
 	CompletionStage<Void> remove(String id);
 
-	/**
-	 * Returns the id of this member.
-	 * @return its id
-	 */
 	String memberId();
 
 	/**
@@ -62,10 +52,7 @@ public interface GroupAccess {
 	 */
 	@Nullable String leader();
 
-	/**
-	 * Returns the members, as far as this one knows.
-	 * @return their addresses
-	 */
+	/** Returns the members, as far as this one knows. */
 	List<String> members();
 
 }

@@ -32,9 +32,7 @@ public final class GroupController extends GuardedController {
 
 	/**
 	 * Creates the controller.
-	 * @param group the group
 	 * @param log the audit log for changes of members
-	 * @param access the access check
 	 */
 	public GroupController(GroupAccess group, OperatorLog log, RequestAccess access) {
 		super(access);

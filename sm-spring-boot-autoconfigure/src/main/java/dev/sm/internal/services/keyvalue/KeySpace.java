@@ -39,9 +39,7 @@ public final class KeySpace {
 
 	/**
 	 * Returns the key in the store for a path in a URL.
-	 * @param parent the prefix in the store
 	 * @param path the path, with or without a leading slash
-	 * @return the key
 	 * @throws IllegalArgumentException if it is malformed
 	 */
 	static String key(String parent, String path) {

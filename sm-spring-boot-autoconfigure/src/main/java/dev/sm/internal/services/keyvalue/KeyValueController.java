@@ -39,9 +39,7 @@ public final class KeyValueController extends GuardedController {
 
 	/**
 	 * Creates the controller.
-	 * @param store the coordination store
 	 * @param group the Raft group of the store
-	 * @param access the access check
 	 */
 	public KeyValueController(CoordinationStore store, GroupAccess group, RequestAccess access) {
 		super(access);

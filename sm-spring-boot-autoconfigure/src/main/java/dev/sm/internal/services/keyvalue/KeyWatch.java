@@ -152,9 +152,7 @@ final class KeyWatch implements WatchListener {
 	/**
 	 * Event for the client.
 	 *
-	 * @param name the name of the event
 	 * @param revision its id, or -1
-	 * @param data the content
 	 */
 	private record Event(String name, long revision, Map<String, Object> data) {
 

@@ -33,9 +33,7 @@ final class KeyWatches {
 	/**
 	 * Starts a watch. It first sends all existing keys, unless the client has seen them,
 	 * and then all changes.
-	 * @param prefix the prefix in the store
 	 * @param seen the revision that the client has seen, or {@code null}
-	 * @return the stream of changes
 	 */
 	SseEmitter open(String prefix, @Nullable Long seen) {
 		if (this.open.incrementAndGet() > MAX) {

@@ -32,9 +32,7 @@ public final class LeaseController extends GuardedController {
 
 	/**
 	 * Creates the controller.
-	 * @param store the coordination store
 	 * @param group the Raft group of the store
-	 * @param access the access check
 	 */
 	public LeaseController(CoordinationStore store, GroupAccess group, RequestAccess access) {
 		super(access);

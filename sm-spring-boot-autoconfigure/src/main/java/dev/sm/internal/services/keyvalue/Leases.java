@@ -144,7 +144,6 @@ final class Leases {
 
 	/**
 	 * Finds the data of services.
-	 * @param key the prefix of the keys
 	 * @param prefix the prefix of the names of leases
 	 * @return the data, ordered by the name of the lease and the key
 	 */

@@ -52,7 +52,6 @@ public final class RequestAccess {
 
 	/**
 	 * Rejects requests without permission.
-	 * @param request the request
 	 * @throws HttpFailure with the status of the response
 	 */
 	void check(HttpServletRequest request) {

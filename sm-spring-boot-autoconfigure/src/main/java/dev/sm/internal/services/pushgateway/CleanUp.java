@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * removed from the gateway that currently receives the pushes of its group, because a
  * push may be in flight. A single copy stays where it is until its group is pushed again.
  *
- * @param removals the copies to remove
  * @param duplicates the number of groups on several gateways
  * @param misplaced the number of groups whose latest copy is not on their current gateway
  */
@@ -31,10 +30,8 @@ record CleanUp(List<Removal> removals, int duplicates, int misplaced) {
 
 	/**
 	 * Creates a plan from all copies.
-	 * @param copies the copies on each gateway
 	 * @param owner returns the gateway that receives the pushes of a group, or
 	 * {@code null}
-	 * @return the plan
 	 */
 	static CleanUp of(Map<String, List<GroupCopy>> copies, Function<GroupKey, @Nullable String> owner) {
 		Map<GroupKey, Map<String, GroupCopy>> byGroup = new LinkedHashMap<>();
@@ -80,8 +77,6 @@ record CleanUp(List<Removal> removals, int duplicates, int misplaced) {
 	/**
 	 * Copy to remove.
 	 *
-	 * @param node its gateway
-	 * @param key its labels
 	 * @param latest the gateway with the latest copy
 	 * @param carried metrics in text form that only this copy has, which are first pushed
 	 * to that gateway, or {@code ""}

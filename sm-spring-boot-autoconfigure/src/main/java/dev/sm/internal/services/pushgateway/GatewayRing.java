@@ -38,8 +38,6 @@ public record GatewayRing(SortedMap<String, Integer> members, SortedSet<String> 
 
 	/**
 	 * Parses the result of {@link #encode()}.
-	 * @param text the document
-	 * @return the set
 	 * @throws IllegalArgumentException if it is invalid
 	 */
 	static GatewayRing decode(String text) {

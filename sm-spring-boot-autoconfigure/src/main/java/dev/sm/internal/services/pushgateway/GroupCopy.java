@@ -5,7 +5,6 @@ import java.util.Map;
 /**
  * Copy of a group on one gateway.
  *
- * @param key its labels
  * @param pushedAt the time of the last push there, in seconds of the gateway's time of
  * day
  * @param families its metrics in text form, by name

@@ -13,8 +13,6 @@ import org.springframework.web.util.UriUtils;
  * Key of a group of metrics on a Pushgateway: the labels of a path such as
  * {@code /metrics/job/backup/instance/db1}. Paths with the same labels are one group,
  * whatever their order and encoding. Immutable.
- *
- * @param labels the labels, including {@code job}
  */
 public record GroupKey(SortedMap<String, String> labels) {
 
@@ -28,11 +26,7 @@ public record GroupKey(SortedMap<String, String> labels) {
 		labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
 	}
 
-	/**
-	 * Creates a key from the labels in a gateway's list.
-	 * @param labels the labels
-	 * @return the key
-	 */
+	/** Creates a key from the labels in a gateway's list. */
 	public static GroupKey of(Map<String, String> labels) {
 		return new GroupKey(new TreeMap<>(labels));
 	}
@@ -40,7 +34,6 @@ public record GroupKey(SortedMap<String, String> labels) {
 	/**
 	 * Parses a path.
 	 * @param path the path as it was sent, percent-encoded
-	 * @return the key
 	 * @throws IllegalArgumentException if a gateway would reject it too
 	 */
 	public static GroupKey parse(String path) {
@@ -84,7 +77,6 @@ public record GroupKey(SortedMap<String, String> labels) {
 	/**
 	 * Returns the key for the continuum: the path with sorted labels and without
 	 * encoding. Clients that sort labels and encode nothing send the same path.
-	 * @return the key
 	 */
 	public String canonical() {
 		StringBuilder text = new StringBuilder(PREFIX).append(JOB).append('/').append(this.labels.get(JOB));
@@ -96,10 +88,7 @@ public record GroupKey(SortedMap<String, String> labels) {
 		return text.toString();
 	}
 
-	/**
-	 * Returns a path of this group that needs no encoding.
-	 * @return the path
-	 */
+	/** Returns a path of this group that needs no encoding. */
 	public String path() {
 		StringBuilder text = new StringBuilder(PREFIX);
 		append(text, JOB, this.labels.getOrDefault(JOB, ""));

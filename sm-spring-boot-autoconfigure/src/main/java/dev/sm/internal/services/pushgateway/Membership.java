@@ -43,10 +43,7 @@ final class Membership {
 
 	/**
 	 * Returns the new set of gateways.
-	 * @param ring the current set
 	 * @param candidates the gateways from discovery, with their weights
-	 * @param clean the gateways without outdated copies
-	 * @return the new set
 	 */
 	GatewayRing next(GatewayRing ring, Map<String, Integer> candidates, Set<String> clean) {
 		Map<String, Integer> members = new TreeMap<>();

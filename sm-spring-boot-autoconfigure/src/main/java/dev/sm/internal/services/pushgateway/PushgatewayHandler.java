@@ -45,8 +45,6 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 
 	/**
 	 * Creates a handler.
-	 * @param router selects the gateways
-	 * @param exchange forwards requests; has timeouts
 	 * @param redirects whether clients are redirected to the gateway with status 307
 	 * instead
 	 * @param triesNext whether to try the next gateway for the group if one is

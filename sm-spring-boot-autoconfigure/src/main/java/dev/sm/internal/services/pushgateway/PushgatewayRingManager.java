@@ -79,7 +79,6 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	 * gateways
 	 * @param prefix the key prefix for all data in the store
 	 * @param name the service name of the gateways
-	 * @param router receives the set of gateways
 	 * @param discovery returns the gateways, host and port each, with their weights;
 	 * after an exception nothing changes
 	 * @param rest the client for gateways; has timeouts
@@ -104,10 +103,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		this.probes = Executors.newCachedThreadPool(threads);
 	}
 
-	/**
-	 * Starts the driver.
-	 * @param interval the interval of health probes
-	 */
+	/** Starts the driver. */
 	public void start(Duration interval) {
 		this.loop.scheduleWithFixedDelay(this::safely, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
 	}

@@ -41,7 +41,6 @@ public final class PushgatewayRouter {
 
 	/**
 	 * Returns the gateway of a group.
-	 * @param key the group
 	 * @return host and port; empty while no gateway is known
 	 */
 	public Optional<String> nodeFor(GroupKey key) {
@@ -51,8 +50,6 @@ public final class PushgatewayRouter {
 
 	/**
 	 * Returns the preferred gateways of a group.
-	 * @param key the group
-	 * @param count the number of gateways
 	 * @return host and port each, the current gateway first
 	 */
 	public List<String> nodesFor(GroupKey key, int count) {
@@ -62,10 +59,7 @@ public final class PushgatewayRouter {
 				: List.of();
 	}
 
-	/**
-	 * Returns the active gateways.
-	 * @return the set of gateways
-	 */
+	/** Returns the active gateways. */
 	public GatewayRing ring() {
 		return this.topology.ring;
 	}
@@ -81,7 +75,6 @@ public final class PushgatewayRouter {
 		/**
 		 * Creates a continuum.
 		 * @param weights the gateways with their weights, at least one above 0
-		 * @return the continuum
 		 */
 		Continuum create(Map<String, Integer> weights);
 

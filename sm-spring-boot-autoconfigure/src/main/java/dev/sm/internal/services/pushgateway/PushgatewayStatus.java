@@ -7,7 +7,6 @@ import java.util.List;
  * instance that runs the cleanup.
  *
  * @param cleaning whether the cleanup runs on this instance
- * @param gateways the gateways
  * @param duplicates the number of groups on several gateways in the last cleanup
  * @param misplaced the number of groups that were not on their current gateway in the
  * last cleanup
@@ -22,10 +21,8 @@ public record PushgatewayStatus(boolean cleaning, List<Gateway> gateways, int du
 	/**
 	 * Status of one gateway.
 	 *
-	 * @param node host and port
 	 * @param state {@code member} (active), {@code leaving} (formerly active) or
 	 * {@code waiting} (known, but not active yet)
-	 * @param weight its weight
 	 * @param up whether it responded to the last probe
 	 */
 	public record Gateway(String node, String state, int weight, boolean up) {

@@ -49,9 +49,7 @@ public final class RawBodyFilter implements Filter {
 		chain.doFilter(request, response);
 	}
 
-	/**
-	 * Request whose body is not a form.
-	 */
+	/** Request whose body is not a form. */
 	private static final class NoForm extends HttpServletRequestWrapper {
 
 		NoForm(HttpServletRequest request) {

@@ -54,11 +54,7 @@ final class RingStore implements WatchListener {
 		}
 	}
 
-	/**
-	 * Replaces the set if it has not changed since this instance read it.
-	 * @param ring the new set
-	 * @return whether it was replaced
-	 */
+	/** Replaces the set if it has not changed since this instance read it. */
 	boolean replace(GatewayRing ring) {
 		CommitResult result = answer(this.store.commit(Transaction.builder()
 			.ifUnchanged(this.key, this.router.revision())

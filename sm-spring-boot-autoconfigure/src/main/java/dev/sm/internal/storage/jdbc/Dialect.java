@@ -192,9 +192,7 @@ enum Dialect {
 		return sql.toString();
 	}
 
-	/**
-	 * Returns a statement that writes rows that do not exist, and ignores all others.
-	 */
+	/** Returns a statement that writes rows that do not exist, and ignores all others. */
 	String create(String table, String key, String rows, String... others) {
 		return "insert ignore into " + table + " (" + columns(key, others) + ") values " + rows;
 	}

@@ -234,7 +234,6 @@ final class Entries {
 	/**
 	 * Row that was read.
 	 *
-	 * @param value the value
 	 * @param expiresAt when it expires, or {@code null} if it does not
 	 * @param now the database's time of the read
 	 */
@@ -249,8 +248,6 @@ final class Entries {
 	/**
 	 * Row to write.
 	 *
-	 * @param key the key
-	 * @param value the value
 	 * @param expiry a TTL or a time of the database, or {@code null} for none
 	 */
 	record Expiring(byte[] key, byte[] value, @Nullable Long expiry) {

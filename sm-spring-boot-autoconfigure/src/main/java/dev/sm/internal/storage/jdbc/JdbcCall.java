@@ -7,8 +7,6 @@ import dev.sm.storage.NodeCommand;
 /**
  * Command in progress with its future response. Once the future has completed, for
  * whatever reason, the command is no longer committed.
- *
- * @param <R> the type of the response
  */
 final class JdbcCall<R> extends CompletableFuture<R> {
 

@@ -36,7 +36,6 @@ final class JdbcCommands {
 
 	/**
 	 * Executes a command.
-	 * @param session the session of the connection
 	 * @param pass the writer lease of this node's client
 	 * @param call the command; cancelled before its commit if the caller no longer waits
 	 * @return the response, or {@code null} if the lease is invalid and nothing was done

@@ -35,10 +35,7 @@ final class JdbcConnections implements AutoCloseable {
 
 	/**
 	 * Creates the pool for commands without opening a connection.
-	 * @param node the id of the node
-	 * @param driver opens connections
 	 * @param session the initial statement of each connection
-	 * @param timeout the timeout of a command
 	 * @param size the maximum number of connections for commands
 	 */
 	JdbcConnections(String node, DataSource driver, String session, Duration timeout, int size) {

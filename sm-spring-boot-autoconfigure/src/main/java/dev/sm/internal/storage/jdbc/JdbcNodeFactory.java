@@ -23,9 +23,7 @@ public final class JdbcNodeFactory implements NodeFactory {
 
 	private final Settings settings;
 
-	/**
-	 * Creates a factory whose nodes create their tables if the database is embedded.
-	 */
+	/** Creates a factory whose nodes create their tables if the database is embedded. */
 	public JdbcNodeFactory() {
 		this(Settings.DEFAULTS);
 	}

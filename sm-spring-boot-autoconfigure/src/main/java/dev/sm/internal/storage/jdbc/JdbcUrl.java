@@ -13,8 +13,6 @@ import dev.sm.storage.NodeConfig;
 /**
  * URL of a database node. {@link #toString()} contains no secrets.
  *
- * @param dialect the type of the database
- * @param url the URL for the driver
  * @param properties the driver's settings in addition to the URL
  */
 record JdbcUrl(Dialect dialect, String url, Properties properties) {

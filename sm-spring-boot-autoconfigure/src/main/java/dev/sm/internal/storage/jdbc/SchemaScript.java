@@ -9,8 +9,6 @@ import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
  * Script that creates missing tables.
- *
- * @param dialect the type of the database
  */
 record SchemaScript(Dialect dialect) {
 

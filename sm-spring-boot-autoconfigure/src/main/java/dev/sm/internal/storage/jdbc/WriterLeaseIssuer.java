@@ -35,7 +35,6 @@ final class WriterLeaseIssuer implements WriterLeaseHolder.Desk {
 
 	/**
 	 * Creates an issuer. It must be used by a single thread.
-	 * @param connections opens connections
 	 * @param commands provides the dialect of the database
 	 * @param guard decides whether a lease may be used, or {@code null} to allow all
 	 * @param script creates the tables before the first lease, or {@code null}

@@ -37,10 +37,7 @@ final class Item {
 		}
 	}
 
-	/**
-	 * Clears the flag of recent use.
-	 * @return whether it was set
-	 */
+	/** Clears the flag of recent use. */
 	boolean unuse() {
 		boolean was = this.used;
 		this.used = false;

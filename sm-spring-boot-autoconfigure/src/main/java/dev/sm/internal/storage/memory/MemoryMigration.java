@@ -54,8 +54,6 @@ final class MemoryMigration {
 
 	/**
 	 * Executes a command.
-	 * @param node the node's id, for messages
-	 * @param command the command
 	 * @param execute executes a plain command with its fence
 	 */
 	Object answer(String node, MigrationCommand<?> command, Function<NodeCommand<?>, Object> execute) {

@@ -21,9 +21,7 @@ public final class MemoryNodeFactory implements NodeFactory {
 
 	private final LongSupplier clock;
 
-	/**
-	 * Creates a factory whose nodes use the JVM's monotonic clock.
-	 */
+	/** Creates a factory whose nodes use the JVM's monotonic clock. */
 	public MemoryNodeFactory() {
 		this(MemoryClockDriver::millis);
 	}

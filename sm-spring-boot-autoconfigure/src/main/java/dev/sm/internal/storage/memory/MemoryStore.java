@@ -86,9 +86,7 @@ final class MemoryStore {
 
 	/**
 	 * Changes the item of a key.
-	 * @param key the key
 	 * @param change a pure function of the current item, or {@code null} if there is none
-	 * @return the response of the function
 	 */
 	<R> R update(Bytes key, Function<@Nullable Item, Change<R>> change) {
 		Applied<R> applied = new Applied<>();
@@ -112,10 +110,8 @@ final class MemoryStore {
 	/**
 	 * Runs an action while the fence of a scope is locked, unless a higher epoch was
 	 * seen.
-	 * @param scope the scope
 	 * @param epoch the epoch of the action; it becomes the highest seen
 	 * @param action the action; it must not use fences itself
-	 * @return whether the action ran
 	 */
 	boolean fenced(String scope, long epoch, Runnable action) {
 		boolean[] ran = new boolean[1];
@@ -130,10 +126,7 @@ final class MemoryStore {
 		return ran[0];
 	}
 
-	/**
-	 * Returns the highest epoch seen of each scope.
-	 * @return a copy
-	 */
+	/** Returns the highest epoch seen of each scope. */
 	List<Fence> fences() {
 		List<Fence> all = new ArrayList<>();
 		this.fences.forEach((scope, epoch) -> all.add(new Fence(scope, epoch)));
@@ -150,8 +143,6 @@ final class MemoryStore {
 
 	/**
 	 * Returns the keys from a given one, in order; expired ones may be included.
-	 * @param from the first key
-	 * @param inclusive whether to include that key
 	 * @return a view that follows later changes
 	 */
 	NavigableMap<Bytes, Item> from(Bytes from, boolean inclusive) {
@@ -202,7 +193,6 @@ final class MemoryStore {
 	 * Result of a change to an item.
 	 *
 	 * @param item the new item, or {@code null} to remove it
-	 * @param answer the response for the caller
 	 */
 	record Change<R>(@Nullable Item item, R answer) {
 

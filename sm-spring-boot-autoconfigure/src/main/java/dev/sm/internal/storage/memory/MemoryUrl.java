@@ -8,7 +8,6 @@ import dev.sm.storage.NodeConfig;
  *
  * @param name the name under which the node is shared inside the JVM; empty for a private
  * one
- * @param maxEntries the maximum number of entries
  */
 record MemoryUrl(String name, long maxEntries) {
 

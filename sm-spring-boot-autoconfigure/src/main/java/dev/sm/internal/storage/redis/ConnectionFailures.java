@@ -31,12 +31,6 @@ final class ConnectionFailures {
 
 	private final boolean tls;
 
-	/**
-	 * Creates a factory.
-	 * @param node the id of the node
-	 * @param names the names of its settings
-	 * @param tls whether connections are encrypted
-	 */
 	ConnectionFailures(String node, PropertyNames names, boolean tls) {
 		this.node = node;
 		this.names = names;

@@ -30,9 +30,7 @@ final class ConnectionNames {
 
 	private static final byte[] NODE = ReservedKeys.NODE.getBytes(StandardCharsets.UTF_8);
 
-	/**
-	 * The id of no connection, used to test whether the server permits closing one.
-	 */
+	/** The id of no connection, used to test whether the server permits closing one. */
 	private static final long NOBODY = Long.MAX_VALUE;
 
 	private final String node;
@@ -67,7 +65,6 @@ final class ConnectionNames {
 	 * Names a new connection, reads the record and asks the guard whether the connection
 	 * may be used.
 	 * @param link the connection, which is closed if the guard rejects it
-	 * @return the same connection
 	 */
 	CompletionStage<NodeConnection> admit(NodeConnection link) {
 		ConnectionGuard asked = this.guard;
@@ -88,9 +85,7 @@ final class ConnectionNames {
 			.thenCompose((settled) -> settled);
 	}
 
-	/**
-	 * Asks the guard for a connection that has its name already.
-	 */
+	/** Asks the guard for a connection that has its name already. */
 	CompletionStage<Void> admitNamed(RedisClusterAsyncCommands<byte[], byte[]> commands) {
 		ConnectionGuard asked = this.guard;
 		return (asked != null) ? admitNamed(asked, commands) : CompletableFuture.completedFuture(null);

@@ -78,15 +78,7 @@ enum FencedScript {
 		this.script = new Script(type, FENCE + effect);
 	}
 
-	/**
-	 * Runs the script.
-	 * @param link the connection
-	 * @param fence the ownership
-	 * @param keys the keys of the command
-	 * @param arguments the arguments of the command
-	 * @param <T> the type of the response
-	 * @return the response
-	 */
+	/** Runs the script. */
 	<T> CompletableFuture<T> run(NodeConnection link, Fence fence, List<byte[]> keys, List<byte[]> arguments) {
 		return this.script.run(link, prepend(fenceKey(fence), keys),
 				prepend(DecimalNumbers.encode(fence.epoch()), arguments));

@@ -33,8 +33,6 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 
 	/**
 	 * Creates a factory.
-	 * @param server the address of the server
-	 * @param client the settings of the client
 	 * @param guarded decides whether each connection may be used, or {@code null}
 	 */
 	NodeConnectionFactory(RedisConfiguration server, LettuceClientConfiguration client,
@@ -56,10 +54,7 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 		return created;
 	}
 
-	/**
-	 * Opens a connection; the factory must have been started.
-	 * @return the connection
-	 */
+	/** Opens a connection; the factory must have been started. */
 	CompletionStage<NodeConnection> connect() {
 		return Objects.requireNonNull(this.provider)
 			.getConnectionAsync(connectionType())

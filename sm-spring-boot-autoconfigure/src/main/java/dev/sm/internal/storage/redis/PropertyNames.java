@@ -8,8 +8,6 @@ package dev.sm.internal.storage.redis;
  * @param password the name of the property with the password
  * @param database the name of the property with the number of the database
  * @param bundle the name of the property with the SSL bundle
- * @param encrypted the change that enables TLS
- * @param plain the change that disables TLS
  */
 record PropertyNames(String address, String username, String password, String database, String bundle, String encrypted,
 		String plain) {

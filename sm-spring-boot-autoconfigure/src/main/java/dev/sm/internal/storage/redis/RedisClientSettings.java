@@ -23,22 +23,12 @@ final class RedisClientSettings {
 	private RedisClientSettings() {
 	}
 
-	/**
-	 * Returns the options of a single connection, which ends with its socket.
-	 * @param base the options to start from
-	 * @param timeout the node's timeout
-	 * @return the options
-	 */
+	/** Returns the options of a single connection, which ends with its socket. */
 	static ClientOptions withoutReconnect(ClientOptions base, Duration timeout) {
 		return common(base.mutate(), base, timeout).autoReconnect(false).build();
 	}
 
-	/**
-	 * Returns the options of connections that Lettuce reopens.
-	 * @param base the options to start from
-	 * @param timeout the node's timeout
-	 * @return the options
-	 */
+	/** Returns the options of connections that Lettuce reopens. */
 	static ClientOptions reconnecting(ClientOptions base, Duration timeout) {
 		return common(base.mutate(), base, timeout).autoReconnect(true).build();
 	}

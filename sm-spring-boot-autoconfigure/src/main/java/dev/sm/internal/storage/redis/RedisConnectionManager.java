@@ -125,7 +125,6 @@ final class RedisConnectionManager {
 	 * replica.
 	 * @param link the connection that the command was sent on
 	 * @param answersBefore the number of the connection's responses when it was sent
-	 * @param error the reason for the failure
 	 */
 	void failed(NodeConnection link, long answersBefore, Throwable error) {
 		if (Futures.unwrap(error) instanceof RedisCommandExecutionException) {
@@ -140,9 +139,7 @@ final class RedisConnectionManager {
 		}
 	}
 
-	/**
-	 * A server that remains a replica must not cost a new connection for every write.
-	 */
+	/** A server that remains a replica must not cost a new connection for every write. */
 	private synchronized boolean mayMove() {
 		long now = System.nanoTime();
 		boolean may = this.moved == 0 || now - this.moved > TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MILLIS);
@@ -236,10 +233,7 @@ final class RedisConnectionManager {
 		});
 	}
 
-	/**
-	 * Publishes the connection, unless commands wait for it, which come first.
-	 * @return those commands
-	 */
+	/** Publishes the connection, unless commands wait for it, which come first. */
 	private List<CompletableFuture<NodeConnection>> handOut(NodeConnection connected) {
 		synchronized (this) {
 			if (this.closed) {

@@ -37,7 +37,6 @@ public final class RedisNodeFactory implements NodeFactory {
 
 	/**
 	 * Returns whether a connection factory of the application can be used as a node.
-	 * @param factory the connection factory
 	 * @return whether it is Lettuce's, and connects to one server, to sentinels or to a
 	 * cluster
 	 */
@@ -52,8 +51,6 @@ public final class RedisNodeFactory implements NodeFactory {
 	 * go to the primary. A cluster does not support fenced commands.
 	 * @param id the node's id in its pool, for messages
 	 * @param factory the connection factory, which must be Lettuce's
-	 * @param timeout the timeout of a command
-	 * @return the node
 	 * @throws InvalidNodeException if the factory is not Lettuce's, or has a fixed
 	 * primary with replicas
 	 */
@@ -67,7 +64,6 @@ public final class RedisNodeFactory implements NodeFactory {
 	 * that supports migrations.
 	 * @param config the id, timeout and guard; other settings come from the factory
 	 * @param factory the connection factory, which must be Lettuce's
-	 * @return the node
 	 * @throws InvalidNodeException if the factory is not Lettuce's, or has a fixed
 	 * primary with replicas
 	 */

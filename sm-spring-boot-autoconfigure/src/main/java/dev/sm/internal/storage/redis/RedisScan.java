@@ -23,9 +23,7 @@ final class RedisScan {
 
 	/**
 	 * Reads a page.
-	 * @param link the connection
 	 * @param scan the command, with a {@linkplain #known known} cursor
-	 * @return the page
 	 */
 	static CompletionStage<ScanPage> page(NodeConnection link, NodeCommand.Scan scan) {
 		StatefulRedisClusterConnection<byte[], byte[]> cluster = link.cluster();

@@ -70,10 +70,7 @@ interface RedisServerSettings {
 	/**
 	 * Settings from a node's own configuration.
 	 *
-	 * @param names the names of its properties
-	 * @param url the URL
 	 * @param sentinels the sentinels that lead to the server, or {@code null}
-	 * @param credentials the user and the password
 	 * @param ssl supplies the TLS context, or {@code null} for the JVM's default
 	 */
 	record OfUrl(PropertyNames names, RedisUrl url, @Nullable SentinelUrl sentinels, CurrentCredentials credentials,

@@ -13,12 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * URL of a Redis node. {@link #toString()} contains no secrets.
  *
- * @param host the host
- * @param port the port
- * @param database the number of the database
  * @param username the user name, or {@code null}
  * @param password the password, or {@code null}
- * @param tls whether the connection is encrypted
  */
 record RedisUrl(String host, int port, int database, @Nullable String username, @Nullable String password,
 		boolean tls) {

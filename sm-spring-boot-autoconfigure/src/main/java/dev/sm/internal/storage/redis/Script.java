@@ -52,14 +52,7 @@ final class Script {
 		this.digest = Base16.digest(this.text);
 	}
 
-	/**
-	 * Runs the script.
-	 * @param link the connection
-	 * @param keys the keys
-	 * @param arguments the arguments
-	 * @param <T> the type of the response
-	 * @return the response
-	 */
+	/** Runs the script. */
 	<T> CompletableFuture<T> run(NodeConnection link, byte[][] keys, byte[][] arguments) {
 		CompletableFuture<T> first = link.commands()
 			.<T>evalsha(this.digest, this.type, keys, arguments)

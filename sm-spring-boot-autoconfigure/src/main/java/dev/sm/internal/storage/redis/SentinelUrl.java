@@ -19,7 +19,6 @@ import org.springframework.data.redis.connection.RedisSentinelConfiguration;
  *
  * @param sentinels host and port of each sentinel
  * @param primary the name by which they know the primary
- * @param server database, credentials and TLS
  */
 record SentinelUrl(Set<String> sentinels, String primary, RedisUrl server) {
 
