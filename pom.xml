@@ -166,14 +166,6 @@
       </dependency>
       <dependency>
         <groupId>dev.sm</groupId>
-        <artifactId>sm-spring-boot-autoconfigure</artifactId>
-        <version>${project.version}</version>
-        <classifier>testkit</classifier>
-        <type>test-jar</type>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>dev.sm</groupId>
         <artifactId>sm-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -357,6 +349,7 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <show>public</show>
+            <excludePackageNames>dev.sm.internal:dev.sm.internal.*</excludePackageNames>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <bottom></bottom>

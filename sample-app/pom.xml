@@ -90,12 +90,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>dev.sm</groupId>
-      <artifactId>sm-spring-boot-autoconfigure</artifactId>
-      <classifier>testkit</classifier>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
       <groupId>com.github.codemonstur</groupId>
       <artifactId>embedded-redis</artifactId>
       <scope>test</scope>

@@ -305,7 +305,36 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../docs/examples/snippets/config</directory>
+        <targetPath>docs</targetPath>
+      </testResource>
+    </testResources>
     <plugins>
+      <!-- the tests compile and run the code that the docs show -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>snippets</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../docs/examples/snippets/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -383,7 +412,11 @@
               <classifier>testkit</classifier>
               <includes>
                 <include>dev/sm/testkit/**</include>
+                <include>dev/sm/internal/simulation/**</include>
               </includes>
+              <excludes>
+                <exclude>**/SimulatedClusterTests*</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>

@@ -195,14 +195,6 @@
       <!-- the newest that there is -->
       <version>1.5.0</version>
     </dependency>
-    <!-- has Consul's test server -->
-    <dependency>
-      <groupId>dev.sm</groupId>
-      <artifactId>sm-spring-boot-autoconfigure</artifactId>
-      <classifier>testkit</classifier>
-      <type>test-jar</type>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-test</artifactId>

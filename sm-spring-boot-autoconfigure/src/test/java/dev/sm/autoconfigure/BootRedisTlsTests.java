@@ -3,8 +3,8 @@ package dev.sm.autoconfigure;
 import java.nio.file.Path;
 
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.testkit.RedisServerFixture;
-import dev.sm.testkit.SelfSignedCertificate;
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.SelfSignedCertificate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,11 +2,11 @@ package dev.sm.autoconfigure;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.near.CaffeineNearCaching;
 import dev.sm.internal.operations.metrics.PoolMetrics;
-import dev.sm.testkit.RedisServerFixture;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;

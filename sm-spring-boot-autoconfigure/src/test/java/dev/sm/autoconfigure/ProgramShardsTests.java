@@ -49,7 +49,7 @@ class ProgramShardsTests {
 			this.port = free.getLocalPort();
 		}
 		try {
-			this.program = new ProcessBuilder("python3", "src/test/resources/docs/holder.py",
+			this.program = new ProcessBuilder("python3", "../docs/examples/snippets/config/holder.py",
 					Integer.toString(this.port))
 				.redirectErrorStream(true)
 				.redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -26,15 +26,15 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.TrustManager;
 
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.TestAuthority;
+import dev.sm.fixture.consul.TestConsul;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
-import dev.sm.testkit.RedisServerFixture;
-import dev.sm.testkit.TestAuthority;
-import dev.sm.testkit.consul.TestConsul;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;

@@ -17,13 +17,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
-import dev.sm.testkit.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

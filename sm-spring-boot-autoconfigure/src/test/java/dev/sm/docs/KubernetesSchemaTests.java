@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
  */
 class KubernetesSchemaTests {
 
-	private static final Path DOCS = Path.of("src/test/resources/docs");
+	private static final Path DOCS = Path.of("../docs/examples/snippets/config");
 
 	private static final Map<String, Class<?>> MODELS = Map.of("v1 Service", V1Service.class,
 			"policy/v1 PodDisruptionBudget", V1PodDisruptionBudget.class, "apps/v1 StatefulSet", V1StatefulSet.class);

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import dev.sm.testkit.RedisServerFixture;
+import dev.sm.fixture.RedisServerFixture;
 import org.junit.jupiter.api.Assumptions;
 
 /**

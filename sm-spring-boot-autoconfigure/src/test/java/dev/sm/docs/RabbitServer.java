@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import dev.sm.testkit.RedisServerFixture;
+import dev.sm.fixture.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 

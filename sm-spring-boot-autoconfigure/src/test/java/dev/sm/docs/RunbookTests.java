@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.testkit.RedisServerFixture;
+import dev.sm.fixture.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -12,6 +12,7 @@ import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
+import dev.sm.internal.simulation.SimulatedStore;
 
 /**
  * A simulated store as people who ask for something see it: it answers at once.

@@ -16,6 +16,9 @@ import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.internal.ownership.state.ServiceAction.Call;
 import dev.sm.internal.ownership.state.ServiceAction.Invoke;
 import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.internal.simulation.SimulatedProcess;
+import dev.sm.internal.simulation.SimulatedService;
+import dev.sm.internal.simulation.SimulatedSite;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 

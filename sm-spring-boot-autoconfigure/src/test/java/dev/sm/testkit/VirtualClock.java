@@ -6,6 +6,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
+import dev.sm.internal.simulation.SimulatedProcess;
+import dev.sm.internal.simulation.Timeline;
+
 /**
  * The time of a {@link SimulatedCluster}: it passes only when the test advances the
  * cluster. To be used on the test's thread.

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 
 import dev.sm.autoconfigure.properties.ConsulCoordinationTests;
-import dev.sm.testkit.consul.TestConsul;
+import dev.sm.fixture.consul.TestConsul;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;

@@ -13,7 +13,7 @@ import dev.sm.autoconfigure.cache.NodeConnectionDetails;
 import dev.sm.autoconfigure.coordination.EtcdConnectionDetails;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.testkit.RedisServerFixture;
+import dev.sm.fixture.RedisServerFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.yaml.snakeyaml.Yaml;

@@ -6,7 +6,7 @@ import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.cache.NodeConnectionDetails;
 import dev.sm.autoconfigure.coordination.EtcdConnectionDetails;
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.testkit.RedisServerFixture;
+import dev.sm.fixture.RedisServerFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;

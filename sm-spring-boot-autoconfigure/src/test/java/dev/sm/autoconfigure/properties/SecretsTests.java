@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.consul.TestConsul;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.storage.NodeConfig;
-import dev.sm.testkit.RedisServerFixture;
-import dev.sm.testkit.consul.TestConsul;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.Tag;

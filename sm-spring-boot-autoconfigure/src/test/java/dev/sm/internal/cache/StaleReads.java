@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.testkit.RedisServerFixture;
-import dev.sm.testkit.TcpProxyFixture;
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.TcpProxyFixture;
 
 import org.springframework.dao.DataAccessException;
 

@@ -11,11 +11,11 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
+import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
-import dev.sm.testkit.SwitchableStore;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;

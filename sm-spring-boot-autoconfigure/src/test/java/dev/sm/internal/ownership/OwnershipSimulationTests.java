@@ -3,8 +3,8 @@ package dev.sm.internal.ownership;
 import java.util.List;
 import java.util.stream.LongStream;
 
-import dev.sm.testkit.OwnershipSimulation;
-import dev.sm.testkit.SimulatedMachines;
+import dev.sm.internal.ownership.simulation.OwnershipSimulation;
+import dev.sm.internal.ownership.simulation.SimulatedMachines;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

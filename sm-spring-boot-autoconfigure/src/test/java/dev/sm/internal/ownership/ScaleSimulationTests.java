@@ -2,8 +2,8 @@ package dev.sm.internal.ownership;
 
 import java.time.Duration;
 
-import dev.sm.testkit.ScaleSimulation;
-import dev.sm.testkit.ScaleSimulation.Result;
+import dev.sm.internal.ownership.simulation.ScaleSimulation;
+import dev.sm.internal.ownership.simulation.ScaleSimulation.Result;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -13,7 +14,6 @@ import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
-import dev.sm.testkit.SwitchableStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

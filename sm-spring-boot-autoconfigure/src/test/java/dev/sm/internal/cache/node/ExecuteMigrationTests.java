@@ -11,12 +11,12 @@ import java.util.stream.IntStream;
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.data.redis.core.StringRedisTemplate;

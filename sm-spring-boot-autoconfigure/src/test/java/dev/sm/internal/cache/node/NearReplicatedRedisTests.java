@@ -7,13 +7,13 @@ import java.util.Random;
 
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.NearSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ReplicaSettings.Write;
 import dev.sm.internal.cache.StaleReads;
-import dev.sm.testkit.TcpProxyFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

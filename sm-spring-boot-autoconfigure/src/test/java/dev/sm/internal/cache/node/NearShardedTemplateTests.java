@@ -3,13 +3,13 @@ package dev.sm.internal.cache.node;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NearSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ShardedTemplateContractTests;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.near.CaffeineNearCaching;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 

@@ -7,12 +7,12 @@ import dev.sm.cache.PoolRefresh.Outcome;
 import dev.sm.cache.PoolRefresh.Result;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

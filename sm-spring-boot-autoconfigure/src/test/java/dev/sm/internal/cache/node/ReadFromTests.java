@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.NearSettings;
@@ -13,7 +14,6 @@ import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 
 import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.FailoverSettings;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.RedisCondition;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

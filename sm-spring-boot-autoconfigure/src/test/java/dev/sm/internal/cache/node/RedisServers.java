@@ -7,12 +7,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.bootstrap.PoolsBuilder;
 import dev.sm.internal.cache.near.CaffeineNearCaching;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.ShardedTemplateContractTests;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -12,10 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 
 import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import dev.sm.testkit.TcpProxyFixture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;

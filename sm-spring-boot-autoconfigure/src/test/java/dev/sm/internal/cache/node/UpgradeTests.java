@@ -18,11 +18,11 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import dev.sm.testkit.RedisServerFixture;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;

@@ -2,9 +2,9 @@ package dev.sm.internal.cache.pool;
 
 import java.util.List;
 
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeFactory;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

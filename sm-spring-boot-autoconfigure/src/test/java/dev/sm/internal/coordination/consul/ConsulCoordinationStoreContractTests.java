@@ -4,8 +4,8 @@ import java.net.URI;
 import java.time.Duration;
 
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.fixture.consul.TestConsul;
 import dev.sm.testkit.CoordinationStoreContractTests;
-import dev.sm.testkit.consul.TestConsul;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 

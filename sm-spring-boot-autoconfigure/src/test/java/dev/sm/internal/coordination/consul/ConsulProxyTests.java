@@ -4,8 +4,8 @@ import java.net.URI;
 import java.time.Duration;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.fixture.consul.TestConsul;
 import dev.sm.proxy.PlantedProxy;
-import dev.sm.testkit.consul.TestConsul;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

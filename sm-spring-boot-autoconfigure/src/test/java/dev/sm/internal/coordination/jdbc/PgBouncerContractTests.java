@@ -11,8 +11,8 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
-import dev.sm.testkit.DatabaseServerFixture;
-import dev.sm.testkit.RedisServerFixture;
+import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.fixture.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;

@@ -2,7 +2,7 @@ package dev.sm.internal.coordination.jdbc;
 
 import javax.sql.DataSource;
 
-import dev.sm.testkit.DatabaseServerFixture;
+import dev.sm.fixture.DatabaseServerFixture;
 import org.junit.jupiter.api.Tag;
 
 @Tag("full")

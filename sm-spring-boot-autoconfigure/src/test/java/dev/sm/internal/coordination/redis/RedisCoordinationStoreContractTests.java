@@ -3,8 +3,8 @@ package dev.sm.internal.coordination.redis;
 import java.time.Duration;
 
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.testkit.CoordinationStoreContractTests;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

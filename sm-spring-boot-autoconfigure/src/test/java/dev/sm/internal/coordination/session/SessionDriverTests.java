@@ -12,8 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
-import dev.sm.testkit.SwitchableStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

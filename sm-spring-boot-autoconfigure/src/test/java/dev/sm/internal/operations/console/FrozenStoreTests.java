@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.operations.console.ConsoleApplication.Nothing;
-import dev.sm.testkit.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.UUID;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.state.ServiceAction;
 import dev.sm.internal.ownership.state.ServiceEvent;
-import dev.sm.testkit.SwitchableStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import dev.sm.testkit.SelfSignedCertificate;
+import dev.sm.fixture.SelfSignedCertificate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,9 +3,9 @@ package dev.sm.internal.storage.jdbc;
 import java.time.Duration;
 import java.util.UUID;
 
+import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
-import dev.sm.testkit.DatabaseServerFixture;
 
 /**
  * Makes nodes for tests.

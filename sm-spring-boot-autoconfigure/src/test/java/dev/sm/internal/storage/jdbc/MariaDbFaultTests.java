@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
+import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeUnavailableException;
-import dev.sm.testkit.DatabaseServerFixture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package dev.sm.internal.storage.jdbc;
 
+import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.storage.NodeStorage;
-import dev.sm.testkit.DatabaseServerFixture;
 import dev.sm.testkit.NodeStorageContractTests;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -1,6 +1,6 @@
 package dev.sm.internal.storage.jdbc;
 
-import dev.sm.testkit.DatabaseServerFixture;
+import dev.sm.fixture.DatabaseServerFixture;
 import org.junit.jupiter.api.Tag;
 
 @Tag("full")

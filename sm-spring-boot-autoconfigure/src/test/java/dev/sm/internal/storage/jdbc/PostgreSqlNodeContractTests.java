@@ -6,8 +6,8 @@ import java.time.Duration;
 
 import javax.sql.DataSource;
 
+import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.storage.NodeStorage;
-import dev.sm.testkit.DatabaseServerFixture;
 import dev.sm.testkit.NodeStorageContractTests;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
-import dev.sm.testkit.RedisServerFixture;
 import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisCredentialsProvider;
 import org.junit.jupiter.api.Test;

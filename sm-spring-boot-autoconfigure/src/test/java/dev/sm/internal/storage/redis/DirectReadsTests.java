@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.storage.CallerReadFuture;
 import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.NodeCommand;
@@ -16,7 +17,6 @@ import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeStorage;
-import dev.sm.testkit.RedisServerFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.storage.Fence;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
@@ -19,8 +21,6 @@ import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
 import dev.sm.storage.ScanPage;
-import dev.sm.testkit.RedisServerFixture;
-import dev.sm.testkit.TcpProxyFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -2,10 +2,10 @@ package dev.sm.internal.storage.redis;
 
 import java.time.Duration;
 
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import dev.sm.testkit.NodeStorageContractTests;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 

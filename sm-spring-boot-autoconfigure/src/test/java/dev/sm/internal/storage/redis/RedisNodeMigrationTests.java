@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.MigrationCommand;
@@ -12,7 +13,6 @@ import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeRecord.Stage;
 import dev.sm.storage.NodeStorage;
 import dev.sm.testkit.NodeMigrationContractTests;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -10,6 +10,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
@@ -21,8 +23,6 @@ import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
-import dev.sm.testkit.RedisServerFixture;
-import dev.sm.testkit.TcpProxyFixture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
-import dev.sm.testkit.RedisServerFixture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
-import dev.sm.testkit.RedisServerFixture;
-import dev.sm.testkit.TcpProxyFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -6,12 +6,12 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.SelfSignedCertificate;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
-import dev.sm.testkit.RedisServerFixture;
-import dev.sm.testkit.SelfSignedCertificate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

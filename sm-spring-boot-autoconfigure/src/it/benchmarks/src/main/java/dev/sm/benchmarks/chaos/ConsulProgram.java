@@ -20,6 +20,9 @@ public final class ConsulProgram {
 		.filter(Files::isExecutable)
 		.findFirst();
 
+	private static final Path TEST_CLASSES = Path.of("sm-spring-boot-autoconfigure/target/test-classes")
+		.toAbsolutePath();
+
 	private ConsulProgram() {
 	}
 
@@ -40,8 +43,9 @@ public final class ConsulProgram {
 					"" + Ports.free(), "-serf-wan-port", "-1", "-dns-port", "-1", "-grpc-port", "-1", "-hcl",
 					"limits { txn_max_req_len = 2097152 }"))
 			.orElseGet(() -> List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
-					"-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
-					"dev.sm.testkit.consul.TestConsul", "" + port));
+					"-XX:+UseSerialGC", "-cp",
+					System.getProperty("java.class.path") + File.pathSeparator + TEST_CLASSES,
+					"dev.sm.fixture.consul.TestConsul", "" + port));
 	}
 
 }

@@ -1,0 +1,12 @@
+package dev.sm.internal.simulation;
+
+/**
+ * What simulated processes share.
+ *
+ * @param time the common clock
+ * @param store the coordination store
+ * @param network the way to it
+ */
+public record SimulatedSite(Timeline time, SimulatedStore store, SimulatedNetwork network) {
+
+}
