@@ -17,7 +17,6 @@ import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.event.OperatorLog;
-import dev.sm.internal.cache.PrefixTemplate;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.operations.console.ConsoleAddress;
 import dev.sm.internal.operations.console.ConsoleController;
@@ -77,12 +76,12 @@ public final class SmConsoleAutoConfiguration {
 	@ConditionalOnMissingBean
 	ConsoleSource consoleSource(ShardingRuntime driver, OwnershipSettings settings, CoordinationStore store,
 			ApplicationContext context, ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations,
-			ObjectProvider<PrefixTemplate> byPrefix, Timeline timeline, NodeTraffic traffic, SmProperties properties) {
+			Timeline timeline, NodeTraffic traffic, SmProperties properties) {
 		String type = CoordinationChoice.describe(store, context);
 		boolean affinity = properties.shards().ownership() == OwnershipMode.AFFINITY;
 		Supplier<SessionState> session = () -> session(driver.status(), settings.participantId(), type, affinity);
-		return new LiveSource(session, () -> Managers.of(driver), templates, migrations.getIfAvailable(),
-				byPrefix.getIfAvailable(), timeline, traffic, addresses(properties), System::currentTimeMillis);
+		return new LiveSource(session, () -> Managers.of(driver), templates, migrations.getIfAvailable(), timeline,
+				traffic, addresses(properties), System::currentTimeMillis);
 	}
 
 	/**
@@ -134,13 +133,13 @@ public final class SmConsoleAutoConfiguration {
 	@ConditionalOnMissingBean
 	ConsoleController consoleController(ConsoleDriver console, ShardingRuntime driver, ShardedTemplates templates,
 			ShardRouter router, ObjectProvider<PoolMigrations> migrations, SmProperties properties,
-			ObjectProvider<PrefixTemplate> byPrefix, ObjectProvider<OperatorLog> log, Timeline timeline) {
+			ObjectProvider<OperatorLog> log, Timeline timeline) {
 		Supplier<Map<String, ShardManager>> services = () -> Managers.of(driver);
 		Operations operations = properties.console().readOnly() ? null
 				: new Operations(services, migrations.getIfAvailable(), log.getIfAvailable(() -> OperatorLog.NONE));
 		boolean secured = ClassUtils.isPresent(SECURITY, getClass().getClassLoader());
-		return new ConsoleController(console, new KeyLookup(services, templates, router, byPrefix.getIfAvailable()),
-				timeline, operations, secured ? properties.console().operatorRole() : null);
+		return new ConsoleController(console, new KeyLookup(services, templates, router), timeline, operations,
+				secured ? properties.console().operatorRole() : null);
 	}
 
 }

@@ -8,7 +8,6 @@ import dev.sm.autoconfigure.web.BodyLimitConfiguration;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.event.OperatorLog;
-import dev.sm.internal.cache.PrefixTemplate;
 import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
 import dev.sm.internal.operations.endpoint.Knowledge;
 import dev.sm.internal.operations.endpoint.MigrationEndpoint;
@@ -52,8 +51,8 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ContinuumEndpoint continuumEndpoint(ShardedTemplates templates, ObjectProvider<PrefixTemplate> byPrefix) {
-		return new ContinuumEndpoint(templates, byPrefix.getIfAvailable());
+	ContinuumEndpoint continuumEndpoint(ShardedTemplates templates) {
+		return new ContinuumEndpoint(templates);
 	}
 
 	@Bean

@@ -13,10 +13,10 @@ public interface PoolRefresh {
 	 * Reads the configuration again and applies it. You can add nodes, remove nodes that
 	 * hold no keys, and change weights and {@code on-change}, which decides whether
 	 * changed weights start a migration. A pool whose new configuration is rejected stays
-	 * as it is. The {@linkplain PrefixRules prefix rules} are replaced.
+	 * as it is.
 	 * @return the outcome for each pool that is configured or in use
-	 * @throws RuntimeException if the configuration cannot be bound, or if the prefix
-	 * rules are invalid; then nothing has changed
+	 * @throws RuntimeException if the configuration cannot be bound; then nothing has
+	 * changed
 	 */
 	Map<String, Outcome> refresh();
 

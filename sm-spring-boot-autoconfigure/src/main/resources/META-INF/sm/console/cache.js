@@ -9,7 +9,7 @@ const MAX_NODES = 200;
 const STABLE = 'STABLE';
 
 export function showCache() {
-  put(byId('cache'), model.pools.map(pool), prefixes());
+  put(byId('cache'), model.pools.map(pool));
   byId('cache').querySelectorAll('[data-finish]').forEach((button) => { button.onclick = () => finish(button.dataset.finish); });
   byId('cache').querySelectorAll('[data-back]').forEach((button) => { button.onclick = () => takeBack(button.dataset.back); });
 }
@@ -139,10 +139,4 @@ function side(moves, end) {
     top += node.height + gap;
     return [name, node];
   }));
-}
-
-function prefixes() {
-  return model.prefixes ? h('section', { class: 'card pool prefixes', 'aria-label': 'Pools by prefix' }, h('div', {}, h('div', { class: 'head' }, h('h2', {}, 'Which pool a key belongs to')),
-    h('table', {}, h('thead', {}, h('tr', {}, h('th', {}, 'Keys that begin with'), h('th', {}, 'Pool'))),
-      h('tbody', {}, model.prefixes.rules.map((rule) => h('tr', {}, h('td', {}, h('code', {}, rule.prefix)), h('td', {}, rule.pool))), h('tr', {}, h('td', { class: 'soft' }, 'anything else'), h('td', {}, model.prefixes.defaultPool)))))) : null;
 }

@@ -89,7 +89,7 @@ function inServices(key, text) {
 }
 
 function inPools(key) {
-  const pools = key.pool ? key.pools.filter((one) => one.pool === key.pool) : key.pools;
+  const { pools } = key;
   return pools.length === 0 ? null : [h('p', { class: 'soft' }, 'Its cached value is on'),
     pools.map((one) => h('div', { class: 'path' }, h('span', {}, `pool ${one.pool}`), h('span', { class: 'to' }, '\u2192'), h('span', { class: 'node' }, one.node)))];
 }

@@ -12,7 +12,7 @@ const SILENCE = 5000;
 
 const OWNERS = new Set(['service', 'shards', 'changes', 'session']);
 
-const CACHE = new Set(['pools', 'prefixes', 'migrations', 'nodes']);
+const CACHE = new Set(['pools', 'migrations', 'nodes']);
 
 const changed = new Set();
 

@@ -4,7 +4,7 @@ export const HANDOFF = 3000;
 const PALETTE = 6;
 
 export const model = {
-  hello: null, session: null, services: new Map(), pools: [], prefixes: null, migrations: [], nodes: new Map(), timeline: new Map(), samples: [],
+  hello: null, session: null, services: new Map(), pools: [], migrations: [], nodes: new Map(), timeline: new Map(), samples: [],
   skew: 0, cutSince: 0, chosen: null,
 };
 
@@ -125,9 +125,6 @@ export const told = {
   },
   pools(data) {
     model.pools = [...data.pools].sort((one, other) => one.name.localeCompare(other.name));
-  },
-  prefixes(data) {
-    model.prefixes = data;
   },
   nodes(data) {
     model.nodes = new Map(data.map((node) => [`${node.pool}/${node.node}`, node]));

@@ -5,7 +5,6 @@ import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.internal.cache.PrefixTemplate;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 
@@ -13,9 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
@@ -43,19 +40,6 @@ class CacheConfiguration {
 	@ConditionalOnMissingBean
 	PoolRefresh poolRefresh(Pools pools, ApplicationContext context, CoordinationStore store) {
 		return new ConfiguredPoolRefresh(pools, context, !(store instanceof LocalCoordinationStore));
-	}
-
-	/**
-	 * A fallback bean, because an unqualified injection gets the template of one pool
-	 * first.
-	 */
-	@Bean
-	@Fallback
-	@Conditional(OnPrefixRulesCondition.class)
-	@ConditionalOnSingleCandidate(Pools.class)
-	@ConditionalOnMissingBean
-	PrefixTemplate prefixTemplate(Pools pools) {
-		return pools.byPrefix().orElseThrow();
 	}
 
 }

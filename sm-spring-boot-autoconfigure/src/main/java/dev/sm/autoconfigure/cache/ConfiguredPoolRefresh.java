@@ -26,7 +26,6 @@ record ConfiguredPoolRefresh(Pools pools, ApplicationContext context, boolean sh
 	@Override
 	public Map<String, Outcome> refresh() {
 		CacheProperties cache = bound(this.context.getEnvironment());
-		this.pools.refresh(PrefixRulesMapper.map(cache.prefixes(), this.pools.names()));
 		if (cache.pools().isEmpty()) {
 			return unconfigured(this.pools);
 		}

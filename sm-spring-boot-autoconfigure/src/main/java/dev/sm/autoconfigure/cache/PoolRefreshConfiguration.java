@@ -33,7 +33,7 @@ class PoolRefreshConfiguration {
 	}
 
 	private static boolean concerns(String key) {
-		return key.startsWith(PoolPropertyChecks.PREFIX) || key.startsWith(PrefixRulesMapper.PREFIX);
+		return key.startsWith(PoolPropertyChecks.PREFIX);
 	}
 
 	/**

@@ -16,14 +16,12 @@ import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.NodeDecorator;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.PrefixRules;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.bootstrap.PoolsBuilder;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
@@ -56,14 +54,14 @@ final class PoolsFactory {
 				NodeConnectionDetailsResolver.of(this.context, this.properties.cache()), this.shared)
 			.map();
 		if (!configured.isEmpty()) {
-			return builder(configured, rules(configured.stream().map(PoolSettings::name).toList())).build();
+			return builder(configured).build();
 		}
 		// instances with a shared store would each have their own pool in memory
 		List<String> names = (!this.shared || serverPool().isPresent()) ? List.of(DefaultPool.NAME) : List.of();
-		PrefixRules rules = rules(names);
+
 		Supplier<PoolsBuilder> builder = () -> builder(
-				names.isEmpty() ? List.of() : List.of(serverPool().orElseGet(DefaultPool::inMemory)), rules);
-		return (rules != null) ? builder.get().build() : Pools.lazy(names, builder);
+				names.isEmpty() ? List.of() : List.of(serverPool().orElseGet(DefaultPool::inMemory)));
+		return Pools.lazy(names, builder);
 	}
 
 	/** The default pool on a server that the application has anyway. */
@@ -71,16 +69,12 @@ final class PoolsFactory {
 		return all(DefaultPool.class).stream().flatMap((pool) -> pool.settings().stream()).findFirst();
 	}
 
-	private @Nullable PrefixRules rules(List<String> pools) {
-		return PrefixRulesMapper.map(this.properties.cache().prefixes(), pools);
-	}
-
-	private PoolsBuilder builder(List<PoolSettings> pools, @Nullable PrefixRules rules) {
+	private PoolsBuilder builder(List<PoolSettings> pools) {
 		CoordinationProperties coordination = this.properties.coordination();
 		Environment environment = this.context.getEnvironment();
 		return Pools.builder()
 			.pools(pools)
-			.rules(rules)
+
 			.nodeFactories(all(NodeFactory.class))
 			.nodeFactories(
 					List.of(new MemoryNodeFactory(), new MissingClientNodeFactory(this.context.getClassLoader())))

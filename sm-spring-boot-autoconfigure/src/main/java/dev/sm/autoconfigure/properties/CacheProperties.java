@@ -22,37 +22,14 @@ import org.springframework.util.unit.DataSize;
  * @param spring Support for Spring's cache abstraction (@Cacheable).
  * @param caches Caches of Spring's cache abstraction by name. They are created at
  * startup.
- * @param prefixes Routing of keys to pools by prefix.
  * @param jdbc Settings of all database nodes.
  */
 public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultValue Spring spring,
-		@DefaultValue Map<String, Cache> caches, @DefaultValue Prefixes prefixes, @DefaultValue Jdbc jdbc) {
+		@DefaultValue Map<String, Cache> caches, @DefaultValue Jdbc jdbc) {
 
 	static final CacheProperties DEFAULTS = new CacheProperties(Map.of(),
-			new Spring(null, null, null, true, true, false, List.of()), Map.of(), new Prefixes(null, Map.of()),
+			new Spring(null, null, null, true, true, false, List.of()), Map.of(),
 			new Jdbc(null, 8, Duration.ofMinutes(1)));
-
-	/**
-	 * Routing of keys to pools by prefix.
-	 *
-	 * @param defaultPool Name of the pool for keys that match no rule. By default the
-	 * pool named default, or the only pool.
-	 * @param rules Rules by name. The rule with the longest matching prefix applies;
-	 * their order does not matter.
-	 */
-	public record Prefixes(@Nullable String defaultPool, @DefaultValue Map<String, Rule> rules) {
-
-	}
-
-	/**
-	 * Rule that routes keys to a pool.
-	 *
-	 * @param prefix Prefix of the keys that the rule applies to, 1 to 256 characters.
-	 * @param pool Name of the pool that stores these keys.
-	 */
-	public record Rule(@Nullable String prefix, @Nullable String pool) {
-
-	}
 
 	/**
 	 * Settings of database nodes.

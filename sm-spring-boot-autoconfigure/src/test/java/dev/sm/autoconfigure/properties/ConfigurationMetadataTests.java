@@ -28,8 +28,7 @@ class ConfigurationMetadataTests {
 
 	/** Properties whose absence means something, so that they have no default. */
 	private static final Set<String> OPTIONAL = Set.of("sm.balance.max-moves-in-flight", "sm.cache.caches",
-			"sm.cache.jdbc.initialize-schema", "sm.cache.pools", "sm.cache.prefixes.default-pool",
-			"sm.cache.prefixes.rules", "sm.cache.spring.enabled", "sm.cache.spring.pool",
+			"sm.cache.jdbc.initialize-schema", "sm.cache.pools", "sm.cache.spring.enabled", "sm.cache.spring.pool",
 			"sm.cache.spring.trusted-packages", "sm.cache.spring.ttl", "sm.coordination.etcd.password",
 			"sm.coordination.etcd.ssl.bundle", "sm.coordination.etcd.username", "sm.coordination.jdbc.data-source",
 			"sm.coordination.jdbc.poll-interval", "sm.coordination.raft.data-dir", "sm.coordination.raft.http.token",
@@ -55,8 +54,7 @@ class ConfigurationMetadataTests {
 	static Stream<Class<?>> recordsBelowMaps() {
 		return Stream.of(CacheProperties.Pool.class, CacheProperties.Node.class, CacheProperties.Read.class,
 				CacheProperties.NearCache.class, CacheProperties.Migration.class, CacheProperties.Load.class,
-				CacheProperties.Rule.class, ShardsProperties.Service.class, RoutingProperties.Service.class,
-				CoordinationProperties.Ssl.class);
+				ShardsProperties.Service.class, RoutingProperties.Service.class, CoordinationProperties.Ssl.class);
 	}
 
 	@ParameterizedTest
@@ -85,8 +83,8 @@ class ConfigurationMetadataTests {
 			.map((names) -> "sm." + String.join(".", names))
 			.filter((name) -> !name.contains("NAME"))
 			.collect(Collectors.toSet());
-		known.addAll(Set.of("sm.cache.caches", "sm.cache.pools", "sm.cache.prefixes.rules", "sm.shards.services",
-				"sm.routing.services", "sm.routing.forward.routes"));
+		known.addAll(Set.of("sm.cache.caches", "sm.cache.pools", "sm.shards.services", "sm.routing.services",
+				"sm.routing.forward.routes"));
 		assertThat(properties().stream().map(ConfigurationMetadataTests::name)).hasSameElementsAs(known);
 	}
 

@@ -10,13 +10,11 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.cache.FailoverSettings;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.PrefixRules;
 import dev.sm.internal.cache.command.PlainCodec;
 import dev.sm.internal.cache.migration.InitialPhaseLoader;
 import dev.sm.internal.cache.migration.MigrationDriver;
 import dev.sm.internal.cache.node.TimeoutDriver;
 import dev.sm.internal.cache.pool.Pool;
-import dev.sm.internal.cache.template.PrefixRoutes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +49,7 @@ final class PoolBootstrap {
 		Map<String, Pool> pools = new LinkedHashMap<>();
 		try {
 			open(pools, driver, store);
-			if (this.given.rules != null) {
-				PrefixRoutes.check(this.given.rules, pools.keySet());
-			}
+
 		}
 		catch (RuntimeException ex) {
 			if (driver != null) {
@@ -94,12 +90,12 @@ final class PoolBootstrap {
 			@Nullable CoordinationStore store) {
 		PoolMigrationsView view = new PoolMigrationsView(pools, this.factory);
 		if (store == null || driver == null) {
-			return new Beside(view, this.deadlines, driver, null, this.given.rules);
+			return new Beside(view, this.deadlines, driver, null);
 		}
 		driver.start();
 		LivePoolMigrations live = new LivePoolMigrations(pools, view, store, this.given.storePrefix, driver,
 				this.given.sharedStore);
-		return new Beside(live, this.deadlines, driver, new PoolRefresher(live, driver, this.maker), this.given.rules);
+		return new Beside(live, this.deadlines, driver, new PoolRefresher(live, driver, this.maker));
 	}
 
 	private void refuseGutters(PoolSettings pool) {
@@ -123,10 +119,9 @@ final class PoolBootstrap {
 	 *
 	 * @param driver takes part in migrations, or {@code null} without a store
 	 * @param refresher applies reloaded configuration, or {@code null} without a store
-	 * @param rules the prefix rules, or {@code null} for none
 	 */
 	record Beside(PoolMigrations migrations, TimeoutDriver deadlines, @Nullable MigrationDriver driver,
-			@Nullable PoolRefresher refresher, @Nullable PrefixRules rules) {
+			@Nullable PoolRefresher refresher) {
 
 	}
 

@@ -13,13 +13,10 @@ import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.PrefixRules;
-import dev.sm.internal.cache.PrefixTemplate;
 import dev.sm.internal.cache.migration.InitialWeights;
 import dev.sm.internal.cache.migration.MigrationDriver;
 import dev.sm.internal.cache.node.TimeoutDriver;
 import dev.sm.internal.cache.pool.Pool;
-import dev.sm.internal.cache.template.DefaultPrefixTemplate;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,24 +42,18 @@ final class PoolRegistry {
 
 	private final @Nullable PoolRefresher refresher;
 
-	private final @Nullable PrefixTemplate byPrefix;
-
 	PoolRegistry(Map<String, Pool> pools, PoolBootstrap.Beside parts) {
 		this.pools = pools;
 		this.migrations = parts.migrations();
 		this.deadlines = parts.deadlines();
 		this.driver = parts.driver();
 		this.refresher = parts.refresher();
-		this.byPrefix = (parts.rules() != null) ? new DefaultPrefixTemplate(parts.rules(), pools) : null;
+
 		pools.forEach((name, pool) -> this.templates.put(name, new DefaultShardedTemplate(pool)));
 	}
 
 	ShardedTemplate template(String pool) {
 		return Objects.requireNonNull(this.templates.get(pool));
-	}
-
-	@Nullable PrefixTemplate byPrefix() {
-		return this.byPrefix;
 	}
 
 	PoolMigrations migrations() {
@@ -86,18 +77,6 @@ final class PoolRegistry {
 
 	private PoolRefresh.Outcome refresh(Pool pool, PoolSettings next) {
 		return (this.refresher != null) ? this.refresher.apply(pool, next) : PoolRefresher.applyCredentials(pool, next);
-	}
-
-	/** Applies reloaded prefix rules, see {@link Pools#refresh(PrefixRules)}. */
-	synchronized void refresh(@Nullable PrefixRules rules) {
-		PrefixTemplate template = this.byPrefix;
-		if ((template != null) != (rules != null)) {
-			throw new IllegalArgumentException("'sm.cache.prefixes' cannot be "
-					+ ((rules != null) ? "added" : "removed") + " at runtime. Restart the instances");
-		}
-		if (template != null && rules != null) {
-			template.rules(rules);
-		}
 	}
 
 	/** Starts the migrations of pools whose {@code on-change} is {@code migrate}. */

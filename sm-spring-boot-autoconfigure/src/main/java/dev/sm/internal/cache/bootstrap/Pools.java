@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -16,8 +15,6 @@ import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.PrefixRules;
-import dev.sm.internal.cache.PrefixTemplate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,15 +116,6 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 		return made().template(pool);
 	}
 
-	/**
-	 * Returns a template for all pools, if there are prefix rules that assign keys to
-	 * them.
-	 * @return the template; empty without rules
-	 */
-	public Optional<PrefixTemplate> byPrefix() {
-		return Optional.ofNullable(made().byPrefix());
-	}
-
 	/** Returns the migrations of these pools. */
 	public PoolMigrations migrations() {
 		PoolRegistry pools = this.made;
@@ -137,17 +125,6 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	/** Applies reloaded settings, see {@link PoolRefresh}. */
 	public Map<String, PoolRefresh.Outcome> refresh(Collection<PoolSettings> settings) {
 		return made().refresh(settings);
-	}
-
-	/**
-	 * Applies reloaded prefix rules to operations that start from now on. Keys that now
-	 * belong to another pool are absent there.
-	 * @param rules the rules, or {@code null} for none
-	 * @throws IllegalArgumentException if they cannot change at runtime; nothing has
-	 * changed
-	 */
-	public void refresh(@Nullable PrefixRules rules) {
-		made().refresh(rules);
 	}
 
 	/**

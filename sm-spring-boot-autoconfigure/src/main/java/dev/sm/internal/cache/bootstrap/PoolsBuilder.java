@@ -13,11 +13,9 @@ import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.InvalidPrefixRuleException;
 import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.NodeDecorator;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.PrefixRules;
 import dev.sm.storage.NodeFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +53,6 @@ public final class PoolsBuilder {
 	@Nullable LongSupplier clock;
 
 	@Nullable String zone;
-
-	@Nullable PrefixRules rules;
 
 	boolean sharedStore = true;
 
@@ -169,20 +165,10 @@ public final class PoolsBuilder {
 	}
 
 	/**
-	 * Sets the prefix rules that assign keys to pools, for {@link Pools#byPrefix}.
-	 * @param rules the rules, or {@code null} for none
-	 */
-	public PoolsBuilder rules(@Nullable PrefixRules rules) {
-		this.rules = rules;
-		return this;
-	}
-
-	/**
 	 * Creates the pools. Waits for the store, but not for the nodes. Each node gets a
 	 * ping, so that it connects and loads its client before the first operation. The
 	 * listener is not notified of these pings.
 	 * @throws InvalidPoolException if the settings of a pool are invalid
-	 * @throws InvalidPrefixRuleException if a rule names an unknown pool
 	 * @throws dev.sm.storage.InvalidNodeException if the settings of a node are invalid
 	 * @throws dev.sm.coordination.CoordinationException if the store did not respond in
 	 * time

@@ -18,15 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param fixed the node, or {@code null} if the key decides
  * @param fence the ownership whose epoch the node must know first, or {@code null}
  * @param answer converts the response to the result
- * @param rule the prefix rule that selected the pool, for messages, or {@code null}
  */
 public record Request<R, T>(String verb, String key, byte @Nullable [] placed, @Nullable PoolNode fixed,
-		NodeCommand<R> command, @Nullable Fence fence, Function<R, T> answer, @Nullable String rule) {
+		NodeCommand<R> command, @Nullable Fence fence, Function<R, T> answer) {
 
 	/** Returns a command for a given node, whatever keys are placed there. */
 	public static <R, T> Request<R, T> to(String verb, String key, PoolNode node, NodeCommand<R> command,
 			@Nullable Fence fence, Function<R, T> answer) {
-		return new Request<>(verb, key, null, node, command, fence, answer, null);
+		return new Request<>(verb, key, null, node, command, fence, answer);
 	}
 
 	/** Returns the node that receives the command, or receives it first. */
@@ -36,11 +35,11 @@ public record Request<R, T>(String verb, String key, byte @Nullable [] placed, @
 
 	/** Describes the request for messages. */
 	public String describe() {
-		return describe(this.verb, this.key, this.rule);
+		return describe(this.verb, this.key);
 	}
 
-	public static String describe(String verb, String key, @Nullable String rule) {
-		return verb + " of key '" + KeyText.abbreviate(key) + "'" + ((rule != null) ? " by " + rule : "");
+	public static String describe(String verb, String key) {
+		return verb + " of key '" + KeyText.abbreviate(key) + "'";
 	}
 
 }

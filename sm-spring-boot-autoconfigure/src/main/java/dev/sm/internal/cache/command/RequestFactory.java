@@ -39,16 +39,14 @@ public final class RequestFactory {
 
 	private final @Nullable Fence fence;
 
-	private final @Nullable String rule;
-
 	public RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, Supplier<Topology> topology,
 			@Nullable Duration defaultTtl) {
-		this(pool, keys, values, topology, defaultTtl, null, null);
+		this(pool, keys, values, topology, defaultTtl, null);
 	}
 
 	private RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, Supplier<Topology> topology,
-			@Nullable Duration defaultTtl, @Nullable Fence fence, @Nullable String rule) {
-		this.rule = rule;
+			@Nullable Duration defaultTtl, @Nullable Fence fence) {
+
 		this.pool = pool;
 		this.keys = keys;
 		this.values = values;
@@ -58,18 +56,7 @@ public final class RequestFactory {
 	}
 
 	public RequestFactory fencedBy(Fence fence) {
-		return new RequestFactory(this.pool, this.keys, this.values, this.topology, this.defaultTtl, fence, this.rule);
-	}
-
-	/**
-	 * Returns a factory of requests whose errors name the rule that selected this pool.
-	 */
-	public RequestFactory by(String rule) {
-		return new RequestFactory(this.pool, this.keys, this.values, this.topology, this.defaultTtl, this.fence, rule);
-	}
-
-	public @Nullable String rule() {
-		return this.rule;
+		return new RequestFactory(this.pool, this.keys, this.values, this.topology, this.defaultTtl, fence);
 	}
 
 	public @Nullable Fence fence() {
@@ -208,7 +195,7 @@ public final class RequestFactory {
 
 	public <R, T> Request<R, T> request(String verb, String key, byte[] stored, NodeCommand<R> command,
 			Function<R, T> answer) {
-		return new Request<>(verb, key, stored, null, command, this.fence, answer, this.rule);
+		return new Request<>(verb, key, stored, null, command, this.fence, answer);
 	}
 
 	private <R, T> MultiRequest<R, T> multi(String verb, List<String> all, Function<KeyGroup, NodeCommand<R>> command,

@@ -65,7 +65,7 @@ public final class ReadThroughLoad<T> {
 	}
 
 	public @Nullable T await() {
-		Failures.checkMayWait(() -> Request.describe("getOrLoad", this.key, this.requests.rule()));
+		Failures.checkMayWait(() -> Request.describe("getOrLoad", this.key));
 		for (int attempt = 1;; attempt++) {
 			try {
 				return attempt();

@@ -100,7 +100,7 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 	private <R> CompletableFuture<R> send(String verb, NodeCommand<R> command, byte[] named) {
 		return this.target.runner()
 			.async(new Request<>(verb, new String(named, StandardCharsets.UTF_8), named, null, command, null,
-					Function.identity(), null));
+					Function.identity()));
 	}
 
 	private Duration capped(@Nullable Duration wanted) {

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 import dev.sm.internal.cache.command.KeyGroup;
 import dev.sm.internal.cache.command.MultiRequest;
@@ -31,29 +30,19 @@ public final class MultiRunner {
 
 	/** Sends a request and waits for the responses of all nodes. */
 	public <R, T> T await(MultiRequest<R, T> request) {
-		return start(request).get();
-	}
-
-	/**
-	 * Sends a request without waiting.
-	 * @return a supplier that waits for the responses; call it once, on the thread that
-	 * has sent the request
-	 */
-	public <R, T> Supplier<T> start(MultiRequest<R, T> request) {
 
 		Failures.checkMayWait(request::verb);
 		long started = this.runner.clock();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
 		List<MultiRequest.Part<R>> parts = send(request, sent, true);
-		return () -> {
-			sent.forEach(InFlightRequest::read);
-			List<NodeAnswer<R>> answers = new ArrayList<>(sent.size());
-			for (int i = 0; i < sent.size(); i++) {
-				answers.add(await(request, parts.get(i).group(), sent.get(i).future(), started));
-				sent.get(i).settle();
-			}
-			return request.merge().apply(answers);
-		};
+
+		sent.forEach(InFlightRequest::read);
+		List<NodeAnswer<R>> answers = new ArrayList<>(sent.size());
+		for (int i = 0; i < sent.size(); i++) {
+			answers.add(await(request, parts.get(i).group(), sent.get(i).future(), started));
+			sent.get(i).settle();
+		}
+		return request.merge().apply(answers);
 	}
 
 	private <R> NodeAnswer<R> await(MultiRequest<R, ?> request, KeyGroup group, CompletableFuture<R> sent,

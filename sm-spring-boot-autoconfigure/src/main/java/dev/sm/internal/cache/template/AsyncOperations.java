@@ -10,87 +10,83 @@ import java.util.concurrent.CompletableFuture;
 import dev.sm.cache.AsyncShardedOperations;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
+import dev.sm.internal.cache.pool.Pool;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Implementation of the asynchronous operations, which a router assigns to pools.
+ * The asynchronous operations of one pool.
  */
 final class AsyncOperations implements AsyncShardedOperations {
 
-	private final OperationRouter router;
+	private final Pool pool;
 
-	AsyncOperations(OperationRouter router) {
-		this.router = router;
+	private final RequestFactory requests;
+
+	AsyncOperations(Pool pool, RequestFactory requests) {
+		this.pool = pool;
+		this.requests = requests;
 	}
 
 	@Override
 	public <T> CompletableFuture<@Nullable T> get(String key, Class<T> type) {
-		Target target = this.router.of(key);
-		return target.pool().runner().async(target.requests().<T>get(key, type));
+		return this.pool.runner().async(this.requests.<T>get(key, type));
 	}
 
 	@Override
 	public <T> CompletableFuture<@Nullable T> get(String key, ParameterizedTypeReference<T> type) {
-		Target target = this.router.of(key);
-		return target.pool().runner().async(target.requests().<T>get(key, RequestFactory.typeOf(type)));
+		return this.pool.runner().async(this.requests.<T>get(key, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public <T> CompletableFuture<Map<String, T>> multiGet(Collection<String> keys, Class<T> type) {
-		return this.router.<T>get(keys, type).async();
+		return this.pool.runner().multi().async(this.requests.<T>multiGet(keys, type));
 	}
 
 	@Override
 	public <T> CompletableFuture<Map<String, T>> multiGet(Collection<String> keys, ParameterizedTypeReference<T> type) {
-		return this.router.<T>get(keys, RequestFactory.typeOf(type)).async();
+		return this.pool.runner().multi().async(this.requests.<T>multiGet(keys, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> set(String key, Object value) {
-		Target target = this.router.of(key);
-		return target.pool().runner().async(target.requests().set(key, value));
+		return this.pool.runner().async(this.requests.set(key, value));
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> set(String key, Object value, Duration ttl) {
-		Target target = this.router.of(key);
-		return target.pool().runner().async(target.requests().set(key, value, ttl));
+		return this.pool.runner().async(this.requests.set(key, value, ttl));
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> multiSet(Map<String, ?> values, @Nullable Duration ttl) {
-		return this.router.set(values, ttl).async();
+		return this.pool.runner().multi().async(this.requests.multiSet(values, ttl));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
-		Target target = this.router.of(key);
-		return target.pool().runner().async(target.requests().setIfAbsent(key, value, ttl));
+		return this.pool.runner().async(this.requests.setIfAbsent(key, value, ttl));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> delete(String key) {
-		Target target = this.router.of(key);
-		return target.pool().runner().async(target.requests().delete(key));
+		return this.pool.runner().async(this.requests.delete(key));
 	}
 
 	@Override
 	public CompletableFuture<Long> multiDelete(Collection<String> keys) {
-		return this.router.delete(keys).async();
+		return this.pool.runner().multi().async(this.requests.multiDelete(keys));
 	}
 
 	@Override
 	public CompletableFuture<Long> increment(String key, long delta) {
-		Target target = this.router.of(key);
-		return target.pool().runner().async(target.requests().increment(key, delta));
+		return this.pool.runner().async(this.requests.increment(key, delta));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> expire(String key, Duration ttl) {
-		Target target = this.router.of(key);
-		return target.pool().runner().async(target.requests().expire(key, ttl));
+		return this.pool.runner().async(this.requests.expire(key, ttl));
 	}
 
 	@Override
@@ -106,9 +102,7 @@ final class AsyncOperations implements AsyncShardedOperations {
 	}
 
 	private <T> CompletableFuture<@Nullable T> load(String key, Type type, Duration ttl, Callable<@Nullable T> loader) {
-		Target target = this.router.of(key);
-		return new ReadThroughLoad<T>(target.pool(), target.requests(), key, type, ttl, loader)
-			.async(target.pool().loadExecutor());
+		return new ReadThroughLoad<T>(this.pool, this.requests, key, type, ttl, loader).async(this.pool.loadExecutor());
 	}
 
 }

@@ -23,85 +23,80 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 
 /**
- * Implementation of the blocking operations, which a router assigns to pools.
+ * The blocking operations of one pool.
  */
 public class BlockingOperations implements ShardedOperations {
 
-	private final OperationRouter router;
+	private final Pool pool;
+
+	private final RequestFactory requests;
 
 	private final AsyncOperations async;
 
-	BlockingOperations(OperationRouter router) {
-		this.router = router;
-		this.async = new AsyncOperations(router);
+	BlockingOperations(Pool pool, RequestFactory requests) {
+		this.pool = pool;
+		this.requests = requests;
+		this.async = new AsyncOperations(pool, requests);
 	}
 
 	@Override
 	public <T> @Nullable T get(String key, Class<T> type) {
-		Target target = this.router.of(key);
-		return target.pool().runner().await(target.requests().<T>get(key, type));
+		return this.pool.runner().await(this.requests.<T>get(key, type));
 	}
 
 	@Override
 	public <T> @Nullable T get(String key, ParameterizedTypeReference<T> type) {
-		Target target = this.router.of(key);
-		return target.pool().runner().await(target.requests().<T>get(key, RequestFactory.typeOf(type)));
+		return this.pool.runner().await(this.requests.<T>get(key, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public <T> Map<String, T> multiGet(Collection<String> keys, Class<T> type) {
-		return this.router.<T>get(keys, type).await();
+		return this.pool.runner().multi().await(this.requests.<T>multiGet(keys, type));
 	}
 
 	@Override
 	public <T> Map<String, T> multiGet(Collection<String> keys, ParameterizedTypeReference<T> type) {
-		return this.router.<T>get(keys, RequestFactory.typeOf(type)).await();
+		return this.pool.runner().multi().await(this.requests.<T>multiGet(keys, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public void set(String key, Object value) {
-		Target target = this.router.of(key);
-		target.pool().runner().await(target.requests().set(key, value));
+		this.pool.runner().await(this.requests.set(key, value));
 	}
 
 	@Override
 	public void set(String key, Object value, Duration ttl) {
-		Target target = this.router.of(key);
-		target.pool().runner().await(target.requests().set(key, value, ttl));
+		this.pool.runner().await(this.requests.set(key, value, ttl));
 	}
 
 	@Override
 	public void multiSet(Map<String, ?> values, @Nullable Duration ttl) {
-		this.router.set(values, ttl).await();
+		this.pool.runner().multi().await(this.requests.multiSet(values, ttl));
 	}
 
 	@Override
 	public boolean setIfAbsent(String key, Object value, @Nullable Duration ttl) {
-		Target target = this.router.of(key);
-		return target.pool().runner().await(target.requests().setIfAbsent(key, value, ttl));
+		return this.pool.runner().await(this.requests.setIfAbsent(key, value, ttl));
 	}
 
 	@Override
 	public boolean delete(String key) {
-		Target target = this.router.of(key);
-		return target.pool().runner().await(target.requests().delete(key));
+		return this.pool.runner().await(this.requests.delete(key));
 	}
 
 	@Override
 	public long multiDelete(Collection<String> keys) {
-		return this.router.delete(keys).await();
+		return this.pool.runner().multi().await(this.requests.multiDelete(keys));
 	}
 
 	@Override
 	public long increment(String key, long delta) {
-		Target target = this.router.of(key);
-		return target.pool().runner().await(target.requests().increment(key, delta));
+		return this.pool.runner().await(this.requests.increment(key, delta));
 	}
 
 	@Override
 	public boolean expire(String key, Duration ttl) {
-		Target target = this.router.of(key);
-		return target.pool().runner().await(target.requests().expire(key, ttl));
+		return this.pool.runner().await(this.requests.expire(key, ttl));
 	}
 
 	@Override
@@ -116,13 +111,12 @@ public class BlockingOperations implements ShardedOperations {
 	}
 
 	private <T> @Nullable T load(String key, Type type, Duration ttl, Callable<@Nullable T> loader) {
-		Target target = this.router.of(key);
-		return new ReadThroughLoad<T>(target.pool(), target.requests(), key, type, ttl, loader).await();
+		return new ReadThroughLoad<T>(this.pool, this.requests, key, type, ttl, loader).await();
 	}
 
 	@Override
 	public Stream<String> scan(String prefix) {
-		return this.router.scan(prefix);
+		return KeyScan.stream(this.pool, this.requests, prefix);
 	}
 
 	@Override
@@ -130,15 +124,14 @@ public class BlockingOperations implements ShardedOperations {
 		if (callback == null) {
 			throw new IllegalArgumentException("'callback' must not be null");
 		}
-		Target target = this.router.of(key);
-		Pool pool = target.pool();
-		byte[] stored = target.requests().stored(key);
-		if (pool.runner().replicas() != null) {
-			throw new InvalidDataAccessApiUsageException(
-					"execute is not supported in pool '" + pool.name() + "', which is replicated; use a sharded pool");
+
+		byte[] stored = this.requests.stored(key);
+		if (this.pool.runner().replicas() != null) {
+			throw new InvalidDataAccessApiUsageException("execute is not supported in pool '" + this.pool.name()
+					+ "', which is replicated; use a sharded pool");
 		}
-		return new NodeCallbackExecutor(pool, key, stored, target.requests()).run((node) -> callback
-			.doInNode(pool.settings().keyPrefix().concat(key), node.storage().nativeOperations()));
+		return new NodeCallbackExecutor(pool, key, stored, this.requests).run((node) -> callback
+			.doInNode(this.pool.settings().keyPrefix().concat(key), node.storage().nativeOperations()));
 	}
 
 	@Override
@@ -148,7 +141,7 @@ public class BlockingOperations implements ShardedOperations {
 
 	@Override
 	public ShardedOperations fencedBy(Shard shard) {
-		return new BlockingOperations(this.router.fencedBy(fence(shard)));
+		return new BlockingOperations(this.pool, this.requests.fencedBy(fence(shard)));
 	}
 
 	/**
@@ -167,8 +160,7 @@ public class BlockingOperations implements ShardedOperations {
 
 	@Override
 	public String nodeFor(String key) {
-		RequestFactory requests = this.router.of(key).requests();
-		return requests.owner(requests.stored(key)).id();
+		return this.requests.owner(this.requests.stored(key)).id();
 	}
 
 }

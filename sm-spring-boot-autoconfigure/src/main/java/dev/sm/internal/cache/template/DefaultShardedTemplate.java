@@ -24,7 +24,7 @@ public final class DefaultShardedTemplate extends BlockingOperations implements 
 	private final Pool pool;
 
 	public DefaultShardedTemplate(Pool pool) {
-		super(new Target(pool, pool.requests(), null));
+		super(pool, pool.requests());
 		this.pool = pool;
 	}
 

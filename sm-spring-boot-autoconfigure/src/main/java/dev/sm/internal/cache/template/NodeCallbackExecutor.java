@@ -149,7 +149,7 @@ final class NodeCallbackExecutor {
 	}
 
 	private String what() {
-		return Request.describe("execute", this.key, this.requests.rule());
+		return Request.describe("execute", this.key);
 	}
 
 }

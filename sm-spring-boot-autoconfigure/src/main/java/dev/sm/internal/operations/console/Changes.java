@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 import dev.sm.cache.PoolDescription;
-import dev.sm.internal.cache.PrefixRule;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -40,10 +39,7 @@ final class Changes {
 		if (!after.pools().equals(before.pools())) {
 			messages.add(new Message("pools", PoolState.of(after.pools())));
 		}
-		if (after.prefixes() != null && !after.prefixes().equals(before.prefixes())) {
-			messages.add(
-					new Message("prefixes", new PrefixState(after.prefixes().defaultPool(), after.prefixes().rules())));
-		}
+
 		return messages;
 	}
 
@@ -100,16 +96,6 @@ final class Changes {
 	 * @param gone the ids of the removed shards
 	 */
 	record ShardChanges(String service, List<ShardRow> rows, List<String> gone) {
-
-	}
-
-	/**
-	 * Message with the rules that route keys to pools.
-	 *
-	 * @param defaultPool the pool for keys that match no rule
-	 * @param rules the rules in the order of their prefixes
-	 */
-	record PrefixState(String defaultPool, List<PrefixRule> rules) {
 
 	}
 

@@ -7,29 +7,26 @@ import java.util.TreeMap;
 
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolDescription;
-import dev.sm.internal.cache.PrefixRules;
 import dev.sm.internal.operations.event.Timeline.Handoffs;
 import dev.sm.internal.operations.event.TimelineEntry;
 import dev.sm.manager.ServiceDescription;
-import org.jspecify.annotations.Nullable;
 
 /**
  * State that the console shows at one time. Immutable.
  *
  * @param session the state of this instance's session
  * @param migrations the status of each pool's migration, by the pool's name
- * @param prefixes the rules that route keys to pools, or {@code null} if there are none
  * @param nodes the metrics of the cache nodes
  * @param timeline the latest changes, the oldest first
  * @param handoffs the number and the longest gap of handoffs
  */
 public record ConsoleView(SessionState session, Map<String, ServiceDescription> services,
-		Map<String, PoolDescription> pools, Map<String, MigrationStatus> migrations, @Nullable PrefixRules prefixes,
-		List<NodeFigures> nodes, List<TimelineEntry> timeline, Handoffs handoffs) {
+		Map<String, PoolDescription> pools, Map<String, MigrationStatus> migrations, List<NodeFigures> nodes,
+		List<TimelineEntry> timeline, Handoffs handoffs) {
 
 	/** A view without data. */
-	static final ConsoleView NOTHING = new ConsoleView(SessionState.UNKNOWN, Map.of(), Map.of(), Map.of(), null,
-			List.of(), List.of(), new Handoffs(0, 0));
+	static final ConsoleView NOTHING = new ConsoleView(SessionState.UNKNOWN, Map.of(), Map.of(), Map.of(), List.of(),
+			List.of(), new Handoffs(0, 0));
 
 	public ConsoleView {
 		services = Collections.unmodifiableMap(new TreeMap<>(services));

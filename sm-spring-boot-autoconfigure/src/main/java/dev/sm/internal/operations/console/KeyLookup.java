@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 
 import dev.sm.cache.Placement;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.internal.cache.PrefixTemplate;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardOwner;
@@ -31,19 +30,14 @@ public final class KeyLookup {
 
 	private final ShardRouter router;
 
-	private final @Nullable PrefixTemplate byPrefix;
-
 	/**
 	 * Creates a lookup.
 	 * @param services supplies the managers of the services by name
-	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
 	 */
-	public KeyLookup(Supplier<Map<String, ShardManager>> services, ShardedTemplates templates, ShardRouter router,
-			@Nullable PrefixTemplate byPrefix) {
+	public KeyLookup(Supplier<Map<String, ShardManager>> services, ShardedTemplates templates, ShardRouter router) {
 		this.services = services;
 		this.templates = templates;
 		this.router = router;
-		this.byPrefix = byPrefix;
 	}
 
 	Found find(String key) {
@@ -59,7 +53,7 @@ public final class KeyLookup {
 		List<InService> found = new ArrayList<>();
 		new TreeMap<>(this.services.get())
 			.forEach((service, manager) -> inService(service, manager, key).ifPresent(found::add));
-		return new Found(key, (this.byPrefix != null) ? this.byPrefix.poolFor(key) : null, pools, found);
+		return new Found(key, pools, found);
 	}
 
 	private Optional<InService> inService(String service, ShardManager manager, String key) {
@@ -86,10 +80,9 @@ public final class KeyLookup {
 	/**
 	 * Result of a lookup.
 	 *
-	 * @param pool the pool that the rules select, or {@code null} without rules
 	 * @param services its place in each service that maps keys to shards
 	 */
-	record Found(String key, @Nullable String pool, List<InPool> pools, List<InService> services) {
+	record Found(String key, List<InPool> pools, List<InService> services) {
 
 	}
 

@@ -14,7 +14,6 @@ import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.internal.cache.PrefixTemplate;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
@@ -37,8 +36,6 @@ public final class LiveSource implements ConsoleSource {
 
 	private final @Nullable PoolMigrations migrations;
 
-	private final @Nullable PrefixTemplate byPrefix;
-
 	private final Timeline timeline;
 
 	private final NodeTraffic traffic;
@@ -60,18 +57,16 @@ public final class LiveSource implements ConsoleSource {
 	 * @param session returns the state of this instance's session
 	 * @param services supplies the managers of the services by name
 	 * @param migrations their migrations, or {@code null} if there are none
-	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
 	 * @param addresses the address of each node, by {@code pool/node}, without secrets
 	 * @param clock supplies the time in milliseconds since 1970
 	 */
 	public LiveSource(Supplier<SessionState> session, Supplier<Map<String, ShardManager>> services,
-			ShardedTemplates templates, @Nullable PoolMigrations migrations, @Nullable PrefixTemplate byPrefix,
-			Timeline timeline, NodeTraffic traffic, Map<String, String> addresses, LongSupplier clock) {
+			ShardedTemplates templates, @Nullable PoolMigrations migrations, Timeline timeline, NodeTraffic traffic,
+			Map<String, String> addresses, LongSupplier clock) {
 		this.session = session;
 		this.services = services;
 		this.templates = templates;
 		this.migrations = migrations;
-		this.byPrefix = byPrefix;
 		this.timeline = timeline;
 		this.traffic = traffic;
 		this.addresses = Map.copyOf(addresses);
@@ -96,8 +91,7 @@ public final class LiveSource implements ConsoleSource {
 			}
 		}
 		count(pools);
-		return new ConsoleView(session, described, pools, states,
-				(this.byPrefix != null) ? this.byPrefix.rules() : null, this.nodes, this.timeline.entries(),
+		return new ConsoleView(session, described, pools, states, this.nodes, this.timeline.entries(),
 				this.timeline.handoffs());
 	}
 

@@ -11,7 +11,6 @@ import dev.sm.cache.Placement;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.internal.cache.PrefixTemplate;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
@@ -32,34 +31,18 @@ public class ContinuumEndpoint {
 
 	private final ShardedTemplates templates;
 
-	private final @Nullable PrefixTemplate byPrefix;
-
-	/**
-	 * Creates the endpoint.
-	 * @param byPrefix routes keys to pools, or {@code null} if there are no rules
-	 */
-	public ContinuumEndpoint(ShardedTemplates templates, @Nullable PrefixTemplate byPrefix) {
+	public ContinuumEndpoint(ShardedTemplates templates) {
 		this.templates = templates;
-		this.byPrefix = byPrefix;
 	}
 
-	/**
-	 * Returns all pools, or the placement of a key by the prefix rules. Sends a probe to
-	 * the nodes.
-	 * @param key the key, or {@code null} for the pools
-	 * @return the placement of the key; without a key, the pools
-	 */
+	/** Probes the nodes first. A key is refused, because only a pool can place it. */
 	@ReadOperation
 	public WebEndpointResponse<OperationResponseBody> continua(@Nullable String key) {
 		return EndpointResponses.of(() -> {
-			if (key == null) {
-				return pools();
+			if (key != null) {
+				throw new IllegalArgumentException("'key' requires a pool, as in continuum/POOL?key=KEY");
 			}
-			if (this.byPrefix == null) {
-				throw new IllegalArgumentException("'key' requires a pool, as in continuum/POOL?key=KEY,"
-						+ " because there are no rules below 'sm.cache.prefixes'");
-			}
-			return KeyPlacement.of(this.byPrefix.explain(key));
+			return pools();
 		});
 	}
 
@@ -85,20 +68,8 @@ public class ContinuumEndpoint {
 				throw EndpointResponses.unknown("pool", pool, this.templates.names());
 			}
 			ShardedTemplate template = this.templates.get(pool);
-			return (key != null) ? placed(template, key) : Pool.of(probe(template).join());
+			return (key != null) ? KeyPlacement.of(template.explain(key)) : Pool.of(probe(template).join());
 		});
-	}
-
-	/** Places the key, and adds a note if the rules route it to another pool. */
-	private KeyPlacement placed(ShardedTemplate template, String key) {
-		Placement placement = template.explain(key);
-		if (this.byPrefix != null) {
-			String pool = this.byPrefix.poolFor(key);
-			Map<String, Object> why = new LinkedHashMap<>(placement.why());
-			why.put("poolByPrefix", pool);
-			return new KeyPlacement(placement.key(), placement.node(), placement.nodes(), why);
-		}
-		return KeyPlacement.of(placement);
 	}
 
 	private static CompletableFuture<PoolDescription> probe(ShardedTemplate template) {

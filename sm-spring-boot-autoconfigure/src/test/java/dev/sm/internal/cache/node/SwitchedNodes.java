@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.PrefixRules;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeCommand;
@@ -35,16 +34,6 @@ public final class SwitchedNodes implements NodeFactory {
 	 */
 	public Pools open(CacheListener listener, PoolSettings... settings) {
 		return TestPools.builder(this).listener(listener).pools(List.of(settings)).build();
-	}
-
-	/**
-	 * Makes pools with nodes of this kind.
-	 * @param rules which of them a key belongs to
-	 * @param settings the pools
-	 * @return the pools
-	 */
-	public Pools open(PrefixRules rules, PoolSettings... settings) {
-		return TestPools.builder(this).rules(rules).pools(List.of(settings)).build();
 	}
 
 	@Override

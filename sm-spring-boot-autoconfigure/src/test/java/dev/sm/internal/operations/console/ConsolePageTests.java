@@ -1,10 +1,8 @@
 package dev.sm.internal.operations.console;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 import dev.sm.internal.operations.console.ConsoleApplication.Nothing;
 import org.awaitility.Awaitility;
@@ -48,10 +46,7 @@ class ConsolePageTests {
 	@Test
 	void showsTheRunningApplicationBehindAPrefix() {
 		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class,
-				Stream
-					.concat(Stream.of("server.servlet.context-path=/app", "sm.console.read-only=false"),
-							Arrays.stream(ConsoleApplication.prefixes()))
-					.toArray(String[]::new))) {
+				"server.servlet.context-path=/app", "sm.console.read-only=false")) {
 			browser.open(application.url() + "/app/sm/console");
 			patiently().until(() -> browser.text("#connection").equals("Live, seen from me"));
 			assertThat(browser.text("#application")).isEqualTo("orders");
@@ -60,11 +55,11 @@ class ConsolePageTests {
 					"Try now");
 			patiently().until(() -> browser.text("#timeline").contains("orders 5 not served"));
 			patiently().until(() -> browser.text("[data-pool=default]").contains("every key can be read"));
-			assertThat(browser.text(".prefixes")).contains("session: other", "anything else default");
+
 			browser.picture("application");
 			browser.find("body").sendKeys("/");
 			browser.driver().switchTo().activeElement().sendKeys("session:17");
-			patiently().until(() -> browser.text("#answer").contains("Its cached value is on pool other"));
+			patiently().until(() -> browser.text("#answer").contains("Its cached value is on pool default"));
 			assertThat(browser.text("#answer")).contains("session:17 \u2192 shard", "me");
 			assertThat(browser.run("return document.querySelectorAll('.tile.found').length")).isEqualTo(1L);
 			browser.find("#find").sendKeys(Keys.ESCAPE);
@@ -183,8 +178,8 @@ class ConsolePageTests {
 			ConsoleView known = Views.of(Views.service(1, Views.held("0", "p1", 5), Views.held("1", "p1", 6)));
 			SessionState session = new SessionState("p1", "etcd", false, System.currentTimeMillis() - 20_000,
 					"no route to host", false);
-			return () -> new ConsoleView(session, known.services(), known.pools(), known.migrations(), null,
-					known.nodes(), known.timeline(), known.handoffs());
+			return () -> new ConsoleView(session, known.services(), known.pools(), known.migrations(), known.nodes(),
+					known.timeline(), known.handoffs());
 		}
 
 	}

@@ -31,7 +31,7 @@ final class Views {
 
 	static ConsoleView view(Map<String, ServiceDescription> services, Map<String, PoolDescription> pools,
 			Map<String, MigrationStatus> migrations, List<TimelineEntry> timeline) {
-		return new ConsoleView(new SessionState("me", "etcd", true, 0, null, false), services, pools, migrations, null,
+		return new ConsoleView(new SessionState("me", "etcd", true, 0, null, false), services, pools, migrations,
 				List.of(), timeline, new Handoffs(0, 0));
 	}
 
