@@ -4,7 +4,6 @@ import dev.sm.autoconfigure.loadbalancer.KeyedLoadBalancerConfiguration;
 import dev.sm.autoconfigure.loadbalancer.KeyedServices;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.continuum.ContinuumAlgorithm;
-import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.routing.loadbalancer.NextNodeInterceptor;
 import dev.sm.internal.services.pushgateway.GroupCanonicalizer;
 import dev.sm.routing.KeyCanonicalizer;
@@ -15,7 +14,6 @@ import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.thread.Threading;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerInterceptor;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
@@ -24,7 +22,6 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration of Spring Cloud LoadBalancer for discovered services whose requests
@@ -71,9 +68,8 @@ public final class SmLoadBalancerAutoConfiguration {
 	@ConditionalOnBean({ LoadBalancerInterceptor.class, LoadBalancerClient.class })
 	@ConditionalOnMissingBean
 	NextNodeInterceptor nextNodeInterceptor(KeyedServices services, LoadBalancerClient loadBalancer,
-			LoadBalancerRequestFactory requests, LoadBalancerInterceptor others, Environment environment) {
-		return new NextNodeInterceptor(services.byName(), loadBalancer, requests, others,
-				HandlerExecutors.create("sm-replicated-", Threading.VIRTUAL.isActive(environment)));
+			LoadBalancerRequestFactory requests, LoadBalancerInterceptor others) {
+		return new NextNodeInterceptor(services.byName(), loadBalancer, requests, others);
 	}
 
 }

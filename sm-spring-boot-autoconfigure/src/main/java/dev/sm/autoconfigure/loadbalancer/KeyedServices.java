@@ -12,7 +12,6 @@ import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.internal.routing.key.RequestKey;
 import dev.sm.internal.routing.key.RequestView;
 import dev.sm.internal.routing.loadbalancer.KeyedService;
-import dev.sm.internal.routing.loadbalancer.Replication;
 import dev.sm.routing.KeyCanonicalizer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +34,7 @@ public final class KeyedServices {
 			KeyCanonicalizer canonicalizer = canonicalizer(prefix + "canonical", service.canonical(), canonicalizers);
 			String zone = service.zoneAffinity() ? properties.participant().zone() : "";
 			this.services.put(name, new KeyedService(name, key(service.key(), canonicalizer), service.continuum(),
-					known::create, service.keepInstances(), service.maxLoad(), service.retries(), zone,
-					new Replication(service.mode(), service.replicas(), service.hedgeBudget(), service.timeout())));
+					known::create, service.keepInstances(), service.maxLoad(), service.retries(), zone));
 		});
 	}
 

@@ -3,7 +3,6 @@ package dev.sm.autoconfigure.properties;
 import java.time.Duration;
 import java.util.Map;
 
-import dev.sm.internal.routing.loadbalancer.Replication;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -91,19 +90,10 @@ public record RoutingProperties(@DefaultValue Map<String, Service> services, @De
 	 * fails, from 0 to 10.
 	 * @param zoneAffinity Whether to prefer instances in this instance's zone
 	 * (sm.participant.zone).
-	 * @param mode Instances whose response an idempotent request needs: the owner, the
-	 * first of several, a majority, or all.
-	 * @param replicas Number of instances per key for modes that use more than one, from
-	 * 1 to 100.
-	 * @param hedgeBudget Maximum share of additional requests with mode 'first', from 0
-	 * to 1.
-	 * @param timeout Maximum time of a request that is sent to several instances.
 	 */
 	public record Service(@DefaultValue("path") String key, @Nullable String canonical,
 			@DefaultValue("weighted") String continuum, @DefaultValue("1m") Duration keepInstances,
-			@Nullable Double maxLoad, @DefaultValue("1") int retries, @DefaultValue("false") boolean zoneAffinity,
-			@DefaultValue("owner") Replication.Mode mode, @DefaultValue("3") int replicas,
-			@DefaultValue("0.05") double hedgeBudget, @DefaultValue("2s") Duration timeout) {
+			@Nullable Double maxLoad, @DefaultValue("1") int retries, @DefaultValue("false") boolean zoneAffinity) {
 
 	}
 

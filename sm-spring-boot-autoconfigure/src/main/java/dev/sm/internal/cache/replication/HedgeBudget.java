@@ -3,7 +3,7 @@ package dev.sm.internal.cache.replication;
 /**
  * Budget for hedged requests, as a share of all requests. Thread-safe.
  */
-public final class HedgeBudget {
+final class HedgeBudget {
 
 	/** The maximum number of hedged requests in a burst. */
 	private static final double MAX_SAVED = 10;
@@ -16,12 +16,12 @@ public final class HedgeBudget {
 	 * Creates a budget.
 	 * @param part the share of all requests: 0 to 1
 	 */
-	public HedgeBudget(double part) {
+	HedgeBudget(double part) {
 		this.part = part;
 	}
 
 	/** Records a request. */
-	public synchronized void called() {
+	synchronized void called() {
 		this.saved = Math.min(this.saved + this.part, MAX_SAVED);
 	}
 
@@ -29,7 +29,7 @@ public final class HedgeBudget {
 	 * Takes one hedged request from the budget.
 	 * @return whether it may be sent
 	 */
-	public synchronized boolean take() {
+	synchronized boolean take() {
 		if (this.saved < 1) {
 			return false;
 		}

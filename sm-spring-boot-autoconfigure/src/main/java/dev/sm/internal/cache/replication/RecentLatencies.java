@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * Estimator of the 95th percentile of recent latencies. Thread-safe.
  */
-public final class RecentLatencies {
+final class RecentLatencies {
 
 	private static final int SIZE = 512;
 
@@ -21,7 +21,7 @@ public final class RecentLatencies {
 	 * Creates an estimator.
 	 * @param first the assumed latency before the first request, in nanoseconds
 	 */
-	public RecentLatencies(long first) {
+	RecentLatencies(long first) {
 		this.p95 = first;
 	}
 
@@ -29,7 +29,7 @@ public final class RecentLatencies {
 	 * Records the latency of a request.
 	 * @param nanos the latency in nanoseconds
 	 */
-	public synchronized void record(long nanos) {
+	synchronized void record(long nanos) {
 		this.last[this.count % SIZE] = nanos;
 		this.count++;
 		if (this.count % PERIOD == 0) {
@@ -43,7 +43,7 @@ public final class RecentLatencies {
 	 * Returns the 95th percentile of recent latencies.
 	 * @return the latency in nanoseconds
 	 */
-	public long p95() {
+	long p95() {
 		return this.p95;
 	}
 

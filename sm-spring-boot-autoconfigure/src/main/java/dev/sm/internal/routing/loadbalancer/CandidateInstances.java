@@ -29,17 +29,7 @@ final class CandidateInstances {
 				}
 			}
 		}
-		return next(candidates, failed);
-	}
-
-	/**
-	 * Returns the next instance.
-	 * @param candidates the instances in order of preference, at least one
-	 * @return the next one, otherwise the first
-	 */
-	static ServiceInstance next(List<ServiceInstance> candidates, ServiceInstance before) {
-		int next = candidates.stream().map(Instances::node).toList().indexOf(Instances.node(before)) + 1;
-		return candidates.get((next < candidates.size()) ? next : 0);
+		return later.isEmpty() ? candidates.get(0) : later.get(0);
 	}
 
 	/**

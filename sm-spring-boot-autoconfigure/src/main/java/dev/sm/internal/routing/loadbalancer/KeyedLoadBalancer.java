@@ -29,9 +29,6 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	private static final Logger logger = LoggerFactory.getLogger(KeyedLoadBalancer.class);
 
-	/** Hint of a request that goes to several instances, for which zones are ignored. */
-	static final String REPLICA = "sm-replica";
-
 	private final KeyedService service;
 
 	private final ObjectProvider<ServiceInstanceListSupplier> suppliers;
@@ -46,7 +43,7 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	/**
 	 * Creates a load balancer.
-	 * @param health decides which of them are healthy
+	 * @param health decides which instances are healthy
 	 * @param inFlight counts the requests in flight, to limit the load
 	 * @param clock the monotonic time in nanoseconds
 	 */
@@ -69,12 +66,12 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 	private Mono<Instances> instances(Request request) {
 		ServiceInstanceListSupplier supplier = this.suppliers.getIfAvailable();
 		Mono<List<ServiceInstance>> list = (supplier != null) ? supplier.get(request).next() : Mono.empty();
-		return list.onErrorResume(this::unanswered)
+		return list.onErrorResume(this::discoveryFailed)
 			.defaultIfEmpty(List.of())
 			.map((known) -> this.last.take(known, this.clock.getAsLong()));
 	}
 
-	private Mono<List<ServiceInstance>> unanswered(Throwable ex) {
+	private Mono<List<ServiceInstance>> discoveryFailed(Throwable ex) {
 		logger.debug("Discovery does not respond for service '{}'", this.service.name(), ex);
 		return Mono.empty();
 	}
@@ -94,10 +91,7 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 		}
 		ServiceInstance previous = (context instanceof RetryableRequestContext retry)
 				? retry.getPreviousServiceInstance() : null;
-		boolean replica = context instanceof RetryableRequestContext retry && REPLICA.equals(retry.getHint());
-		return new DefaultResponse((replica && previous != null)
-				? CandidateInstances.next(instances.candidates(key, instances.size()), previous)
-				: choose(instances, key, previous));
+		return new DefaultResponse(choose(instances, key, previous));
 	}
 
 	private ServiceInstance choose(Instances instances, String key, @Nullable ServiceInstance previous) {

@@ -19,10 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param retries the maximum number of further instances that an idempotent request is
  * sent to: 0 or more
  * @param zone the preferred zone, or {@code ""} for none
- * @param replication the number of instances that an idempotent request is sent to
  */
 public record KeyedService(String name, RequestKey key, String algorithm, ContinuumFactory continuum,
-		Duration keepInstances, @Nullable Double maxLoad, int retries, String zone, Replication replication) {
+		Duration keepInstances, @Nullable Double maxLoad, int retries, String zone) {
 
 	/** Factory of continua. */
 	@FunctionalInterface

@@ -2,12 +2,8 @@ package dev.sm.internal.routing.loadbalancer;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +38,7 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 	 * The status codes of an instance, or of a server behind it, that did not process the
 	 * request.
 	 */
-	private static final Set<Integer> FAILED = Set.of(502, 503, 504);
+	private static final Set<Integer> RETRYABLE_STATUSES = Set.of(502, 503, 504);
 
 	private final Map<String, KeyedService> services;
 
@@ -52,17 +48,8 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 
 	private final BlockingLoadBalancerInterceptor others;
 
-	private final Executor executor;
-
-	private final Map<String, ReplicatedRequests> replicated = new ConcurrentHashMap<>();
-
-	/**
-	 * Creates an interceptor.
-	 * @param executor sends requests to several instances in parallel
-	 */
 	public NextNodeInterceptor(Map<String, KeyedService> services, LoadBalancerClient loadBalancer,
-			LoadBalancerRequestFactory requests, BlockingLoadBalancerInterceptor others, Executor executor) {
-		this.executor = executor;
+			LoadBalancerRequestFactory requests, BlockingLoadBalancerInterceptor others) {
 		this.services = Map.copyOf(services);
 		this.loadBalancer = loadBalancer;
 		this.requests = requests;
@@ -74,52 +61,22 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 			throws IOException {
 		String host = request.getURI().getHost();
 		KeyedService service = (host != null) ? this.services.get(host) : null;
-		if (service != null && service.replication().mode() != Replication.Mode.OWNER) {
-			return replicate(service, request, body, execution);
-		}
+
 		return (service != null && service.retries() > 0) ? send(service, request, body, execution)
 				: this.others.intercept(request, body, execution);
-	}
-
-	private ClientHttpResponse replicate(KeyedService service, HttpRequest request, byte[] body,
-			ClientHttpRequestExecution execution) throws IOException {
-		if (!IDEMPOTENT.contains(request.getMethod()) && !request.getHeaders().containsHeader("Idempotency-Key")) {
-			throw new IllegalStateException("a " + request.getMethod() + " request to service '" + service.name()
-					+ "', which goes to several instances, must have an 'Idempotency-Key' header");
-		}
-		List<ServiceInstance> instances = instances(service, request);
-		return this.replicated.computeIfAbsent(service.name(), (name) -> new ReplicatedRequests(service, this.executor))
-			.send(instances, (instance) -> this.loadBalancer.execute(service.name(), instance,
-					this.requests.createRequest(request, body, execution)));
-	}
-
-	/** Returns the instances for the key, in order of preference. */
-	private List<ServiceInstance> instances(KeyedService service, HttpRequest request) throws IOException {
-		List<ServiceInstance> instances = new ArrayList<>();
-		ServiceInstance instance = choose(service, request, null, "");
-		while (instance != null && instances.size() < service.replication().replicas()) {
-			instances.add(instance);
-			instance = next(service, request, instance, instances);
-		}
-		return instances;
-	}
-
-	private @Nullable ServiceInstance next(KeyedService service, HttpRequest request, ServiceInstance last,
-			List<ServiceInstance> before) throws IOException {
-		ServiceInstance next = choose(service, request, last, KeyedLoadBalancer.REPLICA);
-		return before.stream().anyMatch((known) -> Instances.node(known).equals(Instances.node(next))) ? null : next;
 	}
 
 	private ClientHttpResponse send(KeyedService service, HttpRequest request, byte[] body,
 			ClientHttpRequestExecution execution) throws IOException {
 		boolean idempotent = IDEMPOTENT.contains(request.getMethod());
-		ServiceInstance instance = choose(service, request, null, "");
+		ServiceInstance instance = choose(service, request, null);
 		for (int retries = service.retries();; retries--) {
 			ServiceInstance next;
 			try {
 				ClientHttpResponse response = this.loadBalancer.execute(service.name(), instance,
 						this.requests.createRequest(request, body, execution));
-				boolean done = retries == 0 || !idempotent || !FAILED.contains(response.getStatusCode().value());
+				boolean done = retries == 0 || !idempotent
+						|| !RETRYABLE_STATUSES.contains(response.getStatusCode().value());
 				next = done ? null : next(service, request, instance);
 				if (next == null) {
 					return response;
@@ -127,8 +84,8 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 				response.close();
 			}
 			catch (IOException ex) {
-				boolean harmless = idempotent || ex instanceof ConnectException;
-				next = (retries > 0 && harmless) ? next(service, request, instance) : null;
+				boolean retryable = idempotent || ex instanceof ConnectException;
+				next = (retries > 0 && retryable) ? next(service, request, instance) : null;
 				if (next == null) {
 					throw ex;
 				}
@@ -141,15 +98,15 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 
 	private @Nullable ServiceInstance next(KeyedService service, HttpRequest request, ServiceInstance failed)
 			throws IOException {
-		ServiceInstance next = choose(service, request, failed, "");
+		ServiceInstance next = choose(service, request, failed);
 		return Instances.node(next).equals(Instances.node(failed)) ? null : next;
 	}
 
-	private ServiceInstance choose(KeyedService service, HttpRequest request, @Nullable ServiceInstance failed,
-			String hint) throws IOException {
+	private ServiceInstance choose(KeyedService service, HttpRequest request, @Nullable ServiceInstance failed)
+			throws IOException {
 		RequestData data = new RequestData(request);
 		ServiceInstance instance = this.loadBalancer.choose(service.name(),
-				new DefaultRequest<>(new RetryableRequestContext(failed, data, hint)));
+				new DefaultRequest<>(new RetryableRequestContext(failed, data)));
 		if (instance == null) {
 			throw new IOException("service '" + service.name() + "' has no instances");
 		}

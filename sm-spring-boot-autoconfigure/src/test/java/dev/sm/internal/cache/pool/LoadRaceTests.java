@@ -10,7 +10,6 @@ import dev.sm.internal.cache.LoadSettings;
 import dev.sm.internal.cache.node.KnownFences;
 import dev.sm.internal.cache.node.NodeBulkhead;
 import dev.sm.internal.cache.node.TimeoutDriver;
-import dev.sm.internal.cache.replication.HedgeBudget;
 import dev.sm.race.Races;
 import dev.sm.storage.Fence;
 import org.junit.jupiter.api.AfterAll;
@@ -108,35 +107,6 @@ class LoadRaceTests {
 				Races.require(told.get() == 1, "told once, and before");
 			};
 			Races.atOnce(writer, writer);
-		});
-	}
-
-	@Test
-	void aBudgetIsSpentOnce() {
-		Races.holds("hedge budget", () -> {
-			HedgeBudget budget = new HedgeBudget(1);
-			budget.called();
-			AtomicInteger taken = new AtomicInteger();
-			Runnable caller = () -> taken.addAndGet(budget.take() ? 1 : 0);
-			Races.atOnce(caller, caller);
-			Races.require(taken.get() == 1, "spent once");
-		});
-	}
-
-	@Test
-	void aBudgetThatIsLookedAtBeforeItIsTakenIsCaught() {
-		Races.breaks("hedge budget, looked at first", () -> {
-			AtomicInteger saved = new AtomicInteger(1);
-			AtomicInteger taken = new AtomicInteger();
-			Runnable caller = () -> {
-				int left = saved.get();
-				if (left >= 1) {
-					saved.set(left - 1);
-					taken.incrementAndGet();
-				}
-			};
-			Races.atOnce(caller, caller);
-			Races.require(taken.get() == 1, "spent once");
 		});
 	}
 

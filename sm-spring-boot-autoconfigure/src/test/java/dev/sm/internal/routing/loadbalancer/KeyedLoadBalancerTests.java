@@ -200,7 +200,7 @@ class KeyedLoadBalancerTests {
 	private KeyedLoadBalancer balancer(Double maxLoad, String zone) {
 		StaticListableBeanFactory beans = new StaticListableBeanFactory(Map.of("discovery", this.discovery));
 		KeyedService service = new KeyedService("service", RequestKey.parse("param:key"), "weighted", Continuum::of,
-				Duration.ofMinutes(1), maxLoad, 1, zone, Replication.NONE);
+				Duration.ofMinutes(1), maxLoad, 1, zone);
 		return new KeyedLoadBalancer(service, beans.getBeanProvider(ServiceInstanceListSupplier.class),
 				(instance) -> !"no".equals(instance.getMetadata().get("well")), this.inFlight, this.now::get);
 	}

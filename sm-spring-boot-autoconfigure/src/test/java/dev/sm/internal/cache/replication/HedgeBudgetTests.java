@@ -1,0 +1,52 @@
+package dev.sm.internal.cache.replication;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import dev.sm.race.Races;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class HedgeBudgetTests {
+
+	@Test
+	void theBudgetBoundsHedges() {
+		HedgeBudget tenth = new HedgeBudget(0.1);
+		long hedges = IntStream.range(0, 1000).filter((call) -> {
+			tenth.called();
+			return tenth.take();
+		}).count();
+		assertThat(hedges).isBetween(95L, 100L);
+	}
+
+	@Test
+	void aBudgetIsSpentOnce() {
+		Races.holds("hedge budget", () -> {
+			HedgeBudget budget = new HedgeBudget(1);
+			budget.called();
+			AtomicInteger taken = new AtomicInteger();
+			Runnable caller = () -> taken.addAndGet(budget.take() ? 1 : 0);
+			Races.atOnce(caller, caller);
+			Races.require(taken.get() == 1, "spent once");
+		});
+	}
+
+	@Test
+	void aBudgetThatIsLookedAtBeforeItIsTakenIsCaught() {
+		Races.breaks("hedge budget, looked at first", () -> {
+			AtomicInteger saved = new AtomicInteger(1);
+			AtomicInteger taken = new AtomicInteger();
+			Runnable caller = () -> {
+				int left = saved.get();
+				if (left >= 1) {
+					saved.set(left - 1);
+					taken.incrementAndGet();
+				}
+			};
+			Races.atOnce(caller, caller);
+			Races.require(taken.get() == 1, "spent once");
+		});
+	}
+
+}

@@ -1,0 +1,19 @@
+package dev.sm.internal.cache.replication;
+
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RecentLatenciesTests {
+
+	@Test
+	void theDelayIsWhatMostRequestsTake() {
+		RecentLatencies latencies = new RecentLatencies(7);
+		assertThat(latencies.p95()).isEqualTo(7);
+		IntStream.rangeClosed(1, 320).forEach((request) -> latencies.record(request % 100));
+		assertThat(latencies.p95()).isBetween(90L, 99L);
+	}
+
+}
