@@ -1,8 +1,5 @@
 package dev.sm.docs;
 
-import java.util.function.Function;
-
-import dev.sm.continuum.BoundedLoad;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumDiff;
 import dev.sm.continuum.ContinuumSpec;
@@ -28,15 +25,5 @@ class ContinuumSnippets {
 		return ContinuumDiff.between(Continuum.of(placed), Continuum.of(better)).share();
 	}
 	// end::compatible[]
-
-	// tag::bounded[]
-	private final BoundedLoad bound = BoundedLoad.withEpsilon(0.25);
-
-	String send(Continuum instances, String key, Function<String, String> call) {
-		try (BoundedLoad.Place place = this.bound.enter(instances, key)) {
-			return call.apply(place.node());
-		}
-	}
-	// end::bounded[]
 
 }
