@@ -2,8 +2,8 @@ package dev.sm.autoconfigure;
 
 import dev.sm.autoconfigure.ownership.OwnedServices;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.routing.servlet.TargetResolver;
-import dev.sm.internal.routing.servlet.TargetResolver.Presence;
+import dev.sm.internal.routing.forward.TargetResolver;
+import dev.sm.internal.routing.forward.TargetResolver.Presence;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 

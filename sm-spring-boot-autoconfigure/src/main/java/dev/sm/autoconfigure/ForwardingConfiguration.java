@@ -7,7 +7,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.web.ShutdownNotice;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.routing.servlet.HopReader;
+import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
@@ -30,9 +30,9 @@ class ForwardingConfiguration {
 	}
 
 	@Bean
-	HopReader hopReader(ObjectProvider<Forwarding> provider, ObjectProvider<OwnershipSettings> settings) {
+	ForwardingHeaderReader hopReader(ObjectProvider<Forwarding> provider, ObjectProvider<OwnershipSettings> settings) {
 		Supplier<Forwarding> forwarding = SingletonSupplier.of(provider::getObject);
-		return new HopReader(() -> forwarding.get().marks,
+		return new ForwardingHeaderReader(() -> forwarding.get().marks,
 				SingletonSupplier.of(() -> settings.getObject().participantId()));
 	}
 

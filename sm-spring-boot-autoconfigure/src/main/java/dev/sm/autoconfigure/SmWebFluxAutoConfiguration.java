@@ -2,12 +2,12 @@ package dev.sm.autoconfigure;
 
 import dev.sm.autoconfigure.web.BootEndpoints;
 import dev.sm.autoconfigure.web.ShutdownNotice;
+import dev.sm.internal.routing.forward.ForwardingHeaderReader;
+import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.reactive.ForwardingHandler;
 import dev.sm.internal.routing.reactive.HeaderLimit;
 import dev.sm.internal.routing.reactive.OwnerFilter;
 import dev.sm.internal.routing.reactive.ReactiveKeyFinder;
-import dev.sm.internal.routing.servlet.ForwardingInfo;
-import dev.sm.internal.routing.servlet.HopReader;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpRequestDecoderSpec;
 
@@ -62,7 +62,7 @@ public final class SmWebFluxAutoConfiguration {
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
-			Forwarding forwarding, HopReader reader, HeaderLimit limit, ShutdownNotice notice) {
+			Forwarding forwarding, ForwardingHeaderReader reader, HeaderLimit limit, ShutdownNotice notice) {
 		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
 				// the port for management has a context of its own
 				? next : new ForwardingHandler(next, keys::getObject, forwarding::forwarder, reader, limit,

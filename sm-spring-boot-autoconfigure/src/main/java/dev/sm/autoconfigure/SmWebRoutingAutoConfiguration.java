@@ -6,11 +6,11 @@ import java.util.List;
 import dev.sm.autoconfigure.ownership.EarlyFilterRegistration;
 import dev.sm.autoconfigure.web.OwnerRoutingStep;
 import dev.sm.autoconfigure.web.ShutdownNotice;
+import dev.sm.internal.routing.forward.ForwardingHeaderReader;
+import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.servlet.ForwardingFilter;
-import dev.sm.internal.routing.servlet.ForwardingInfo;
-import dev.sm.internal.routing.servlet.HopReader;
-import dev.sm.internal.routing.servlet.HopValve;
 import dev.sm.internal.routing.servlet.KeyFinder;
+import dev.sm.internal.routing.servlet.OriginalClientValve;
 import dev.sm.internal.routing.servlet.OwnerInterceptor;
 import jakarta.servlet.DispatcherType;
 import org.apache.catalina.Valve;
@@ -56,7 +56,7 @@ public final class SmWebRoutingAutoConfiguration {
 
 	@Bean
 	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys, Forwarding smForwarding,
-			HopReader hopReader, OwnerRoutingStep ownerRoutingStep) {
+			ForwardingHeaderReader hopReader, OwnerRoutingStep ownerRoutingStep) {
 		ForwardingFilter filter = new ForwardingFilter(keys::getObject, smForwarding::forwarder, hopReader,
 				smForwarding.served, smForwarding.streams, ownerRoutingStep::requested);
 		// only the filter for states of shards comes before
@@ -91,9 +91,9 @@ public final class SmWebRoutingAutoConfiguration {
 		 * settings.
 		 */
 		@Bean
-		WebServerFactoryCustomizer<TomcatServletWebServerFactory> hopValve(HopReader hopReader) {
+		WebServerFactoryCustomizer<TomcatServletWebServerFactory> hopValve(ForwardingHeaderReader hopReader) {
 			return (factory) -> {
-				HopValve valve = new HopValve(hopReader);
+				OriginalClientValve valve = new OriginalClientValve(hopReader);
 				List<Valve> valves = new ArrayList<>(factory.getEngineValves());
 				valves.add(0, valve);
 				factory.setEngineValves(valves);

@@ -17,7 +17,7 @@ import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.health.SmHealthIndicator;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.internal.routing.servlet.ForwardingInfo;
+import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 import dev.sm.autoconfigure.ownership.ShutdownGracePeriod;
-import dev.sm.internal.routing.servlet.ShardHeaders;
+import dev.sm.internal.routing.forward.ShardHeaders;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.availability.AvailabilityChangeEvent;

@@ -2,7 +2,7 @@ package dev.sm.internal.routing.reactive;
 
 import java.util.function.Consumer;
 
-import dev.sm.internal.routing.servlet.ProxiedRequest;
+import dev.sm.internal.routing.forward.ProxiedRequest;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;

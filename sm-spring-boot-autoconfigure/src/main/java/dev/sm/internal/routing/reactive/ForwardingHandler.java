@@ -6,15 +6,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
-import dev.sm.internal.routing.servlet.Arrival;
-import dev.sm.internal.routing.servlet.ForwardedSocket;
-import dev.sm.internal.routing.servlet.Forwarder;
-import dev.sm.internal.routing.servlet.ForwardingInfo;
-import dev.sm.internal.routing.servlet.HopReader;
-import dev.sm.internal.routing.servlet.KeyRoute;
-import dev.sm.internal.routing.servlet.OpenStreams;
-import dev.sm.internal.routing.servlet.ShardHeaders;
-import dev.sm.internal.routing.servlet.TargetResolver;
+import dev.sm.internal.routing.forward.Arrival;
+import dev.sm.internal.routing.forward.ForwardedSocket;
+import dev.sm.internal.routing.forward.Forwarder;
+import dev.sm.internal.routing.forward.ForwardingHeaderReader;
+import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.forward.KeyRoute;
+import dev.sm.internal.routing.forward.OpenStreams;
+import dev.sm.internal.routing.forward.ShardHeaders;
+import dev.sm.internal.routing.forward.TargetResolver;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -43,7 +43,7 @@ public final class ForwardingHandler implements HttpHandler {
 
 	private final Supplier<Forwarder> forwarder;
 
-	private final HopReader reader;
+	private final ForwardingHeaderReader reader;
 
 	private final HeaderLimit limit;
 
@@ -62,7 +62,7 @@ public final class ForwardingHandler implements HttpHandler {
 	 * @param beforeForward may add headers to the response of a forwarded request
 	 */
 	public ForwardingHandler(HttpHandler next, Supplier<ReactiveKeyFinder> keys, Supplier<Forwarder> forwarder,
-			HopReader reader, HeaderLimit limit, ServedShards served, OpenStreams streams,
+			ForwardingHeaderReader reader, HeaderLimit limit, ServedShards served, OpenStreams streams,
 			BiConsumer<ServerHttpRequest, ServerHttpResponse> beforeForward) {
 		this.next = next;
 		this.keys = keys;
@@ -81,17 +81,18 @@ public final class ForwardingHandler implements HttpHandler {
 			return routeClient(request, response);
 		}
 		try {
-			ForwardingInfo hop = this.reader.read(mark, request.getMethod().name(), FluxInbound.uri(request),
+			ForwardingInfo hop = this.reader.read(mark, request.getMethod().name(), ReactiveProxiedRequest.uri(request),
 					() -> isCertified(request.getSslInfo()));
 			if (hop == null) {
 				return routeClient(request.mutate().headers((headers) -> headers.remove(ForwardingInfo.HEADER)).build(),
 						response);
 			}
 			Arrival arrival = new Arrival(hop, () -> NettyExpectation.meet(request));
-			return new Call(new ReactiveHopRequest(request, hop.client()), response, arrival).route();
+			return new Call(new ReactiveOriginalClientRequest(request, hop.client()), response, arrival).route();
 		}
-		catch (HopReader.UnsureException ex) {
-			return FluxInbound.refuse(response, UNAVAILABLE, "this instance cannot verify yet who sent the request");
+		catch (ForwardingHeaderReader.UnsureException ex) {
+			return ReactiveProxiedRequest.refuse(response, UNAVAILABLE,
+					"this instance cannot verify yet who sent the request");
 		}
 		catch (GeneralSecurityException ex) {
 			return Mono.error(ex);
@@ -100,7 +101,7 @@ public final class ForwardingHandler implements HttpHandler {
 
 	private Mono<Void> routeClient(ServerHttpRequest request, ServerHttpResponse response) {
 		return this.limit.isExceeded(request.getHeaders())
-				? FluxInbound.refuse(response, HEADERS_TOO_LARGE, "the headers are too long")
+				? ReactiveProxiedRequest.refuse(response, HEADERS_TOO_LARGE, "the headers are too long")
 				: new Call(request, response, null).route();
 	}
 
@@ -183,7 +184,7 @@ public final class ForwardingHandler implements HttpHandler {
 				this.arrival.accept();
 			}
 			return Mono.defer(() -> ForwardingHandler.this.next.handle(this.request, this.response))
-				.contextWrite((context) -> context.put(Local.class, new Local(this.sent, target, again)));
+				.contextWrite((context) -> context.put(LocalRequest.class, new LocalRequest(this.sent, target, again)));
 		}
 
 		private void addOwnerHeaders(TargetResolver.Target target) {
@@ -196,19 +197,20 @@ public final class ForwardingHandler implements HttpHandler {
 			Forwarder forwarder = ForwardingHandler.this.forwarder.get();
 			if (!forwarder.settings().enabled()) {
 				addOwnerHeaders(target);
-				return FluxInbound.refuse(this.response, ShardHeaders.MISDIRECTED,
+				return ReactiveProxiedRequest.refuse(this.response, ShardHeaders.MISDIRECTED,
 						"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled");
 			}
 			ForwardingHandler.this.beforeForward.accept(this.request, this.response);
-			FluxInbound inbound = new FluxInbound(this.request, this.response, this.arrival);
+			ReactiveProxiedRequest inbound = new ReactiveProxiedRequest(this.request, this.response, this.arrival);
 			if (NettySockets.isRequested(this.request)) {
 				return NettySockets.areSupported(this.request)
 						? NettySockets.forward(new ForwardedSocket(forwarder, inbound, target), this.request,
 								this.response)
-						: FluxInbound.refuse(this.response, ShardHeaders.MISDIRECTED, "shard " + target.shardId()
-								+ " is owned by another instance, and only Reactor Netty forwards WebSockets");
+						: ReactiveProxiedRequest.refuse(this.response, ShardHeaders.MISDIRECTED,
+								"shard " + target.shardId()
+										+ " is owned by another instance, and only Reactor Netty forwards WebSockets");
 			}
-			byte[] body = FluxInbound.hasBody(this.request) ? null : new byte[0];
+			byte[] body = ReactiveProxiedRequest.hasBody(this.request) ? null : new byte[0];
 			// a new connection may look up the owner's address, which blocks
 			Schedulers.boundedElastic().schedule(() -> forwarder.forward(inbound, target, body));
 			return inbound.result();
@@ -219,10 +221,11 @@ public final class ForwardingHandler implements HttpHandler {
 		 * next owner can serve it.
 		 */
 		private Mono<Void> again(TargetResolver.Target target) {
-			return (FluxInbound.hasBody(this.request) || ForwardingHandler.this.forwarder.get().isServedHere(target))
-					? FluxInbound.refuse(this.response, UNAVAILABLE,
-							"shard " + target.shardId() + " was lost before the request was served")
-					: forward(target);
+			return (ReactiveProxiedRequest.hasBody(this.request)
+					|| ForwardingHandler.this.forwarder.get().isServedHere(target))
+							? ReactiveProxiedRequest.refuse(this.response, UNAVAILABLE,
+									"shard " + target.shardId() + " was lost before the request was served")
+							: forward(target);
 		}
 
 	}

@@ -1,7 +1,7 @@
 package dev.sm.internal.routing.reactive;
 
-import dev.sm.internal.routing.servlet.ForwardedSocket;
-import dev.sm.internal.routing.servlet.SocketHandshake;
+import dev.sm.internal.routing.forward.ForwardedSocket;
+import dev.sm.internal.routing.forward.SocketHandshake;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -50,7 +50,7 @@ final class NettySockets {
 			.subscribeOn(Schedulers.boundedElastic())
 			.singleOptional()
 			.flatMap((handshake) -> handshake.map((answered) -> answer(answered, request, response))
-				.orElseGet(() -> FluxInbound.refuse(response, UNAVAILABLE, socket.unanswered())))
+				.orElseGet(() -> ReactiveProxiedRequest.refuse(response, UNAVAILABLE, socket.unanswered())))
 			.doOnCancel(socket::close);
 	}
 

@@ -3,8 +3,8 @@ package dev.sm.internal.routing.reactive;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-import dev.sm.internal.routing.servlet.SocketHandshake;
-import dev.sm.internal.routing.servlet.SocketRelay;
+import dev.sm.internal.routing.forward.SocketHandshake;
+import dev.sm.internal.routing.forward.SocketRelay;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

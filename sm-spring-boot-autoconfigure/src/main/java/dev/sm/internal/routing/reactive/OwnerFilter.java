@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
-import dev.sm.internal.routing.servlet.ShardHeaders;
-import dev.sm.internal.routing.servlet.TargetResolver;
+import dev.sm.internal.routing.forward.ShardHeaders;
+import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.shard.ShardNotHeldException;
 import reactor.core.publisher.Mono;
 
@@ -52,7 +52,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 	@Override
 	public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
 		return Mono.deferContextual((context) -> {
-			Optional<Local> local = context.getOrEmpty(Local.class);
+			Optional<LocalRequest> local = context.getOrEmpty(LocalRequest.class);
 			if (local.isEmpty()) {
 				// on the port for management
 				return chain.filter(exchange);
@@ -66,7 +66,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 		});
 	}
 
-	private Mono<Void> serve(ServerWebExchange exchange, WebFilterChain chain, Local local,
+	private Mono<Void> serve(ServerWebExchange exchange, WebFilterChain chain, LocalRequest local,
 			Optional<TargetResolver.Target> target) {
 		if (target.isEmpty()) {
 			return chain.filter(exchange);
@@ -78,7 +78,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 						(ex) -> exchange.getResponse().isCommitted() ? Mono.error(ex) : local.again().get());
 		}
 		ServedShards.Visit visit = this.served.enter(target.get().service(), target.get().shardId());
-		return (visit != null) ? chain.filter(exchange).doFinally((signal) -> visit.close()) : FluxInbound
+		return (visit != null) ? chain.filter(exchange).doFinally((signal) -> visit.close()) : ReactiveProxiedRequest
 			.refuse(exchange.getResponse(), ShardHeaders.MISDIRECTED, "shard " + target.get().shardId()
 					+ " is owned by another instance; "
 					+ "to be forwarded, a request must have its key when it arrives: in its path, query or headers");

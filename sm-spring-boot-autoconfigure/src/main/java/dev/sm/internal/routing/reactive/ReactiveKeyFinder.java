@@ -4,9 +4,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.internal.routing.servlet.KeyRoute;
-import dev.sm.internal.routing.servlet.KeyRoutes;
-import dev.sm.internal.routing.servlet.PathRoute;
+import dev.sm.internal.routing.forward.KeyRoute;
+import dev.sm.internal.routing.forward.KeyRoutes;
+import dev.sm.internal.routing.forward.PathRoute;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

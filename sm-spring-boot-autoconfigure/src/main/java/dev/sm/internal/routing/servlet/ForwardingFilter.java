@@ -5,6 +5,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.forward.Arrival;
+import dev.sm.internal.routing.forward.ForwardedSocket;
+import dev.sm.internal.routing.forward.Forwarder;
+import dev.sm.internal.routing.forward.ForwardingHeaderReader;
+import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.forward.KeyRoute;
+import dev.sm.internal.routing.forward.OpenStreams;
+import dev.sm.internal.routing.forward.ShardHeaders;
+import dev.sm.internal.routing.forward.SocketHandshake;
+import dev.sm.internal.routing.forward.TargetResolver;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
@@ -41,7 +51,7 @@ public final class ForwardingFilter implements Filter {
 
 	private final Supplier<Forwarder> forwarder;
 
-	private final HopReader reader;
+	private final ForwardingHeaderReader reader;
 
 	private final ServedShards served;
 
@@ -57,7 +67,7 @@ public final class ForwardingFilter implements Filter {
 	 * @param streams ends streams when their shard leaves
 	 * @param beforeForward may add headers to the response of a forwarded request
 	 */
-	public ForwardingFilter(Supplier<KeyFinder> keys, Supplier<Forwarder> forwarder, HopReader reader,
+	public ForwardingFilter(Supplier<KeyFinder> keys, Supplier<Forwarder> forwarder, ForwardingHeaderReader reader,
 			ServedShards served, OpenStreams streams,
 			BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward) {
 		this.keys = keys;
@@ -73,7 +83,7 @@ public final class ForwardingFilter implements Filter {
 			throws IOException, ServletException {
 		HttpServletRequest request = (HttpServletRequest) servletRequest;
 		HttpServletResponse response = (HttpServletResponse) servletResponse;
-		Object broken = request.getAttribute(ServletInbound.BROKEN);
+		Object broken = request.getAttribute(ServletProxiedRequest.BROKEN);
 		if (broken instanceof Throwable failure) {
 			throw new ServletException("the owner's response ended early", failure);
 		}
@@ -90,17 +100,17 @@ public final class ForwardingFilter implements Filter {
 			return;
 		}
 		try {
-			ForwardingInfo hop = ServletInbound.hop(this.reader, request, mark);
-			route((hop != null) ? new HopRequest(request, hop) : request, response, chain);
+			ForwardingInfo hop = ServletProxiedRequest.hop(this.reader, request, mark);
+			route((hop != null) ? new OriginalClientRequest(request, hop) : request, response, chain);
 		}
-		catch (HopReader.UnsureException ex) {
+		catch (ForwardingHeaderReader.UnsureException ex) {
 			response.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
 		}
 	}
 
 	private void route(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
 			throws IOException, ServletException {
-		Arrival arrival = ServletInbound.arrival(request);
+		Arrival arrival = ServletProxiedRequest.arrival(request);
 		LookupRequest lookup = new LookupRequest(request, (arrival != null) ? arrival::accept : () -> {
 		});
 		KeyRoute.Found found;
@@ -179,11 +189,11 @@ public final class ForwardingFilter implements Filter {
 		}
 		this.beforeForward.accept(request, response);
 		if ("websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
-			openSocket(new ForwardedSocket(forwarder, new ServletInbound(request, response, null), target), request,
-					response);
+			openSocket(new ForwardedSocket(forwarder, new ServletProxiedRequest(request, response, null), target),
+					request, response);
 			return;
 		}
-		byte[] body = (form == null && !ServletInbound.hasBody(request)) ? new byte[0] : form;
+		byte[] body = (form == null && !ServletProxiedRequest.hasBody(request)) ? new byte[0] : form;
 		if (form != null && !this.forms.take(form.length)) {
 			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE,
 					"too many requests with forms are waiting for their owners");
@@ -194,7 +204,7 @@ public final class ForwardingFilter implements Filter {
 		if (form != null) {
 			context.addListener(this.forms.untilEnd(form.length));
 		}
-		forwarder.forward(new ServletInbound(request, response, context), target, body);
+		forwarder.forward(new ServletProxiedRequest(request, response, context), target, body);
 	}
 
 	private static void openSocket(ForwardedSocket socket, HttpServletRequest request, HttpServletResponse response)
@@ -221,7 +231,7 @@ public final class ForwardingFilter implements Filter {
 	private void again(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target,
 			byte @Nullable [] form) throws IOException, ServletException {
 		response.reset();
-		boolean bodyIsGone = form == null && ServletInbound.hasBody(request);
+		boolean bodyIsGone = form == null && ServletProxiedRequest.hasBody(request);
 		if (bodyIsGone || this.forwarder.get().isServedHere(target)) {
 			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE,
 					"shard " + target.shardId() + " was lost before the request was served");

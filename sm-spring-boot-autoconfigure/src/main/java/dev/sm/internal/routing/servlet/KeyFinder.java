@@ -5,6 +5,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.internal.routing.forward.KeyRoute;
+import dev.sm.internal.routing.forward.KeyRoutes;
+import dev.sm.internal.routing.forward.PathRoute;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.forward.KeyRoute;
+import dev.sm.internal.routing.forward.ShardHeaders;
+import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.shard.ShardNotHeldException;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;

@@ -2,6 +2,7 @@ package dev.sm.internal.routing.servlet;
 
 import java.io.IOException;
 
+import dev.sm.internal.routing.forward.ShardHeaders;
 import jakarta.servlet.http.HttpServletResponse;
 
 /**

@@ -1,5 +1,6 @@
 package dev.sm.internal.routing.servlet;
 
+import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.shard.Shard;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.websocket.server.WsHttpUpgradeHandler;

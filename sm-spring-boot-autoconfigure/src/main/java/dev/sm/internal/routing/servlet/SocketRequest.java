@@ -2,6 +2,7 @@ package dev.sm.internal.routing.servlet;
 
 import java.io.IOException;
 
+import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.shard.Shard;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;

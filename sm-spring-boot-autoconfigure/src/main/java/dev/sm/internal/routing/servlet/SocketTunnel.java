@@ -3,6 +3,8 @@ package dev.sm.internal.routing.servlet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
+import dev.sm.internal.routing.forward.SocketHandshake;
+import dev.sm.internal.routing.forward.SocketRelay;
 import jakarta.servlet.http.WebConnection;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
 import org.apache.coyote.http11.upgrade.UpgradeInfo;

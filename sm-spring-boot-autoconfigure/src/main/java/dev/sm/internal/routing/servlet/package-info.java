@@ -1,5 +1,5 @@
 /**
- * Forwards HTTP requests and WebSockets to the owner of their shard.
+ * Forwarding of requests to the owner of their shard in Spring MVC.
  */
 @NullMarked
 package dev.sm.internal.routing.servlet;

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What many callers share: one load per key, one message per ownership, a budget, and the
- * places of those who wait for a node.
+ * What many callers share: one load per key, one message per ownership, and the places of
+ * those who wait for a node.
  */
 @Tag("full")
 class LoadRaceTests {

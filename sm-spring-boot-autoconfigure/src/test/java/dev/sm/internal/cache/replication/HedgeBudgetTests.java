@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import dev.sm.race.Races;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +22,7 @@ class HedgeBudgetTests {
 	}
 
 	@Test
+	@Tag("full")
 	void aBudgetIsSpentOnce() {
 		Races.holds("hedge budget", () -> {
 			HedgeBudget budget = new HedgeBudget(1);
@@ -33,6 +35,7 @@ class HedgeBudgetTests {
 	}
 
 	@Test
+	@Tag("full")
 	void aBudgetThatIsLookedAtBeforeItIsTakenIsCaught() {
 		Races.breaks("hedge budget, looked at first", () -> {
 			AtomicInteger saved = new AtomicInteger(1);

@@ -1,0 +1,271 @@
+package dev.sm.internal.routing.forward;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import org.apache.hc.core5.concurrent.FutureCallback;
+import org.apache.hc.core5.http.EntityDetails;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.nio.AsyncClientEndpoint;
+import org.apache.hc.core5.http.nio.AsyncClientExchangeHandler;
+import org.apache.hc.core5.http.nio.CapacityChannel;
+import org.apache.hc.core5.http.nio.DataStreamChannel;
+import org.apache.hc.core5.http.nio.RequestChannel;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Attempt to forward a request to an owner. Thread-safe.
+ */
+final class Exchange
+		implements AsyncClientExchangeHandler, FutureCallback<AsyncClientEndpoint>, ProxiedRequest.Watcher {
+
+	private final ForwardedRequest forwarded;
+
+	private final HttpRequest request;
+
+	private final @Nullable EntityDetails entity;
+
+	private final AtomicBoolean over = new AtomicBoolean();
+
+	private final AtomicInteger room = new AtomicInteger();
+
+	private volatile @Nullable Future<?> connecting;
+
+	private volatile @Nullable AsyncClientEndpoint endpoint;
+
+	private volatile @Nullable CapacityChannel capacity;
+
+	private volatile @Nullable RequestBody requestBody;
+
+	private volatile ProxiedRequest.@Nullable Sink responseBody;
+
+	private volatile boolean begun;
+
+	private volatile boolean answered;
+
+	/**
+	 * Creates an attempt.
+	 * @param entity its body, which is sent once the owner has accepted the request, or
+	 * {@code null}
+	 */
+	Exchange(ForwardedRequest forwarded, HttpRequest request, @Nullable EntityDetails entity) {
+		this.forwarded = forwarded;
+		this.request = request;
+		this.entity = entity;
+	}
+
+	void connecting(Future<?> connecting) {
+		this.connecting = connecting;
+	}
+
+	boolean isConnected() {
+		return this.endpoint != null;
+	}
+
+	/** Whether the owner has accepted the request, as far as is known. */
+	boolean isBegun() {
+		return this.begun;
+	}
+
+	boolean isAnswered() {
+		return this.answered;
+	}
+
+	/** Whether the response is an endless stream of events. */
+	boolean isEventStream() {
+		return this.answered && this.forwarded.isEventStream();
+	}
+
+	/** Returns the number of bytes of the body that were sent. */
+	long sent() {
+		RequestBody body = this.requestBody;
+		return (body != null) ? body.sent() : 0;
+	}
+
+	/** Aborts the attempt. */
+	void abort(Exception cause) {
+		if (finish(false)) {
+			this.forwarded.failed(this, cause);
+		}
+	}
+
+	/** Ends the attempt without a notification, if it has not ended. */
+	void stop() {
+		finish(false);
+	}
+
+	private boolean finish(boolean reuse) {
+		if (!this.over.compareAndSet(false, true)) {
+			return false;
+		}
+		RequestBody sent = this.requestBody;
+		boolean whole = this.entity == null || (sent != null && sent.isOver());
+		if (sent != null) {
+			sent.stop();
+		}
+		Future<?> connecting = this.connecting;
+		AsyncClientEndpoint endpoint = this.endpoint;
+		if (endpoint == null) {
+			if (connecting != null) {
+				connecting.cancel(true);
+			}
+		}
+		else if (reuse && whole) {
+			endpoint.releaseAndReuse();
+		}
+		else {
+			endpoint.releaseAndDiscard();
+		}
+		return true;
+	}
+
+	@Override
+	public void completed(AsyncClientEndpoint connected) {
+		this.endpoint = connected;
+		if (this.over.get()) {
+			connected.releaseAndDiscard();
+			return;
+		}
+		this.begun = this.entity == null;
+		connected.execute(this, null, HttpCoreContext.create());
+	}
+
+	@Override
+	public void failed(Exception cause) {
+		abort(cause);
+	}
+
+	@Override
+	public void cancelled() {
+		abort(new IOException("the request to the owner was cancelled"));
+	}
+
+	@Override
+	public void cancel() {
+		abort(new IOException("the connection was closed"));
+	}
+
+	@Override
+	public void produceRequest(RequestChannel channel, HttpContext context) throws HttpException, IOException {
+		channel.sendRequest(this.request, this.entity, context);
+	}
+
+	@Override
+	public int available() {
+		return 0;
+	}
+
+	@Override
+	public void produce(DataStreamChannel channel) throws IOException {
+		check();
+		RequestBody body = this.requestBody;
+		if (body != null) {
+			body.send();
+			return;
+		}
+		this.begun = true;
+		body = this.forwarded.body(channel, (cause) -> abort(new BrokenRequestException(cause)));
+		this.requestBody = body;
+		body.start();
+	}
+
+	@Override
+	public void consumeInformation(HttpResponse response, HttpContext context) {
+		// interim responses, such as early hints, are not forwarded
+	}
+
+	@Override
+	public void consumeResponse(HttpResponse response, @Nullable EntityDetails body, HttpContext context)
+			throws HttpException, IOException {
+		check();
+		TlsMistakes.check(response);
+		this.begun = true;
+		this.responseBody = this.forwarded.answered(this, response, body);
+		this.answered = true;
+		if (body == null && finish(true)) {
+			this.forwarded.ended(this);
+		}
+	}
+
+	@Override
+	public void updateCapacity(CapacityChannel channel) throws IOException {
+		this.capacity = channel;
+		written(0);
+	}
+
+	@Override
+	public void consume(ByteBuffer source) throws IOException {
+		check();
+		byte[] chunk = new byte[source.remaining()];
+		source.get(chunk);
+		ProxiedRequest.Sink body = this.responseBody;
+		if (body != null) {
+			body.add(chunk);
+		}
+	}
+
+	@Override
+	public void streamEnd(@Nullable List<? extends Header> trailers) {
+		ProxiedRequest.Sink body = this.responseBody;
+		if (finish(true) && body != null) {
+			body.end();
+		}
+	}
+
+	/** An exception closes the connection. */
+	private void check() throws IOException {
+		if (this.over.get()) {
+			throw new IOException("the request has ended");
+		}
+	}
+
+	@Override
+	public void written(int bytes) {
+		int room = this.room.addAndGet(bytes);
+		CapacityChannel channel = this.capacity;
+		if (channel != null && room > 0 && this.room.compareAndSet(room, 0)) {
+			try {
+				channel.update(room);
+			}
+			catch (IOException ex) {
+				abort(ex);
+			}
+		}
+	}
+
+	@Override
+	public void refused(Throwable cause) {
+		stop();
+		this.forwarded.clientLeft(this);
+	}
+
+	@Override
+	public void ended() {
+		this.forwarded.ended(this);
+	}
+
+	@Override
+	public void releaseResources() {
+		// all resources are released at the end of the exchange
+	}
+
+	/** Thrown when the client did not send its body correctly. */
+	@SuppressWarnings("serial")
+	static final class BrokenRequestException extends IOException {
+
+		private BrokenRequestException(Throwable cause) {
+			super(cause);
+		}
+
+	}
+
+}

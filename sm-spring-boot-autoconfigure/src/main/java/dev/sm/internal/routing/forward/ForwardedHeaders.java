@@ -1,0 +1,101 @@
+package dev.sm.internal.routing.forward;
+
+import java.net.URI;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import dev.sm.routing.ShardOwner;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.message.BasicHttpRequest;
+
+/**
+ * Utility that copies the headers of forwarded requests and their responses, except for
+ * hop-by-hop headers.
+ */
+public final class ForwardedHeaders {
+
+	private static final Set<String> ONE_CONNECTION = Set.of("connection", "keep-alive", "proxy-connection",
+			"transfer-encoding", "upgrade", "http2-settings", "expect", "content-length");
+
+	private ForwardedHeaders() {
+	}
+
+	static boolean isOfOneConnection(String name) {
+		return ONE_CONNECTION.contains(name);
+	}
+
+	/**
+	 * Returns the headers that the client did not send and that forwarding needs.
+	 * @param sent whether the client has sent a header
+	 */
+	public static String added(Predicate<String> sent) {
+		return Stream.of("Expect", "Transfer-Encoding", "Content-Length")
+			.filter(sent.negate())
+			.collect(Collectors.joining(","));
+	}
+
+	static HttpHost host(ShardOwner owner) {
+		URI address = Objects.requireNonNull(owner.address(), "the owner must have an address");
+		return new HttpHost(address.getScheme(), address.getHost(), address.getPort());
+	}
+
+	private static String prefix(ShardOwner owner) {
+		String path = Objects.requireNonNullElse(Objects.requireNonNull(owner.address()).getRawPath(), "");
+		return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+	}
+
+	/**
+	 * Creates the forwarded request.
+	 * @param more further headers, unless the client has sent them
+	 */
+	static HttpRequest request(ProxiedRequest request, ShardOwner owner, String mark, Map<String, String> more) {
+		HttpRequest sent = new BasicHttpRequest(request.method(), host(owner), prefix(owner) + request.uri());
+		request.headers((name, value) -> {
+			// the owner would read the client's header instead of the one that this
+			// instance has signed
+			if (!ONE_CONNECTION.contains(name.toLowerCase(Locale.ROOT))
+					&& !name.equalsIgnoreCase(ForwardingInfo.HEADER)) {
+				sent.addHeader(name, value);
+			}
+		});
+		if (!sent.containsHeader("Host")) {
+			sent.addHeader("Host", request.client().server() + ":" + request.client().port());
+		}
+		more.forEach((name, value) -> {
+			if (!sent.containsHeader(name)) {
+				sent.addHeader(name, value);
+			}
+		});
+		sent.addHeader(ForwardingInfo.HEADER, mark);
+		return sent;
+	}
+
+	/**
+	 * Copies the headers of the owner's response, except for its length.
+	 * @param action called with the name and the value of each header
+	 * @return the length of its body, or -1 if it is unknown
+	 */
+	public static long answer(HttpResponse answer, BiConsumer<String, String> action) {
+		long length = -1;
+		for (Header header : answer.getHeaders()) {
+			String name = header.getName().toLowerCase(Locale.ROOT);
+			if (name.equals("content-length")) {
+				length = Long.parseLong(header.getValue());
+			}
+			else if (!ONE_CONNECTION.contains(name) && !header.getName().equalsIgnoreCase(ShardHeaders.LEAVING)) {
+				action.accept(header.getName(), header.getValue());
+			}
+		}
+		return length;
+	}
+
+}

@@ -1,0 +1,115 @@
+package dev.sm.internal.routing.forward;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signer and verifier of the forwarding header. Only instances can sign one, because the
+ * secret is in the coordination store. A signature is valid for one receiver, one method
+ * and URI, and for one minute. Thread-safe.
+ */
+public final class ForwardingSigner {
+
+	private static final String ALGORITHM = "HmacSHA256";
+
+	private static final long MINUTE = 60_000;
+
+	private final Supplier<List<String>> secrets;
+
+	private final LongSupplier clock;
+
+	/**
+	 * Creates a signer.
+	 * @param secrets supplies the shared secrets: the one to sign with first, then others
+	 * that are still accepted; empty while they are unknown
+	 * @param clock the time of day in milliseconds
+	 */
+	public ForwardingSigner(Supplier<List<String>> secrets, LongSupplier clock) {
+		this.secrets = secrets;
+		this.clock = clock;
+	}
+
+	/** Signs a header. Returns {@code null} while no secret is available. */
+	@Nullable String write(ForwardingInfo hop, Bound bound) {
+		List<String> secrets = this.secrets.get();
+		if (secrets.isEmpty()) {
+			return null;
+		}
+		String fields = this.clock.getAsLong() + "\n" + hop.count() + "\n" + hop.epoch() + "\n" + hop.client().text();
+		String said = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(fields));
+		return said + "." + code(secrets.get(0), said, bound);
+	}
+
+	/**
+	 * Verifies a header.
+	 * @param bound the request that it must be valid for
+	 * @return its content, or {@code null} if no instance has signed it for this request
+	 * @throws StaleMarkException if an instance has signed it, but not within the last
+	 * minute
+	 */
+	@Nullable ForwardingInfo read(String mark, Bound bound) {
+		int dot = mark.lastIndexOf('.');
+		String said = mark.substring(0, Math.max(dot, 0));
+		byte[] code = bytes(mark.substring(dot + 1));
+		if (this.secrets.get()
+			.stream()
+			.noneMatch((secret) -> MessageDigest.isEqual(code, bytes(code(secret, said, bound))))) {
+			return null;
+		}
+		String[] fields = new String(Base64.getUrlDecoder().decode(said), StandardCharsets.UTF_8).split("\n", 4);
+		if (Math.abs(this.clock.getAsLong() - Long.parseLong(fields[0])) > MINUTE) {
+			throw new StaleMarkException();
+		}
+		return new ForwardingInfo(Integer.parseInt(fields[1]), Long.parseLong(fields[2]), ClientView.parse(fields[3]));
+	}
+
+	/**
+	 * Whether a header may be valid although it cannot be verified, because no secret is
+	 * available.
+	 */
+	boolean isUnsure() {
+		return this.secrets.get().isEmpty();
+	}
+
+	private static String code(String secret, String said, Bound bound) {
+		try {
+			Mac mac = Mac.getInstance(ALGORITHM);
+			mac.init(new SecretKeySpec(bytes(secret), ALGORITHM));
+			String signed = String.join("\n", said, bound.participantId(), bound.method(), bound.uri());
+			return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(bytes(signed)));
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException(ALGORITHM + " must be available on every JVM", ex);
+		}
+	}
+
+	private static byte[] bytes(String text) {
+		return text.getBytes(StandardCharsets.UTF_8);
+	}
+
+	/**
+	 * Request that a signature is valid for.
+	 *
+	 * @param uri the path and query of the request
+	 */
+	record Bound(String participantId, String method, String uri) {
+
+	}
+
+	/** Thrown when a signature is older than a minute, or from the future. */
+	@SuppressWarnings("serial")
+	static final class StaleMarkException extends RuntimeException {
+
+	}
+
+}

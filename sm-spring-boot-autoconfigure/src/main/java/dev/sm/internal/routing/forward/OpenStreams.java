@@ -1,0 +1,45 @@
+package dev.sm.internal.routing.forward;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+import dev.sm.shard.Shard;
+
+/**
+ * Registry of the event streams and WebSockets that belong to served shards. They end
+ * when their shard leaves, so that their clients reconnect to the next owner.
+ * Thread-safe.
+ */
+public final class OpenStreams implements Consumer<Shard> {
+
+	private final Map<Shard, Set<Runnable>> streams = new ConcurrentHashMap<>();
+
+	/** Adds a stream. */
+	public void add(Shard shard, Runnable end) {
+		this.streams.computeIfAbsent(shard, (key) -> ConcurrentHashMap.newKeySet()).add(end);
+	}
+
+	/**
+	 * Removes a stream that has ended.
+	 * @param end the same as when it was added
+	 */
+	public void remove(Shard shard, Runnable end) {
+		this.streams.computeIfPresent(shard, (key, open) -> {
+			open.remove(end);
+			return open.isEmpty() ? null : open;
+		});
+	}
+
+	/** Called when a shard leaves. */
+	@Override
+	public void accept(Shard shard) {
+		Set<Runnable> open = this.streams.remove(shard);
+		if (open != null) {
+			open.forEach(CompletableFuture::runAsync);
+		}
+	}
+
+}

@@ -1,0 +1,91 @@
+package dev.sm.internal.routing.forward;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+
+import dev.sm.routing.ShardOwner;
+import dev.sm.routing.ShardRouter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Services that requests can belong to, with the owners of their shards.
+ *
+ * @param router the router of the application's own service
+ * @param counts the configured number of fixed shards, by service
+ * @param shards whether a service has a shard
+ * @param presence whether a participant of a service is there
+ */
+public record TargetResolver(String participantId, String service, ShardRouter router, Map<String, Integer> counts,
+		BiPredicate<String, String> shards, BiFunction<String, String, Presence> presence) {
+
+	/** Returns the target shard of a request. */
+	public Target target(KeyRoute.Found found) {
+		KeyRoute route = found.route();
+		String name = route.service().isEmpty() ? this.service : route.service();
+		ShardRouter router = route.service().isEmpty() ? this.router : this.router.forService(name);
+		return new Target(route, name, router, found.key());
+	}
+
+	/** Whether an owner is expected, so that a request should wait for it. */
+	boolean isExpected(Target target) {
+		return target.owner().isPresent() || this.shards.test(target.service, target.shardId());
+	}
+
+	/**
+	 * Whether this participant may serve a request as a standby.
+	 * @param read the value of {@link ShardHeaders#READ}, or {@code null}
+	 */
+	public boolean isStandby(Target target, @Nullable String read) {
+		return target.route.standbys() && ShardHeaders.READ_STANDBY.equals(read)
+				&& target.router.ownersOf(target.shardId())
+					.stream()
+					.anyMatch((owner) -> owner.role() == ShardOwner.Role.STANDBY
+							&& owner.participantId().equals(this.participantId));
+	}
+
+	int count(Target target) {
+		return target.router.fixedShards().orElse(this.counts.getOrDefault(target.service, 0));
+	}
+
+	/** Whether a participant is there. */
+	public enum Presence {
+
+		/** It has a session. */
+		LIVE,
+
+		/** It has a session, and hands off its shards. */
+		LEAVING,
+
+		/** It has no session. */
+		GONE
+
+	}
+
+	/**
+	 * Target shard of a request. It may change with the number of fixed shards while the
+	 * request waits.
+	 *
+	 * @param service the service that the shard belongs to
+	 * @param key the key, or the id of the shard
+	 */
+	public record Target(KeyRoute route, String service, ShardRouter router, String key) {
+
+		/** Returns the shard of the key. */
+		public String shardId() {
+			return this.route.shardId() ? this.key : this.router.shardFor(this.key);
+		}
+
+		/** Whether another target is the same shard. */
+		public boolean isSame(Target other) {
+			return this.service.equals(other.service) && shardId().equals(other.shardId());
+		}
+
+		Optional<ShardOwner> owner() {
+			return this.router.ownerOf(shardId());
+		}
+
+	}
+
+}

@@ -1,0 +1,19 @@
+package dev.sm.internal.routing.reactive;
+
+import java.util.function.Supplier;
+
+import dev.sm.internal.routing.forward.TargetResolver;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Request that this instance serves, in the context of its subscriber.
+ *
+ * @param target the shard that it is served for, or {@code null} if it had no key when it
+ * arrived
+ * @param again sends the request to the next owner, because this instance has lost the
+ * shard before it did anything
+ */
+record LocalRequest(String sent, TargetResolver.@Nullable Target target, Supplier<Mono<Void>> again) {
+
+}

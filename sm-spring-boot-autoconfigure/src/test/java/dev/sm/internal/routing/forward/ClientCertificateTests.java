@@ -1,0 +1,72 @@
+package dev.sm.internal.routing.forward;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+
+import dev.sm.fixture.SelfSignedCertificate;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.ssl.SslBundles;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Instances that know each other by certificates, which clients do not have.
+ */
+@Timeout(60)
+class ClientCertificateTests {
+
+	@ParameterizedTest
+	@ValueSource(strings = { "tomcat", "without-valve", "webflux" })
+	void theCertificateOfAnInstanceIsNeverTheClients(String server, @TempDir Path directory) throws Exception {
+		SelfSignedCertificate certificate = SelfSignedCertificate.create(directory);
+		String bundle = "spring.ssl.bundle.pem.instances.";
+		String[] properties = { "server.ssl.bundle=instances", "server.ssl.client-auth=want",
+				"sm.routing.forward.ssl.bundle=instances", "server.servlet.session.tracking-modes=ssl",
+				"test.without-valve=" + server.equals("without-valve"),
+				bundle + "keystore.certificate=file:" + certificate.certificateFile(),
+				bundle + "keystore.private-key=file:" + certificate.keyFile(),
+				bundle + "truststore.certificate=file:" + certificate.certificateFile() };
+		String prefix = "/certificates-" + server;
+		HttpClient client = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
+		try (RoutedApplication first = start(server, prefix, "p1", properties);
+				RoutedApplication second = start(server, prefix, "p2", properties)) {
+			Awaitility.await()
+				.atMost(Duration.ofSeconds(30))
+				.until(() -> first.handler().added.size() == 4 && second.handler().added.size() == 4);
+			HttpClient certified = HttpClient.newBuilder()
+				.sslContext(first.bean(SslBundles.class).getBundle("instances").createSslContext())
+				.build();
+			for (String shard : second.handler().added) {
+				assertThat(get(client, first, "/certificate/" + shard)).isEqualTo("p2 none");
+				assertThat(get(certified, first, "/certificate/" + shard)).isEqualTo("p2 CN=127.0.0.1");
+			}
+			if (server.equals("tomcat")) {
+				String shard = second.handler().added.iterator().next();
+				HttpClient stranger = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
+				assertThat(get(client, first, "/session/" + shard)).startsWith("p2 ")
+					.as("the session of another client")
+					.isNotEqualTo(get(stranger, first, "/session/" + shard));
+			}
+		}
+	}
+
+	private static String get(HttpClient client, RoutedApplication at, String path) throws Exception {
+		URI uri = URI.create(at.url().replace("http:", "https:") + path);
+		return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+	}
+
+	private static RoutedApplication start(String server, String prefix, String id, String... properties) {
+		return server.equals("webflux") ? WebFluxApplication.start(prefix, id, properties)
+				: RoutedApplication.start(prefix, id, properties);
+	}
+
+}

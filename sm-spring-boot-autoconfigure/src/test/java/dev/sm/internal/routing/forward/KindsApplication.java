@@ -1,0 +1,194 @@
+package dev.sm.internal.routing.forward;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.routing.web.ShardKey;
+import jakarta.servlet.ServletContext;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.websocket.DeploymentException;
+import jakarta.websocket.OnMessage;
+import jakarta.websocket.OnOpen;
+import jakarta.websocket.Session;
+import jakarta.websocket.server.ServerContainer;
+import jakarta.websocket.server.ServerEndpointConfig;
+import org.apache.tomcat.websocket.server.WsContextListener;
+
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.servlet.autoconfigure.MultipartAutoConfiguration;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Scope;
+import org.springframework.web.bind.annotation.CrossOrigin;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.filter.ForwardedHeaderFilter;
+import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
+
+/**
+ * Requests of kinds that proxies are known to break, and sockets, added to a
+ * {@link RoutedApplication}.
+ */
+@Configuration(proxyBeanMethods = false)
+@ImportAutoConfiguration(MultipartAutoConfiguration.class)
+@Import({ KindsApplication.Kinds.class, KindsApplication.Each.class })
+class KindsApplication {
+
+	static final String[] PROPERTIES = { "spring.servlet.multipart.enabled=true",
+			"spring.main.sources=" + KindsApplication.class.getName(),
+			"sm.routing.forward.routes.sockets.path=/socket/{id}", "sm.routing.forward.routes.sockets.key=path:id",
+			"sm.routing.forward.routes.sockets.shard-id=true", "sm.routing.forward.routes.legacy.path=/legacy/{id}/x",
+			"sm.routing.forward.routes.legacy.key=path:2", "sm.routing.forward.routes.legacy.shard-id=true" };
+
+	@Bean
+	ForwardedHeaderFilter forwardedHeaders() {
+		return new ForwardedHeaderFilter();
+	}
+
+	@Bean
+	WebServerFactoryCustomizer<TomcatServletWebServerFactory> sockets() {
+		return (factory) -> factory
+			.addContextCustomizers((context) -> context.addApplicationListener(WsContextListener.class.getName()));
+	}
+
+	@Bean
+	ApplicationRunner echo(ServletContext context, OwnershipSettings settings) {
+		return (arguments) -> {
+			ServerContainer container = (ServerContainer) context.getAttribute(ServerContainer.class.getName());
+			ServerEndpointConfig config = ServerEndpointConfig.Builder.create(Echo.class, "/socket/{id}").build();
+			config.getUserProperties().put("self", settings.participantId());
+			try {
+				container.addEndpoint(config);
+			}
+			catch (DeploymentException ex) {
+				throw new IllegalStateException(ex);
+			}
+		};
+	}
+
+	/** Says where it is, and what it is told. */
+	public static class Echo {
+
+		@OnOpen
+		public void open(Session session) throws IOException {
+			session.getBasicRemote().sendText("at " + session.getUserProperties().get("self"));
+		}
+
+		@OnMessage
+		public String echo(String message) {
+			return message;
+		}
+
+	}
+
+	/** Answers with what it sees. */
+	@RestController
+	static class Kinds {
+
+		final List<SseEmitter> emitters = new CopyOnWriteArrayList<>();
+
+		final CountDownLatch ended = new CountDownLatch(1);
+
+		private final String self;
+
+		Kinds(OwnershipSettings settings) {
+			this.self = settings.participantId();
+		}
+
+		@RequestMapping("/seen/{id}")
+		Map<String, String> seen(@ShardKey(shardId = true) @PathVariable String id, HttpServletRequest request) {
+			Map<String, String> seen = new TreeMap<>(Map.of("at", this.self, "url", request.getRequestURL().toString(),
+					"query", String.valueOf(request.getQueryString()), "client", request.getRemoteAddr(), "secure",
+					String.valueOf(request.isSecure())));
+			request.getHeaderNames()
+				.asIterator()
+				.forEachRemaining((name) -> seen.put("header " + name.toLowerCase(), request.getHeader(name)));
+			return seen;
+		}
+
+		@PostMapping("/copy/{id}")
+		void copy(@ShardKey(shardId = true) @PathVariable String id, InputStream body, HttpServletResponse response)
+				throws IOException {
+			response.setContentType("application/octet-stream");
+			body.transferTo(response.getOutputStream());
+		}
+
+		@CrossOrigin("http://shop.example")
+		@GetMapping("/cors/{id}")
+		String cors(@ShardKey(shardId = true) @PathVariable String id) {
+			return this.self;
+		}
+
+		@GetMapping("/go/{id}")
+		void go(@ShardKey(shardId = true) @PathVariable String id, HttpServletResponse response) throws IOException {
+			response.sendRedirect("/seen/" + id);
+		}
+
+		@PostMapping("/form")
+		String form(@ShardKey(shardId = true) @RequestParam String id, @RequestParam(defaultValue = "") String text) {
+			return this.self + " " + id + " " + text;
+		}
+
+		@GetMapping("/number")
+		String number(@ShardKey(shardId = true) @RequestParam(defaultValue = "3") int id) {
+			return this.self + " " + id;
+		}
+
+		@GetMapping("/legacy/{id}/x")
+		String legacy(@PathVariable String id) {
+			return this.self;
+		}
+
+		@GetMapping("/events/{id}")
+		SseEmitter events(@ShardKey(shardId = true) @PathVariable String id) throws IOException {
+			SseEmitter emitter = new SseEmitter(0L);
+			emitter.send(SseEmitter.event().comment("open"));
+			emitter.onCompletion(this.ended::countDown);
+			this.emitters.add(emitter);
+			return emitter;
+		}
+
+		@GetMapping("/broken/{id}")
+		void broken(@ShardKey(shardId = true) @PathVariable String id, HttpServletResponse response)
+				throws IOException {
+			response.getOutputStream().write(new byte[100_000]);
+			response.flushBuffer();
+			throw new IOException("broken on purpose");
+		}
+
+	}
+
+	/** One object for each request. */
+	@RestController
+	@Scope("prototype")
+	static class Each {
+
+		static final CountDownLatch made = new CountDownLatch(100);
+
+		Each() {
+			made.countDown();
+		}
+
+		@GetMapping("/each/{id}")
+		String each(@ShardKey(shardId = true) @PathVariable String id) {
+			return "each";
+		}
+
+	}
+
+}
