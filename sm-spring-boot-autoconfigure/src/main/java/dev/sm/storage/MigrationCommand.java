@@ -24,9 +24,9 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	 * Precondition on the record of a node.
 	 *
 	 * @param pool the pool
-	 * @param m the id of the migration
+	 * @param migrationId the id of the migration
 	 */
-	record Guard(String pool, long m) {
+	record Guard(String pool, long migrationId) {
 
 		/**
 		 * Checks the record of a node.
@@ -37,7 +37,7 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 		 * @throws PhaseMismatchException if the record does not match
 		 */
 		public NodeRecord.Stage check(String node, @Nullable NodeRecord record, Predicate<NodeRecord.Stage> allowed) {
-			if (record == null || record.m() != this.m || !allowed.test(record.stage())) {
+			if (record == null || record.migrationId() != this.migrationId || !allowed.test(record.stage())) {
 				throw new PhaseMismatchException(node, this, (record != null) ? record.format() : "none");
 			}
 			return record.stage();
@@ -73,7 +73,7 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	 * @param place whether this node is the old or the new one
 	 * @param operations the operations
 	 */
-	record Step(Guard guard, Place place, List<Operation> operations) implements MigrationCommand<List<StepAnswer>> {
+	record Step(Guard guard, Place place, List<Operation> operations) implements MigrationCommand<List<StepResult>> {
 
 	}
 
@@ -202,7 +202,7 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	 * @param prefix the prefix of the keys; empty for all
 	 * @param count the approximate number of keys to scan: 1 to 10,000
 	 */
-	record Survey(String pool, String cursor, byte[] prefix, int count) implements MigrationCommand<SurveyPage> {
+	record ScanKeys(String pool, String cursor, byte[] prefix, int count) implements MigrationCommand<KeyspacePage> {
 
 	}
 
@@ -255,7 +255,7 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	 * @param prefix the prefix of the names of the pool's connections
 	 * @param keep the names of the connections to keep
 	 */
-	record CutOff(String prefix, Set<String> keep) implements MigrationCommand<Long> {
+	record CloseConnections(String prefix, Set<String> keep) implements MigrationCommand<Long> {
 
 	}
 

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the type of the response
  */
-public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetTimed, NodeCommand.Put,
+public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.MultiGetWithTtl, NodeCommand.Put,
 		NodeCommand.PutIfAbsent, NodeCommand.Delete, NodeCommand.Increment, NodeCommand.Expire, NodeCommand.Replace,
-		NodeCommand.Look, NodeCommand.RaiseFence, NodeCommand.Scan, NodeCommand.Ping, MigrationCommand {
+		NodeCommand.GetWithTtl, NodeCommand.RaiseFence, NodeCommand.Scan, NodeCommand.Ping, MigrationCommand {
 
 	/**
 	 * Returns the keys of the command.
@@ -75,9 +75,9 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	 *
 	 * @param keys the keys, at least one
 	 */
-	record GetTimed(List<byte[]> keys) implements NodeCommand<List<ValueWithTtl>> {
+	record MultiGetWithTtl(List<byte[]> keys) implements NodeCommand<List<ValueWithTtl>> {
 
-		public GetTimed {
+		public MultiGetWithTtl {
 			checkKeys(keys);
 		}
 
@@ -274,9 +274,9 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.GetT
 	 *
 	 * @param key the key
 	 */
-	record Look(byte[] key) implements NodeCommand<ValueWithTtl> {
+	record GetWithTtl(byte[] key) implements NodeCommand<ValueWithTtl> {
 
-		public Look {
+		public GetWithTtl {
 			ReservedKeys.refuseOwn(key);
 		}
 

@@ -4,17 +4,18 @@ package dev.sm.storage;
  * Record of a pool's migrations that each node stores. A node only ever raises it, so
  * that a late command of an earlier migration has no effect.
  *
- * @param m the id of the migration: 0 to 2<sup>53</sup>; it grows with every migration
- * and with every abort
+ * @param migrationId the id of the migration: 0 to 2<sup>53</sup>; it grows with every
+ * migration and with every abort
  * @param stage the node's stage of the migration
  * @param placement a fingerprint of the placement that the node is filled with, without
  * spaces; empty if unknown
  */
-public record NodeRecord(long m, Stage stage, String placement) implements Comparable<NodeRecord> {
+public record NodeRecord(long migrationId, Stage stage, String placement) implements Comparable<NodeRecord> {
 
 	public NodeRecord {
-		if (m < 0 || m > Fence.MAX_EPOCH) {
-			throw new IllegalArgumentException("'m' of a node's record must be between 0 and 2^53 (was " + m + ")");
+		if (migrationId < 0 || migrationId > Fence.MAX_EPOCH) {
+			throw new IllegalArgumentException(
+					"'migrationId' of a node's record must be between 0 and 2^53 (was " + migrationId + ")");
 		}
 		if (placement.chars().anyMatch((ch) -> ch <= ' ' || ch >= 0x7f)) {
 			throw new IllegalArgumentException(
@@ -27,7 +28,7 @@ public record NodeRecord(long m, Stage stage, String placement) implements Compa
 	 */
 	@Override
 	public int compareTo(NodeRecord other) {
-		int migrations = Long.compare(this.m, other.m);
+		int migrations = Long.compare(this.migrationId, other.migrationId);
 		return (migrations != 0) ? migrations : this.stage.compareTo(other.stage);
 	}
 
@@ -36,7 +37,7 @@ public record NodeRecord(long m, Stage stage, String placement) implements Compa
 	 * @return the text
 	 */
 	public String format() {
-		return this.m + " " + this.stage + " " + this.placement;
+		return this.migrationId + " " + this.stage + " " + this.placement;
 	}
 
 	/**

@@ -24,17 +24,6 @@ public interface NodeStorage extends AutoCloseable {
 	<R> CompletionStage<R> execute(NodeCommand<R> command);
 
 	/**
-	 * Executes a command for a caller that blocks, while no other command is in flight. A
-	 * node may then return a {@link CallerReadFuture}.
-	 * @param command the command
-	 * @param <R> the type of its response
-	 * @return the response, as from {@link #execute}
-	 */
-	default <R> CompletionStage<R> executeBlocking(NodeCommand<R> command) {
-		return execute(command);
-	}
-
-	/**
 	 * Returns the native operations of the client, for features that commands do not
 	 * cover: a {@code RedisOperations}, a {@code Map}, ...
 	 * @return an object that stays valid until the node is closed

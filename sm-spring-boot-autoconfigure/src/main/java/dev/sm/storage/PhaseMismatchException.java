@@ -8,8 +8,8 @@ package dev.sm.storage;
 public class PhaseMismatchException extends NodeException {
 
 	public PhaseMismatchException(String node, MigrationCommand.Guard guard, String record) {
-		super("node '" + node + "' has another state than migration " + guard.m() + " of pool '" + guard.pool()
-				+ "' expects: its record is '" + record + "'", null);
+		super("node '" + node + "' has another state than migration " + guard.migrationId() + " of pool '"
+				+ guard.pool() + "' expects: its record is '" + record + "'", null);
 	}
 
 }

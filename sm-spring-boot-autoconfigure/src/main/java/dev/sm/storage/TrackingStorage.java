@@ -2,7 +2,7 @@ package dev.sm.storage;
 
 /**
  * Node that reports changes of the keys that were read from it, and supports
- * {@link NodeCommand.GetTimed}.
+ * {@link NodeCommand.MultiGetWithTtl}.
  */
 public interface TrackingStorage extends NodeStorage {
 

@@ -16,6 +16,7 @@ import dev.sm.storage.FencedOffException;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.KeyValue;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.MigrationCommand.Guard;
 import dev.sm.storage.MigrationCommand.Operation;
@@ -29,8 +30,7 @@ import dev.sm.storage.NodeStorage;
 import dev.sm.storage.PhaseMismatchException;
 import dev.sm.storage.ScanPage;
 import dev.sm.storage.SourceKeyState;
-import dev.sm.storage.StepAnswer;
-import dev.sm.storage.SurveyPage;
+import dev.sm.storage.StepResult;
 import dev.sm.storage.ValueWithTtl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,7 +93,7 @@ public abstract class NodeMigrationContractTests {
 		assertThat(record(6, Stage.CLOSED)).isEqualTo(new NodeRecord(7, Stage.RUN, "f"));
 		assertThat(record(7, Stage.CLOSED).stage()).isEqualTo(Stage.CLOSED);
 		assertThat(record(10, Stage.SETTLE)).isEqualTo(new NodeRecord(10, Stage.SETTLE, "f"));
-		assertThat(record(9, Stage.CLOSED).m()).isEqualTo(10);
+		assertThat(record(9, Stage.CLOSED).migrationId()).isEqualTo(10);
 	}
 
 	@Test
@@ -142,8 +142,8 @@ public abstract class NodeMigrationContractTests {
 	@Test
 	void oldPlaceExecutesEverythingBeforeKeysMove() {
 		record(7, Stage.PREP);
-		assertThat(source(increment("n")).<Long>answer()).isEqualTo(5);
-		assertThat(source(putOperation("k", "v")).<Boolean>answer()).isTrue();
+		assertThat(source(increment("n")).<Long>response()).isEqualTo(5);
+		assertThat(source(putOperation("k", "v")).<Boolean>response()).isTrue();
 		assertThat(value("k")).isEqualTo("v");
 	}
 
@@ -151,13 +151,13 @@ public abstract class NodeMigrationContractTests {
 	void oldPlaceExecutesWhatIsThere() {
 		record(7, Stage.RUN);
 		put("k", "1");
-		assertThat(source(get("k", null)).<List<byte[]>>answer().get(0)).isEqualTo(bytes("1"));
-		assertThat(source(increment("k")).<Long>answer()).isEqualTo(6);
-		assertThat(source(nx("k", "x")).<Boolean>answer()).isFalse();
-		assertThat(source(putOperation("k", "2")).<Boolean>answer()).isTrue();
-		assertThat(source(operation(new NodeCommand.Expire(bytes("k"), Duration.ofHours(1), null))).<Boolean>answer())
+		assertThat(source(get("k", null)).<List<byte[]>>response().get(0)).isEqualTo(bytes("1"));
+		assertThat(source(increment("k")).<Long>response()).isEqualTo(6);
+		assertThat(source(nx("k", "x")).<Boolean>response()).isFalse();
+		assertThat(source(putOperation("k", "2")).<Boolean>response()).isTrue();
+		assertThat(source(operation(new NodeCommand.Expire(bytes("k"), Duration.ofHours(1), null))).<Boolean>response())
 			.isTrue();
-		assertThat(source(delete("k")).<Long>answer()).isEqualTo(1);
+		assertThat(source(delete("k")).<Long>response()).isEqualTo(1);
 		assertThat(value("k")).isNull();
 	}
 
@@ -166,7 +166,7 @@ public abstract class NodeMigrationContractTests {
 		record(7, Stage.RUN);
 		for (Operation operation : List.of(get("k", null), increment("k"), putOperation("k", "v"), nx("k", "v"),
 				delete("k"))) {
-			assertThat(source(operation)).isEqualTo(StepAnswer.go(null));
+			assertThat(source(operation)).isEqualTo(StepResult.redirect(null));
 		}
 		assertThat(value("k")).isNull();
 	}
@@ -175,8 +175,8 @@ public abstract class NodeMigrationContractTests {
 	void closedPlaceDoesNotLookAtWhatIsLeft() {
 		record(7, Stage.CLOSED);
 		put("k", "v");
-		assertThat(source(get("k", null))).isEqualTo(StepAnswer.go(null));
-		assertThat(source(delete("k"))).isEqualTo(StepAnswer.go(null));
+		assertThat(source(get("k", null))).isEqualTo(StepResult.redirect(null));
+		assertThat(source(delete("k"))).isEqualTo(StepResult.redirect(null));
 		assertThat(value("k")).isEqualTo("v");
 		assertRefused(new MigrationCommand.Peek(GUARD, keys("k")));
 		assertRefused(new MigrationCommand.Mark(GUARD, List.of(marking("k", copy("v"), "p:1"))));
@@ -185,9 +185,9 @@ public abstract class NodeMigrationContractTests {
 	@Test
 	void newPlaceExecutesWhateverIsThere() {
 		record(7, Stage.RUN);
-		assertThat(target(increment("n"))).extracting(StepAnswer::<Long>answer).isEqualTo(5L);
-		assertThat(target(nx("k", "v"))).extracting(StepAnswer::<Boolean>answer).isEqualTo(true);
-		assertThat(target(nx("k", "w"))).extracting(StepAnswer::<Boolean>answer).isEqualTo(false);
+		assertThat(target(increment("n"))).extracting(StepResult::<Long>response).isEqualTo(5L);
+		assertThat(target(nx("k", "v"))).extracting(StepResult::<Boolean>response).isEqualTo(true);
+		assertThat(target(nx("k", "w"))).extracting(StepResult::<Boolean>response).isEqualTo(false);
 		assertThat(value("k")).isEqualTo("v");
 	}
 
@@ -196,10 +196,11 @@ public abstract class NodeMigrationContractTests {
 		record(7, Stage.RUN);
 		put("a", "1");
 		put("b", "text");
-		List<StepAnswer> answers = run(new MigrationCommand.Step(GUARD, Place.SOURCE,
+		List<StepResult> answers = run(new MigrationCommand.Step(GUARD, Place.SOURCE,
 				List.of(increment("a"), increment("b"), increment("c"), get("a", null))));
-		assertThat(answers).extracting(StepAnswer::kind)
-			.containsExactly(StepAnswer.Kind.DONE, StepAnswer.Kind.FAILED, StepAnswer.Kind.GO, StepAnswer.Kind.DONE);
+		assertThat(answers).extracting(StepResult::kind)
+			.containsExactly(StepResult.Kind.DONE, StepResult.Kind.FAILED, StepResult.Kind.REDIRECT,
+					StepResult.Kind.DONE);
 		assertThat(answers.get(1).failure()).isInstanceOf(NodeCommandException.class);
 	}
 
@@ -211,10 +212,10 @@ public abstract class NodeMigrationContractTests {
 		NodeCommand<?> old = new NodeCommand.Put(List.of(entry("k", "old")), null, new Fence("s/1", 4));
 		NodeCommand<?> young = new NodeCommand.Put(List.of(entry("k", "young")), null, new Fence("s/2", 4));
 		for (Place place : Place.values()) {
-			List<StepAnswer> answers = run(
+			List<StepResult> answers = run(
 					new MigrationCommand.Step(GUARD, place, List.of(operation(old), operation(young))));
 			assertThat(answers.get(0).failure()).isInstanceOf(FencedOffException.class);
-			assertThat(answers.get(1).kind()).isEqualTo(StepAnswer.Kind.DONE);
+			assertThat(answers.get(1).kind()).isEqualTo(StepResult.Kind.DONE);
 		}
 		assertThat(value("k")).isEqualTo("young");
 	}
@@ -239,7 +240,7 @@ public abstract class NodeMigrationContractTests {
 		assertThat(mark("k", peeked.copy(), "p:7:1")).isTrue();
 		assertThat(value("k")).isNull();
 		assertThat(peek("k").token()).isEqualTo("p:7:1");
-		assertThat(source(get("k", null))).isEqualTo(StepAnswer.go("p:7:1"));
+		assertThat(source(get("k", null))).isEqualTo(StepResult.redirect("p:7:1"));
 		run(new MigrationCommand.Promote(GUARD, false, List.of(move("k", "p:7:1"))));
 		assertThat(value("k")).isEqualTo("v");
 		run(new MigrationCommand.Unmark(GUARD, false, List.of(move("k", "other"))));
@@ -252,11 +253,11 @@ public abstract class NodeMigrationContractTests {
 	void whoeverIsSentWithATokenPutsTheCopyInForce() {
 		record(7, Stage.RUN);
 		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:1", "8"))));
-		assertThat(target(get("k", "p:7:2")).<List<byte[]>>answer().get(0)).isNull();
-		assertThat(target(get("k", null)).<List<byte[]>>answer().get(0)).isNull();
+		assertThat(target(get("k", "p:7:2")).<List<byte[]>>response().get(0)).isNull();
+		assertThat(target(get("k", null)).<List<byte[]>>response().get(0)).isNull();
 		Operation increment = new Operation(new NodeCommand.Increment(bytes("k"), 5, null), "p:7:1");
-		assertThat(target(increment).<Long>answer()).isEqualTo(13);
-		assertThat(target(increment).<Long>answer()).isEqualTo(18);
+		assertThat(target(increment).<Long>response()).isEqualTo(13);
+		assertThat(target(increment).<Long>response()).isEqualTo(18);
 		assertThat(survey().staged()).isEmpty();
 	}
 
@@ -329,7 +330,7 @@ public abstract class NodeMigrationContractTests {
 		put("a-moved", "v");
 		mark("a-moved", peek("a-moved").copy(), "p:7:1");
 		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:2", "v"), staging("other:7:3", "v"))));
-		SurveyPage all = survey("a", 50);
+		KeyspacePage all = survey("a", 50);
 		assertThat(new HashSet<>(all.keys().stream().map(NodeMigrationContractTests::text).toList())).hasSize(500)
 			.doesNotContain("b", "a-moved");
 		assertThat(all.moved()).singleElement()
@@ -344,20 +345,20 @@ public abstract class NodeMigrationContractTests {
 		record(7, Stage.RUN);
 		String text = "7=x\u0000-";
 		put("k", text);
-		assertThat(source(replace("k", "other", "new")).<Boolean>answer()).isFalse();
-		assertThat(source(look("k")).<ValueWithTtl>answer().value()).isEqualTo(bytes(text));
-		assertThat(source(replace("k", text, "\u0000new")).<Boolean>answer()).isTrue();
+		assertThat(source(replace("k", "other", "new")).<Boolean>response()).isFalse();
+		assertThat(source(look("k")).<ValueWithTtl>response().value()).isEqualTo(bytes(text));
+		assertThat(source(replace("k", text, "\u0000new")).<Boolean>response()).isTrue();
 		assertThat(value("k")).isEqualTo("\u0000new");
-		assertThat(source(replace("k", "\u0000new", null)).<Boolean>answer()).isTrue();
-		assertThat(source(replace("k", "x", "y")).kind()).isEqualTo(StepAnswer.Kind.GO);
-		assertThat(source(look("k")).kind()).isEqualTo(StepAnswer.Kind.GO);
-		assertThat(target(look("k")).<ValueWithTtl>answer().value()).isNull();
-		assertThat(target(replace("k", "x", "y")).<Boolean>answer()).isFalse();
+		assertThat(source(replace("k", "\u0000new", null)).<Boolean>response()).isTrue();
+		assertThat(source(replace("k", "x", "y")).kind()).isEqualTo(StepResult.Kind.REDIRECT);
+		assertThat(source(look("k")).kind()).isEqualTo(StepResult.Kind.REDIRECT);
+		assertThat(target(look("k")).<ValueWithTtl>response().value()).isNull();
+		assertThat(target(replace("k", "x", "y")).<Boolean>response()).isFalse();
 		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:1", ""))));
 		assertThat(target(new Operation(
 				new NodeCommand.Replace(bytes("k"), bytes(""), bytes("z"), Duration.ofHours(1), null), "p:7:1"))
-			.<Boolean>answer()).isTrue();
-		assertThat(target(look("k")).<ValueWithTtl>answer()).satisfies((looked) -> {
+			.<Boolean>response()).isTrue();
+		assertThat(target(look("k")).<ValueWithTtl>response()).satisfies((looked) -> {
 			assertThat(text(looked.value())).isEqualTo("z");
 			assertThat(looked.remaining()).isBetween(3_540_000L, 3_600_000L);
 		});
@@ -372,7 +373,7 @@ public abstract class NodeMigrationContractTests {
 		put("sm:lease:a2", "v");
 		put("sm:lease:b", "v");
 		mark("sm:lease:a2", peek("sm:lease:a2").copy(), "p:7:1");
-		SurveyPage found = survey("a", 50);
+		KeyspacePage found = survey("a", 50);
 		assertThat(found.keys().stream().map(NodeMigrationContractTests::text))
 			.contains("a1", "sm:lease:a1", "sm:loaded:a1")
 			.doesNotContain("sm:lease:b", "sm:lease:a2");
@@ -459,32 +460,32 @@ public abstract class NodeMigrationContractTests {
 		return run(new MigrationCommand.Mark(GUARD, List.of(marking(key, seen, token)))).get(0);
 	}
 
-	private StepAnswer source(Operation operation) {
+	private StepResult source(Operation operation) {
 		return run(new MigrationCommand.Step(GUARD, Place.SOURCE, List.of(operation))).get(0);
 	}
 
-	private StepAnswer target(Operation operation) {
+	private StepResult target(Operation operation) {
 		return run(new MigrationCommand.Step(GUARD, Place.TARGET, List.of(operation))).get(0);
 	}
 
-	private SurveyPage survey() {
+	private KeyspacePage survey() {
 		return survey("", 1000);
 	}
 
-	private SurveyPage survey(String prefix, int count) {
+	private KeyspacePage survey(String prefix, int count) {
 		List<byte[]> keys = new ArrayList<>();
 		List<KeyMove> moved = new ArrayList<>();
 		List<String> staged = new ArrayList<>();
 		String cursor = ScanPage.START;
 		do {
-			SurveyPage page = run(new MigrationCommand.Survey("p", cursor, bytes(prefix), count));
+			KeyspacePage page = run(new MigrationCommand.ScanKeys("p", cursor, bytes(prefix), count));
 			keys.addAll(page.keys());
 			moved.addAll(page.moved());
 			staged.addAll(page.staged());
 			cursor = page.cursor();
 		}
 		while (!cursor.equals(ScanPage.END));
-		return new SurveyPage(cursor, keys, moved, staged);
+		return new KeyspacePage(cursor, keys, moved, staged);
 	}
 
 	private void assertRefused(NodeCommand<?> command) {
@@ -522,7 +523,7 @@ public abstract class NodeMigrationContractTests {
 	}
 
 	private static Operation look(String key) {
-		return operation(new NodeCommand.Look(bytes(key)));
+		return operation(new NodeCommand.GetWithTtl(bytes(key)));
 	}
 
 	private static Operation increment(String key) {

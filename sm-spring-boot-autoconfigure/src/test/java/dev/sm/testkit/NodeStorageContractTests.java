@@ -646,14 +646,14 @@ public abstract class NodeStorageContractTests {
 
 	@Test
 	void lookTellsAValueAndItsTime() {
-		assertThat(run(new NodeCommand.Look(bytes("nobody"))).value()).isNull();
+		assertThat(run(new NodeCommand.GetWithTtl(bytes("nobody"))).value()).isNull();
 		put("k", "v");
-		assertThat(run(new NodeCommand.Look(bytes("k")))).satisfies((looked) -> {
+		assertThat(run(new NodeCommand.GetWithTtl(bytes("k")))).satisfies((looked) -> {
 			assertThat(text(looked.value())).isEqualTo("v");
 			assertThat(looked.remaining()).isEqualTo(KeyCopy.NEVER);
 		});
 		run(new NodeCommand.Expire(bytes("k"), LONG, null));
-		assertThat(run(new NodeCommand.Look(bytes("k"))).remaining()).isBetween(LONG.toMillis() - 60_000,
+		assertThat(run(new NodeCommand.GetWithTtl(bytes("k"))).remaining()).isBetween(LONG.toMillis() - 60_000,
 				LONG.toMillis());
 	}
 

@@ -207,10 +207,10 @@ public final class NodeFaults {
 			return plain(node, command);
 		}
 		Optional<NodeRecord> record = plain(node, new MigrationCommand.ReadRecord(guard.pool()));
-		if (record.isEmpty() || record.get().m() == guard.m()) {
+		if (record.isEmpty() || record.get().migrationId() == guard.migrationId()) {
 			return plain(node, command);
 		}
-		Guard now = new Guard(guard.pool(), record.get().m());
+		Guard now = new Guard(guard.pool(), record.get().migrationId());
 		if (command instanceof MigrationCommand.Step step && is(Fault.CLIENTS_DO_NOT_COMPARE)) {
 			return (R) plain(node, new MigrationCommand.Step(now, step.place(), step.operations()));
 		}

@@ -59,7 +59,7 @@ public final class SimulatedNode {
 		}
 	}
 
-	private long cutOff(MigrationCommand.CutOff cut) {
+	private long cutOff(MigrationCommand.CloseConnections cut) {
 		long ended = 0;
 		for (Connection connection : List.copyOf(this.connections.values())) {
 			if (!cut.keep().contains(connection.name)) {
@@ -72,7 +72,7 @@ public final class SimulatedNode {
 
 	@SuppressWarnings("unchecked")
 	private <R> R execute(NodeCommand<R> command) {
-		if (command instanceof MigrationCommand.CutOff cut) {
+		if (command instanceof MigrationCommand.CloseConnections cut) {
 			return (R) (Long) (this.faults.noFence() ? 0 : cutOff(cut));
 		}
 		return this.faults.execute(this.storage, command);

@@ -87,10 +87,10 @@ public final class TrackedNodes implements NodeFactory {
 			if (TrackedNodes.this.down.contains(this.id)) {
 				return CompletableFuture.failedFuture(new NodeUnavailableException("it is down", null));
 			}
-			if (command instanceof NodeCommand.GetTimed get) {
+			if (command instanceof NodeCommand.MultiGetWithTtl get) {
 				List<ValueWithTtl> found = get.keys()
 					.stream()
-					.map((key) -> this.node.execute(new NodeCommand.Look(key)).toCompletableFuture().join())
+					.map((key) -> this.node.execute(new NodeCommand.GetWithTtl(key)).toCompletableFuture().join())
 					.toList();
 				return (CompletionStage<R>) CompletableFuture.completedFuture(found);
 			}

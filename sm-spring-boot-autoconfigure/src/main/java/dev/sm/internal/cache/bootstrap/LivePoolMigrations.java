@@ -146,8 +146,8 @@ final class LivePoolMigrations implements PoolMigrations {
 	private void checkNode(Pool pool, PoolNode node) {
 		try {
 			CompletableFuture<?> read = node.send(new MigrationCommand.ReadRecord(PoolNames.encode(pool.name())), null);
-			CompletableFuture<?> checked = pool.topologies().scripted() ? read
-					: read.thenCompose((record) -> node.send(new MigrationCommand.CutOff("\n", Set.of()), null));
+			CompletableFuture<?> checked = pool.topologies().scripted() ? read : read
+				.thenCompose((record) -> node.send(new MigrationCommand.CloseConnections("\n", Set.of()), null));
 			checked.get(CHECK.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException ex) {

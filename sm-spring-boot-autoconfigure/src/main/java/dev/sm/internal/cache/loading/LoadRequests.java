@@ -65,7 +65,7 @@ final class LoadRequests {
 	}
 
 	Request<ValueWithTtl, ValueWithTtl> look() {
-		return request(new NodeCommand.Look(this.stored), Function.identity());
+		return request(new NodeCommand.GetWithTtl(this.stored), Function.identity());
 	}
 
 	Request<List<byte @Nullable []>, @Nullable LoadMetadata> note() {

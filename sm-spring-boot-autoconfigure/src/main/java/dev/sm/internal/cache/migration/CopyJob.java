@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.storage.KeyMove;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.ReservedKeys;
-import dev.sm.storage.SurveyPage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +112,7 @@ final class CopyJob {
 		return this.tools.survey().of(source, (page) -> this.tools.onLoop(() -> copy(source, page)));
 	}
 
-	private CompletableFuture<?> copy(PoolNode source, SurveyPage page) {
+	private CompletableFuture<?> copy(PoolNode source, KeyspacePage page) {
 		if (this.stopped) {
 			return CompletableFuture.failedFuture(new IllegalStateException("stopped"));
 		}

@@ -5,9 +5,9 @@ import java.util.function.Function;
 
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.Scheduler;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.ScanPage;
-import dev.sm.storage.SurveyPage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,13 +42,13 @@ record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler la
 	 * @param each handles a page; the next one is read when its future completes
 	 * @return a future that completes after the last page
 	 */
-	CompletableFuture<Void> of(PoolNode node, Function<SurveyPage, CompletableFuture<?>> each) {
+	CompletableFuture<Void> of(PoolNode node, Function<KeyspacePage, CompletableFuture<?>> each) {
 		return from(node, ScanPage.START, each);
 	}
 
 	private CompletableFuture<Void> from(PoolNode node, String cursor,
-			Function<SurveyPage, CompletableFuture<?>> each) {
-		return node.send(new MigrationCommand.Survey(this.pool, cursor, this.prefix, this.page), null)
+			Function<KeyspacePage, CompletableFuture<?>> each) {
+		return node.send(new MigrationCommand.ScanKeys(this.pool, cursor, this.prefix, this.page), null)
 			.thenCompose((page) -> each.apply(page)
 				.thenCompose((done) -> page.more() ? pause().thenCompose((paused) -> from(node, page.cursor(), each))
 						: CompletableFuture.completedFuture(null)));

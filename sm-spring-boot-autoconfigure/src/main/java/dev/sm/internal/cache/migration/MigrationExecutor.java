@@ -200,13 +200,15 @@ final class MigrationExecutor {
 
 	private void check(PoolNode node, NodeRecord expected, NodeRecord found, Phase phase) {
 		boolean holds = phase.to().weights().getOrDefault(node.id(), 0) > 0;
-		boolean same = found.m() == expected.m() && (!holds || found.placement().equals(expected.placement()));
+		boolean same = found.migrationId() == expected.migrationId()
+				&& (!holds || found.placement().equals(expected.placement()));
 		if (same) {
 			this.mismatches.remove(node.id());
 			return;
 		}
-		if (found.m() > expected.m() && found.placement().equals(expected.placement()) && found.stage() == Stage.PREP) {
-			on(new ControllerEvent.Behind(phase, found.m()));
+		if (found.migrationId() > expected.migrationId() && found.placement().equals(expected.placement())
+				&& found.stage() == Stage.PREP) {
+			on(new ControllerEvent.Behind(phase, found.migrationId()));
 			return;
 		}
 		String text = "node '" + node.id() + "' of pool '" + this.parts.pool()

@@ -126,7 +126,7 @@ final class MigrationJobs {
 
 	/** Closes the connections of instances that have not confirmed. */
 	CompletableFuture<Void> cutOff(Collection<PoolNode> nodes, String prefix, Set<String> keep) {
-		return each(nodes, (node) -> node.send(new MigrationCommand.CutOff(prefix, keep), null));
+		return each(nodes, (node) -> node.send(new MigrationCommand.CloseConnections(prefix, keep), null));
 	}
 
 	/** Waits until no command that was sent to any node can be executed any more. */

@@ -312,7 +312,8 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private void admit(NodeRecord record, long until, CompletableFuture<Void> admitted) {
 		TopologyHistory topologies = this.parts.topologies();
-		if (record.m() <= topologies.current().migrationId() && topologies.drainedBefore(record.m())) {
+		if (record.migrationId() <= topologies.current().migrationId()
+				&& topologies.drainedBefore(record.migrationId())) {
 			admitted.complete(null);
 			return;
 		}
@@ -333,10 +334,12 @@ public final class MigrationParticipant implements MigrationHooks {
 	 */
 	private void admitRead(NodeRecord record, Phase phase, long until, CompletableFuture<Void> admitted) {
 		TopologyHistory topologies = this.parts.topologies();
-		if (record.m() <= phase.migrationId() + 1 && topologies.drainedBefore(topologies.current().migrationId())) {
+		if (record.migrationId() <= phase.migrationId() + 1
+				&& topologies.drainedBefore(topologies.current().migrationId())) {
 			admitted.complete(null);
 		}
-		else if (this.stopped || record.m() > phase.migrationId() + 1 || this.tools.clock().getAsLong() >= until) {
+		else if (this.stopped || record.migrationId() > phase.migrationId() + 1
+				|| this.tools.clock().getAsLong() >= until) {
 			admitted.completeExceptionally(behind(record, null));
 		}
 		else {
@@ -345,8 +348,8 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	private IllegalStateException behind(NodeRecord record, @Nullable Throwable cause) {
-		return new IllegalStateException("the node is at migration " + record.m() + " of pool '" + this.parts.pool()
-				+ "', and this instance at " + this.parts.topologies().current().migrationId()
+		return new IllegalStateException("the node is at migration " + record.migrationId() + " of pool '"
+				+ this.parts.pool() + "', and this instance at " + this.parts.topologies().current().migrationId()
 				+ ". It must first read the current state from the coordination store", cause);
 	}
 

@@ -102,7 +102,7 @@ final class NearNode implements NearStorage, KeyTracking {
 	private CompletionStage<List<ValueWithTtl>> ask(List<byte[]> keys, Tracking.Watch watch) {
 		long now = this.clock.getAsLong();
 		int[] tokens = keys.stream().mapToInt(this.stripes::token).toArray();
-		return this.node.execute(new NodeCommand.GetTimed(keys)).thenApply((found) -> {
+		return this.node.execute(new NodeCommand.MultiGetWithTtl(keys)).thenApply((found) -> {
 			this.tracking.answered(watch, now);
 			for (int i = 0; i < tokens.length; i++) {
 				keep(keys.get(i), tokens[i], found.get(i), watch, now);

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import dev.sm.cache.StaleEpochException;
 import dev.sm.internal.cache.CacheListener.Outcome;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.storage.AnswerThread;
+import dev.sm.internal.storage.ResponseThread;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeException;
@@ -68,7 +68,7 @@ public final class Failures {
 	 * @throws InvalidDataAccessApiUsageException if the current thread is such a thread
 	 */
 	public static void checkMayWait(Supplier<String> what) {
-		if (AnswerThread.isCurrent()) {
+		if (ResponseThread.isCurrent()) {
 			throw new InvalidDataAccessApiUsageException(
 					what.get() + " would block the thread that reads responses: use async() in this callback, or run"
 							+ " the callback on another thread, such as with thenAcceptAsync");

@@ -173,23 +173,6 @@ public final class PoolNode {
 	}
 
 	/**
-	 * Sends a command for a caller that has a permission and blocks until the response.
-	 * @see NodeStorage#executeBlocking
-	 */
-	public <R> CompletableFuture<R> sendBlocking(NodeCommand<R> command, @Nullable Fence fence) {
-		// it must not overtake a command that the same caller sent without waiting
-		if (fence != null || this.health.inFlight() > 1) {
-			return send(command, fence);
-		}
-		try {
-			return this.storage.executeBlocking(command).toCompletableFuture();
-		}
-		catch (RuntimeException ex) {
-			return CompletableFuture.failedFuture(ex);
-		}
-	}
-
-	/**
 	 * Sends the node the epoch of an ownership.
 	 * @return the response, or {@code null} if the node knows it already
 	 */

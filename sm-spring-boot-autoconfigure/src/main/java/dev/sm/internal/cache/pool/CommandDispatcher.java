@@ -30,7 +30,6 @@ import dev.sm.internal.cache.topology.TopologyHistory;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.TimeoutQueue;
 import dev.sm.internal.concurrent.TimeoutScheduler;
-import dev.sm.internal.storage.CallerReadFuture;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
@@ -121,9 +120,9 @@ public final class CommandDispatcher {
 	public <R, T> T await(Request<R, T> request) {
 		Failures.checkMayWait(request::describe);
 		long started = clock();
-		InFlightRequest<R> sent = send(request, true);
+		InFlightRequest<R> sent = send(request);
 		try {
-			sent.read();
+
 			return await(request, sent.node(), sent.future(), started);
 		}
 		finally {
@@ -133,8 +132,7 @@ public final class CommandDispatcher {
 
 	private <R, T> T await(Request<R, T> request, PoolNode node, CompletableFuture<R> sent, long started) {
 		try {
-			R answer = sent.get((sent instanceof CallerReadFuture) ? started + this.timeout - clock() : this.timeout,
-					TimeUnit.NANOSECONDS);
+			R answer = sent.get(this.timeout, TimeUnit.NANOSECONDS);
 			record(node, request.verb(), null, started);
 			return request.answer().apply(answer);
 		}
@@ -291,21 +289,18 @@ public final class CommandDispatcher {
 	}
 
 	public <R> InFlightRequest<R> send(Request<R, ?> request) {
-		return send(request, false);
-	}
 
-	private <R> InFlightRequest<R> send(Request<R, ?> request, boolean blocking) {
 		Topology topology = this.moving.topologies().acquire();
 		try {
 			PoolNode node = request.node(topology);
 			byte[] placed = request.placed();
 			if (placed == null) {
-				return direct(node, request.verb(), request.command(), request.fence(), topology.inFlight(), blocking);
+				return direct(node, request.verb(), request.command(), request.fence(), topology.inFlight());
 			}
 			boolean moves = this.replicas == null
 					&& this.moving.topologies().needsMigrationCheck(topology, placed, node);
 			return send(node, moves ? placed : null, request.verb(), request.command(), request.fence(),
-					topology.inFlight(), blocking);
+					topology.inFlight());
 		}
 		catch (RuntimeException ex) {
 			topology.inFlight().end();
@@ -317,10 +312,9 @@ public final class CommandDispatcher {
 	 * Sends a command to the node of its keys, or to all replicas.
 	 * @param moving the key, if it may be on two nodes, or {@code null}
 	 * @param inFlight counts the command until it can no longer have an effect
-	 * @param blocking whether the caller blocks until the response
 	 */
 	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] moving, String verb, NodeCommand<R> command,
-			@Nullable Fence fence, OperationCounter inFlight, boolean blocking) {
+			@Nullable Fence fence, OperationCounter inFlight) {
 		if (this.replicas != null && !this.closed) {
 			inFlight.end();
 			return new InFlightRequest<>(node, this.replicas.execute(verb, node, command, fence), null);
@@ -329,7 +323,7 @@ public final class CommandDispatcher {
 			inFlight.end();
 			return new InFlightRequest<>(node, moving(node, moving, command, fence), null);
 		}
-		return direct(node, verb, command, fence, inFlight, blocking);
+		return direct(node, verb, command, fence, inFlight);
 	}
 
 	private <R> CompletableFuture<R> moving(PoolNode node, byte[] placed, NodeCommand<R> command,
@@ -343,7 +337,7 @@ public final class CommandDispatcher {
 
 	/** Sends a command to a node, its read replicas or its failover pool. */
 	private <R> InFlightRequest<R> direct(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence,
-			OperationCounter inFlight, boolean blocking) {
+			OperationCounter inFlight) {
 		if (this.closed) {
 			inFlight.end();
 			return new InFlightRequest<>(node, CompletableFuture.failedFuture(this.failures.closed()), null);
@@ -370,8 +364,7 @@ public final class CommandDispatcher {
 			return new InFlightRequest<>(node, failover.direct(node, command, (direct) -> node.send(direct, fence)),
 					inFlight);
 		}
-		return new InFlightRequest<>(node, blocking ? node.sendBlocking(command, fence) : node.send(command, fence),
-				inFlight);
+		return new InFlightRequest<>(node, node.send(command, fence), inFlight);
 	}
 
 	private static <R> CompletableFuture<R> asked(PoolNode node, NodeCommand<R> command, @Nullable Fence fence) {

@@ -34,7 +34,7 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 	}
 
 	static boolean reads(NodeCommand<?> command) {
-		return command instanceof NodeCommand.Get || command instanceof NodeCommand.Look;
+		return command instanceof NodeCommand.Get || command instanceof NodeCommand.GetWithTtl;
 	}
 
 	/** Executes a command that the failover pool {@linkplain #can can} execute. */
@@ -50,8 +50,8 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 		if (command instanceof NodeCommand.Delete delete) {
 			return (CompletableFuture<R>) delete(verb, delete.keys());
 		}
-		if (command instanceof NodeCommand.Look look) {
-			return (CompletableFuture<R>) send(verb, new NodeCommand.Look(named(look.key())), named(look.key()));
+		if (command instanceof NodeCommand.GetWithTtl look) {
+			return (CompletableFuture<R>) send(verb, new NodeCommand.GetWithTtl(named(look.key())), named(look.key()));
 		}
 		if (command instanceof NodeCommand.PutIfAbsent put) {
 			byte[] key = named(put.entry().key());

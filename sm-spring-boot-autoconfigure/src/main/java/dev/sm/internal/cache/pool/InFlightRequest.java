@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.OperationCounter;
-import dev.sm.internal.storage.CallerReadFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +20,6 @@ public record InFlightRequest<R>(PoolNode node, CompletableFuture<R> future, @Nu
 		if (this.inFlight != null) {
 			this.node.health().releasePermission();
 			this.inFlight.end();
-		}
-	}
-
-	/** Reads the response, if the node leaves that to the caller's thread. */
-	void read() {
-		if (this.future instanceof CallerReadFuture<R> unread) {
-			unread.read();
 		}
 	}
 

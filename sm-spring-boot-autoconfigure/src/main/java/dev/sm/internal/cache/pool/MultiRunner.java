@@ -34,9 +34,8 @@ public final class MultiRunner {
 		Failures.checkMayWait(request::verb);
 		long started = this.runner.clock();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
-		List<MultiRequest.Part<R>> parts = send(request, sent, true);
+		List<MultiRequest.Part<R>> parts = send(request, sent);
 
-		sent.forEach(InFlightRequest::read);
 		List<NodeAnswer<R>> answers = new ArrayList<>(sent.size());
 		for (int i = 0; i < sent.size(); i++) {
 			answers.add(await(request, parts.get(i).group(), sent.get(i).future(), started));
@@ -68,7 +67,7 @@ public final class MultiRunner {
 	public <R, T> CompletableFuture<T> async(MultiRequest<R, T> request) {
 		long started = this.runner.clock();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
-		List<MultiRequest.Part<R>> parts = send(request, sent, false);
+		List<MultiRequest.Part<R>> parts = send(request, sent);
 		PendingMultiRequest<R, T> pending = new PendingMultiRequest<>(this, request, parts, started);
 		for (int i = 0; i < sent.size(); i++) {
 			int index = i;
@@ -103,8 +102,7 @@ public final class MultiRunner {
 		return this.runner.deadline(started);
 	}
 
-	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<InFlightRequest<R>> sent,
-			boolean blocking) {
+	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<InFlightRequest<R>> sent) {
 		TopologyHistory topologies = this.runner.topologies();
 		Topology topology = topologies.acquire();
 		try {
@@ -113,7 +111,7 @@ public final class MultiRunner {
 			for (MultiRequest.Part<R> part : parts) {
 				topology.inFlight().begin();
 				sent.add(this.runner.send(part.group().node(), part.group().placed(), request.verb(), part.command(),
-						request.fence(), topology.inFlight(), blocking));
+						request.fence(), topology.inFlight()));
 			}
 			return parts;
 		}

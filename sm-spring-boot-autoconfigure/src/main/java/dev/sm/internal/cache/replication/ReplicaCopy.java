@@ -125,7 +125,7 @@ final class ReplicaCopy {
 	}
 
 	private CompletableFuture<ValueWithTtl> look(Replica replica, byte[] key) {
-		return this.replicas.ask(replica, VERB, new NodeCommand.Look(key), null);
+		return this.replicas.ask(replica, VERB, new NodeCommand.GetWithTtl(key), null);
 	}
 
 	/** Copy of a key to a node. */

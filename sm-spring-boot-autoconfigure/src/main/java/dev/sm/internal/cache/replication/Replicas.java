@@ -78,7 +78,7 @@ public final class Replicas {
 			return refused(verb, "nodes could return different results; use a sharded pool");
 		}
 		List<byte[]> keys = command.keys();
-		if (keys.isEmpty() || command instanceof NodeCommand.Look || isReserved(keys.get(0))) {
+		if (keys.isEmpty() || command instanceof NodeCommand.GetWithTtl || isReserved(keys.get(0))) {
 			return ask(nearest(keys, first).nodes().get(0), verb, command, fence);
 		}
 		if (command instanceof NodeCommand.Get get) {

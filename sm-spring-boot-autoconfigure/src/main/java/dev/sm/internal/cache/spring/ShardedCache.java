@@ -20,7 +20,7 @@ import dev.sm.internal.cache.spring.ShardedCacheManager.Counted;
 import dev.sm.internal.cache.spring.ShardedCacheManager.Counts;
 import dev.sm.internal.cache.spring.ShardedCacheManager.Settings;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.storage.AnswerThread;
+import dev.sm.internal.storage.ResponseThread;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,7 +150,7 @@ final class ShardedCache implements Counted {
 		return this.operations.async()
 			.get(this.keys.of(key), byte[].class)
 			.thenApply(this::read)
-			.thenCompose((value) -> (value == null && AnswerThread.isCurrent())
+			.thenCompose((value) -> (value == null && ResponseThread.isCurrent())
 					? CompletableFuture.supplyAsync(() -> null, this.executor)
 					: CompletableFuture.completedFuture(value));
 	}
@@ -197,7 +197,7 @@ final class ShardedCache implements Counted {
 		}
 		String stored = this.keys.of(key);
 		Duration ttl = this.settings.ttl();
-		if (AnswerThread.isCurrent()) {
+		if (ResponseThread.isCurrent()) {
 			AsyncShardedOperations async = this.operations.async();
 			logged((ttl != null) ? async.set(stored, encoded, ttl) : async.set(stored, encoded));
 		}
@@ -240,7 +240,7 @@ final class ShardedCache implements Counted {
 
 	@Override
 	public void evict(Object key) {
-		if (AnswerThread.isCurrent()) {
+		if (ResponseThread.isCurrent()) {
 			logged(this.operations.async().delete(this.keys.of(key)));
 		}
 		else {

@@ -16,11 +16,11 @@ import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
-import dev.sm.storage.SurveyPage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +104,7 @@ final class KeyScan implements Iterator<String> {
 	}
 
 	private void read(Look current) {
-		SurveyPage answer = (this.topology.isMigrating() && !current.target()) ? survey(current.node())
+		KeyspacePage answer = (this.topology.isMigrating() && !current.target()) ? survey(current.node())
 				: page(current.node());
 		Topology now = this.pool.topology();
 		if (now != this.topology) {
@@ -133,14 +133,14 @@ final class KeyScan implements Iterator<String> {
 		}
 	}
 
-	private SurveyPage survey(PoolNode node) {
+	private KeyspacePage survey(PoolNode node) {
 		return ask(node,
-				new MigrationCommand.Survey(PoolNames.encode(this.pool.name()), this.cursor, this.stored, PAGE));
+				new MigrationCommand.ScanKeys(PoolNames.encode(this.pool.name()), this.cursor, this.stored, PAGE));
 	}
 
-	private SurveyPage page(PoolNode node) {
+	private KeyspacePage page(PoolNode node) {
 		ScanPage page = ask(node, new NodeCommand.Scan(this.cursor, this.stored, PAGE));
-		return new SurveyPage(page.cursor(), page.keys(), List.of(), List.of());
+		return new KeyspacePage(page.cursor(), page.keys(), List.of(), List.of());
 	}
 
 	private <R> R ask(PoolNode node, NodeCommand<R> command) {

@@ -81,7 +81,8 @@ public final class KeyMover {
 			KeyCopy copy = peeked.get(i).copy();
 			String token = peeked.get(i).token();
 			if (copy != null) {
-				String fresh = this.pool + ":" + guard.m() + ":" + this.name + ":" + this.counter.incrementAndGet();
+				String fresh = this.pool + ":" + guard.migrationId() + ":" + this.name + ":"
+						+ this.counter.incrementAndGet();
 				copies.add(new Staging(fresh, copy));
 				markings.add(new Marking(keys.get(i), copy, fresh));
 			}

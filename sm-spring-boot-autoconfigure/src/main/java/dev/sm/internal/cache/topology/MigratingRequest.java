@@ -18,7 +18,7 @@ import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeUnavailableException;
 import dev.sm.storage.PhaseMismatchException;
-import dev.sm.storage.StepAnswer;
+import dev.sm.storage.StepResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,11 +99,11 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 		}
 	}
 
-	private CompletableFuture<R> followed(Topology topology, PoolNode source, PoolNode target, StepAnswer answer) {
-		if (answer.kind() == StepAnswer.Kind.GO) {
+	private CompletableFuture<R> followed(Topology topology, PoolNode source, PoolNode target, StepResult answer) {
+		if (answer.kind() == StepResult.Kind.REDIRECT) {
 			return late() ? CompletableFuture.failedFuture(unanswered(null)) : last(topology, target, answer.token());
 		}
-		if (answer.kind() == StepAnswer.Kind.DONE) {
+		if (answer.kind() == StepResult.Kind.DONE) {
 			this.context.topologies()
 				.hooks()
 				.used(new Operation(this.command, null).key(), source, target, topology.migrationId());
@@ -115,16 +115,16 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 		return step(topology, node, Place.TARGET, token).thenCompose(this::result);
 	}
 
-	private CompletableFuture<StepAnswer> step(Topology topology, PoolNode node, Place place, @Nullable String token) {
+	private CompletableFuture<StepResult> step(Topology topology, PoolNode node, Place place, @Nullable String token) {
 		Step step = new Step(new Guard(this.context.pool(), topology.migrationId()), place,
 				List.of(new Operation(this.command, token)));
 		return node.send(step, null).thenApply((answers) -> answers.get(0));
 	}
 
-	private CompletableFuture<R> result(StepAnswer answer) {
+	private CompletableFuture<R> result(StepResult answer) {
 		NodeException failure = answer.failure();
 		return (failure != null) ? CompletableFuture.failedFuture(failure)
-				: CompletableFuture.completedFuture(answer.answer());
+				: CompletableFuture.completedFuture(answer.response());
 	}
 
 	private CompletableFuture<Boolean> told(PoolNode node) {

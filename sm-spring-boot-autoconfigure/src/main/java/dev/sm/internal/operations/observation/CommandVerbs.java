@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandVerbs {
 
-	private static final Map<Class<?>, String> VERBS = Map.of(NodeCommand.Get.class, "get", NodeCommand.GetTimed.class,
-			"get", NodeCommand.Look.class, "get", NodeCommand.Put.class, "set", NodeCommand.PutIfAbsent.class,
-			"setIfAbsent", NodeCommand.Delete.class, "delete", NodeCommand.Increment.class, "increment",
-			NodeCommand.Expire.class, "expire", NodeCommand.Replace.class, "replace", NodeCommand.RaiseFence.class,
-			"raiseFence");
+	private static final Map<Class<?>, String> VERBS = Map.of(NodeCommand.Get.class, "get",
+			NodeCommand.MultiGetWithTtl.class, "get", NodeCommand.GetWithTtl.class, "get", NodeCommand.Put.class, "set",
+			NodeCommand.PutIfAbsent.class, "setIfAbsent", NodeCommand.Delete.class, "delete",
+			NodeCommand.Increment.class, "increment", NodeCommand.Expire.class, "expire", NodeCommand.Replace.class,
+			"replace", NodeCommand.RaiseFence.class, "raiseFence");
 
 	private CommandVerbs() {
 	}

@@ -26,11 +26,6 @@ class ObservedNode<S extends NodeStorage> implements NodeStorage {
 	}
 
 	@Override
-	public <R> CompletionStage<R> executeBlocking(NodeCommand<R> command) {
-		return this.observations.observe(command, this.delegate::executeBlocking);
-	}
-
-	@Override
 	public Object nativeOperations() {
 		return this.delegate.nativeOperations();
 	}

@@ -16,7 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.DaemonThreads;
-import dev.sm.internal.storage.AnswerThread;
+import dev.sm.internal.storage.ResponseThread;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeUnavailableException;
@@ -202,7 +202,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 	}
 
 	/** Thread that executes commands. */
-	private static final class Worker extends Thread implements AnswerThread {
+	private static final class Worker extends Thread implements ResponseThread {
 
 		private Worker(Runnable task, String name) {
 			super(task, name);

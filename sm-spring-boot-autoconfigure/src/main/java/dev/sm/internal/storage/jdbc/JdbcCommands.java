@@ -64,7 +64,7 @@ final class JdbcCommands {
 
 	private static boolean reads(NodeCommand<?> command) {
 		return command instanceof NodeCommand.Scan || command instanceof NodeCommand.Ping
-				|| command instanceof MigrationCommand.Survey || command instanceof MigrationCommand.ListFences
+				|| command instanceof MigrationCommand.ScanKeys || command instanceof MigrationCommand.ListFences
 				|| command instanceof MigrationCommand.ReadRecord || command instanceof MigrationCommand.Measure;
 	}
 
@@ -73,7 +73,7 @@ final class JdbcCommands {
 		if (command instanceof NodeCommand.Scan scan) {
 			return scans.scan(scan);
 		}
-		if (command instanceof MigrationCommand.Survey survey) {
+		if (command instanceof MigrationCommand.ScanKeys survey) {
 			return scans.survey(survey);
 		}
 		if (command instanceof MigrationCommand.ListFences list) {
@@ -111,7 +111,7 @@ final class JdbcCommands {
 	}
 
 	private Object written(JdbcSession session, NodeCommand<?> command) throws SQLException {
-		if (command instanceof MigrationCommand.CutOff cut) {
+		if (command instanceof MigrationCommand.CloseConnections cut) {
 			return new WriterLeases(session).cutOff(cut);
 		}
 		KeyValueStatements verbs = new KeyValueStatements(session, this.node);

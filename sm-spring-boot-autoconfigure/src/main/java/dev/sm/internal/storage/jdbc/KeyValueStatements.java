@@ -73,7 +73,7 @@ final class KeyValueStatements {
 			Entries.Row row = this.entries.find(replace.key(), true);
 			return row != null && row.live() && replace(replace, row);
 		}
-		if (command instanceof NodeCommand.Look look) {
+		if (command instanceof NodeCommand.GetWithTtl look) {
 			Entries.Row row = this.entries.find(look.key(), false);
 			return (row != null && row.live()) ? looked(row) : ValueWithTtl.ABSENT;
 		}
@@ -89,7 +89,7 @@ final class KeyValueStatements {
 		if (command instanceof NodeCommand.Get) {
 			return List.of(row.value());
 		}
-		if (command instanceof NodeCommand.Look) {
+		if (command instanceof NodeCommand.GetWithTtl) {
 			return looked(row);
 		}
 		if (command instanceof NodeCommand.Replace replace) {

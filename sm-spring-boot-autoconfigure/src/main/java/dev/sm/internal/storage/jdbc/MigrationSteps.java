@@ -22,7 +22,7 @@ import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
 import dev.sm.storage.SourceKeyState;
-import dev.sm.storage.StepAnswer;
+import dev.sm.storage.StepResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,23 +111,24 @@ final class MigrationSteps {
 		return asked;
 	}
 
-	private List<StepAnswer> step(MigrationCommand.Step step) throws SQLException {
+	private List<StepResult> step(MigrationCommand.Step step) throws SQLException {
 		Stage stage = check(step.guard(), (now) -> now != Stage.SETTLE);
-		List<StepAnswer> answers = new ArrayList<>(step.operations().size());
+		List<StepResult> answers = new ArrayList<>(step.operations().size());
 		for (Operation operation : step.operations()) {
 			answers.add((step.place() == Place.SOURCE) ? source(stage, operation) : target(operation));
 		}
 		return answers;
 	}
 
-	private StepAnswer source(Stage stage, Operation operation) throws SQLException {
+	private StepResult source(Stage stage, Operation operation) throws SQLException {
 		NodeCommand<?> command = operation.command();
 		if (stage == Stage.PREP) {
 			return answer(() -> this.verbs.execute(command));
 		}
 		byte[] key = operation.key();
 		Entries.Row row = (stage == Stage.RUN) ? here(key, command) : null;
-		return (row != null) ? answer(() -> this.verbs.inPlace(command, row)) : StepAnswer.go(this.moved.find(key));
+		return (row != null) ? answer(() -> this.verbs.inPlace(command, row))
+				: StepResult.redirect(this.moved.find(key));
 	}
 
 	/**
@@ -137,7 +138,7 @@ final class MigrationSteps {
 	 * new node.
 	 */
 	private Entries.@Nullable Row here(byte[] key, NodeCommand<?> command) throws SQLException {
-		boolean change = !(command instanceof NodeCommand.Get || command instanceof NodeCommand.Look);
+		boolean change = !(command instanceof NodeCommand.Get || command instanceof NodeCommand.GetWithTtl);
 		Entries.Row row = this.entries.find(key, change);
 		if (row != null && change && row.expiresAt() != null) {
 			row = new Entries.Row(row.value(), row.expiresAt(), this.session.time());
@@ -145,7 +146,7 @@ final class MigrationSteps {
 		return (row != null && row.live()) ? row : null;
 	}
 
-	private StepAnswer target(Operation operation) throws SQLException {
+	private StepResult target(Operation operation) throws SQLException {
 		String token = operation.token();
 		if (token != null) {
 			this.staged.promote(List.of(new KeyMove(operation.key(), token)));
@@ -153,12 +154,12 @@ final class MigrationSteps {
 		return answer(() -> this.verbs.execute(operation.command()));
 	}
 
-	private static StepAnswer answer(Work work) throws SQLException {
+	private static StepResult answer(Work work) throws SQLException {
 		try {
-			return StepAnswer.done(work.run());
+			return StepResult.done(work.run());
 		}
 		catch (NodeException ex) {
-			return StepAnswer.failed(ex);
+			return StepResult.failed(ex);
 		}
 	}
 

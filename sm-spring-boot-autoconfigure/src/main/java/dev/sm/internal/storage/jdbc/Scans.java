@@ -8,12 +8,12 @@ import java.util.List;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencePage;
 import dev.sm.storage.KeyMove;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
-import dev.sm.storage.SurveyPage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +63,7 @@ final class Scans {
 	 * Scans the keys with their leases and metadata first, then the marks, then the
 	 * staged copies, so that a key that moves in the meantime is found in one of them.
 	 */
-	SurveyPage survey(MigrationCommand.Survey survey) throws SQLException {
+	KeyspacePage survey(MigrationCommand.ScanKeys survey) throws SQLException {
 		String cursor = survey.cursor();
 		return switch (cursor.isEmpty() ? KEYS : cursor.charAt(0)) {
 			case LEASES -> keys(survey, LEASES, ReservedKeys.LEASE, cursor(NOTES, START));
@@ -74,14 +74,15 @@ final class Scans {
 		};
 	}
 
-	private SurveyPage keys(MigrationCommand.Survey survey, char table, String kind, String end) throws SQLException {
+	private KeyspacePage keys(MigrationCommand.ScanKeys survey, char table, String kind, String end)
+			throws SQLException {
 		byte[] prefix = joined(JdbcSession.bytes(kind), survey.prefix());
 		byte[] after = survey.cursor().isEmpty() ? START : place(survey.cursor(), table);
 		boolean first = after.length == 0;
 		List<byte[]> keys = new Entries(this.session, this.node).page(first ? prefix : after, first, prefix,
 				survey.count());
-		return new SurveyPage(next(table, keys, survey.count(), end), (table == KEYS) ? visible(keys) : keys, List.of(),
-				List.of());
+		return new KeyspacePage(next(table, keys, survey.count(), end), (table == KEYS) ? visible(keys) : keys,
+				List.of(), List.of());
 	}
 
 	private static byte[] joined(byte[] one, byte[] other) {
@@ -90,12 +91,12 @@ final class Scans {
 		return all;
 	}
 
-	private SurveyPage marks(MigrationCommand.Survey survey, byte[] after) throws SQLException {
+	private KeyspacePage marks(MigrationCommand.ScanKeys survey, byte[] after) throws SQLException {
 		List<KeyMove> marks = this.session.query(
 				"select entry_key, token from sm_moved where entry_key > ? order by entry_key limit " + survey.count(),
 				(row) -> new KeyMove(row.getBytes(1), JdbcSession.text(row.getBytes(2))), after);
 		String next = next(MARKS, marks.stream().map(KeyMove::key).toList(), survey.count(), cursor(COPIES, START));
-		return new SurveyPage(next, List.of(),
+		return new KeyspacePage(next, List.of(),
 				marks.stream()
 					.filter((mark) -> mark.token().startsWith(survey.pool() + ":"))
 					.filter((mark) -> startsWith(ReservedKeys.subject(mark.key()), survey.prefix()))
@@ -103,11 +104,11 @@ final class Scans {
 				List.of());
 	}
 
-	private SurveyPage copies(MigrationCommand.Survey survey, byte[] after) throws SQLException {
+	private KeyspacePage copies(MigrationCommand.ScanKeys survey, byte[] after) throws SQLException {
 		List<byte[]> tokens = this.session.query(
 				"select token from sm_staged where token > ? order by token limit " + survey.count(),
 				(row) -> row.getBytes(1), after);
-		return new SurveyPage(next(COPIES, tokens, survey.count(), ScanPage.END), List.of(), List.of(),
+		return new KeyspacePage(next(COPIES, tokens, survey.count(), ScanPage.END), List.of(), List.of(),
 				tokens.stream()
 					.map(JdbcSession::text)
 					.filter((token) -> token.startsWith(survey.pool() + ":"))

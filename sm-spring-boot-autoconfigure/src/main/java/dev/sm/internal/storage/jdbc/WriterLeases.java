@@ -51,7 +51,7 @@ final class WriterLeases {
 	}
 
 	/** Removes the leases of all holders except those to keep. */
-	long cutOff(MigrationCommand.CutOff cut) throws SQLException {
+	long cutOff(MigrationCommand.CloseConnections cut) throws SQLException {
 		byte[] prefix = JdbcSession.bytes(cut.prefix());
 		byte[] end = Entries.end(prefix);
 		List<Object> range = new ArrayList<>(List.of(prefix));

@@ -15,6 +15,7 @@ import dev.sm.internal.storage.memory.MemoryStore.Change;
 import dev.sm.storage.FencePage;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.MigrationCommand.Guard;
 import dev.sm.storage.MigrationCommand.Place;
@@ -26,8 +27,7 @@ import dev.sm.storage.NodeRecord.Stage;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
 import dev.sm.storage.SourceKeyState;
-import dev.sm.storage.StepAnswer;
-import dev.sm.storage.SurveyPage;
+import dev.sm.storage.StepResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +77,7 @@ final class MemoryMigration {
 		if (command instanceof MigrationCommand.Step step) {
 			return step(node, step, execute);
 		}
-		if (command instanceof MigrationCommand.Survey survey) {
+		if (command instanceof MigrationCommand.ScanKeys survey) {
 			return survey(node, survey);
 		}
 		if (command instanceof MigrationCommand.ListFences) {
@@ -88,7 +88,7 @@ final class MemoryMigration {
 			}));
 			return true;
 		}
-		if (command instanceof MigrationCommand.CutOff) {
+		if (command instanceof MigrationCommand.CloseConnections) {
 			return 0L;
 		}
 		if (command instanceof MigrationCommand.Drain) {
@@ -131,13 +131,13 @@ final class MemoryMigration {
 				null);
 	}
 
-	private List<StepAnswer> step(String node, MigrationCommand.Step step, Function<NodeCommand<?>, Object> execute) {
+	private List<StepResult> step(String node, MigrationCommand.Step step, Function<NodeCommand<?>, Object> execute) {
 		Stage stage = check(node, step.guard(), (now) -> now != Stage.SETTLE);
-		List<StepAnswer> answers = new ArrayList<>(step.operations().size());
+		List<StepResult> answers = new ArrayList<>(step.operations().size());
 		for (MigrationCommand.Operation operation : step.operations()) {
 			Bytes key = new Bytes(operation.key());
 			if (step.place() == Place.SOURCE && !atSource(stage, key)) {
-				answers.add(StepAnswer.go(this.moved.get(key)));
+				answers.add(StepResult.redirect(this.moved.get(key)));
 				continue;
 			}
 			String token = operation.token();
@@ -153,12 +153,12 @@ final class MemoryMigration {
 		return stage == Stage.PREP || (stage == Stage.RUN && this.store.get(key) != null);
 	}
 
-	private static StepAnswer execute(NodeCommand<?> command, Function<NodeCommand<?>, Object> execute) {
+	private static StepResult execute(NodeCommand<?> command, Function<NodeCommand<?>, Object> execute) {
 		try {
-			return StepAnswer.done(execute.apply(command));
+			return StepResult.done(execute.apply(command));
 		}
 		catch (NodeException ex) {
-			return StepAnswer.failed(ex);
+			return StepResult.failed(ex);
 		}
 	}
 
@@ -218,11 +218,11 @@ final class MemoryMigration {
 	 * meantime is found in one of them. So do leases and load metadata, which are sorted
 	 * elsewhere.
 	 */
-	private SurveyPage survey(String node, MigrationCommand.Survey survey) {
+	private KeyspacePage survey(String node, MigrationCommand.ScanKeys survey) {
 		ScanPage page = MemoryScan.page(node, this.store,
 				new NodeCommand.Scan(survey.cursor(), survey.prefix(), survey.count()));
 		if (page.more()) {
-			return new SurveyPage(page.cursor(), page.keys(), List.of(), List.of());
+			return new KeyspacePage(page.cursor(), page.keys(), List.of(), List.of());
 		}
 		String own = survey.pool() + ":";
 		List<KeyMove> marks = new ArrayList<>();
@@ -234,7 +234,7 @@ final class MemoryMigration {
 		});
 		List<byte[]> keys = new ArrayList<>(page.keys());
 		keys.addAll(MemoryScan.beside(this.store, survey.prefix()));
-		return new SurveyPage(page.cursor(), keys, marks,
+		return new KeyspacePage(page.cursor(), keys, marks,
 				this.staged.keySet().stream().filter((token) -> token.startsWith(own)).toList());
 	}
 

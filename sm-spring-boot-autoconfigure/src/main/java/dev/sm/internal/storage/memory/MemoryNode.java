@@ -82,7 +82,7 @@ final class MemoryNode implements NodeStorage {
 		if (command instanceof NodeCommand.Replace replace) {
 			return replace(replace, expiry(replace.ttl()));
 		}
-		if (command instanceof NodeCommand.Look look) {
+		if (command instanceof NodeCommand.GetWithTtl look) {
 			return look(look.key());
 		}
 		if (command instanceof NodeCommand.Scan scan) {

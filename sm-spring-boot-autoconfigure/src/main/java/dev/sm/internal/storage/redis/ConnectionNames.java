@@ -47,11 +47,6 @@ final class ConnectionNames {
 		this.guard = guard;
 	}
 
-	/** Returns the name of the shared connection, or {@code null} for none. */
-	@Nullable String ofShared() {
-		return (this.guard != null) ? this.guard.connectionName() : null;
-	}
-
 	/**
 	 * Returns the name of connections for native operations, or {@code null} for none. It
 	 * differs between nodes, which may be databases of one server.
@@ -117,7 +112,8 @@ final class ConnectionNames {
 	}
 
 	/** Closes the connections of a pool, except those with the given names. */
-	CompletionStage<Long> cutOff(RedisClusterAsyncCommands<byte[], byte[]> commands, MigrationCommand.CutOff cut) {
+	CompletionStage<Long> cutOff(RedisClusterAsyncCommands<byte[], byte[]> commands,
+			MigrationCommand.CloseConnections cut) {
 		return end(commands, (name) -> name.startsWith(cut.prefix()) && !cut.keep().contains(shared(name)));
 	}
 

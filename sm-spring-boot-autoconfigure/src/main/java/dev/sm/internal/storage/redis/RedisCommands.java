@@ -108,7 +108,7 @@ final class RedisCommands {
 		if (command instanceof NodeCommand.Get get) {
 			return get(link, get.keys());
 		}
-		if (command instanceof NodeCommand.GetTimed get) {
+		if (command instanceof NodeCommand.MultiGetWithTtl get) {
 			return reply(link, TimedGet.send(link, get.keys()), Function.identity());
 		}
 		if (command instanceof NodeCommand.Put put) {
@@ -132,7 +132,7 @@ final class RedisCommands {
 			return reply(link, limited(Script.REPLACE.<Long>run(link, new byte[][] { replace.key() },
 					replacement(replace).toArray(byte[][]::new))), RedisCommands::one);
 		}
-		if (command instanceof NodeCommand.Look look) {
+		if (command instanceof NodeCommand.GetWithTtl look) {
 			return reply(link, limited(Script.LOOK.<List<Object>>run(link, new byte[][] { look.key() }, new byte[0][])),
 					RedisCommands::looked);
 		}

@@ -53,8 +53,9 @@ final class RedisMigration {
 		}
 		if (command instanceof MigrationCommand.RaiseRecord raise) {
 			NodeRecord record = raise.record();
-			return this.<byte[], NodeRecord>run(link, MigrationScripts.RAISE, new Guard(raise.pool(), record.m()),
-					List.of(), List.of(StepCodec.bytes(record.stage().name()), StepCodec.bytes(record.placement())),
+			return this.<byte[], NodeRecord>run(link, MigrationScripts.RAISE,
+					new Guard(raise.pool(), record.migrationId()), List.of(),
+					List.of(StepCodec.bytes(record.stage().name()), StepCodec.bytes(record.placement())),
 					(text) -> NodeRecord.parse(StepCodec.text(text)));
 		}
 		if (command instanceof MigrationCommand.Step step) {
@@ -64,19 +65,19 @@ final class RedisMigration {
 			return this.<List<Object>, Object>run(link, MigrationScripts.STEP, step.guard(), keys, arguments,
 					(answers) -> StepCodec.decode(this.node, step, answers));
 		}
-		if (command instanceof MigrationCommand.Survey survey) {
-			return this.sender.reply(link, RedisSurvey.page(link, survey), null, Function.identity());
+		if (command instanceof MigrationCommand.ScanKeys survey) {
+			return this.sender.reply(link, KeyspaceScanner.page(link, survey), null, Function.identity());
 		}
 		if (command instanceof MigrationCommand.Measure measure) {
 			return this.sender.reply(link, RedisSize.of(this.node, link, measure.prefix()), null, Function.identity());
 		}
 		if (command instanceof MigrationCommand.ListFences list) {
-			return this.sender.reply(link, RedisSurvey.fences(link, list.cursor()), null, Function.identity());
+			return this.sender.reply(link, KeyspaceScanner.fences(link, list.cursor()), null, Function.identity());
 		}
 		if (command instanceof MigrationCommand.RaiseFences raise) {
 			return raiseFences(link, raise);
 		}
-		if (command instanceof MigrationCommand.CutOff cut) {
+		if (command instanceof MigrationCommand.CloseConnections cut) {
 			return this.sender.reply(link, this.names.cutOff(link.commands(), cut), null, Function.identity());
 		}
 		if (command instanceof MigrationCommand.Drain) {
@@ -165,7 +166,7 @@ final class RedisMigration {
 		allKeys.addAll(keys);
 		List<byte[]> all = new ArrayList<>(arguments.size() + 2);
 		all.add(StepCodec.bytes(guard.pool()));
-		all.add(DecimalNumbers.encode(guard.m()));
+		all.add(DecimalNumbers.encode(guard.migrationId()));
 		all.addAll(arguments);
 		return this.sender.reply(link, script.<T>run(link, allKeys.toArray(byte[][]::new), all.toArray(byte[][]::new)),
 				guard, mapper);

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Client of a Redis node: a single server, a primary behind sentinels, or a cluster. All
- * commands share one connection, on which Lettuce pipelines them. Only
- * {@link DirectReadsDriver} has another one.
+ * commands share one connection, on which Lettuce pipelines them.
  */
 final class RedisNode implements TrackingStorage {
 
@@ -36,8 +35,6 @@ final class RedisNode implements TrackingStorage {
 
 	private final ConnectionFailures reasons;
 
-	private final @Nullable DirectReadsDriver directReads;
-
 	RedisNode(String id, RedisServerSettings settings, Duration timeout, @Nullable ConnectionGuard guard) {
 		this.id = id;
 		this.timeout = timeout;
@@ -49,24 +46,13 @@ final class RedisNode implements TrackingStorage {
 		this.driver = new RedisConnectionManager(id, this.clients::connect, names, this.tracking, this.reasons,
 				SharedClientResources.connecting());
 		this.commands = new RedisCommands(id, timeout, this.driver, names);
-		this.directReads = (settings instanceof RedisServerSettings.OfUrl server && !server.tls()
-				&& server.sentinels() == null) ? new DirectReadsDriver(server, timeout, names, this.commands) : null;
+
 	}
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
 		NodeConnection link = this.driver.link();
 		return (link != null) ? this.commands.send(link, command) : whenConnected(command);
-	}
-
-	@Override
-	@SuppressWarnings("unchecked")
-	public <R> CompletionStage<R> executeBlocking(NodeCommand<R> command) {
-		NodeConnection link = this.driver.link();
-		if (link != null && this.directReads != null && command instanceof NodeCommand.Get get) {
-			return (CompletionStage<R>) this.directReads.send(link, get);
-		}
-		return execute(command);
 	}
 
 	/**
@@ -116,9 +102,7 @@ final class RedisNode implements TrackingStorage {
 
 	@Override
 	public void close() {
-		if (this.directReads != null) {
-			this.directReads.close();
-		}
+
 		this.driver.close();
 		this.clients.close();
 	}

@@ -180,7 +180,7 @@ interface RedisServerSettings {
 
 		/**
 		 * Combines the application's resources with the threads of nodes, which are
-		 * marked as {@link AnswerThread}.
+		 * marked as {@link ResponseThread}.
 		 */
 		private static ClientResources withThreads(ClientResources theirs, ClientResources ours) {
 			return theirs.mutate().eventLoopGroupProvider(ours.eventLoopGroupProvider()).build();

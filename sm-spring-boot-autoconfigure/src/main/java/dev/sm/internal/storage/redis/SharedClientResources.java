@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.TimeoutScheduler;
-import dev.sm.internal.storage.AnswerThread;
+import dev.sm.internal.storage.ResponseThread;
 import io.lettuce.core.metrics.CommandLatencyRecorder;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
@@ -91,7 +91,7 @@ final class SharedClientResources {
 
 	}
 
-	/** Factory of Netty threads that are marked as {@link AnswerThread}. */
+	/** Factory of Netty threads that are marked as {@link ResponseThread}. */
 	private static final class AnswerThreads extends DefaultThreadFactory {
 
 		private AnswerThreads(String name) {
@@ -106,7 +106,7 @@ final class SharedClientResources {
 	}
 
 	/** Netty thread that receives responses. */
-	private static final class NettyThread extends FastThreadLocalThread implements AnswerThread {
+	private static final class NettyThread extends FastThreadLocalThread implements ResponseThread {
 
 		private NettyThread(Runnable task, String name) {
 			super(task, name);

@@ -17,7 +17,7 @@ import dev.sm.storage.MigrationCommand.Step;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.ReservedKeys;
-import dev.sm.storage.StepAnswer;
+import dev.sm.storage.StepResult;
 import dev.sm.storage.TimeToLive;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +64,7 @@ final class StepCodec {
 		else if (command instanceof NodeCommand.Replace replace) {
 			add(arguments, "cas", token, replacement(replace), replace.ttl());
 		}
-		else if (command instanceof NodeCommand.Look) {
+		else if (command instanceof NodeCommand.GetWithTtl) {
 			add(arguments, "look", token, NONE, null);
 		}
 		else {
@@ -95,38 +95,38 @@ final class StepCodec {
 		arguments.add(DecimalNumbers.encode((ttl != null) ? TimeToLive.toMillis(ttl) : 0));
 	}
 
-	static List<StepAnswer> decode(String node, Step step, List<Object> answers) {
-		List<StepAnswer> decoded = new ArrayList<>(answers.size());
+	static List<StepResult> decode(String node, Step step, List<Object> answers) {
+		List<StepResult> decoded = new ArrayList<>(answers.size());
 		for (int i = 0; i < answers.size(); i++) {
 			decoded.add(decode(node, step.operations().get(i).command(), (List<?>) answers.get(i)));
 		}
 		return decoded;
 	}
 
-	private static StepAnswer decode(String node, NodeCommand<?> command, List<?> answer) {
+	private static StepResult decode(String node, NodeCommand<?> command, List<?> answer) {
 		long kind = (Long) Objects.requireNonNull(answer.get(0));
 		byte[] text = (answer.size() > 1 && answer.get(1) instanceof byte[] bytes) ? bytes : null;
 		if (kind == MigrationScripts.GO) {
-			return StepAnswer.go((text != null) ? text(text) : null);
+			return StepResult.redirect((text != null) ? text(text) : null);
 		}
 		if (kind == MigrationScripts.FENCED) {
-			return StepAnswer.failed(new FencedOffException(node, Objects.requireNonNull(command.fence())));
+			return StepResult.failed(new FencedOffException(node, Objects.requireNonNull(command.fence())));
 		}
 		if (kind == MigrationScripts.ERROR) {
-			return StepAnswer.failed(new NodeCommandException(
+			return StepResult.failed(new NodeCommandException(
 					"node '" + node + "' returned: " + text(Objects.requireNonNull(text)), null));
 		}
 		if (command instanceof NodeCommand.Get) {
-			return StepAnswer.done(Collections.singletonList(text));
+			return StepResult.done(Collections.singletonList(text));
 		}
 		if (command instanceof NodeCommand.Increment) {
-			return StepAnswer.done(Long.parseLong(text(Objects.requireNonNull(text))));
+			return StepResult.done(Long.parseLong(text(Objects.requireNonNull(text))));
 		}
-		if (command instanceof NodeCommand.Look) {
-			return StepAnswer.done(RedisCommands.looked((List<?>) Objects.requireNonNull(answer.get(1))));
+		if (command instanceof NodeCommand.GetWithTtl) {
+			return StepResult.done(RedisCommands.looked((List<?>) Objects.requireNonNull(answer.get(1))));
 		}
 		Long number = (Long) Objects.requireNonNull(answer.get(1));
-		return StepAnswer.done((command instanceof NodeCommand.Delete) ? number : (Object) (number == 1));
+		return StepResult.done((command instanceof NodeCommand.Delete) ? number : (Object) (number == 1));
 	}
 
 	static byte[] moved(byte[] key) {

@@ -50,12 +50,12 @@ import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.cache.topology.TopologyHistory;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.ConnectionGuard;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.ScanPage;
-import dev.sm.storage.SurveyPage;
 
 /**
  * A simulated world of one pool: nodes, a store, and instances with the machines and the
@@ -214,7 +214,7 @@ final class MigrationWorld {
 	private String leftovers() {
 		Topology topology = this.instances.get(this.instances.size() - 1).pool.topology();
 		for (SimulatedNode node : this.nodes) {
-			SurveyPage page = node.now(new MigrationCommand.Survey("p", ScanPage.START, new byte[0], 1000));
+			KeyspacePage page = node.now(new MigrationCommand.ScanKeys("p", ScanPage.START, new byte[0], 1000));
 			boolean holds = topology.weights().getOrDefault(node.toString(), 0) > 0;
 			if (holds && !page.staged().isEmpty()) {
 				return "node " + node + " keeps copies " + page.staged();

@@ -124,8 +124,9 @@ class NearNodeRaceTests {
 				return (CompletionStage<R>) CompletableFuture.completedFuture(true);
 			}
 			byte[] found = { (byte) this.value };
-			return (CompletionStage<R>) CompletableFuture.completedFuture((command instanceof NodeCommand.GetTimed)
-					? List.of(new ValueWithTtl(found, KeyCopy.NEVER)) : List.of(found));
+			return (CompletionStage<R>) CompletableFuture
+				.completedFuture((command instanceof NodeCommand.MultiGetWithTtl)
+						? List.of(new ValueWithTtl(found, KeyCopy.NEVER)) : List.of(found));
 		}
 
 		@Override

@@ -275,7 +275,7 @@ class NearNodeTests {
 		}
 
 		private Object result(NodeCommand<?> command) {
-			if (command instanceof NodeCommand.GetTimed get) {
+			if (command instanceof NodeCommand.MultiGetWithTtl get) {
 				return get.keys().stream().map((key) -> new ValueWithTtl(value(key), this.remaining)).toList();
 			}
 			if (command instanceof NodeCommand.Get get) {

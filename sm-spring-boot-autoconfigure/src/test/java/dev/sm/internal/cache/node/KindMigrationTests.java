@@ -169,7 +169,9 @@ class KindMigrationTests {
 	}
 
 	private static ValueWithTtl look(NodeStorage node, String key) {
-		return node.execute(new NodeCommand.Look(key.getBytes(StandardCharsets.UTF_8))).toCompletableFuture().join();
+		return node.execute(new NodeCommand.GetWithTtl(key.getBytes(StandardCharsets.UTF_8)))
+			.toCompletableFuture()
+			.join();
 	}
 
 	private static void migrate(Pools pools, Map<String, Integer> weights) {

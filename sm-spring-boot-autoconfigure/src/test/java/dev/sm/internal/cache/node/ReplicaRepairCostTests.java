@@ -77,7 +77,7 @@ class ReplicaRepairCostTests {
 		mark();
 		assertThat(this.template.get("k", String.class)).isEqualTo("v");
 		await().until(() -> cost().containsKey("PutIfAbsent"));
-		assertThat(cost()).isEqualTo(Map.of("Get", 2, "Look", 2, "PutIfAbsent", 1));
+		assertThat(cost()).isEqualTo(Map.of("Get", 2, "GetWithTtl", 2, "PutIfAbsent", 1));
 		mark();
 		assertThat(this.template.get("k", String.class)).isEqualTo("v");
 		assertThat(cost()).isEqualTo(Map.of("Get", 1));
@@ -90,13 +90,13 @@ class ReplicaRepairCostTests {
 		lose(first);
 		CompletableFuture<ValueWithTtl> looked = new CompletableFuture<>();
 		for (String node : List.of("n1", "n2", "n3")) {
-			this.nodes.script(node, (command) -> (command instanceof NodeCommand.Look) ? looked : null);
+			this.nodes.script(node, (command) -> (command instanceof NodeCommand.GetWithTtl) ? looked : null);
 		}
 		mark();
 		for (int i = 0; i < 50; i++) {
 			assertThat(this.template.get("k", String.class)).isEqualTo("v");
 		}
-		assertThat(cost()).isEqualTo(Map.of("Get", 100, "Look", 2));
+		assertThat(cost()).isEqualTo(Map.of("Get", 100, "GetWithTtl", 2));
 		looked.complete(ValueWithTtl.ABSENT);
 	}
 

@@ -22,7 +22,7 @@ import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.cache.spring.ShardedCacheManager.Counted;
 import dev.sm.internal.cache.spring.ShardedCacheManager.Settings;
-import dev.sm.internal.storage.AnswerThread;
+import dev.sm.internal.storage.ResponseThread;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -310,7 +310,7 @@ class ShardedCacheTests {
 		assertThat(cache.counts()).isEqualTo(new ShardedCacheManager.Counts(2, 2, 2, 2));
 	}
 
-	private static final class AnswerReader extends Thread implements AnswerThread {
+	private static final class AnswerReader extends Thread implements ResponseThread {
 
 		private AnswerReader(Runnable task) {
 			super(task, "answers");

@@ -104,7 +104,7 @@ class JdbcNodeTests {
 			run(NodeCommand.Put.of(bytes("k"), bytes("v")));
 			run(other, new NodeCommand.Ping());
 			first.open.set(false);
-			assertThat(run(other, new MigrationCommand.CutOff("sm:p:", Set.of("sm:p:b")))).isEqualTo(1);
+			assertThat(run(other, new MigrationCommand.CloseConnections("sm:p:", Set.of("sm:p:b")))).isEqualTo(1);
 			for (NodeCommand<?> command : List.of(NodeCommand.Get.of(bytes("k")),
 					NodeCommand.Put.of(bytes("k"), bytes("late")), new NodeCommand.Ping())) {
 				assertFails(NodeUnavailableException.class, command, "it must follow first");
@@ -118,7 +118,7 @@ class JdbcNodeTests {
 					Long.class))
 				.as("passes that were refused are gone")
 				.isEqualTo(2);
-			assertThat(run(other, new MigrationCommand.CutOff("sm:q:", Set.of()))).isZero();
+			assertThat(run(other, new MigrationCommand.CloseConnections("sm:q:", Set.of()))).isZero();
 		}
 		finally {
 			other.close();

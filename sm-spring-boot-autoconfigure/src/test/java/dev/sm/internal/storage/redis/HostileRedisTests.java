@@ -81,7 +81,7 @@ class HostileRedisTests {
 			case 5 -> new NodeCommand.Ping();
 			case 6 -> new NodeCommand.Scan("0", key, 10);
 			case 7 -> new MigrationCommand.ReadRecord("p");
-			default -> new NodeCommand.Look(key);
+			default -> new NodeCommand.GetWithTtl(key);
 		};
 	}
 

@@ -10,10 +10,10 @@ import java.util.function.Function;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencePage;
 import dev.sm.storage.KeyMove;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
-import dev.sm.storage.SurveyPage;
 import io.lettuce.core.KeyScanCursor;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.ScanArgs;
@@ -22,7 +22,7 @@ import io.lettuce.core.ScanArgs;
  * Scanner of everything that a server holds for a pool: one {@code SCAN} per page, and
  * the tokens of the marks in it.
  */
-final class RedisSurvey {
+final class KeyspaceScanner {
 
 	private static final byte[] MOVED = StepCodec.bytes(ReservedKeys.MOVED);
 
@@ -30,17 +30,17 @@ final class RedisSurvey {
 
 	private static final byte[] FENCE = StepCodec.bytes(ReservedKeys.FENCE);
 
-	private RedisSurvey() {
+	private KeyspaceScanner() {
 	}
 
-	static CompletionStage<SurveyPage> page(NodeConnection link, MigrationCommand.Survey survey) {
+	static CompletionStage<KeyspacePage> page(NodeConnection link, MigrationCommand.ScanKeys survey) {
 		ScanArgs arguments = ScanArgs.Builder.limit(survey.count());
 		return link.commands()
 			.scan(RedisScan.cursor(survey.cursor()), arguments)
 			.thenCompose((found) -> page(link, survey, found));
 	}
 
-	private static CompletionStage<SurveyPage> page(NodeConnection link, MigrationCommand.Survey survey,
+	private static CompletionStage<KeyspacePage> page(NodeConnection link, MigrationCommand.ScanKeys survey,
 			KeyScanCursor<byte[]> found) {
 		String cursor = found.isFinished() ? ScanPage.END : found.getCursor();
 		byte[] own = StepCodec.bytes(survey.pool() + ":");
@@ -59,11 +59,11 @@ final class RedisSurvey {
 			}
 		}
 		if (marks.isEmpty()) {
-			return CompletableFuture.completedFuture(new SurveyPage(cursor, keys, List.of(), staged));
+			return CompletableFuture.completedFuture(new KeyspacePage(cursor, keys, List.of(), staged));
 		}
 		return link.commands()
 			.mget(marks.toArray(byte[][]::new))
-			.thenApply((tokens) -> new SurveyPage(cursor, keys, moves(survey.pool(), tokens), staged));
+			.thenApply((tokens) -> new KeyspacePage(cursor, keys, moves(survey.pool(), tokens), staged));
 	}
 
 	private static List<KeyMove> moves(String pool, List<KeyValue<byte[], byte[]>> tokens) {
@@ -87,7 +87,7 @@ final class RedisSurvey {
 			return link.commands()
 				.mget(found.getKeys().toArray(byte[][]::new))
 				.thenApply((epochs) -> new FencePage(next,
-						epochs.stream().filter(KeyValue::hasValue).map(RedisSurvey::fence).toList()));
+						epochs.stream().filter(KeyValue::hasValue).map(KeyspaceScanner::fence).toList()));
 		}).thenApply(Function.identity());
 	}
 

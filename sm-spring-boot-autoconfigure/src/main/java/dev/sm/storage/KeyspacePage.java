@@ -10,7 +10,7 @@ import java.util.List;
  * @param moved the marks of keys that have moved
  * @param staged the tokens of staged copies
  */
-public record SurveyPage(String cursor, List<byte[]> keys, List<KeyMove> moved, List<String> staged) {
+public record KeyspacePage(String cursor, List<byte[]> keys, List<KeyMove> moved, List<String> staged) {
 
 	/**
 	 * Returns whether there is another page.

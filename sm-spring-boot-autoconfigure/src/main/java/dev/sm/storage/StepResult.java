@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
  * operation; {@code null} if it has not moved
  * @param failure the reason for the failure, or {@code null}
  */
-public record StepAnswer(Kind kind, @Nullable Object value, @Nullable String token, @Nullable NodeException failure) {
+public record StepResult(Kind kind, @Nullable Object value, @Nullable String token, @Nullable NodeException failure) {
 
-	public static StepAnswer done(Object value) {
-		return new StepAnswer(Kind.DONE, value, null, null);
+	public static StepResult done(Object value) {
+		return new StepResult(Kind.DONE, value, null, null);
 	}
 
-	public static StepAnswer go(@Nullable String token) {
-		return new StepAnswer(Kind.GO, null, token, null);
+	public static StepResult redirect(@Nullable String token) {
+		return new StepResult(Kind.REDIRECT, null, token, null);
 	}
 
-	public static StepAnswer failed(NodeException failure) {
-		return new StepAnswer(Kind.FAILED, null, null, failure);
+	public static StepResult failed(NodeException failure) {
+		return new StepResult(Kind.FAILED, null, null, failure);
 	}
 
 	/**
@@ -33,7 +33,7 @@ public record StepAnswer(Kind kind, @Nullable Object value, @Nullable String tok
 	 * @return the response
 	 */
 	@SuppressWarnings("unchecked")
-	public <R> R answer() {
+	public <R> R response() {
 		return (R) Objects.requireNonNull(this.value);
 	}
 
@@ -44,7 +44,7 @@ public record StepAnswer(Kind kind, @Nullable Object value, @Nullable String tok
 		DONE,
 
 		/** Nothing was done: the new node decides (redirect). */
-		GO,
+		REDIRECT,
 
 		/** The operation was rejected or failed; nothing was changed. */
 		FAILED
