@@ -1,6 +1,6 @@
 package dev.sm.docs;
 
-import dev.sm.autoconfigure.cache.NodeConnectionDetails;
+import dev.sm.autoconfigure.NodeConnectionDetails;
 import org.testcontainers.containers.GenericContainer;
 
 import org.springframework.boot.test.context.TestConfiguration;

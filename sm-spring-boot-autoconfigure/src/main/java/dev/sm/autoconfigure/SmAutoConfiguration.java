@@ -2,11 +2,9 @@ package dev.sm.autoconfigure;
 
 import java.util.Set;
 
-import dev.sm.autoconfigure.coordination.CoordinationChoice;
-import dev.sm.autoconfigure.properties.ClientLibrary;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.autoconfigure.properties.UnknownPropertiesRegistrar;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.operations.diagnostics.ClientLibrary;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -21,15 +19,16 @@ import org.springframework.core.Ordered;
 
 /**
  * Auto-configuration of coordination, ownership, routing and the sharded cache.
- * <p>
- * In sm's configurations, many parameters of bean methods are named like their beans.
- * Spring then finds them by name, and need not search all beans by type.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration
 @Conditional(OnEnabledCondition.class)
 @EnableConfigurationProperties(SmProperties.class)
-@Import({ UnknownPropertiesRegistrar.class, CoreConfigurations.class })
+@Import({ UnknownPropertiesRegistrar.class, LocalCoordinationConfiguration.class, JdbcCoordinationConfiguration.class,
+		RedisCoordinationConfiguration.class, EtcdCoordinationConfiguration.class,
+		ConsulCoordinationConfiguration.class, RaftCoordinationConfiguration.class, OwnershipConfiguration.class,
+		JsonCodecConfiguration.class, NearCacheConfiguration.class, RedisNodesConfiguration.class,
+		JdbcNodesConfiguration.class, CacheConfiguration.class, PoolRefreshConfiguration.class })
 @ImportRuntimeHints(SmRuntimeHints.class)
 public final class SmAutoConfiguration {
 

@@ -3,13 +3,11 @@ package dev.sm.autoconfigure;
 import java.util.List;
 import java.util.stream.Stream;
 
-import dev.sm.autoconfigure.cache.LazyTypedCodec;
-import dev.sm.autoconfigure.cache.ShardedCacheMeters;
-import dev.sm.autoconfigure.cache.SpringCaches;
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.spring.ShardedCacheManager;
+import dev.sm.internal.operations.metrics.ShardedCacheMeters;
 import io.micrometer.core.instrument.MeterRegistry;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -50,8 +48,7 @@ import org.springframework.util.StringUtils;
 				"org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration" })
 @ConditionalOnClass({ CacheManager.class, CacheAspectSupport.class, AbstractTransactionSupportingCacheManager.class,
 		JsonMapper.class })
-@ConditionalOnSm
-@ConditionalOnBean({ ShardedTemplates.class, CacheAspectSupport.class })
+@ConditionalOnBean({ SmProperties.class, ShardedTemplates.class, CacheAspectSupport.class })
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
 @Conditional(SmSpringCacheAutoConfiguration.OnWantedCondition.class)
 public final class SmSpringCacheAutoConfiguration {

@@ -36,8 +36,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 				"org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration",
 				"org.springframework.boot.transaction.jta.autoconfigure.JtaAutoConfiguration" })
 @ConditionalOnClass({ JdbcOperations.class, PlatformTransactionManager.class })
-@ConditionalOnSm
-@ConditionalOnBean(PlatformTransactionManager.class)
+@ConditionalOnBean({ SmProperties.class, PlatformTransactionManager.class })
 public final class SmTransactionAutoConfiguration {
 
 	/**

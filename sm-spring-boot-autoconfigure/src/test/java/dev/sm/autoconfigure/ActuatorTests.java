@@ -1,5 +1,8 @@
 package dev.sm.autoconfigure;
 
+import dev.sm.autoconfigure.operations.SmEndpointAutoConfiguration;
+import dev.sm.autoconfigure.operations.SmHealthAutoConfiguration;
+import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
 import dev.sm.internal.operations.endpoint.MigrationEndpoint;

@@ -1,6 +1,7 @@
 package dev.sm.autoconfigure;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.InvalidPoolException;

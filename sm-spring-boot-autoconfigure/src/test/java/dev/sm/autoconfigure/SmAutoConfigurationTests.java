@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import java.util.Arrays;
 import java.util.List;
 
+import dev.sm.autoconfigure.operations.SmEndpointAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.coordination.CoordinationStore;

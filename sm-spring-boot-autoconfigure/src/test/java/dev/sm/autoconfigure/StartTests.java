@@ -73,8 +73,8 @@ class StartTests {
 		try (Classes classes = Classes.afterAStart("--sm.enabled=false")) {
 			assertThat(classes.isLoaded("dev.sm.autoconfigure.OnEnabledCondition")).isTrue();
 			assertThat(List.of("dev.sm.internal.ownership.runtime.ShardingRuntime",
-					"dev.sm.internal.cache.bootstrap.Pools", "dev.sm.autoconfigure.ownership.OwnershipConfiguration",
-					"dev.sm.autoconfigure.SmEventAutoConfiguration"))
+					"dev.sm.internal.cache.bootstrap.Pools", "dev.sm.autoconfigure.OwnershipConfiguration",
+					"dev.sm.autoconfigure.operations.SmEventAutoConfiguration"))
 				.noneMatch(classes::isLoaded);
 		}
 	}

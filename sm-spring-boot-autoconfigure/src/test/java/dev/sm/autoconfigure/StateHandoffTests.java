@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
+import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;

@@ -4,6 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.autoconfigure.operations.SmEventAutoConfiguration;
+import dev.sm.autoconfigure.properties.SmProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,7 +50,7 @@ class SwitchedOffTests {
 	void withoutTheFirstAutoConfigurationTheOthersTakeNoEffect() {
 		ApplicationContextRunner all = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmEventAutoConfiguration.class));
-		all.run((context) -> assertThat(context).hasBean(OnSmCondition.PROPERTIES).hasBean("smEvents"));
+		all.run((context) -> assertThat(context).hasSingleBean(SmProperties.class).hasBean("smEvents"));
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SmEventAutoConfiguration.class))
 			.run((context) -> assertThat(beans(context)).isEmpty());
 	}

@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.bootstrap.Pools;

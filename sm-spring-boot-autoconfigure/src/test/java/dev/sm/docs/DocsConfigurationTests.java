@@ -5,9 +5,9 @@ import java.util.List;
 import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.SmClientRoutingAutoConfiguration;
 import dev.sm.autoconfigure.SmSpringCacheAutoConfiguration;
-import dev.sm.autoconfigure.SmWebRoutingAutoConfiguration;
+import dev.sm.autoconfigure.routing.SmClientRoutingAutoConfiguration;
+import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.state.ShardStates;

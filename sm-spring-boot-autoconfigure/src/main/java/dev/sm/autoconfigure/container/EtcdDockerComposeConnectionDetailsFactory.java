@@ -3,7 +3,7 @@ package dev.sm.autoconfigure.container;
 import java.net.URI;
 import java.util.List;
 
-import dev.sm.autoconfigure.coordination.EtcdConnectionDetails;
+import dev.sm.autoconfigure.EtcdConnectionDetails;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.docker.compose.core.RunningService;

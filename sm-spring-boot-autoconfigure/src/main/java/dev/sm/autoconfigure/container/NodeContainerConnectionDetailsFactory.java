@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure.container;
 
-import dev.sm.autoconfigure.cache.NodeConnectionDetails;
+import dev.sm.autoconfigure.NodeConnectionDetails;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.Container;
 

@@ -2,6 +2,8 @@ package dev.sm.autoconfigure.properties;
 
 import java.util.regex.Pattern;
 
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**

@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import dev.sm.internal.cache.LoadSettings;
 import dev.sm.internal.cache.NearSettings;
 import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;

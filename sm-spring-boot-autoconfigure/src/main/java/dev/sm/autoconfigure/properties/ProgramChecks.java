@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import org.jspecify.annotations.Nullable;
 
 /** Checks for the URLs of external processes that own shards. */

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import dev.sm.coordination.Keys;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.ownership.ServiceSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ public final class PropertyChecks {
 		require(!balance.coolDown().isNegative(), "sm.balance.cool-down", text(balance.coolDown()), "0s or more");
 	}
 
-	static void checkService(String key, String service) {
+	public static void checkService(String key, String service) {
 		require(!service.isBlank() && service.length() <= 200 && service.indexOf('/') < 0 && !isDots(service), key,
 				service, "1 to 200 characters without '/'");
 	}

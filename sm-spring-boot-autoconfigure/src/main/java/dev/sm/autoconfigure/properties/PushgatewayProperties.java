@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**

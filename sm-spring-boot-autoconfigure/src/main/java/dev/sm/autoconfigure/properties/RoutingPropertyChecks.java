@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure.properties;
 
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.routing.key.RequestKey;
 
 /** Checks for the properties of routing. */

@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.autoconfigure.EtcdConnectionDetails;
+import dev.sm.autoconfigure.NodeConnectionDetails;
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.cache.NodeConnectionDetails;
-import dev.sm.autoconfigure.coordination.EtcdConnectionDetails;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.fixture.RedisServerFixture;

@@ -2,9 +2,9 @@ package dev.sm.autoconfigure.container;
 
 import java.net.URI;
 
+import dev.sm.autoconfigure.EtcdConnectionDetails;
+import dev.sm.autoconfigure.NodeConnectionDetails;
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.cache.NodeConnectionDetails;
-import dev.sm.autoconfigure.coordination.EtcdConnectionDetails;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.sm.internal.operations.diagnostics.KnownProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,7 +47,7 @@ class ConfigurationMetadataTests {
 				.readTree(in)
 				.get("properties")
 				.valueStream()
-				.filter((property) -> name(property).startsWith("sm.") && !property.has("deprecation"))
+				.filter((property) -> name(property).startsWith("sm."))
 				.toList();
 		}
 	}
@@ -98,14 +99,6 @@ class ConfigurationMetadataTests {
 		for (RecordComponent component : type.getRecordComponents()) {
 			assertThat(comment).containsPattern("@param " + component.getName() + " [A-Z]");
 		}
-	}
-
-	@Test
-	void namesTheReplacementOfFormerNames() throws IOException {
-		String metadata = Files
-			.readString(Path.of("src/main/resources/META-INF/additional-spring-configuration-metadata.json"));
-		RenamedProperties.NAMES.forEach(
-				(former, name) -> assertThat(metadata).containsSubsequence("\"" + former + "\"", "\"" + name + "\""));
 	}
 
 	private static String name(JsonNode property) {

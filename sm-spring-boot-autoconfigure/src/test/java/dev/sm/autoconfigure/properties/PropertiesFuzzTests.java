@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import dev.sm.fuzz.FuzzTarget;
 import dev.sm.fuzz.Fuzzing;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 

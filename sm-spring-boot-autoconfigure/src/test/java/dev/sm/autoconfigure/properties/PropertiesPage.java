@@ -42,10 +42,7 @@ final class PropertiesPage {
 	static String write() {
 		PropertiesPage page = new PropertiesPage();
 		page.section("sm", SmProperties.class);
-		page.text.append(
-				"\n## Former names\n\nThese names still work, with a warning.\n\n| former name | name |\n|---|---|\n");
-		new TreeMap<>(RenamedProperties.NAMES)
-			.forEach((former, name) -> page.text.append("| `%s` | `%s` |\n".formatted(former, name)));
+
 		return page.text.toString();
 	}
 

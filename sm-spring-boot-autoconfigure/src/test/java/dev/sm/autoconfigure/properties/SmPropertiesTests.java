@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import dev.sm.internal.cache.PoolSettings.OnChange;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.Test;

@@ -36,7 +36,7 @@ class ConsoleTests {
 	void isOffByDefault() {
 		new WebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(dev.sm.autoconfigure.SmAutoConfiguration.class,
-					dev.sm.autoconfigure.SmConsoleAutoConfiguration.class))
+					dev.sm.autoconfigure.operations.SmConsoleAutoConfiguration.class))
 			.run((context) -> assertThat(context).hasNotFailed()
 				.doesNotHaveBean(ConsoleController.class)
 				.doesNotHaveBean(ConsoleDriver.class));
@@ -174,7 +174,7 @@ class ConsoleTests {
 	void refusesAWrongPath(String path) {
 		new WebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(dev.sm.autoconfigure.SmAutoConfiguration.class,
-					dev.sm.autoconfigure.SmConsoleAutoConfiguration.class))
+					dev.sm.autoconfigure.operations.SmConsoleAutoConfiguration.class))
 			.withPropertyValues("sm.console.enabled=true", "sm.console.path=" + path)
 			.run((context) -> assertThat(context).hasFailed()
 				.getFailure()

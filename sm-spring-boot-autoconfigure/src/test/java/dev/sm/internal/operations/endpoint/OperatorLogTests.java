@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.SmEventAutoConfiguration;
+import dev.sm.autoconfigure.operations.SmEventAutoConfiguration;
 import dev.sm.event.OperatorAction;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorLog;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.SmClientRoutingAutoConfiguration;
-import dev.sm.autoconfigure.SmWebRoutingAutoConfiguration;
+import dev.sm.autoconfigure.routing.SmClientRoutingAutoConfiguration;
+import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;

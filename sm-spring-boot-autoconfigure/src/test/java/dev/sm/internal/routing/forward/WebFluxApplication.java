@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.SmClientRoutingAutoConfiguration;
-import dev.sm.autoconfigure.SmWebFluxAutoConfiguration;
+import dev.sm.autoconfigure.routing.SmClientRoutingAutoConfiguration;
+import dev.sm.autoconfigure.routing.SmWebFluxAutoConfiguration;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.routing.web.ShardKey;
 import reactor.core.publisher.Flux;

@@ -1,0 +1,76 @@
+package dev.sm.autoconfigure;
+
+import java.util.List;
+
+import javax.sql.DataSource;
+
+import dev.sm.autoconfigure.properties.CoordinationProperties;
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configuration of coordination through a relational database. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnCoordination(CoordinationType.JDBC)
+@ConditionalOnClass(name = { "org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource" })
+@ConditionalOnMissingBean(CoordinationStore.class)
+public class JdbcCoordinationConfiguration {
+
+	private static final String DATA_SOURCE = "sm.coordination.jdbc.data-source";
+
+	@Bean(destroyMethod = "close")
+	JdbcCoordinationStore coordinationStore(SmProperties properties, ListableBeanFactory beans) {
+		CoordinationProperties coordination = properties.coordination();
+		CoordinationProperties.Jdbc jdbc = coordination.jdbc();
+		try {
+			return new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(dataSource(beans, jdbc.dataSource()),
+					jdbc.tablePrefix(), jdbc.initializeSchema().create(), RequestTimeout.of(coordination.sessionTtl()),
+					jdbc.pollInterval()));
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidPropertyException("sm.coordination.jdbc", String.valueOf(ex.getMessage()),
+					"Correct the properties below 'sm.coordination.jdbc'.");
+		}
+	}
+
+	/**
+	 * Returns the data source that instances coordinate through.
+	 * @param beans the beans of the application
+	 * @param name the configured name of the bean, or {@code null}
+	 * @return the data source
+	 */
+	public static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
+		List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
+		if (name != null) {
+			if (!names.contains(name)) {
+				throw new InvalidPropertyException(DATA_SOURCE,
+						"There is no DataSource bean '" + name + "'; there are " + names + ".",
+						"Set '" + DATA_SOURCE + "' to the name of a DataSource bean.");
+			}
+			return beans.getBean(name, DataSource.class);
+		}
+		DataSource only = beans.getBeanProvider(DataSource.class).getIfUnique();
+		if (only != null) {
+			return only;
+		}
+		if (names.isEmpty()) {
+			throw new InvalidPropertyException("sm.coordination.type",
+					"Coordination is 'jdbc', and the application has no DataSource.",
+					"Add org.springframework.boot:spring-boot-starter-jdbc and the database's driver, and set"
+							+ " 'spring.datasource.url'.");
+		}
+		throw new InvalidPropertyException(DATA_SOURCE,
+				"There are several DataSource beans " + names + ", and none is primary.",
+				"Set '" + DATA_SOURCE + "' to the name of the one that coordination uses.");
+	}
+
+}

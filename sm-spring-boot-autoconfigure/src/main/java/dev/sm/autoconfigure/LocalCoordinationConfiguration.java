@@ -1,0 +1,59 @@
+package dev.sm.autoconfigure;
+
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configuration of coordination inside this JVM. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnCoordination(CoordinationType.LOCAL)
+@ConditionalOnMissingBean(CoordinationStore.class)
+class LocalCoordinationConfiguration {
+
+	private static final Logger logger = LoggerFactory.getLogger(LocalCoordinationConfiguration.class);
+
+	@Bean(destroyMethod = "close")
+	LocalCoordinationStore coordinationStore(ApplicationContext context, ObjectProvider<DataSource> dataSources) {
+		CloudPlatform platform = CloudPlatform.getActive(context.getEnvironment());
+		if (platform != null && platform != CloudPlatform.NONE && !CoordinationChoice.of(context).explicit()) {
+			throw new CloudPlatformException(platform);
+		}
+		logger.warn("Coordination is 'local': instances in other JVMs do not share shards with this one. Every "
+				+ "instance owns all of them. {} before you start a second instance.", remedy(dataSources));
+		return LocalCoordinationStore.shared("sm");
+	}
+
+	/**
+	 * Suggests the application's database as the store, if other instances can reach it
+	 * too.
+	 */
+	private static String remedy(ObjectProvider<DataSource> dataSources) {
+		return dataSources.stream().anyMatch(LocalCoordinationConfiguration::isShared)
+				? "Set 'sm.coordination.type=jdbc' to share them through the application's database"
+				: "Set 'sm.coordination.type'";
+	}
+
+	private static boolean isShared(DataSource dataSource) {
+		BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(dataSource);
+		return Stream.of("jdbcUrl", "url")
+			.filter(properties::isReadableProperty)
+			.map((name) -> String.valueOf(properties.getPropertyValue(name)))
+			.anyMatch((url) -> url.startsWith("jdbc:") && !url.contains(":mem:"));
+	}
+
+}

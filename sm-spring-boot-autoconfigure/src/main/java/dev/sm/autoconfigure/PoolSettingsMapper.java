@@ -1,0 +1,147 @@
+package dev.sm.autoconfigure;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import javax.net.ssl.SSLContext;
+
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.PoolPropertyChecks;
+import dev.sm.internal.cache.FailoverSettings;
+import dev.sm.internal.cache.HealthSettings;
+import dev.sm.internal.cache.LoadSettings;
+import dev.sm.internal.cache.NearSettings;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.ReplicaSettings;
+import dev.sm.internal.cache.ValueSettings;
+import dev.sm.internal.operations.diagnostics.SslBundleCheck;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
+
+/** Mapper from properties to the settings of pools. */
+final class PoolSettingsMapper {
+
+	private final ObjectProvider<SslBundles> sslBundles;
+
+	private final NodeConnectionDetailsResolver connected;
+
+	private final boolean sharedCoordination;
+
+	/**
+	 * Creates a mapper.
+	 * @param sslBundles has the SSL bundles
+	 * @param connected has the connection details of nodes
+	 * @param sharedCoordination whether instances share a coordination store, so that
+	 * they should share nodes too
+	 */
+	PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, NodeConnectionDetailsResolver connected,
+			boolean sharedCoordination) {
+		this.sslBundles = sslBundles;
+		this.connected = connected;
+		this.sharedCoordination = sharedCoordination;
+	}
+
+	/**
+	 * Creates the settings of all pools.
+	 * @return the settings; none if no pool is configured and no node has connection
+	 * details
+	 */
+	List<PoolSettings> map() {
+		List<PoolSettings> settings = new ArrayList<>();
+		this.connected.pools().forEach((name, pool) -> settings.add(map(name, pool)));
+		return settings;
+	}
+
+	private PoolSettings map(String name, CacheProperties.Pool pool) {
+		Map<String, NodeConnectionDetails> details = this.connected.of(name, pool);
+		PoolPropertyChecks.checkUrls(name, pool.nodes(), details.keySet());
+		PoolSettings.Builder builder = PoolSettings.named(name)
+			.type(pool.type())
+			.algorithm(pool.continuum())
+			.hash(pool.hash())
+			.hashTag(pool.hashTag())
+			.keyPrefix(pool.keyPrefix())
+			.defaultTtl(pool.defaultTtl())
+			.timeout(pool.timeout())
+			.load(load(pool.load()))
+			.onChange(pool.onChange())
+			.migrationRate(pool.migration().rate())
+			.migrationFence(pool.migration().fence())
+			.health(health(pool.health()))
+			.replicas(replicas(pool))
+			.values(new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove())))
+			.gutter(StringUtils.hasText(pool.gutter()) ? new FailoverSettings(pool.gutter(), pool.gutterTtl()) : null)
+			.near(pool.nearCache().enabled()
+					? new NearSettings(pool.nearCache().maxEntries(), pool.nearCache().maxStaleness()) : null);
+		pool.nodes().forEach((id, node) -> builder.node(node(name, id, pool, node, details.get(id))));
+		if (pool.nodes().isEmpty()) {
+			CacheProperties.Node node = new Binder().bindOrCreate("", Bindable.of(CacheProperties.Node.class));
+			details.forEach((id, detail) -> builder.node(node(name, id, pool, node, detail)));
+		}
+		return builder.build();
+	}
+
+	private static @Nullable Integer bytes(@Nullable DataSize size) {
+		return (size != null) ? Math.toIntExact(size.toBytes()) : null;
+	}
+
+	private static LoadSettings load(CacheProperties.Load load) {
+		return new LoadSettings(load.deadline(), load.staleTtl(), load.earlyRefresh(), load.negativeTtl());
+	}
+
+	private static HealthSettings health(CacheProperties.Health health) {
+		return new HealthSettings(health.failures(), health.probeInterval(), health.maxProbeInterval(),
+				health.maxInFlight());
+	}
+
+	private static ReplicaSettings replicas(CacheProperties.Pool pool) {
+		CacheProperties.Repair repair = pool.repair();
+		String budget = pool.read().hedgeBudget();
+		double part = (budget != null) ? Integer.parseInt(budget.substring(0, budget.length() - 1)) / 100.0
+				: ReplicaSettings.DEFAULT.hedgeBudget();
+		return new ReplicaSettings(pool.write(), part, pool.read().askOthers(), repair.ttl(), repair.warmUp(),
+				repair.maxMissed(), repair.directory());
+	}
+
+	private NodeSettings node(String pool, String id, CacheProperties.Pool settings, CacheProperties.Node node,
+			@Nullable NodeConnectionDetails details) {
+		NodeSettings mapped = (details != null) ? connected(id, node, details) : configured(pool, id, node);
+		if (this.sharedCoordination && !settings.allowPrivateNodes() && mapped.isPrivate()) {
+			throw PrivateNodesException.configured(pool, id);
+		}
+		return mapped;
+	}
+
+	private NodeSettings configured(String pool, String id, CacheProperties.Node node) {
+		return new NodeSettings(id, String.valueOf(node.url()).trim(), node.weight(), node.label(), node.index(),
+				node.username(), node.password(),
+				ssl(PoolPropertyChecks.PREFIX + pool + ".nodes." + id + ".ssl.bundle", node.ssl().bundle()),
+				node.zone(), node.readFrom().stream().map(String::trim).toList());
+	}
+
+	private static NodeSettings connected(String id, CacheProperties.Node node, NodeConnectionDetails details) {
+		SslBundle bundle = details.getSslBundle();
+		return new NodeSettings(id, details.getUrl().trim(), node.weight(), node.label(), node.index(),
+				details.getUsername(), details.getPassword(), (bundle != null) ? bundle::createSslContext : null,
+				node.zone(), List.of());
+	}
+
+	private @Nullable Supplier<SSLContext> ssl(String key, @Nullable String bundle) {
+		if (!StringUtils.hasText(bundle)) {
+			return null;
+		}
+		SslBundles bundles = SslBundleCheck.requireBundle(key, bundle, this.sslBundles.getIfAvailable());
+		return () -> bundles.getBundle(bundle).createSslContext();
+	}
+
+}

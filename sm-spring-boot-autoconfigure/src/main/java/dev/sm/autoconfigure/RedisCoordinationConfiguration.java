@@ -1,0 +1,35 @@
+package dev.sm.autoconfigure;
+
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.coordination.redis.RedisCoordinationStore;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+
+/** Configuration of coordination through a Redis primary. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnCoordination(CoordinationType.REDIS)
+@ConditionalOnClass(name = { "io.lettuce.core.RedisClient",
+		"org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails" })
+@ConditionalOnMissingBean(CoordinationStore.class)
+class RedisCoordinationConfiguration {
+
+	@Bean(destroyMethod = "close")
+	RedisCoordinationStore coordinationStore(SmProperties properties, ObjectProvider<RedisConnectionFactory> factory) {
+		RedisConnectionFactory redis = factory.getIfUnique();
+		if (redis == null) {
+			throw new InvalidPropertyException("sm.coordination.type",
+					"Coordination is 'redis', and the application has no single or primary RedisConnectionFactory.",
+					"Mark one connection factory as @Primary.");
+		}
+		return new RedisCoordinationStore(redis, RequestTimeout.of(properties.coordination().sessionTtl()));
+	}
+
+}

@@ -1,0 +1,101 @@
+package dev.sm.autoconfigure;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import dev.sm.internal.handler.DuplicateShardHandlerException;
+import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.handler.program.ProgramCallback;
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.ShardStates;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+
+/**
+ * Factory that finds the shard handlers of an application and creates their callbacks
+ * with all interceptors.
+ */
+final class ShardCallbacks {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardCallbacks.class);
+
+	private final ListableBeanFactory beanFactory;
+
+	private final String defaultService;
+
+	private final ObjectProvider<ShardCallInterceptor> interceptors;
+
+	private final ShardScheduling scheduling;
+
+	private final ShardStates states;
+
+	private final Map<String, URI> programs;
+
+	/**
+	 * Creates a factory.
+	 * @param beanFactory has the handlers
+	 * @param defaultService the service of handlers that name none
+	 * @param interceptors intercept the calls of all callbacks
+	 * @param scheduling runs scheduled methods
+	 * @param states hands states to the next owners
+	 * @param programs the URLs of external processes that replace handlers, by service
+	 */
+	ShardCallbacks(ListableBeanFactory beanFactory, String defaultService,
+			ObjectProvider<ShardCallInterceptor> interceptors, ShardScheduling scheduling, ShardStates states,
+			Map<String, URI> programs) {
+		this.states = states;
+		this.scheduling = scheduling;
+		this.programs = programs;
+		this.beanFactory = beanFactory;
+		this.defaultService = defaultService;
+		this.interceptors = interceptors;
+	}
+
+	/** Returns whether there is any, so that this instance may own shards. */
+	boolean registerWith(ShardingRuntime driver) {
+		ShardHandlers handlers = ShardHandlers.of(this.beanFactory, this.defaultService, this.scheduling::of,
+				this.states);
+		this.scheduling.show(handlers.scheduledTasks());
+		Map<String, ShardCallback> callbacks = new TreeMap<>(handlers.callbacks());
+		this.programs.forEach((service, url) -> {
+			ShardCallback program = new ProgramCallback(url);
+			ShardCallback handler = callbacks.put(service, program);
+			if (handler != null) {
+				throw new DuplicateShardHandlerException(service, List.of(handler.toString(), program.toString()));
+			}
+		});
+		driver.services()
+			.stream()
+			.filter((service) -> !callbacks.containsKey(service))
+			.filter((service) -> callbacks.isEmpty() || !service.equals(this.defaultService))
+			.forEach(ShardCallbacks::logNoHandler);
+		callbacks.forEach((service, callback) -> {
+			if (!driver.services().contains(service)) {
+				throw new UnknownServiceException(service, callback, driver.services());
+			}
+			driver.register(service, intercepted(callback));
+		});
+		return !callbacks.isEmpty();
+	}
+
+	static void logNoHandler(String service) {
+		logger.info("Service '{}' has no @ShardHandler bean in this application, so "
+				+ "this instance owns none of its shards", service);
+	}
+
+	private ShardCallback intercepted(ShardCallback callback) {
+		ShardCallback intercepted = callback;
+		for (ShardCallInterceptor interceptor : this.interceptors.orderedStream().toList()) {
+			intercepted = interceptor.around(intercepted);
+		}
+		return intercepted;
+	}
+
+}

@@ -1,0 +1,151 @@
+package dev.sm.autoconfigure;
+
+import java.io.File;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import dev.sm.autoconfigure.properties.RoutingProperties;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.SslBundleCheck;
+import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
+import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
+import dev.sm.internal.state.DatabaseStates;
+import dev.sm.internal.state.DirectoryStates;
+import dev.sm.internal.state.PoolStates;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateFilter;
+import dev.sm.internal.state.StateRepository;
+import dev.sm.internal.state.StateServer;
+import dev.sm.internal.state.StateStore;
+import dev.sm.internal.state.StateValues;
+import jakarta.servlet.http.HttpServlet;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.web.servlet.ServletRegistrationBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Configuration of the transfer of a shard's state from one owner to the next. */
+@Configuration(proxyBeanMethods = false)
+@Lazy
+class StatesConfiguration {
+
+	private static final String STORE = "sm.shards.state-store";
+
+	private static final String SERVER = "shardStateServer";
+
+	private static final String FILTER = "shardStateFilter";
+
+	@Bean
+	ShardStates shardStates(SmProperties properties, ObjectProvider<SslBundles> sslBundles,
+			ObjectProvider<CacheCodec> codec, ListableBeanFactory beans) {
+		String place = properties.shards().stateStore();
+		return new ShardStates(() -> client(properties.routing().forward(), sslBundles.getIfAvailable()),
+				new StateValues(codec::getObject),
+				new StateRepository(
+						StringUtils.hasText(place) ? SingletonSupplier.of(() -> store(place, beans)) : () -> null,
+						properties.shards().snapshotInterval()));
+	}
+
+	private static StateStore store(String place, ListableBeanFactory beans) {
+		if (place.equals("database")) {
+			DataSource dataSource = beans.getBeanProvider(DataSource.class).getIfUnique();
+			if (dataSource == null) {
+				throw new InvalidPropertyException(STORE,
+						"'" + STORE + "' is 'database', and the application has no DataSource, or several.",
+						"Add one, mark one of them @Primary, or set '" + STORE + "' to a directory or a pool.");
+			}
+			return new DatabaseStates(dataSource);
+		}
+		if (place.contains("/") || place.contains(File.separator)) {
+			return new DirectoryStates(Path.of(place.replaceFirst("^file:(//)?", "")));
+		}
+		ShardedTemplates pools = beans.getBean(ShardedTemplates.class);
+		if (!pools.names().contains(place)) {
+			throw InvalidPropertyException.of(STORE, place,
+					"'database', a directory such as '/var/lib/states', or one of the pools " + pools.names());
+		}
+		return new PoolStates(() -> pools.get(place));
+	}
+
+	/** Of a general type, so that its HTTP library loads only when it is used. */
+	@Bean(SERVER)
+	AutoCloseable shardStateServer(ShardStates shardStates, SmProperties properties, Environment environment) {
+		return new StateServer(shardStates,
+				() -> ParticipantAddress.host(properties.participant().address(), environment));
+	}
+
+	static boolean usesWebServer(@Nullable URI address, ApplicationContext context) {
+		return address != null && context.containsBean(FILTER);
+	}
+
+	/** The URL at which this instance serves states, once it has an address. */
+	static Supplier<@Nullable URI> source(@Nullable URI address, ApplicationContext context) {
+		if (!usesWebServer(address, context)) {
+			return context.getBean(SERVER, StateServer.class)::get;
+		}
+		String path = context.getEnvironment().getProperty("server.servlet.context-path", "");
+		return () -> URI.create(String.valueOf(address).replaceAll("/$", "") + path + StateFilter.PATH);
+	}
+
+	/** Creates the HTTP client, with the same TLS settings as for forwarded requests. */
+	private static HttpClient client(RoutingProperties.Forward forward, @Nullable SslBundles sslBundles) {
+		HttpClient.Builder builder = HttpClient.newBuilder()
+			.version(HttpClient.Version.HTTP_1_1)
+			.proxy(HttpClient.Builder.NO_PROXY)
+			.connectTimeout(forward.connectTimeout());
+		String bundle = forward.ssl().bundle();
+		if (StringUtils.hasText(bundle)) {
+			builder.sslContext(SslBundleCheck.requireBundle("sm.routing.forward.ssl.bundle", bundle, sslBundles)
+				.getBundle(bundle)
+				.createSslContext());
+		}
+		return builder.build();
+	}
+
+	/** Configuration for applications with a servlet web server. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	static class Web {
+
+		/** Before the filter that forwards requests, whose routes may match any path. */
+		@Bean(FILTER)
+		EarlyFilterRegistration<StateFilter> shardStateFilter(ObjectProvider<ShardStates> states) {
+			EarlyFilterRegistration<StateFilter> filter = new EarlyFilterRegistration<>(
+					new StateFilter(states::getObject), 0);
+			filter.addUrlPatterns(StateFilter.PATH);
+			return filter;
+		}
+
+		/**
+		 * Registers a servlet without content, because servers call filters only for
+		 * paths that have a servlet.
+		 */
+		@Bean
+		ServletRegistrationBean<HttpServlet> shardStateServlet() {
+			HttpServlet empty = new HttpServlet() {
+			};
+			ServletRegistrationBean<HttpServlet> servlet = new ServletRegistrationBean<>(empty, StateFilter.PATH);
+			servlet.setName("shardStates");
+			return servlet;
+		}
+
+	}
+
+}

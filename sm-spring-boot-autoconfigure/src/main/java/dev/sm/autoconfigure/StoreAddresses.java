@@ -1,0 +1,78 @@
+package dev.sm.autoconfigure;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.stream.Collectors;
+
+import dev.sm.autoconfigure.properties.SmProperties;
+
+import org.springframework.context.ApplicationContext;
+
+/**
+ * Diagnosis of the addresses of an unreachable store, because clients report their last
+ * error and not its cause.
+ */
+public final class StoreAddresses {
+
+	private static final int TIMEOUT_MILLIS = 1000;
+
+	private static final int MOST = 5;
+
+	private StoreAddresses() {
+	}
+
+	/**
+	 * Tries to connect to each address of the store, a second each.
+	 * @param context has the addresses
+	 * @return a sentence for each; empty for stores without a known address
+	 */
+	public static String look(ApplicationContext context) {
+		return switch (CoordinationChoice.of(context).type()) {
+			case ETCD -> look(context.getBeanProvider(EtcdConnectionDetails.class)
+				.stream()
+				.flatMap((details) -> details.getEndpoints().stream())
+				.map((endpoint) -> endpoint.getHost() + ":" + endpoint.getPort())
+				.toList());
+			case RAFT -> look(context.getBean(SmProperties.class)
+				.coordination()
+				.raft()
+				.peers()
+				.stream()
+				.map((peer) -> peer.substring(peer.indexOf('@') + 1).trim())
+				.toList());
+			case CONSUL, JDBC, REDIS, LOCAL -> "";
+		};
+	}
+
+	static String look(List<String> addresses) {
+		return addresses.stream().limit(MOST).map(StoreAddresses::look).collect(Collectors.joining(" "));
+	}
+
+	private static String look(String address) {
+		int colon = address.lastIndexOf(':');
+		try (Socket socket = new Socket()) {
+			InetAddress host = InetAddress.getByName(address.substring(0, colon));
+			socket.connect(new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1))), TIMEOUT_MILLIS);
+			return address + ": connection works.";
+		}
+		catch (UnknownHostException ex) {
+			return address + ": unknown host.";
+		}
+		catch (ConnectException ex) {
+			return address + ": connection refused. No server is listening there.";
+		}
+		catch (SocketTimeoutException ex) {
+			return address + ": connection timed out. The host is down, or a firewall blocks it.";
+		}
+		catch (IOException | IllegalArgumentException ex) {
+			return address + ": connection failed (" + ex.getMessage() + ").";
+		}
+	}
+
+}

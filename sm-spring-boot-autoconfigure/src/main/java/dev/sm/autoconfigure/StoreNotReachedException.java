@@ -1,0 +1,27 @@
+package dev.sm.autoconfigure;
+
+import java.time.Duration;
+
+import dev.sm.autoconfigure.properties.PropertyChecks;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
+
+/** Thrown when the coordination store did not respond during startup. */
+@SuppressWarnings("serial")
+public final class StoreNotReachedException extends StartFailureException {
+
+	/**
+	 * Creates an exception.
+	 * @param store the store and why it was selected
+	 * @param startTimeout how long the start has waited
+	 * @param addresses the diagnosis of the store's addresses, or {@code ""}
+	 * @param cause the failure of the last request
+	 */
+	public StoreNotReachedException(String store, Duration startTimeout, String addresses, Throwable cause) {
+		super("The coordination store (" + store + ") was not available within " + PropertyChecks.text(startTimeout)
+				+ ". " + (addresses.isEmpty() ? "" : addresses + " ") + "The last request: " + cause.getMessage(),
+				"Check that the store is running and that the properties below 'sm.coordination' are correct, or set "
+						+ "'sm.coordination.start-timeout' to a longer time.",
+				cause);
+	}
+
+}

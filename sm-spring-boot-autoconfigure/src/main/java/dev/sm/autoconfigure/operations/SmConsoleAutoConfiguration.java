@@ -1,0 +1,146 @@
+package dev.sm.autoconfigure.operations;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+import dev.sm.autoconfigure.CoordinationChoice;
+import dev.sm.autoconfigure.Identity;
+import dev.sm.autoconfigure.Managers;
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.event.OperatorLog;
+import dev.sm.internal.coordination.session.MembershipStatus;
+import dev.sm.internal.operations.console.ConsoleAddress;
+import dev.sm.internal.operations.console.ConsoleController;
+import dev.sm.internal.operations.console.ConsoleDriver;
+import dev.sm.internal.operations.console.ConsoleSource;
+import dev.sm.internal.operations.console.KeyLookup;
+import dev.sm.internal.operations.console.LiveSource;
+import dev.sm.internal.operations.console.NodeFigures;
+import dev.sm.internal.operations.console.NodeTraffic;
+import dev.sm.internal.operations.console.Operations;
+import dev.sm.internal.operations.console.SessionState;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.manager.OwnershipMode;
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.servlet.DispatcherServlet;
+
+/**
+ * Auto-configuration of the web console for operators.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = { SmAutoConfiguration.class, SmEventAutoConfiguration.class })
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnClass(DispatcherServlet.class)
+@ConditionalOnBean(SmProperties.class)
+@ConditionalOnProperty("sm.console.enabled")
+@Import(BodyLimitConfiguration.class)
+public final class SmConsoleAutoConfiguration {
+
+	static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
+
+	@Bean
+	@ConditionalOnMissingBean
+	NodeTraffic nodeTraffic() {
+		return new NodeTraffic();
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	ConsoleSource consoleSource(ShardingRuntime driver, OwnershipSettings settings, CoordinationStore store,
+			ApplicationContext context, ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations,
+			Timeline timeline, NodeTraffic traffic, SmProperties properties) {
+		String type = CoordinationChoice.describe(store, context);
+		boolean affinity = properties.shards().ownership() == OwnershipMode.AFFINITY;
+		Supplier<SessionState> session = () -> session(driver.status(), settings.participantId(), type, affinity);
+		return new LiveSource(session, () -> Managers.of(driver), templates, migrations.getIfAvailable(), timeline,
+				traffic, addresses(properties), System::currentTimeMillis);
+	}
+
+	/**
+	 * The state of the session. Its age is rounded to a tenth of a second, so that the
+	 * state does not change without a response of the store.
+	 */
+	private static SessionState session(MembershipStatus status, String participant, String store, boolean affinity) {
+		Duration silence = status.silence();
+		long answeredAt = (status.valid() || silence == null) ? 0
+				: Math.round((System.currentTimeMillis() - silence.toMillis()) / 1000.0) * 1000;
+		return new SessionState(participant, store, status.valid(), answeredAt, status.lastError(), affinity);
+	}
+
+	private static Map<String, String> addresses(SmProperties properties) {
+		Map<String, String> addresses = new HashMap<>();
+		properties.cache()
+			.pools()
+			.forEach((pool, settings) -> settings.nodes()
+				.forEach((id, node) -> addresses.put(pool + "/" + id,
+						NodeFigures.address(Objects.requireNonNullElse(node.url(), "")))));
+		return addresses;
+	}
+
+	@Bean(destroyMethod = "close")
+	@ConditionalOnMissingBean
+	ConsoleDriver consoleDriver(ConsoleSource source, SmProperties properties, Environment environment) {
+		Map<String, Object> hello = new LinkedHashMap<>();
+		hello.put("application", environment.getProperty("spring.application.name", "application"));
+		hello.put("service", Identity.service(properties, environment));
+		hello.put("readOnly", properties.console().readOnly());
+		return new ConsoleDriver(source, hello, Clock.systemUTC());
+	}
+
+	@Bean
+	ConsoleAddress consoleAddress(SmProperties properties, Environment environment) {
+		return new ConsoleAddress(properties.console().path(), environment);
+	}
+
+	/**
+	 * Ends the console's requests before the web server stops, which waits for requests
+	 * in progress.
+	 */
+	@Bean
+	ApplicationListener<ContextClosedEvent> consoleStop(ConsoleDriver driver) {
+		return (event) -> driver.close();
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	ConsoleController consoleController(ConsoleDriver console, ShardingRuntime driver, ShardedTemplates templates,
+			ShardRouter router, ObjectProvider<PoolMigrations> migrations, SmProperties properties,
+			ObjectProvider<OperatorLog> log, Timeline timeline) {
+		Supplier<Map<String, ShardManager>> services = () -> Managers.of(driver);
+		Operations operations = properties.console().readOnly() ? null
+				: new Operations(services, migrations.getIfAvailable(), log.getIfAvailable(() -> OperatorLog.NONE));
+		boolean secured = ClassUtils.isPresent(SECURITY, getClass().getClassLoader());
+		return new ConsoleController(console, new KeyLookup(services, templates, router), timeline, operations,
+				secured ? properties.console().operatorRole() : null);
+	}
+
+}

@@ -1,0 +1,89 @@
+package dev.sm.autoconfigure.operations;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import dev.sm.autoconfigure.DriverWiring;
+import dev.sm.autoconfigure.Managers;
+import dev.sm.autoconfigure.OwnershipLifecycle;
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.event.OperatorLog;
+import dev.sm.event.SmEvent;
+import dev.sm.internal.operations.event.AsyncEventPublisher;
+import dev.sm.internal.operations.event.HandoffListener;
+import dev.sm.internal.operations.event.OperatorAudit;
+import dev.sm.internal.operations.event.OwnershipEvents;
+import dev.sm.internal.operations.event.PoolEvents;
+import dev.sm.internal.operations.event.PublishedOperatorLog;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.observation.ObservedHandoffs;
+import dev.sm.internal.ownership.OwnershipSettings;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Auto-configuration of application events about shards, participants, pools, nodes, and
+ * actions of operators.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = { SmAutoConfiguration.class, SmObservationAutoConfiguration.class })
+@ConditionalOnBean(SmProperties.class)
+@Lazy
+public final class SmEventAutoConfiguration {
+
+	private static final String AUDIT = "org.springframework.boot.actuate.audit.AuditEvent";
+
+	@Bean(destroyMethod = "close")
+	@ConditionalOnMissingBean
+	AsyncEventPublisher smEvents(ApplicationEventPublisher publisher, ObjectProvider<ObservedHandoffs> handoffs) {
+		List<Consumer<? super SmEvent>> listeners = new ArrayList<>();
+		listeners.add(publisher::publishEvent);
+		handoffs.ifAvailable(listeners::add);
+		return new AsyncEventPublisher(listeners);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	Timeline smTimeline() {
+		return new Timeline(System::currentTimeMillis);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	OwnershipEvents ownershipEvents(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
+			AsyncEventPublisher smEvents, Timeline smTimeline, ObjectProvider<HandoffListener> listeners) {
+		return new OwnershipEvents(ownershipSettings.participantId(), () -> Managers.of(ownershipLifecycle.driver()),
+				smEvents, smTimeline, System::currentTimeMillis, listeners.orderedStream().toList());
+	}
+
+	@Bean
+	DriverWiring ownershipEventsWiring(OwnershipEvents ownershipEvents) {
+		return (driver) -> driver.addListener(ownershipEvents::changed);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	PoolEvents poolEvents(AsyncEventPublisher smEvents) {
+		return new PoolEvents(smEvents::publish);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	OperatorLog operatorLog(ApplicationContext context) {
+		OperatorLog log = new PublishedOperatorLog(context);
+		return ClassUtils.isPresent(AUDIT, context.getClassLoader()) ? new OperatorAudit(log, context) : log;
+	}
+
+}

@@ -1,0 +1,82 @@
+package dev.sm.autoconfigure.operations;
+
+import dev.sm.autoconfigure.CoordinationChoice;
+import dev.sm.autoconfigure.Managers;
+import dev.sm.autoconfigure.OwnershipLifecycle;
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.operations.health.SmCacheHealthIndicator;
+import dev.sm.internal.operations.health.SmHealthIndicator;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.state.ShardStates;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.data.redis.health.DataRedisHealthIndicator;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
+
+/**
+ * Auto-configuration of the health indicators for coordination, ownership and pools.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class,
+		afterName = "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
+		beforeName = {
+				"org.springframework.boot.data.redis.autoconfigure.health.DataRedisHealthContributorAutoConfiguration",
+				"org.springframework.boot.data.redis.autoconfigure.health.DataRedisReactiveHealthContributorAutoConfiguration" })
+@ConditionalOnClass({ HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class })
+@ConditionalOnBean(SmProperties.class)
+public final class SmHealthAutoConfiguration {
+
+	@Bean
+	@ConditionalOnEnabledHealthIndicator("sm")
+	@ConditionalOnMissingBean(name = "smHealthIndicator")
+	SmHealthIndicator smHealthIndicator(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
+			CoordinationStore coordinationStore, ObjectProvider<ShardStates> states, ApplicationContext context) {
+		return new SmHealthIndicator(CoordinationChoice.describe(coordinationStore, context),
+				ownershipSettings.participantId(), () -> ownershipLifecycle.driver().status(),
+				() -> Managers.of(ownershipLifecycle.driver()), () -> states.getObject().details());
+	}
+
+	@Bean
+	@ConditionalOnEnabledHealthIndicator("sm-cache")
+	@ConditionalOnMissingBean(name = "smCacheHealthIndicator")
+	SmCacheHealthIndicator smCacheHealthIndicator(ShardedTemplates shardedTemplates) {
+		return new SmCacheHealthIndicator(shardedTemplates);
+	}
+
+	/**
+	 * Configuration that replaces Boot's check of a Redis on localhost if the application
+	 * has only Redis nodes.
+	 */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(DataRedisHealthIndicator.class)
+	@Conditional(OnRedisNodesOnlyCondition.class)
+	static class NoOtherRedis {
+
+		@Bean
+		@ConditionalOnEnabledHealthIndicator("redis")
+		@ConditionalOnMissingBean(name = { "redisHealthIndicator", "redisHealthContributor" })
+		HealthIndicator redisHealthContributor() {
+			return () -> Health.unknown()
+				.withDetail("reason",
+						"nothing below 'spring.data.redis' is configured; for the nodes of pools see smCache")
+				.build();
+		}
+
+	}
+
+}

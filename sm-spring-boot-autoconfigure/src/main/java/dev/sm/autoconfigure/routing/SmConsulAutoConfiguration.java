@@ -1,0 +1,85 @@
+package dev.sm.autoconfigure.routing;
+
+import java.util.TreeSet;
+
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.PushgatewayProperties;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.coordination.consul.ConsulToken;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.routing.consul.ConsulHealth;
+import dev.sm.internal.routing.consul.ConsulMetadata;
+import dev.sm.internal.routing.consul.ConsulServiceWatch;
+import dev.sm.internal.routing.loadbalancer.InstanceHealth;
+import dev.sm.internal.services.pushgateway.GatewayRegistration;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.cloud.consul.ConsulClient;
+import org.springframework.cloud.consul.serviceregistry.ConsulRegistration;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+
+/**
+ * Auto-configuration of service discovery with Consul. It adds this instance's
+ * participant id, zone, weight and address to its registration, watches the services that
+ * are routed to by key, and registers Pushgateways.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class,
+		afterName = { "org.springframework.cloud.consul.ConsulAutoConfiguration",
+				"org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration" })
+@ConditionalOnClass({ ConsulRegistration.class, LoadBalancerCacheManager.class })
+@ConditionalOnBean(OwnershipSettings.class)
+public final class SmConsulAutoConfiguration {
+
+	/** With the local store, no other instance looks for the shards of this one. */
+	@Bean
+	@ConditionalOnMissingBean({ ConsulMetadata.class, LocalCoordinationStore.class })
+	ConsulMetadata smConsulMetadata(OwnershipSettings settings, SmProperties properties, Environment environment) {
+		return new ConsulMetadata(settings, properties.participant().address(), environment);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(InstanceHealth.class)
+	ConsulHealth smConsulHealth() {
+		return new ConsulHealth();
+	}
+
+	/**
+	 * The watch looks up the cache manager in the context, because that bean cannot be
+	 * injected.
+	 */
+	@Bean
+	@ConditionalOnBean(ConsulClient.class)
+	@ConditionalOnMissingBean
+	ConsulServiceWatch smConsulServiceWatch(ConsulClient consul, SmProperties properties, Environment environment,
+			ApplicationContext context) {
+		TreeSet<String> services = new TreeSet<>(properties.routing().services().keySet());
+		if (properties.pushgateway().enabled()) {
+			services.add(properties.pushgateway().service());
+		}
+		return new ConsulServiceWatch(consul, ConsulToken.of(environment), services,
+				context.getBeanProvider(LoadBalancerCacheManager.class).getIfAvailable(), context);
+	}
+
+	@Bean
+	@ConditionalOnBean(ConsulClient.class)
+	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
+	@ConditionalOnBooleanProperty(name = "sm.pushgateway.register", matchIfMissing = true)
+	@ConditionalOnMissingBean
+	GatewayRegistration smGatewayRegistration(ConsulClient consul, SmProperties properties, Environment environment) {
+		PushgatewayProperties pushgateway = properties.pushgateway();
+		return new GatewayRegistration(consul, ConsulToken.of(environment), pushgateway.service(),
+				pushgateway.gateways(), pushgateway.checkInterval());
+	}
+
+}

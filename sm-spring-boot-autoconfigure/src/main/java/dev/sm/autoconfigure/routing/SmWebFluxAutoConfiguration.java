@@ -1,0 +1,121 @@
+package dev.sm.autoconfigure.routing;
+
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.routing.BootEndpoints;
+import dev.sm.internal.routing.ShutdownNotice;
+import dev.sm.internal.routing.forward.ForwardingHeaderReader;
+import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.reactive.ForwardingHandler;
+import dev.sm.internal.routing.reactive.HeaderLimit;
+import dev.sm.internal.routing.reactive.OwnerFilter;
+import dev.sm.internal.routing.reactive.ReactiveKeyFinder;
+import reactor.core.publisher.Mono;
+import reactor.netty.http.server.HttpRequestDecoderSpec;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.server.reactive.HttpHandlerDecoratorFactory;
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.reactive.DispatcherHandler;
+import org.springframework.web.reactive.HandlerMapping;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.adapter.HttpWebHandlerAdapter;
+
+/**
+ * Auto-configuration of request forwarding to the owner of the shard in Spring WebFlux.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+@ConditionalOnClass(DispatcherHandler.class)
+@ConditionalOnBean(SmProperties.class)
+@Import(ForwardingConfiguration.class)
+public final class SmWebFluxAutoConfiguration {
+
+	/** Lazy, because all handler mappings exist when the first request arrives. */
+	@Bean
+	@Lazy
+	ReactiveKeyFinder keyLookup(Forwarding forwarding, ApplicationContext context,
+			ObjectProvider<HandlerMapping> mappings) {
+		return new ReactiveKeyFinder(context, mappings.orderedStream().toList(), forwarding.routes());
+	}
+
+	@Bean
+	HeaderLimit headerLimit() {
+		return new HeaderLimit();
+	}
+
+	/** Before the filters, and before forwarded headers change the request. */
+	@Bean
+	@Order(Ordered.HIGHEST_PRECEDENCE)
+	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
+			Forwarding forwarding, ForwardingHeaderReader reader, HeaderLimit limit, ShutdownNotice notice) {
+		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
+				// the port for management has a context of its own
+				? next : new ForwardingHandler(next, keys::getObject, forwarding::forwarder, reader, limit,
+						forwarding.served, forwarding.streams, (request, response) -> note(notice, request, response));
+	}
+
+	@Bean
+	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, Forwarding forwarding, ShutdownNotice notice) {
+		return new OwnerFilter(keys::getObject, forwarding::services, forwarding.served,
+				(exchange) -> exchange.getResponse().beforeCommit(() -> Mono.fromRunnable(() -> {
+					if (!isEndpoint(exchange)) {
+						note(notice, exchange.getRequest(), exchange.getResponse());
+					}
+				})));
+	}
+
+	private static void note(ShutdownNotice notice, ServerHttpRequest request, ServerHttpResponse response) {
+		notice.requested(request.getHeaders()::getFirst).forEach(response.getHeaders()::set);
+	}
+
+	private static boolean isEndpoint(ServerWebExchange exchange) {
+		return exchange.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE) instanceof HandlerMethod method
+				&& BootEndpoints.isOne(method.getBeanType());
+	}
+
+	/** Configuration of Reactor Netty. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(NettyReactiveWebServerFactory.class)
+	static class NettyConfiguration {
+
+		/**
+		 * The headers of an instance are longer than those of its client. Without an
+		 * order, so that it follows the customizers for the application's own settings.
+		 */
+		@Bean
+		WebServerFactoryCustomizer<NettyReactiveWebServerFactory> hopHeaders(HeaderLimit limit) {
+			return (factory) -> factory.addServerCustomizers((server) -> {
+				HttpRequestDecoderSpec own = server.configuration().decoder();
+				limit.set(own.maxHeaderSize());
+				return server
+					.httpRequestDecoder((spec) -> spec.maxHeaderSize(own.maxHeaderSize() + ForwardingInfo.MARGIN)
+						.maxInitialLineLength(own.maxInitialLineLength())
+						.validateHeaders(own.validateHeaders())
+						.initialBufferSize(own.initialBufferSize())
+						.allowDuplicateContentLengths(own.allowDuplicateContentLengths())
+						.allowPartialChunks(own.allowPartialChunks())
+						.h2cMaxContentLength(own.h2cMaxContentLength()));
+			});
+		}
+
+	}
+
+}

@@ -1,0 +1,115 @@
+package dev.sm.autoconfigure.routing;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.routing.ShutdownNotice;
+import dev.sm.internal.routing.forward.ForwardingHeaderReader;
+import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
+import dev.sm.internal.routing.servlet.ForwardingFilter;
+import dev.sm.internal.routing.servlet.KeyFinder;
+import dev.sm.internal.routing.servlet.OriginalClientValve;
+import dev.sm.internal.routing.servlet.OwnerInterceptor;
+import dev.sm.internal.routing.servlet.OwnerRoutingStep;
+import jakarta.servlet.DispatcherType;
+import org.apache.catalina.Valve;
+import org.apache.coyote.http11.AbstractHttp11Protocol;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.web.filter.HiddenHttpMethodFilter;
+import org.springframework.web.servlet.DispatcherServlet;
+import org.springframework.web.servlet.HandlerMapping;
+import org.springframework.web.servlet.handler.MappedInterceptor;
+
+/**
+ * Auto-configuration of request forwarding to the owner of the shard.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnClass(DispatcherServlet.class)
+@ConditionalOnBean(SmProperties.class)
+@Import(ForwardingConfiguration.class)
+public final class SmWebRoutingAutoConfiguration {
+
+	/** Lazy, because all handler mappings exist when the first request arrives. */
+	@Bean
+	@Lazy
+	KeyFinder keyFinder(Forwarding forwarding, ApplicationContext context, ObjectProvider<HandlerMapping> mappings,
+			ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
+		return new KeyFinder(context, mappings.orderedStream().toList(), forwarding.routes(),
+				hiddenMethods.stream().findAny().isPresent());
+	}
+
+	@Bean
+	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys, Forwarding smForwarding,
+			ForwardingHeaderReader hopReader, OwnerRoutingStep ownerRoutingStep) {
+		ForwardingFilter filter = new ForwardingFilter(keys::getObject, smForwarding::forwarder, hopReader,
+				smForwarding.served, smForwarding.streams, ownerRoutingStep::requested);
+		// only the filter for states of shards comes before
+		EarlyFilterRegistration<ForwardingFilter> registration = new EarlyFilterRegistration<>(filter, 1);
+		registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
+		return registration;
+	}
+
+	@Bean
+	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, Forwarding smForwarding,
+			ShutdownNotice shutdownNotice) {
+		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, smForwarding::services, smForwarding.served),
+				shutdownNotice);
+	}
+
+	/**
+	 * A mapped interceptor, because every handler mapping calls these beans first, and
+	 * some ignore configurers.
+	 */
+	@Bean
+	MappedInterceptor ownerRoutingInterceptor(OwnerRoutingStep ownerRoutingStep) {
+		return new MappedInterceptor(null, ownerRoutingStep);
+	}
+
+	/** Configuration of Tomcat that restores the original request at the owner. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(TomcatServletWebServerFactory.class)
+	static class TomcatConfiguration {
+
+		/**
+		 * Without an order, so that it follows the customizers for the application's own
+		 * settings.
+		 */
+		@Bean
+		WebServerFactoryCustomizer<TomcatServletWebServerFactory> hopValve(ForwardingHeaderReader hopReader) {
+			return (factory) -> {
+				OriginalClientValve valve = new OriginalClientValve(hopReader);
+				List<Valve> valves = new ArrayList<>(factory.getEngineValves());
+				valves.add(0, valve);
+				factory.setEngineValves(valves);
+				factory.addConnectorCustomizers((connector) -> {
+					if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
+						int limit = http.getMaxHttpRequestHeaderSize();
+						valve.limitClients(limit);
+						http.setMaxHttpRequestHeaderSize(limit + ForwardingInfo.MARGIN);
+					}
+				});
+			};
+		}
+
+	}
+
+}

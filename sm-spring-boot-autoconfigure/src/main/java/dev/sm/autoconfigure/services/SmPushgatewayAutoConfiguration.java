@@ -1,0 +1,135 @@
+package dev.sm.autoconfigure.services;
+
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.PushgatewayProperties;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.continuum.ContinuumAlgorithm;
+import dev.sm.continuum.ContinuumAlgorithms;
+import dev.sm.continuum.ContinuumSpec;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.services.pushgateway.KnownGateways;
+import dev.sm.internal.services.pushgateway.PushgatewayHandler;
+import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
+import dev.sm.internal.services.pushgateway.PushgatewayRouter;
+import dev.sm.internal.services.pushgateway.PushgatewayShard;
+import dev.sm.internal.services.pushgateway.RawBodyFilter;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.gateway.server.mvc.config.GatewayMvcProperties;
+import org.springframework.cloud.gateway.server.mvc.handler.RestClientProxyExchange;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.servlet.function.RequestPredicates;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerResponse;
+
+/**
+ * Auto-configuration of the proxy for Prometheus Pushgateways, based on Spring Cloud
+ * Gateway Server WebMVC.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class,
+		afterName = { "org.springframework.cloud.gateway.server.mvc.GatewayServerMvcAutoConfiguration",
+				"org.springframework.cloud.client.CommonsClientAutoConfiguration",
+				"org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration" })
+@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnClass({ RestClientProxyExchange.class, DiscoveryClient.class })
+@ConditionalOnBean(SmProperties.class)
+public final class SmPushgatewayAutoConfiguration {
+
+	private static final Duration MAX_PROBE = Duration.ofSeconds(2);
+
+	/**
+	 * The threads that forward bodies: one for each request in progress; idle threads
+	 * end.
+	 */
+	private static final Executor BODIES = Executors.newCachedThreadPool(DaemonThreads.named("sm-pushgateway-body"));
+
+	@Bean
+	@ConditionalOnMissingBean
+	PushgatewayRouter pushgatewayRouter(SmProperties properties, ObjectProvider<ContinuumAlgorithm> algorithms) {
+		ContinuumAlgorithms known = new ContinuumAlgorithms(algorithms.orderedStream().toList());
+		String name = properties.pushgateway().continuum();
+		if (!known.names().contains(name)) {
+			throw InvalidPropertyException.of("sm.pushgateway.continuum", name, "one of " + known.names());
+		}
+		return new PushgatewayRouter((weights) -> known.create(new ContinuumSpec(name, weights, null, null)));
+	}
+
+	@Bean(destroyMethod = "close")
+	@ConditionalOnMissingBean
+	PushgatewayRingManager pushgatewayDriver(CoordinationStore store, PushgatewayRouter router, SmProperties properties,
+			ObjectProvider<DiscoveryClient> discovery) {
+		PushgatewayProperties settings = properties.pushgateway();
+		KnownGateways gateways = new KnownGateways(settings.service(), settings.gateways(),
+				discovery.orderedStream().toList());
+		Duration probe = (settings.timeout().compareTo(MAX_PROBE) < 0) ? settings.timeout() : MAX_PROBE;
+		return new PushgatewayRingManager(store, properties.coordination().prefix(), settings.service(), router,
+				gateways, client(probe), settings.stabilizationWindow());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	PushgatewayShard pushgatewayShard(PushgatewayRingManager driver, SmProperties properties) {
+		return new PushgatewayShard(driver, properties.pushgateway().probeInterval());
+	}
+
+	@Bean
+	FilterRegistrationBean<RawBodyFilter> pushgatewayRawBodies() {
+		FilterRegistrationBean<RawBodyFilter> filter = new FilterRegistrationBean<>(new RawBodyFilter());
+		filter.setUrlPatterns(List.of("/metrics/*"));
+		filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
+		return filter;
+	}
+
+	/** Before the routes of Spring Cloud Gateway and of controllers. */
+	@Bean
+	@Order(Ordered.HIGHEST_PRECEDENCE)
+	RouterFunction<ServerResponse> pushgatewayRoutes(PushgatewayRouter router, SmProperties properties,
+			GatewayMvcProperties gateway) {
+		PushgatewayProperties settings = properties.pushgateway();
+		PushgatewayHandler handler = new PushgatewayHandler(router,
+				new RestClientProxyExchange(client(settings.timeout()), gateway),
+				settings.mode() == PushgatewayProperties.Mode.REDIRECT,
+				settings.onFailure() == PushgatewayProperties.OnFailure.NEXT);
+		return RouterFunctions.route(RequestPredicates.path("/metrics/**")
+			.and((request) -> List.of("PUT", "POST", "DELETE").contains(request.method().name())), handler);
+	}
+
+	private static RestClient client(Duration timeout) {
+		HttpClient http = HttpClient.newBuilder()
+			.version(HttpClient.Version.HTTP_1_1)
+			.connectTimeout((timeout.compareTo(MAX_PROBE) < 0) ? timeout : MAX_PROBE)
+			.followRedirects(HttpClient.Redirect.NEVER)
+			.proxy(HttpClient.Builder.NO_PROXY)
+			// its own code does not block
+			.executor(Runnable::run)
+			.build();
+		JdkClientHttpRequestFactory factory = new JdkClientHttpRequestFactory(http, BODIES);
+		factory.setReadTimeout(timeout);
+		return RestClient.builder().requestFactory(factory).build();
+	}
+
+}

@@ -1,0 +1,144 @@
+package dev.sm.autoconfigure.services;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.Snapshot;
+import dev.sm.event.OperatorLog;
+import dev.sm.internal.coordination.raft.RaftCoordinationStore;
+import dev.sm.internal.operations.endpoint.BodyLimit;
+import dev.sm.internal.services.keyvalue.GroupAccess;
+import dev.sm.internal.services.keyvalue.GroupController;
+import dev.sm.internal.services.keyvalue.KeyValueController;
+import dev.sm.internal.services.keyvalue.LeaseController;
+import dev.sm.internal.services.keyvalue.RequestAccess;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+import org.springframework.web.servlet.DispatcherServlet;
+
+/**
+ * Auto-configuration of the HTTP API for keys, values and leases of an embedded Raft
+ * group.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnClass(DispatcherServlet.class)
+@ConditionalOnBean(type = "dev.sm.internal.coordination.raft.RaftCoordinationStore")
+@ConditionalOnProperty("sm.coordination.raft.http.enabled")
+@Import(BodyLimit.class)
+public final class SmRaftHttpAutoConfiguration {
+
+	private static final Logger logger = LoggerFactory.getLogger(SmRaftHttpAutoConfiguration.class);
+
+	@Bean
+	GroupAccess raftGroupAccess(RaftCoordinationStore store) {
+		return new Member(store);
+	}
+
+	@Bean
+	KeyValueController raftKeyValueController(RaftCoordinationStore store, GroupAccess group, RequestAccess access) {
+		return new KeyValueController(store, group, access);
+	}
+
+	@Bean
+	LeaseController raftLeaseController(RaftCoordinationStore store, GroupAccess group, RequestAccess access) {
+		return new LeaseController(store, group, access);
+	}
+
+	@Bean
+	GroupController raftGroupController(GroupAccess group, ObjectProvider<OperatorLog> log, RequestAccess access) {
+		return new GroupController(group, log.getIfAvailable(() -> OperatorLog.NONE), access);
+	}
+
+	@Bean
+	RequestAccess raftAccess(SmProperties properties, Environment environment) {
+		String token = properties.coordination().raft().http().token();
+		boolean loopback = isDirect(environment);
+		if (!StringUtils.hasText(token)) {
+			logger.warn("The HTTP API of the Raft group accepts {}: 'sm.coordination.raft.http.token' is not set",
+					loopback ? "only programs on this host" : "no client, because requests may come through a proxy");
+		}
+		return new RequestAccess(StringUtils.hasText(token) ? token : null, loopback);
+	}
+
+	/**
+	 * Whether clients connect directly. Behind a proxy, a header has the address of the
+	 * client.
+	 */
+	private static boolean isDirect(Environment environment) {
+		String strategy = environment.getProperty("server.forward-headers-strategy");
+		CloudPlatform platform = CloudPlatform.getActive(environment);
+		return (strategy != null) ? strategy.equalsIgnoreCase("none")
+				: platform == null || platform == CloudPlatform.NONE;
+	}
+
+	/**
+	 * Access of the HTTP API to the group.
+	 *
+	 * @param store this member
+	 */
+	private record Member(RaftCoordinationStore store) implements GroupAccess {
+
+		@Override
+		public Snapshot listStale(String prefix) {
+			return this.store.listStale(prefix);
+		}
+
+		@Override
+		public Session session(String id, Duration ttl) {
+			return this.store.session(id, ttl);
+		}
+
+		@Override
+		public CompletionStage<@Nullable Duration> timeToLive(String id) {
+			return this.store.timeToLive(id);
+		}
+
+		@Override
+		public CompletionStage<Void> add(String member) {
+			return this.store.add(member);
+		}
+
+		@Override
+		public CompletionStage<Void> remove(String id) {
+			return this.store.remove(id);
+		}
+
+		@Override
+		public String memberId() {
+			return this.store.memberId();
+		}
+
+		@Override
+		public @Nullable String leader() {
+			return this.store.leader();
+		}
+
+		@Override
+		public List<String> members() {
+			return this.store.members();
+		}
+
+	}
+
+}

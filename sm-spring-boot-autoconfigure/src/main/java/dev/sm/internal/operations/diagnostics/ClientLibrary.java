@@ -1,0 +1,67 @@
+package dev.sm.internal.operations.diagnostics;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ClassUtils;
+
+/**
+ * Optional client library that only some features need.
+ */
+public enum ClientLibrary {
+
+	/** For etcd as coordination store. */
+	ETCD(List.of("io.etcd.jetcd.Client"), "io.etcd:jetcd-core:0.8.7"),
+
+	/** For an embedded Raft group as coordination store. */
+	RAFT(List.of("org.apache.ratis.server.RaftServer", "org.apache.ratis.grpc.GrpcFactory",
+			"org.apache.ratis.metrics.impl.MetricRegistriesImpl"), "org.apache.ratis:ratis-server:3.3.0",
+			"org.apache.ratis:ratis-grpc:3.3.0", "org.apache.ratis:ratis-metrics-default:3.3.0"),
+
+	/** For Consul as coordination store. */
+	CONSUL(List.of("org.springframework.cloud.consul.ConsulProperties", "org.springframework.web.client.RestClient",
+			"tools.jackson.databind.json.JsonMapper"),
+			"org.springframework.cloud:spring-cloud-starter-consul-discovery:5.0.2",
+			"org.springframework.boot:spring-boot-starter-restclient"),
+
+	/** For Redis as coordination store, and for Redis nodes. */
+	REDIS(List.of("io.lettuce.core.RedisClient",
+			"org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails"),
+			"org.springframework.boot:spring-boot-starter-data-redis"),
+
+	/**
+	 * For a database as coordination store, and for database nodes; the application
+	 * chooses the driver.
+	 */
+	JDBC(List.of("org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource"),
+			"org.springframework.boot:spring-boot-starter-jdbc"),
+
+	/** For discovered services that are routed to by key. */
+	LOAD_BALANCER(List.of("org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory"),
+			"org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2");
+
+	private final List<String> classNames;
+
+	private final List<String> coordinates;
+
+	ClientLibrary(List<String> classNames, String... coordinates) {
+		this.classNames = classNames;
+		this.coordinates = List.of(coordinates);
+	}
+
+	public boolean isPresent(@Nullable ClassLoader classLoader) {
+		return this.classNames.stream().allMatch((name) -> ClassUtils.isPresent(name, classLoader));
+	}
+
+	/**
+	 * Creates the exception for a missing library.
+	 * @param key the property that selects the feature
+	 * @param value the value of the property, not a secret
+	 * @return the exception
+	 */
+	public MissingClientException missing(String key, String value) {
+		return new MissingClientException(key, value, this.coordinates);
+	}
+
+}

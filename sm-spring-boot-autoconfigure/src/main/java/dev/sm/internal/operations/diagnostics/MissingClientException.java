@@ -1,0 +1,21 @@
+package dev.sm.internal.operations.diagnostics;
+
+import java.util.List;
+
+/** Thrown when a selected feature needs a library that is not on the class path. */
+@SuppressWarnings("serial")
+public final class MissingClientException extends StartFailureException {
+
+	private final List<String> coordinates;
+
+	public MissingClientException(String key, String value, List<String> coordinates) {
+		super("'" + key + "' is '" + value + "', but the client library for it is not on the class path.",
+				"Add " + String.join(" and ", coordinates) + " to the dependencies, or change '" + key + "'.", null);
+		this.coordinates = List.copyOf(coordinates);
+	}
+
+	public List<String> getCoordinates() {
+		return this.coordinates;
+	}
+
+}

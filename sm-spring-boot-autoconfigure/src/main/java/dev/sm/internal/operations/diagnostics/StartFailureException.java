@@ -1,0 +1,27 @@
+package dev.sm.internal.operations.diagnostics;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown when the application cannot start because of its configuration. The message
+ * describes the problem and contains no secrets.
+ */
+@SuppressWarnings("serial")
+public abstract class StartFailureException extends RuntimeException {
+
+	private final String action;
+
+	public StartFailureException(String description, String action, @Nullable Throwable cause) {
+		super(description, cause);
+		this.action = action;
+	}
+
+	/**
+	 * Returns how to fix the problem.
+	 * @return the property or bean to change, and how
+	 */
+	public final String getAction() {
+		return this.action;
+	}
+
+}

@@ -1,0 +1,122 @@
+package dev.sm.internal.operations.endpoint;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.Set;
+
+import dev.sm.internal.routing.BootEndpoints;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpInputMessage;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.HttpMessageConverter;
+import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.HandlerMapping;
+import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
+
+/**
+ * Limit for request bodies of sm's own endpoints and controllers. These bodies are parsed
+ * into memory, and many small values can take far more space than the text. Other request
+ * bodies are not limited. Thread-safe.
+ */
+@ControllerAdvice
+@Order(Ordered.HIGHEST_PRECEDENCE)
+public final class BodyLimit extends RequestBodyAdviceAdapter {
+
+	/**
+	 * The limit in bytes: a task of 64 KB may be written in escapes of six bytes each.
+	 */
+	public static final int MAX = 1024 * 1024;
+
+	private static final Set<String> CONTROLLERS = Set.of("dev.sm.internal.operations.console",
+			"dev.sm.internal.services.keyvalue");
+
+	private final BeanFactory beans;
+
+	public BodyLimit(BeanFactory beans) {
+		this.beans = beans;
+	}
+
+	@Override
+	public boolean supports(MethodParameter parameter, Type type,
+			Class<? extends HttpMessageConverter<?>> converterType) {
+		Class<?> asked = parameter.getContainingClass();
+		return CONTROLLERS.contains(asked.getPackageName()) || (BootEndpoints.isOne(asked) && isOurs());
+	}
+
+	/**
+	 * Whether an endpoint is one of sm's; Boot calls all endpoints through methods of one
+	 * class.
+	 */
+	private boolean isOurs() {
+		RequestAttributes request = RequestContextHolder.getRequestAttributes();
+		Object pattern = (request != null)
+				? request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE, RequestAttributes.SCOPE_REQUEST)
+				: null;
+		return pattern != null && OwnEndpoints.paths(this.beans)
+			.stream()
+			.anyMatch((path) -> (pattern + "/").contains("/" + path + "/"));
+	}
+
+	@Override
+	public HttpInputMessage beforeBodyRead(HttpInputMessage message, MethodParameter parameter, Type type,
+			Class<? extends HttpMessageConverter<?>> converterType) throws IOException {
+		if (message.getHeaders().getContentLength() > MAX) {
+			throw new TooLongException();
+		}
+		byte[] body = message.getBody().readNBytes(MAX + 1);
+		if (body.length > MAX) {
+			throw new TooLongException();
+		}
+		return new Read(message.getHeaders(), new ByteArrayInputStream(body));
+	}
+
+	@ExceptionHandler
+	ResponseEntity<Map<String, String>> refused(TooLongException failure) {
+		return ResponseEntity.status(failure.getStatusCode())
+			.contentType(MediaType.APPLICATION_JSON)
+			.body(Map.of("error", String.valueOf(failure.getReason())));
+	}
+
+	/** Request body that was read. */
+	private record Read(HttpHeaders headers, InputStream body) implements HttpInputMessage {
+
+		@Override
+		public HttpHeaders getHeaders() {
+			return this.headers;
+		}
+
+		@Override
+		public InputStream getBody() {
+			return this.body;
+		}
+
+	}
+
+	/**
+	 * Exception for a body that is too long, which Spring MVC answers with status 413
+	 * even without advices.
+	 */
+	@SuppressWarnings("serial")
+	static final class TooLongException extends ResponseStatusException {
+
+		private TooLongException() {
+			super(HttpStatus.CONTENT_TOO_LARGE, "the request body must have at most " + MAX + " bytes");
+		}
+
+	}
+
+}

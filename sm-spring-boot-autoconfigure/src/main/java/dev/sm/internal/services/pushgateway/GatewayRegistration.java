@@ -1,0 +1,123 @@
+package dev.sm.internal.services.pushgateway;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.internal.concurrent.DaemonThreads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.cloud.consul.ConsulClient;
+import org.springframework.cloud.consul.model.http.agent.NewService;
+
+/**
+ * Registration of the configured gateways with the Consul agent, each with its own health
+ * check. It removes gateways that are no longer configured, and repeats the registration,
+ * because an agent may lose it.
+ */
+public final class GatewayRegistration implements InitializingBean, DisposableBean {
+
+	private static final Logger logger = LoggerFactory.getLogger(GatewayRegistration.class);
+
+	private static final String META_KEY = "sm-pushgateway";
+
+	private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
+
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+	private final ConsulClient consul;
+
+	private final @Nullable String token;
+
+	private final String serviceName;
+
+	private final List<String> gateways;
+
+	private final Duration checkInterval;
+
+	private final ScheduledThreadPoolExecutor loop;
+
+	private final Set<String> registered = new HashSet<>();
+
+	public GatewayRegistration(ConsulClient consul, @Nullable String token, String serviceName, List<String> gateways,
+			Duration checkInterval) {
+		this.consul = consul;
+		this.token = token;
+		this.serviceName = serviceName;
+		this.gateways = gateways;
+		this.checkInterval = checkInterval;
+		this.loop = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-pushgateway-registration"));
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.loop.execute(this::registerAndRepeat);
+	}
+
+	private void registerAndRepeat() {
+		Duration delay = REPEAT_INTERVAL;
+		try {
+			register();
+		}
+		catch (RuntimeException ex) {
+			logger.warn("Could not register the Pushgateways in Consul. Retrying: {}", ex.getMessage());
+			delay = RETRY_DELAY;
+		}
+		if (!this.loop.isShutdown()) {
+			this.loop.schedule(this::registerAndRepeat, delay.toMillis(), TimeUnit.MILLISECONDS);
+		}
+	}
+
+	private void register() {
+		Set<String> wanted = new HashSet<>();
+		var present = this.consul.getAgentServices().getBody();
+		for (String gateway : this.gateways) {
+			NewService service = service(gateway);
+			wanted.add(service.getId());
+			if (present == null || !present.containsKey(service.getId()) || this.registered.add(service.getId())) {
+				this.consul.agentServiceRegister(this.token, service);
+			}
+		}
+		if (present != null) {
+			present.forEach((id, service) -> {
+				Map<String, String> meta = service.getMeta();
+				if (meta != null && this.serviceName.equals(meta.get(META_KEY)) && !wanted.contains(id)) {
+					logger.info("Removed Pushgateway '{}' from Consul: it is no longer configured", id);
+					this.consul.agentServiceDeregister(id, this.token);
+				}
+			});
+		}
+	}
+
+	private NewService service(String gateway) {
+		int colon = gateway.lastIndexOf(':');
+		String host = gateway.substring(0, colon);
+		NewService service = new NewService();
+		service.setId(gateway.replace(':', '_'));
+		service.setName(this.serviceName);
+		service.setTags(List.of());
+		service.setAddress(host);
+		service.setPort(Integer.parseInt(gateway.substring(colon + 1)));
+		service.setMeta(Map.of(META_KEY, this.serviceName));
+		NewService.Check check = new NewService.Check();
+		check.setHttp("http://" + gateway + "/-/healthy");
+		check.setInterval(this.checkInterval.toMillis() + "ms");
+		check.setTimeout("2s");
+		service.setCheck(check);
+		return service;
+	}
+
+	@Override
+	public void destroy() {
+		this.loop.shutdownNow();
+	}
+
+}

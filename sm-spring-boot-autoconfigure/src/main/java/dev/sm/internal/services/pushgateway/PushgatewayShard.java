@@ -1,0 +1,52 @@
+package dev.sm.internal.services.pushgateway;
+
+import java.time.Duration;
+
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.OnShardDrop;
+import dev.sm.handler.ShardHandler;
+import dev.sm.shard.Shard;
+
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.context.event.EventListener;
+
+/**
+ * Shard for the cleanup of Pushgateways, so that it runs on one instance of the proxy.
+ */
+@ShardHandler(PushgatewayShard.SERVICE)
+public class PushgatewayShard implements InitializingBean {
+
+	public static final String SERVICE = "sm-pushgateway";
+
+	private final PushgatewayRingManager driver;
+
+	private final Duration interval;
+
+	public PushgatewayShard(PushgatewayRingManager driver, Duration interval) {
+		this.driver = driver;
+		this.interval = interval;
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.driver.start(this.interval);
+	}
+
+	@OnShardAdd
+	void add(Shard shard) {
+		this.driver.lead(shard);
+	}
+
+	@OnShardDrop
+	void drop() {
+		this.driver.lead(null);
+	}
+
+	/** Refreshes the gateways after a change in service discovery. */
+	@EventListener
+	void changed(HeartbeatEvent event) {
+		this.driver.wakeUp();
+	}
+
+}

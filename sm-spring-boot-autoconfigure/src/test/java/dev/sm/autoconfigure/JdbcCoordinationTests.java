@@ -1,0 +1,168 @@
+package dev.sm.autoconfigure;
+
+import java.util.List;
+import java.util.UUID;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.MissingClientException;
+import dev.sm.manager.ShardManager;
+import dev.sm.transaction.FencedTransactions;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/**
+ * Applications that coordinate through their database.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class JdbcCoordinationTests {
+
+	private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+
+	private final ApplicationContextRunner plain = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
+		.withPropertyValues("sm.shards.count=4", "spring.main.cloud-platform=none");
+
+	private final ApplicationContextRunner runner = this.plain.withPropertyValues("sm.coordination.type=jdbc")
+		.withBean("orders", DataSource.class, this::dataSource);
+
+	private DataSource dataSource() {
+		return dataSource(this.url);
+	}
+
+	private static DataSource dataSource(String url) {
+		HikariDataSource dataSource = new HikariDataSource();
+		dataSource.setJdbcUrl(url);
+		return dataSource;
+	}
+
+	@Test
+	void instancesShareShardsThroughTheirDatabase() {
+		ApplicationContextRunner instance = this.runner.withUserConfiguration(OwnershipTests.Handlers.class);
+		instance.withPropertyValues("sm.participant.id=p1").run((first) -> {
+			assertThat(first).hasSingleBean(JdbcCoordinationStore.class);
+			instance.withPropertyValues("sm.participant.id=p2")
+				.run((second) -> Awaitility.await()
+					.untilAsserted(() -> assertThat(List.of(first.getBean(ShardManager.class).held().size(),
+							second.getBean(ShardManager.class).held().size()))
+						.containsExactly(2, 2)));
+		});
+	}
+
+	@Test
+	void missingClientIsNamed() {
+		this.runner.withClassLoader(new FilteredClassLoader("org.springframework.jdbc"))
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.isInstanceOf(MissingClientException.class)
+				.hasMessageContaining("'sm.coordination.type'"));
+	}
+
+	@Test
+	void missingDataSourceIsNamed() {
+		this.plain.withPropertyValues("sm.coordination.type=jdbc").run((context) -> fails(context, "no DataSource"));
+		this.runner.withPropertyValues("sm.coordination.jdbc.data-source=other")
+			.run((context) -> fails(context, "'other'", "[orders]"));
+	}
+
+	@Test
+	void oneOfSeveralDataSourcesIsChosenByName() {
+		ApplicationContextRunner two = this.runner.withBean("users", DataSource.class, this::dataSource);
+		two.run((context) -> fails(context, "[orders, users]"));
+		two.withPropertyValues("sm.coordination.jdbc.data-source=users")
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
+	void tablePrefixThatIsNoNameIsRefused() {
+		this.runner.withPropertyValues("sm.coordination.jdbc.table-prefix=a;b")
+			.run((context) -> fails(context, "the table prefix"));
+	}
+
+	@Test
+	void valuesAreInTheSameDatabaseIfNoPoolIsConfigured() {
+		this.runner.run((first) -> this.runner.run((second) -> {
+			first.getBean(ShardedTemplate.class).set("k", "v");
+			assertThat(second.getBean(ShardedTemplate.class).get("k", String.class)).isEqualTo("v");
+		}));
+	}
+
+	@Test
+	void tableOfFencedTransactionsIsCreatedWhenThoseOfCoordinationAre() {
+		ApplicationContextRunner fenced = this.plain
+			.withConfiguration(AutoConfigurations.of(SmTransactionAutoConfiguration.class))
+			.withUserConfiguration(Transactions.class)
+			.withBean("orders", DataSource.class, this::dataSource)
+			.withPropertyValues("sm.coordination.type=local");
+		fenced.withPropertyValues("sm.coordination.jdbc.initialize-schema=never")
+			.run((context) -> assertThatException().isThrownBy(() -> context.getBean(FencedTransactions.class))
+				.withStackTraceContaining("sm_shard_epoch"));
+		fenced.withPropertyValues("sm.coordination.jdbc.initialize-schema=always")
+			.run((context) -> assertThat(context.getBean(FencedTransactions.class)).isNotNull());
+	}
+
+	@Test
+	void missingTablesFailTheStartAtOnceWithTheRemedy() {
+		this.runner
+			.withPropertyValues("sm.coordination.jdbc.initialize-schema=never", "sm.coordination.start-timeout=1h")
+			.run((context) -> assertThat(context).getFailure()
+				.hasRootCauseInstanceOf(java.sql.SQLException.class)
+				.hasStackTraceContaining("set 'sm.coordination.jdbc.initialize-schema' to 'always'"));
+	}
+
+	@Test
+	void initializingTheTablesChoosesTheDatabase() {
+		this.plain.withPropertyValues("sm.coordination.jdbc.initialize-schema=always")
+			.withBean("orders", DataSource.class, this::dataSource)
+			.run((context) -> assertThat(context).hasSingleBean(JdbcCoordinationStore.class));
+	}
+
+	private static void fails(org.springframework.boot.test.context.assertj.AssertableApplicationContext context,
+			String... texts) {
+		assertThat(context).getFailure()
+			.rootCause()
+			.isInstanceOf(InvalidPropertyException.class)
+			.message()
+			.contains(texts);
+	}
+
+	@Test
+	void localCoordinationNamesTheDatabaseThatOthersCouldShare(CapturedOutput output) {
+		this.plain.withBean(DataSource.class, () -> dataSource("jdbc:postgresql://db/orders"))
+			.run((context) -> assertThat(output).contains("'sm.coordination.type=jdbc'"));
+	}
+
+	@Test
+	void localCoordinationDoesNotNameADatabaseInMemory(CapturedOutput output) {
+		this.plain.withBean(DataSource.class, this::dataSource)
+			.run((context) -> assertThat(output).doesNotContain("sm.coordination.type=jdbc"));
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class Transactions {
+
+		@Bean
+		JdbcTransactionManager transactionManager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
+		}
+
+	}
+
+}

@@ -1,0 +1,27 @@
+package dev.sm.internal.operations.diagnostics;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ClientLibraryTests {
+
+	/** Boot manages the versions of its own starters. */
+	@ParameterizedTest
+	@EnumSource
+	void namesTheVersionThatIsTested(ClientLibrary library) {
+		MissingClientException missing = library.missing("sm.coordination.type", "x");
+		assertThat(missing.getCoordinates()).isNotEmpty().allSatisfy((coordinates) -> {
+			assertThat(missing.getAction()).contains(coordinates);
+			String[] parts = coordinates.split(":");
+			if (parts[0].equals("org.springframework.boot")) {
+				assertThat(parts).hasSize(2);
+			}
+			else {
+				assertThat(System.getProperty("java.class.path")).contains(parts[1] + "-" + parts[2] + ".jar");
+			}
+		});
+	}
+
+}
