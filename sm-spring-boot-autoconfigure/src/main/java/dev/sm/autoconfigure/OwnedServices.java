@@ -65,7 +65,7 @@ public record OwnedServices(List<ServiceSettings> settings, Map<String, Duration
 		int count = named.contains(name) ? 0 : Optional.ofNullable(service.count()).orElse(own.count());
 		return new ServiceSettings(name, count, Optional.ofNullable(service.ownership()).orElse(own.ownership()),
 				Optional.ofNullable(service.handlerTimeout()).orElse(own.handlerTimeout()),
-				Optional.ofNullable(service.hungDrop()).orElse(own.hungDrop()), balance.maxMovesInFlight(),
+				Optional.ofNullable(service.onDropTimeout()).orElse(own.onDropTimeout()), balance.maxMovesInFlight(),
 				balance.tolerance(), balance.recoveryGrace(), balance.zoneSpread(),
 				new LoadTrackingSettings(balance.loadHalfLife(), balance.loadMaxAge(), balance.coolDown()))
 			.withMaxRemoval(Optional.ofNullable(service.maxRemoval()).orElse(own.maxRemoval()));

@@ -249,7 +249,7 @@ public final class OwnershipLifecycle extends UnpausedLifecycle implements Smart
 	}
 
 	/**
-	 * Ends the application, because a drop has timed out and {@code hung-drop} is
+	 * Ends the application, because a drop has timed out and {@code on-drop-timeout} is
 	 * {@code exit}.
 	 */
 	private void exit(String reason) {

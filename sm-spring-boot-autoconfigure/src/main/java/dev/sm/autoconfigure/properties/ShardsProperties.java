@@ -18,8 +18,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param ownership Whether instances release their shards (exclusive) or keep them
  * (affinity) while the coordination store is unavailable.
  * @param handlerTimeout Maximum time of one call of a shard handler, 1ms or more.
- * @param hungDrop What to do when the drop method exceeds the handler timeout: hand the
- * shard over anyway (fence), wait for the method, or end this instance's session (exit).
+ * @param onDropTimeout What to do when the drop method exceeds the handler timeout: hand
+ * the shard over anyway (fence), wait for the method, or end this instance's session
+ * (exit).
  * @param refreshInterval Interval at which the controller asks handlers for their shards
  * (@ShardIds), 1ms or more.
  * @param maxRemoval Maximum share of the shards that one result of a handler (@ShardIds)
@@ -34,7 +35,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param program External process that owns shards instead of a shard handler.
  */
 public record ShardsProperties(@DefaultValue("64") int count, @DefaultValue("exclusive") OwnershipMode ownership,
-		@DefaultValue("20s") Duration handlerTimeout, @DefaultValue("fence") DropTimeoutPolicy hungDrop,
+		@DefaultValue("20s") Duration handlerTimeout, @DefaultValue("fence") DropTimeoutPolicy onDropTimeout,
 		@DefaultValue("30s") Duration refreshInterval, @DefaultValue("0.5") double maxRemoval,
 		@Nullable String stateStore, @DefaultValue("0s") Duration snapshotInterval,
 		@DefaultValue Map<String, Service> services, @Nullable Program program) {
@@ -50,9 +51,9 @@ public record ShardsProperties(@DefaultValue("64") int count, @DefaultValue("exc
 	 * @param ownership Whether instances release their shards (exclusive) or keep them
 	 * (affinity) while the coordination store is unavailable.
 	 * @param handlerTimeout Maximum time of one call of a shard handler, 1ms or more.
-	 * @param hungDrop What to do when the drop method exceeds the handler timeout: hand
-	 * the shard over anyway (fence), wait for the method, or end this instance's session
-	 * (exit).
+	 * @param onDropTimeout What to do when the drop method exceeds the handler timeout:
+	 * hand the shard over anyway (fence), wait for the method, or end this instance's
+	 * session (exit).
 	 * @param refreshInterval Interval at which the controller asks handlers for their
 	 * shards (@ShardIds), 1ms or more.
 	 * @param maxRemoval Maximum share of the shards that one result of a handler
@@ -60,14 +61,14 @@ public record ShardsProperties(@DefaultValue("64") int count, @DefaultValue("exc
 	 * @param program External process that owns shards instead of a shard handler.
 	 */
 	public record Service(@Nullable Integer count, @Nullable OwnershipMode ownership, @Nullable Duration handlerTimeout,
-			@Nullable DropTimeoutPolicy hungDrop, @Nullable Duration refreshInterval, @Nullable Double maxRemoval,
+			@Nullable DropTimeoutPolicy onDropTimeout, @Nullable Duration refreshInterval, @Nullable Double maxRemoval,
 			@Nullable Program program) {
 
 		/** A service that uses all settings of the application's own service. */
 		public static final Service NONE = new Service(null, null, null, null, null, null, null);
 
 		public Service withCount(int count) {
-			return new Service(count, this.ownership, this.handlerTimeout, this.hungDrop, this.refreshInterval,
+			return new Service(count, this.ownership, this.handlerTimeout, this.onDropTimeout, this.refreshInterval,
 					this.maxRemoval, this.program);
 		}
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param count the number of fixed shards, {@code "0"} to {@code count - 1}: 0 to 100,000
  * @param ownership what happens while the store is unavailable
  * @param handlerTimeout the timeout of one call of a handler, more than 0
- * @param hungDrop the policy for a drop that exceeds this timeout
+ * @param onDropTimeout the policy for a drop that exceeds this timeout
  * @param maxMovesInFlight the maximum number of planned handoffs in flight, 1 or more, or
  * {@code null} for a default that grows with the number of shards
  * @param tolerance load above the average that a participant may have before shards are
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * which is all
  */
 public record ServiceSettings(String service, int count, OwnershipMode ownership, Duration handlerTimeout,
-		DropTimeoutPolicy hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
+		DropTimeoutPolicy onDropTimeout, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
 		boolean zoneSpread, LoadTrackingSettings loads, int documentBytes, double maxRemoval) {
 
 	private static final double MAX_REMOVAL = 0.5;
@@ -60,7 +60,7 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 	 * Creates settings with the largest documents that fit into one key.
 	 * @param ownership what happens while the store is unavailable
 	 * @param handlerTimeout the timeout of one call of a handler
-	 * @param hungDrop the policy for a drop that exceeds this timeout
+	 * @param onDropTimeout the policy for a drop that exceeds this timeout
 	 * @param maxMovesInFlight the maximum number of planned handoffs in flight, or {@code
 	 * null}
 	 * @param tolerance load above the average that a participant may have before shards
@@ -70,9 +70,9 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 	 * @param loads how measured loads are smoothed and used
 	 */
 	public ServiceSettings(String service, int count, OwnershipMode ownership, Duration handlerTimeout,
-			DropTimeoutPolicy hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
-			boolean zoneSpread, LoadTrackingSettings loads) {
-		this(service, count, ownership, handlerTimeout, hungDrop, maxMovesInFlight, tolerance, recoveryGrace,
+			DropTimeoutPolicy onDropTimeout, @Nullable Integer maxMovesInFlight, double tolerance,
+			Duration recoveryGrace, boolean zoneSpread, LoadTrackingSettings loads) {
+		this(service, count, ownership, handlerTimeout, onDropTimeout, maxMovesInFlight, tolerance, recoveryGrace,
 				zoneSpread, loads, Keys.MAX_VALUE_BYTES, MAX_REMOVAL);
 	}
 
@@ -80,7 +80,7 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 	 * Creates settings with the defaults for loads.
 	 * @param ownership what happens while the store is unavailable
 	 * @param handlerTimeout the timeout of one call of a handler
-	 * @param hungDrop the policy for a drop that exceeds this timeout
+	 * @param onDropTimeout the policy for a drop that exceeds this timeout
 	 * @param maxMovesInFlight the maximum number of planned handoffs in flight, or {@code
 	 * null}
 	 * @param tolerance load above the average that a participant may have before shards
@@ -89,9 +89,9 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 	 * @param zoneSpread whether the shards of a group are first spread evenly over zones
 	 */
 	public ServiceSettings(String service, int count, OwnershipMode ownership, Duration handlerTimeout,
-			DropTimeoutPolicy hungDrop, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
-			boolean zoneSpread) {
-		this(service, count, ownership, handlerTimeout, hungDrop, maxMovesInFlight, tolerance, recoveryGrace,
+			DropTimeoutPolicy onDropTimeout, @Nullable Integer maxMovesInFlight, double tolerance,
+			Duration recoveryGrace, boolean zoneSpread) {
+		this(service, count, ownership, handlerTimeout, onDropTimeout, maxMovesInFlight, tolerance, recoveryGrace,
 				zoneSpread, LoadTrackingSettings.defaults());
 	}
 
@@ -106,7 +106,7 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 	 * @param documentBytes the maximum size of a document in one key
 	 */
 	public ServiceSettings withDocumentBytes(int documentBytes) {
-		return new ServiceSettings(this.service, this.count, this.ownership, this.handlerTimeout, this.hungDrop,
+		return new ServiceSettings(this.service, this.count, this.ownership, this.handlerTimeout, this.onDropTimeout,
 				this.maxMovesInFlight, this.tolerance, this.recoveryGrace, this.zoneSpread, this.loads, documentBytes,
 				this.maxRemoval);
 	}
@@ -116,7 +116,7 @@ public record ServiceSettings(String service, int count, OwnershipMode ownership
 	 * @param maxRemoval the largest part of the shards that one refresh may remove
 	 */
 	public ServiceSettings withMaxRemoval(double maxRemoval) {
-		return new ServiceSettings(this.service, this.count, this.ownership, this.handlerTimeout, this.hungDrop,
+		return new ServiceSettings(this.service, this.count, this.ownership, this.handlerTimeout, this.onDropTimeout,
 				this.maxMovesInFlight, this.tolerance, this.recoveryGrace, this.zoneSpread, this.loads,
 				this.documentBytes, maxRemoval);
 	}

@@ -35,7 +35,7 @@ public class PropertiesFuzzTests {
 			"sm.coordination.raft.data-dir", "sm.coordination.raft.insecure", "sm.participant.id",
 			"sm.participant.address", "sm.participant.zone", "sm.participant.weight", "sm.participant.max-shards",
 			"sm.participant.tags", "sm.participant.stop-delay", "sm.shards.count", "sm.shards.ownership",
-			"sm.shards.handler-timeout", "sm.shards.hung-drop", "sm.shards.services.other.count",
+			"sm.shards.handler-timeout", "sm.shards.on-drop-timeout", "sm.shards.services.other.count",
 			"sm.balance.max-moves-in-flight", "sm.balance.tolerance", "sm.balance.recovery-grace",
 			"sm.balance.load-half-life", "sm.cache.jdbc.connections", "sm.cache.jdbc.sweep-interval", POOL + "type",
 			POOL + "continuum", POOL + "hash", POOL + "hash-tag", POOL + "key-prefix", POOL + "default-ttl",

@@ -78,10 +78,10 @@ class SmPropertiesTests {
 	@Test
 	void bindsShards() {
 		ShardsProperties shards = bind("sm.shards.count", "5", "sm.shards.ownership", "affinity",
-				"sm.shards.handler-timeout", "3s", "sm.shards.hung-drop", "exit", "sm.shards.services.other.count",
-				"16", "sm.shards.services.other.hung-drop", "wait", "sm.shards.refresh-interval", "4s",
-				"sm.shards.max-removal", "1", "sm.shards.state-store", "database", "sm.shards.snapshot-interval", "6s",
-				"sm.shards.services.other.refresh-interval", "5s")
+				"sm.shards.handler-timeout", "3s", "sm.shards.on-drop-timeout", "exit",
+				"sm.shards.services.other.count", "16", "sm.shards.services.other.on-drop-timeout", "wait",
+				"sm.shards.refresh-interval", "4s", "sm.shards.max-removal", "1", "sm.shards.state-store", "database",
+				"sm.shards.snapshot-interval", "6s", "sm.shards.services.other.refresh-interval", "5s")
 			.shards();
 		assertThat(shards).isEqualTo(new ShardsProperties(5, OwnershipMode.AFFINITY, Duration.ofSeconds(3),
 				DropTimeoutPolicy.EXIT, Duration.ofSeconds(4), 1, "database", Duration.ofSeconds(6),

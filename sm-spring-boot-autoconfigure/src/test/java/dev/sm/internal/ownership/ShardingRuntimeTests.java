@@ -376,9 +376,9 @@ class ShardingRuntimeTests {
 		return instance.manager().held().stream().collect(Collectors.toMap(Shard::id, Shard::epoch));
 	}
 
-	private static ServiceSettings service(Duration handlerTimeout, DropTimeoutPolicy hungDrop) {
-		return new ServiceSettings(Instances.SERVICE, 8, OwnershipMode.EXCLUSIVE, handlerTimeout, hungDrop, null, 0.1,
-				Duration.ZERO, true);
+	private static ServiceSettings service(Duration handlerTimeout, DropTimeoutPolicy onDropTimeout) {
+		return new ServiceSettings(Instances.SERVICE, 8, OwnershipMode.EXCLUSIVE, handlerTimeout, onDropTimeout, null,
+				0.1, Duration.ZERO, true);
 	}
 
 	private static void eventually(java.util.concurrent.Callable<Boolean> condition) {

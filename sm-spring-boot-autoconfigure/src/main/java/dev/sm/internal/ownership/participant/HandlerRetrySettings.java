@@ -12,17 +12,17 @@ import dev.sm.manager.DropTimeoutPolicy;
  * nanoseconds.
  *
  * @param timeout how long a call may take before it is interrupted
- * @param hungDrop the policy for a drop that takes longer
+ * @param onDropTimeout the policy for a drop that takes longer
  * @param retryDelay the delay before a failed add is retried; doubles each time
  * @param attempts how often an add is tried before the shard is quarantined
  * @param quarantine how long another participant should own a shard that failed here;
  * doubles each time until it succeeds
  */
-record HandlerRetrySettings(long timeout, DropTimeoutPolicy hungDrop, long retryDelay, long maxRetryDelay, int attempts,
-		long quarantine, long maxQuarantine, LoadTrackingSettings loads) {
+record HandlerRetrySettings(long timeout, DropTimeoutPolicy onDropTimeout, long retryDelay, long maxRetryDelay,
+		int attempts, long quarantine, long maxQuarantine, LoadTrackingSettings loads) {
 
 	static HandlerRetrySettings of(ServiceSettings settings) {
-		return new HandlerRetrySettings(settings.handlerTimeout().toNanos(), settings.hungDrop(),
+		return new HandlerRetrySettings(settings.handlerTimeout().toNanos(), settings.onDropTimeout(),
 				Duration.ofMillis(250).toNanos(), Duration.ofSeconds(10).toNanos(), 4, Duration.ofSeconds(60).toNanos(),
 				Duration.ofHours(1).toNanos(), settings.loads());
 	}

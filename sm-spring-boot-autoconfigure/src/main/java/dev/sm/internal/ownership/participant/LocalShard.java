@@ -285,7 +285,7 @@ final class LocalShard {
 		if (this.dropAcknowledged) {
 			return;
 		}
-		switch (this.localShards.settings().hungDrop()) {
+		switch (this.localShards.settings().onDropTimeout()) {
 			case FENCE -> {
 				bequeath(null);
 				this.dropAcknowledged = true;
@@ -314,7 +314,7 @@ final class LocalShard {
 		OwnedShard current = this.shard;
 		boolean leaving = current != null && !stays(current);
 		if (current == null || leaving && this.dropAcknowledged
-				&& this.localShards.settings().hungDrop() == DropTimeoutPolicy.FENCE) {
+				&& this.localShards.settings().onDropTimeout() == DropTimeoutPolicy.FENCE) {
 			return (this.desired != null && orders(AssignmentDocument.Mark.OWN))
 					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), ShardLoad.none()) : null;
 		}

@@ -199,7 +199,7 @@ final class Mayhem {
 			}
 			kept.add(instance);
 		}
-		if (this.world.settings().hungDrop() == DropTimeoutPolicy.EXIT
+		if (this.world.settings().onDropTimeout() == DropTimeoutPolicy.EXIT
 				|| this.world.instances().stream().allMatch((instance) -> instance.stopping() || instance.observer())) {
 			this.world.start("p5");
 		}

@@ -82,14 +82,14 @@ final class SimulatedWorld {
 		this.network = new SimulatedNetwork(time);
 		this.site = new SimulatedSite(time, this.store, this.network);
 		Duration grace = time.chance(0.7) ? Duration.ZERO : Duration.ofMillis(1500);
-		DropTimeoutPolicy hungDrop = time.oneOf(List.of(DropTimeoutPolicy.FENCE, DropTimeoutPolicy.FENCE,
+		DropTimeoutPolicy onDropTimeout = time.oneOf(List.of(DropTimeoutPolicy.FENCE, DropTimeoutPolicy.FENCE,
 				DropTimeoutPolicy.FENCE, DropTimeoutPolicy.WAIT, DropTimeoutPolicy.EXIT));
 		OwnershipMode mode = time.chance(0.15) ? OwnershipMode.AFFINITY : OwnershipMode.EXCLUSIVE;
 		this.varied = time.chance(0.3);
 		this.stranger = time.chance(0.2);
 		this.lossy = time.chance(0.3);
-		ServiceSettings settings = new ServiceSettings("orders", FIXED_SHARDS, mode, Duration.ofMillis(400), hungDrop,
-				time.chance(0.5) ? 1 : null, 0.1, grace, true);
+		ServiceSettings settings = new ServiceSettings("orders", FIXED_SHARDS, mode, Duration.ofMillis(400),
+				onDropTimeout, time.chance(0.5) ? 1 : null, 0.1, grace, true);
 		this.chunked = chunked;
 		this.slowWork = slowWork;
 		this.settings = chunked ? settings.withDocumentBytes(SMALL_DOCUMENT) : settings;

@@ -22,8 +22,8 @@ class ServiceMachineTests {
 	private ScriptedCluster cluster = new ScriptedCluster(
 			settings(2, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 
-	private static ServiceSettings settings(int count, OwnershipMode mode, DropTimeoutPolicy hungDrop) {
-		return new ServiceSettings("orders", count, mode, TIMEOUT, hungDrop, null, 0.1, Duration.ZERO, true);
+	private static ServiceSettings settings(int count, OwnershipMode mode, DropTimeoutPolicy onDropTimeout) {
+		return new ServiceSettings("orders", count, mode, TIMEOUT, onDropTimeout, null, 0.1, Duration.ZERO, true);
 	}
 
 	@Test
