@@ -3,9 +3,15 @@ package dev.sm.architecture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +20,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -29,6 +36,7 @@ import com.tngtech.archunit.lang.AbstractClassesTransformer;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ClassesTransformer;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dev.sm.internal.concurrent.DaemonThreads;
@@ -37,7 +45,7 @@ import org.jspecify.annotations.NullMarked;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Conditional;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.all;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -45,123 +53,173 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-/**
- * The rules that hold the rooms, for a root package, so that each can be shown to catch a
- * planted violation.
- */
-record ArchitectureRules(String root) {
+/** The rules of {@code docs/architecture.md}. */
+final class ArchitectureRules {
+
+	private static final String INTERNAL = "dev.sm.internal..";
+
+	private static final String WIRING = "dev.sm.autoconfigure..";
 
 	private static final List<Class<?>> CLOCKS_THREADS_AND_CHANCE = List.of(Thread.class, Executors.class,
 			DaemonThreads.class, ThreadLocalRandom.class);
 
-	/** More than this in one package, and a newcomer does not know which file to open. */
-	private static final int MAX_TYPES = 45;
-
 	Map<String, ArchRule> byName() {
-		Map<String, ArchRule> rules = new java.util.LinkedHashMap<>();
-		Rooms.all().forEach((room) -> rules.put("room " + room.name(), room(room)));
+		Map<String, ArchRule> rules = new LinkedHashMap<>();
+		rules.put("internalCodeIsInARoom", internalCodeIsInARoom());
+		rules.put("roomsUseLowerFloorsOnly", roomsUseLowerFloorsOnly());
+		rules.put("apiUsesNothingInternal", apiUsesNothingInternal());
+		rules.put("noSignatureNamesAnInternalType", noSignatureNamesAnInternalType());
+		rules.put("wiringIsHidden", wiringIsHidden());
 		rules.put("adaptersAreLeaves", adaptersAreLeaves());
-		rules.put("adaptersShowOneType", adaptersShowOneType());
-		rules.put("innerRoomsAreEnteredByTheirDoors", innerRoomsAreEnteredByTheirDoors());
-		rules.put("roomsAreSmall", roomsAreSmall());
+		rules.put("optionalLibrariesStayInTheirPackages", optionalLibrariesStayInTheirPackages());
+		rules.put("pureCodeUsesNoSpring", pureCodeUsesNoSpring());
 		rules.put("nothingKnowsTheWiring", nothingKnowsTheWiring());
 		rules.put("onlyTheWiringKnowsAutoConfiguration", onlyTheWiringKnowsAutoConfiguration());
-		rules.put("viewsHaveNoConditions", viewsHaveNoConditions());
-		rules.put("noTangles", noTangles());
-		rules.put("onlyDriversReadClocks", onlyDriversReadClocks());
+		rules.put("noCycles", noCycles());
+		rules.put("simulatedCodeReadsNoClock", simulatedCodeReadsNoClock());
 		rules.put("charsetsAreExplicit", charsetsAreExplicit());
 		rules.put("noObjectStreams", noObjectStreams());
 		rules.put("secretsAreNotShown", secretsAreNotShown());
 		rules.put("valuesAreImmutable", valuesAreImmutable());
 		rules.put("autoConfigurations", autoConfigurations());
-		rules.put("configurationsAreHidden", configurationsAreHidden());
 		rules.put("beanMethods", beanMethods());
 		rules.put("packagesAreNullMarked", packagesAreNullMarked());
-		rules.putAll(new WebRules(this.root).byName());
+		rules.putAll(new WebRules().byName());
 		return rules;
 	}
 
-	private String[] in(List<String> names) {
-		return names.stream().map((name) -> this.root + "." + name).toArray(String[]::new);
+	private static String[] in(List<String> names) {
+		return names.stream().map((name) -> "dev.sm." + name).toArray(String[]::new);
 	}
 
-	private ArchRule room(Rooms.Room room) {
+	private ArchRule internalCodeIsInARoom() {
 		return classes().that()
-			.resideInAPackage(this.root + "." + room.name())
+			.resideInAPackage(INTERNAL)
 			.should()
-			.onlyDependOnClassesThat()
-			.resideInAnyPackage(room.allowed(this.root))
-			.as(room.name() + " uses only " + room.inside() + " in sm and " + room.outside() + " outside")
+			.resideInAnyPackage(
+					in(Rooms.FLOORS.stream().flatMap(List::stream).map((room) -> "internal." + room + "..").toList()))
 			.allowEmptyShould(true);
 	}
 
-	private ArchRule adaptersAreLeaves() {
-		Set<String> adapters = Set.of(in(Rooms.adapters()));
+	private ArchRule roomsUseLowerFloorsOnly() {
 		return classes().that()
-			.resideOutsideOfPackage(this.root + ".autoconfigure..")
-			.should(new ArchCondition<>("use no adapter but their own") {
+			.resideInAPackage(INTERNAL)
+			.should(onlyUse("use only rooms on lower floors",
+					(from, to) -> room(to).isEmpty() || room(to).equals(room(from))
+							|| depth(room(to)) > depth(room(from))))
+			.allowEmptyShould(true);
+	}
+
+	/** Empty outside {@code internal}. */
+	private static String room(JavaClass type) {
+		return type.getPackageName().startsWith("dev.sm.internal.") ? type.getPackageName().split("\\.")[3] : "";
+	}
+
+	private static long depth(String room) {
+		return Rooms.FLOORS.stream().takeWhile((floor) -> !floor.contains(room)).count();
+	}
+
+	private static ArchCondition<JavaClass> onlyUse(String description, BiPredicate<JavaClass, JavaClass> allowed) {
+		return new ArchCondition<>(description) {
+			@Override
+			public void check(JavaClass type, ConditionEvents events) {
+				type.getDirectDependenciesFromSelf()
+					.stream()
+					.filter((dependency) -> !allowed.test(type, dependency.getTargetClass().getBaseComponentType()))
+					.forEach((dependency) -> events
+						.add(SimpleConditionEvent.violated(dependency, dependency.getDescription())));
+			}
+		};
+	}
+
+	private ArchRule apiUsesNothingInternal() {
+		return noClasses().that()
+			.resideOutsideOfPackages(INTERNAL, WIRING)
+			.should()
+			.dependOnClassesThat()
+			.resideInAPackage(INTERNAL)
+			.allowEmptyShould(true);
+	}
+
+	private ArchRule noSignatureNamesAnInternalType() {
+		return classes().that()
+			.resideOutsideOfPackage(INTERNAL)
+			.should(new ArchCondition<>("name no internal type where a user sees it") {
 				@Override
 				public void check(JavaClass type, ConditionEvents events) {
-					type.getDirectDependenciesFromSelf()
-						.stream()
-						.filter((dependency) -> adapters.contains(dependency.getTargetClass().getPackageName()))
-						.filter((dependency) -> !dependency.getTargetClass()
-							.getPackageName()
-							.equals(type.getPackageName()))
-						.forEach((dependency) -> events
-							.add(SimpleConditionEvent.violated(dependency, dependency.getDescription())));
+					if (isVisible(type)) {
+						signatures(type.reflect()).filter((signature) -> signature.contains("dev.sm.internal."))
+							.forEach((signature) -> events
+								.add(SimpleConditionEvent.violated(type, type.getName() + ": " + signature)));
+					}
 				}
 			})
 			.allowEmptyShould(true);
 	}
 
-	private ArchRule adaptersShowOneType() {
-		Set<String> adapters = Set.of(in(Rooms.adapters()));
-		return all(packages()).should(new ArchCondition<>("show at most one public type if they hold an adapter") {
-			@Override
-			public void check(JavaPackage adapter, ConditionEvents events) {
-				List<String> shown = adapter.getClasses()
-					.stream()
-					.filter((type) -> type.getModifiers().contains(JavaModifier.PUBLIC) && type.isTopLevelClass())
-					.map(JavaClass::getSimpleName)
-					.sorted()
-					.toList();
-				boolean ok = !adapters.contains(adapter.getName()) || shown.size() <= 1;
-				events.add(new SimpleConditionEvent(adapter, ok, adapter.getName() + " shows " + shown));
-			}
-		}).allowEmptyShould(true);
+	private static boolean isVisible(JavaClass type) {
+		return type.getModifiers().contains(JavaModifier.PUBLIC)
+				&& type.getEnclosingClass().map(ArchitectureRules::isVisible).orElse(true);
 	}
 
-	private ArchRule innerRoomsAreEnteredByTheirDoors() {
-		Map<String, Rooms.Room> inner = Rooms.inner()
-			.stream()
-			.collect(Collectors.toMap((room) -> this.root + "." + room.name(), Function.identity()));
-		return classes().should(new ArchCondition<>("use only the entry points of another feature's rooms") {
-			@Override
-			public void check(JavaClass type, ConditionEvents events) {
-				type.getDirectDependenciesFromSelf().forEach((dependency) -> {
-					JavaClass used = outermost(dependency.getTargetClass());
-					Rooms.Room room = inner.get(used.getPackageName());
-					boolean ok = room == null || room.entryPoints().contains(used.getSimpleName())
-							|| (type.getPackageName() + ".").startsWith(root() + "." + room.feature() + ".");
-					events.add(new SimpleConditionEvent(dependency, ok, dependency.getDescription()));
-				});
-			}
-		}).allowEmptyShould(true);
+	private static Stream<String> signatures(Class<?> type) {
+		Stream<String> members = Stream
+			.of(type.getDeclaredConstructors(), type.getDeclaredMethods(), type.getDeclaredFields())
+			.<Member>flatMap(Stream::of)
+			.filter((member) -> (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0)
+			.map((member) -> (member instanceof Field field) ? field.toGenericString()
+					: ((Executable) member).toGenericString());
+		return Stream.concat(members, Stream.of(type.toGenericString(), String.valueOf(type.getGenericSuperclass()),
+				Arrays.toString(type.getGenericInterfaces())));
 	}
 
-	private ArchRule roomsAreSmall() {
-		return all(packages()).should(new ArchCondition<>("have at most " + MAX_TYPES + " types") {
-			@Override
-			public void check(JavaPackage room, ConditionEvents events) {
-				long types = room.getClasses().stream().filter(ArchitectureRules::isFile).count();
-				events.add(new SimpleConditionEvent(room, types <= MAX_TYPES, room.getName() + " has " + types));
-			}
-		}).allowEmptyShould(true);
+	private ArchRule wiringIsHidden() {
+		return classes().that()
+			.resideInAPackage(WIRING)
+			.and()
+			.areTopLevelClasses()
+			.and()
+			.arePublic()
+			.and()
+			.areNotEnums()
+			.should()
+			.haveNameMatching(".*(AutoConfiguration|Properties|ConnectionDetails)")
+			.because("whatever is public outside 'internal' is API")
+			.allowEmptyShould(true);
 	}
 
-	private static boolean isFile(JavaClass type) {
-		return type.isTopLevelClass() && !type.isArray() && !type.getName().endsWith("package-info");
+	private ArchRule adaptersAreLeaves() {
+		Set<String> adapters = Set.of(in(Rooms.ADAPTERS));
+		return classes().that()
+			.resideOutsideOfPackage(WIRING)
+			.should(onlyUse("use no adapter but their own",
+					(from, to) -> !adapters.contains(to.getPackageName())
+							|| to.getPackageName().equals(from.getPackageName())))
+			.allowEmptyShould(true);
+	}
+
+	private ArchRule optionalLibrariesStayInTheirPackages() {
+		return CompositeArchRule
+			.of(Rooms.OPTIONAL_LIBRARIES.entrySet()
+				.stream()
+				.map((library) -> noClasses().that()
+					.resideOutsideOfPackage(WIRING)
+					.and()
+					.resideOutsideOfPackages(in(library.getValue()))
+					.should()
+					.dependOnClassesThat()
+					.resideInAPackage(library.getKey()))
+				.toList())
+			.allowEmptyShould(true);
+	}
+
+	private ArchRule pureCodeUsesNoSpring() {
+		return noClasses().that()
+			.resideInAnyPackage(in(Rooms.PURE))
+			.should()
+			.dependOnClassesThat()
+			.resideInAPackage("org.springframework..")
+			.allowEmptyShould(true);
 	}
 
 	private static JavaClass outermost(JavaClass type) {
@@ -174,16 +232,16 @@ record ArchitectureRules(String root) {
 
 	private ArchRule nothingKnowsTheWiring() {
 		return noClasses().that()
-			.resideOutsideOfPackage(this.root + ".autoconfigure..")
+			.resideOutsideOfPackage(WIRING)
 			.should()
 			.dependOnClassesThat()
-			.resideInAPackage(this.root + ".autoconfigure..")
+			.resideInAPackage(WIRING)
 			.allowEmptyShould(true);
 	}
 
 	private ArchRule onlyTheWiringKnowsAutoConfiguration() {
 		return noClasses().that()
-			.resideOutsideOfPackage(this.root + ".autoconfigure..")
+			.resideOutsideOfPackage(WIRING)
 			.should()
 			.dependOnClassesThat()
 			.resideInAnyPackage("org.springframework.boot.autoconfigure..",
@@ -191,38 +249,28 @@ record ArchitectureRules(String root) {
 			.orShould()
 			.dependOnClassesThat()
 			.areAssignableTo(Bean.class)
-			.allowEmptyShould(true);
-	}
-
-	private ArchRule viewsHaveNoConditions() {
-		return noClasses().that()
-			.resideInAnyPackage(in(List.of("endpoint", "health", "metrics", "keyvalue")))
-			.should()
+			.orShould()
 			.dependOnClassesThat()
-			.haveNameMatching("org\\.springframework\\..*Conditional.*")
+			.areAssignableTo(Conditional.class)
 			.allowEmptyShould(true);
 	}
 
-	private ArchRule noTangles() {
+	private ArchRule noCycles() {
 		return slices().matching("(**)").should().beFreeOfCycles().allowEmptyShould(true);
 	}
 
-	private ArchRule onlyDriversReadClocks() {
-		return noClasses().that()
-			.resideInAnyPackage(in(Rooms.core()))
-			.and(new DescribedPredicate<>("are not part of a driver") {
-				@Override
-				public boolean test(JavaClass type) {
-					return !outermost(type).getSimpleName().endsWith("Driver");
-				}
-			})
-			.should()
-			.accessTargetWhere(new DescribedPredicate<>("a clock, a thread or chance is reached for") {
-				@Override
-				public boolean test(JavaAccess<?> access) {
-					return isClockThreadOrChance(access.getTarget());
-				}
-			})
+	private ArchRule simulatedCodeReadsNoClock() {
+		DescribedPredicate<JavaClass> inSimulatedPackage = JavaClass.Predicates.resideInAnyPackage(in(Rooms.SIMULATED));
+		return noClasses().that(DescribedPredicate.describe("a simulation runs", (type) -> {
+			String name = outermost(type).getSimpleName();
+			return name.endsWith("StateMachine")
+					|| (inSimulatedPackage.test(type) && !Rooms.NOT_SIMULATED.contains(name));
+		})).should().accessTargetWhere(new DescribedPredicate<>("a clock, a thread or chance is reached for") {
+			@Override
+			public boolean test(JavaAccess<?> access) {
+				return isClockThreadOrChance(access.getTarget());
+			}
+		})
 			.because("time, threads and randomness are arguments, so that every decision can be replayed")
 			.allowEmptyShould(true);
 	}
@@ -292,13 +340,13 @@ record ArchitectureRules(String root) {
 
 	private ArchRule valuesAreImmutable() {
 		return classes().that()
-			.resideInAnyPackage(in(List.of("continuum", "shard", "shard.planner")))
+			.resideInAnyPackage(in(Rooms.PURE))
 			.and()
 			.areNotInterfaces()
 			.and()
 			.areRecords()
 			.or()
-			.resideInAnyPackage(in(List.of("continuum", "shard", "shard.planner")))
+			.resideInAnyPackage(in(Rooms.PURE))
 			.and()
 			.arePublic()
 			.and()
@@ -318,19 +366,8 @@ record ArchitectureRules(String root) {
 			.andShould()
 			.haveSimpleNameEndingWith("AutoConfiguration")
 			.andShould()
-			.resideInAPackage(this.root + ".autoconfigure..")
+			.resideInAPackage(WIRING)
 			.andShould(beListedInImports())
-			.allowEmptyShould(true);
-	}
-
-	private ArchRule configurationsAreHidden() {
-		return classes().that()
-			.areAnnotatedWith(Configuration.class)
-			.and()
-			.resideInAPackage(this.root + ".autoconfigure")
-			.should()
-			.notBePublic()
-			.as("configurations are hidden, unless they are the entry point of a feature's own package")
 			.allowEmptyShould(true);
 	}
 

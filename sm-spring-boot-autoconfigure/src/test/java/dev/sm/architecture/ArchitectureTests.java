@@ -20,7 +20,7 @@ class ArchitectureTests {
 		.importPackages("dev.sm");
 
 	static Stream<Arguments> rules() {
-		return new ArchitectureRules("dev.sm").byName()
+		return new ArchitectureRules().byName()
 			.entrySet()
 			.stream()
 			.map((rule) -> Arguments.of(rule.getKey(), rule.getValue()));

@@ -1,206 +1,68 @@
 package dev.sm.architecture;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
+
+import static java.util.Map.entry;
 
 /**
- * The rooms of {@code docs/architecture.md} as a table: what each package may use inside
- * sm and outside. Packages without a row are views or wiring and are ruled separately.
+ * The tables of {@code docs/architecture.md}. Packages are written as ArchUnit writes
+ * them, below {@code dev.sm}.
  */
 final class Rooms {
 
-	/** What every room may use. */
-	static final List<String> EVERYWHERE = List.of("java..", "javax.net.ssl..", "org.slf4j..",
-			"org.jspecify.annotations..");
+	/**
+	 * The rooms below {@code internal}, from the top floor down. A room uses the API and
+	 * the floors below its own.
+	 */
+	static final List<List<String>> FLOORS = List.of(List.of("operations"), List.of("services"),
+			List.of("routing", "handler"), List.of("cache", "state"), List.of("ownership"),
+			List.of("coordination", "storage"), List.of("concurrent"));
 
-	/** The package that every other one may use. */
-	private static final String SHARED = "concurrent";
+	/** Packages with one adapter each. Only the wiring uses them. */
+	static final List<String> ADAPTERS = List.of("internal.coordination.local", "internal.coordination.etcd",
+			"internal.coordination.consul", "internal.coordination.raft", "internal.coordination.jdbc",
+			"internal.coordination.redis", "internal.storage.memory", "internal.storage.redis", "internal.storage.jdbc",
+			"internal.cache.json", "internal.cache.near", "internal.cache.spring", "internal.routing.servlet",
+			"internal.routing.reactive", "internal.routing.loadbalancer");
 
-	private static final String[] CORE_OF_SPRING = { "org.springframework.dao..", "org.springframework.core" };
+	/**
+	 * Libraries that an application may lack, and where they may be used besides the
+	 * wiring.
+	 */
+	static final Map<String, List<String>> OPTIONAL_LIBRARIES = Map.ofEntries(
+			entry("io.etcd..", List.of("internal.coordination.etcd")),
+			entry("org.apache.ratis..", List.of("internal.coordination.raft")),
+			entry("org.postgresql..", List.of("internal.coordination.jdbc")),
+			entry("io.lettuce..", List.of("internal.*.redis")),
+			entry("org.springframework.data.redis..", List.of("internal.*.redis")),
+			entry("com.zaxxer..", List.of("internal.*.jdbc")),
+			entry("org.springframework.jdbc..", List.of("internal.*.jdbc", "internal.handler.fence", "internal.state")),
+			entry("com.github.benmanes..", List.of("internal.cache.near")),
+			entry("tools.jackson..",
+					List.of("internal.cache.json", "internal.coordination.consul", "internal.services..",
+							"internal.operations..")),
+			entry("io.micrometer.core..", List.of("internal.operations..")),
+			entry("org.springframework.cloud..", List.of("internal.routing..", "internal.services..")),
+			entry("org.apache.catalina..", List.of("internal.routing.servlet")),
+			entry("jakarta.servlet..",
+					List.of("internal.routing..", "internal.state", "internal.services..", "internal.operations..")),
+			entry("reactor..", List.of("routing.client", "internal.routing..", "internal.storage.redis")));
 
-	private static final Map<String, Room> TABLE = new LinkedHashMap<>();
+	/** Pure values and functions, which use no part of Spring. */
+	static final List<String> PURE = List.of("continuum", "shard", "internal.ownership.planner");
 
-	static {
-		edge(SHARED);
-		room("continuum").outside("com.dynatrace.hash4j..");
-		room("shard");
-		inner("shard.planner", "Participant", "Plan", "PlanOptions", "PlanRequest", "Planner").inside("shard");
-		room("hedging");
-		room("coordination");
-		adapter("coordination.local").inside("coordination");
-		adapter("coordination.etcd").inside("coordination")
-			.outside("io.etcd.jetcd..", "io.grpc..", "io.netty..", "io.vertx..", "com.google..", "dev.failsafe..");
-		adapter("coordination.consul").inside("coordination")
-			.outside("org.springframework.http..", "org.springframework.web..", "tools.jackson..",
-					"com.fasterxml.jackson.annotation..");
-		adapter("coordination.raft").inside("coordination").outside("org.apache.ratis..");
-		adapter("coordination.jdbc").inside("coordination")
-			.outside("javax.sql..", "com.zaxxer.hikari..", "org.springframework.jdbc..", "org.springframework.dao..",
-					"org.springframework.transaction..", "org.springframework.core..", "org.springframework.util",
-					"org.postgresql");
-		adapter("coordination.redis").inside("coordination")
-			.outside("org.springframework.data.redis..", "io.lettuce..", "org.springframework.dao..",
-					"org.springframework.core.io..");
-		room("membership").inside("coordination");
-		room("manager").inside("shard", "shard.planner", "coordination");
-		inner("manager.document").inside("manager", "shard", "shard.planner", "coordination");
-		inner("manager.state").inside("manager.document", "shard", "membership", "coordination");
-		inner("manager.participant").inside("manager", "manager.document", "manager.state", "shard", "membership",
-				"coordination");
-		inner("manager.controller").inside("manager", "manager.document", "manager.state", "shard", "shard.planner",
-				"membership", "coordination");
-		inner("manager.runtime", "ShardingRuntime").inside("manager", "manager.document", "manager.state",
-				"manager.participant", "manager.controller", "shard", "shard.planner", "membership", "coordination");
-		room("storage");
-		adapter("storage.memory").inside("storage");
-		adapter("storage.redis").inside("storage")
-			.outside("io.lettuce..", "io.netty..", "reactor..", "org.springframework.data.redis..");
-		adapter("storage.jdbc").inside("storage")
-			.outside("javax.sql..", "com.zaxxer.hikari..", "org.springframework.jdbc..",
-					"org.springframework.core.io..");
-		cacheRooms();
-		edge("handler.state").inside("shard", "manager", "cache")
-			.outside("org.springframework..", "javax.sql..", "jakarta.servlet..", "javax.crypto..",
-					"org.apache.hc.core5..");
-		room("handler").inside("shard", "manager", "handler.state")
-			.outside("org.springframework..", "io.micrometer.observation..");
-		room("transaction").inside("shard", "manager")
-			.outside("javax.sql..", "org.springframework.core.io", "org.springframework.dao..",
-					"org.springframework.jdbc..", "org.springframework.transaction..");
-		edge("handler.program").inside("shard", "manager").outside("org.springframework.boot.json..");
-		room("routing").inside("continuum", "shard", "manager");
-		edge("routing.key").outside("org.springframework.expression..");
-		edge("routing.web").inside("routing", "routing.key", "continuum", "shard")
-			.outside("org.springframework..", "jakarta.servlet..", "javax.crypto..", "javax.net.ssl..",
-					"io.micrometer.observation..", "org.apache.hc.core5..", "org.apache.catalina..",
-					"org.apache.coyote..", "org.apache.tomcat..");
-		edge("routing.webflux").inside("routing", "routing.key", "routing.web", "shard")
-			.outside("org.springframework..", "reactor..", "org.reactivestreams..", "io.netty..",
-					"org.apache.hc.core5.http..");
-		edge("routing.client").inside("routing", "continuum")
-			.outside("org.springframework..", "reactor.core..", "reactor.util..", "io.micrometer.observation..");
-		edge("routing.loadbalancer").inside("routing", "routing.key", "continuum", "hedging")
-			.outside("org.springframework..", "reactor.core..", "org.reactivestreams..");
-		room("pushgateway").inside("routing.key", "continuum", "coordination", "shard")
-			.outside("org.springframework..", "jakarta.servlet..", "tools.jackson..");
-	}
+	/** Packages that a simulation runs. Time, threads and chance are arguments there. */
+	static final List<String> SIMULATED = List.of("continuum", "shard", "internal.coordination",
+			"internal.ownership.planner", "internal.ownership.document", "internal.ownership.state",
+			"internal.ownership.participant", "internal.ownership.controller", "internal.cache.node",
+			"internal.cache.topology", "internal.cache.command", "internal.cache.replication", "internal.cache.pool",
+			"internal.cache.loading", "internal.cache.migration");
 
-	private static void cacheRooms() {
-		room("cache").inside("continuum", "storage", "shard").outside(CORE_OF_SPRING);
-		inner("cache.node").inside("cache", "storage").outside(CORE_OF_SPRING);
-		inner("cache.topology").inside("cache", "cache.node", "continuum", "storage", "coordination");
-		inner("cache.command").inside("cache", "cache.node", "cache.topology", "storage").outside(CORE_OF_SPRING);
-		inner("cache.replication").inside("cache", "cache.node", "cache.topology", "hedging", "storage")
-			.outside(CORE_OF_SPRING);
-		inner("cache.pool")
-			.inside("cache", "cache.node", "cache.topology", "cache.command", "cache.replication", "continuum",
-					"storage")
-			.outside(CORE_OF_SPRING);
-		inner("cache.loading").inside("cache", "cache.node", "cache.topology", "cache.command", "cache.pool", "storage")
-			.outside(CORE_OF_SPRING);
-		inner("cache.migration").inside("cache", "cache.node", "cache.topology", "storage", "membership",
-				"coordination");
-		inner("cache.template")
-			.inside("cache", "cache.node", "cache.topology", "cache.command", "cache.replication", "cache.pool",
-					"cache.loading", "continuum", "shard", "storage")
-			.outside(CORE_OF_SPRING);
-		inner("cache.bootstrap", "Pools", "PoolsBuilder").inside("cache", "cache.node", "cache.topology",
-				"cache.command", "cache.replication", "cache.pool", "cache.loading", "cache.migration",
-				"cache.template", "continuum", "storage", "membership", "coordination");
-		adapter("cache.json").inside("cache")
-			.outside("tools.jackson..", "com.fasterxml.jackson.annotation..", "org.springframework.data.domain");
-		adapter("cache.near").inside("cache", "storage").outside("com.github.benmanes.caffeine..");
-		adapter("cache.spring").inside("cache", "storage")
-			.outside("org.springframework.cache..", "org.springframework.util");
-	}
+	/** Classes in those packages that a simulation replaces. */
+	static final List<String> NOT_SIMULATED = List.of("MigrationDriver", "InitialPhaseLoader");
 
 	private Rooms() {
-	}
-
-	/** A room that any other may use, if its own row says so. */
-	private static Room room(String name) {
-		return add(name, Kind.OPEN, Set.of());
-	}
-
-	/** A room inside a feature. Other features see only its entry points. */
-	private static Room inner(String name, String... entryPoints) {
-		return add(name, Kind.INNER, Set.of(entryPoints));
-	}
-
-	/** A room that holds one adapter. Only the wiring uses it. */
-	private static Room adapter(String name) {
-		return add(name, Kind.ADAPTER, Set.of());
-	}
-
-	/** A room where requests are sent and taken: it calls libraries and is no core. */
-	private static Room edge(String name) {
-		return add(name, Kind.EDGE, Set.of());
-	}
-
-	private static Room add(String name, Kind kind, Set<String> entryPoints) {
-		Room room = new Room(name, kind, entryPoints, new ArrayList<>(), new ArrayList<>(EVERYWHERE));
-		TABLE.put(name, room);
-		return room;
-	}
-
-	static List<Room> all() {
-		return List.copyOf(TABLE.values());
-	}
-
-	/** The packages in which time, threads and randomness are arguments. */
-	static List<String> core() {
-		return names((room) -> room.kind() != Kind.EDGE && !room.name().equals("handler"));
-	}
-
-	/** The packages that hold one adapter each. */
-	static List<String> adapters() {
-		return names((room) -> room.kind() == Kind.ADAPTER);
-	}
-
-	/** The packages that only their own feature uses, but for their entry points. */
-	static List<Room> inner() {
-		return TABLE.values().stream().filter((room) -> room.kind() == Kind.INNER).toList();
-	}
-
-	private static List<String> names(Predicate<Room> wanted) {
-		return TABLE.values().stream().filter(wanted).map(Room::name).toList();
-	}
-
-	enum Kind {
-
-		OPEN, INNER, ADAPTER, EDGE
-
-	}
-
-	record Room(String name, Kind kind, Set<String> entryPoints, List<String> inside, List<String> outside) {
-
-		/** The feature that the room is a part of. */
-		String feature() {
-			return this.name.substring(0, this.name.indexOf('.'));
-		}
-
-		Room inside(String... rooms) {
-			this.inside.addAll(List.of(rooms));
-			return this;
-		}
-
-		Room outside(String... packages) {
-			this.outside.addAll(List.of(packages));
-			return this;
-		}
-
-		String[] allowed(String root) {
-			List<String> allowed = new ArrayList<>(this.outside);
-			allowed.add(root + "." + this.name);
-			allowed.add(root + "." + SHARED);
-			this.inside.forEach((room) -> allowed.add(root + "." + room));
-			return allowed.toArray(String[]::new);
-		}
-
 	}
 
 }

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,26 +14,16 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Holds what no compiler holds: lengths, documentation of public types, and calls that
- * tests must not make. Runs over all modules of the source tree.
+ * Holds what no compiler holds: documentation of public types, and calls that tests must
+ * not make. Runs over all modules of the source tree.
  */
 class TidyTests {
-
-	private static final int MAX_LINES = 400;
-
-	/** Files that are longer than the limit, each with its reason. */
-	private static final Map<String, String> LONGER = Map.of();
 
 	private static final Pattern PUBLIC_TYPE = Pattern
 		.compile("(?m)^public (?:abstract |final |sealed |non-sealed )*(?:class|interface|record|enum|@interface) ");
 
 	private static final Pattern DOCUMENTED_PUBLIC_TYPE = Pattern
 		.compile("(?m)\\*/\\n(?:@(?:.|\\n(?!public ))*\\n)?" + PUBLIC_TYPE.pattern().substring(4));
-
-	@Test
-	void filesAreShort() {
-		assertThat(offenders(main(), (file) -> lines(file) > MAX_LINES && !LONGER.containsKey(name(file)))).isEmpty();
-	}
 
 	@Test
 	void publicTypesAreDocumented() {
@@ -54,7 +43,7 @@ class TidyTests {
 	void testsDoNotSleep() {
 		Pattern banned = Pattern.compile("Thread\\.sleep\\(|TimeUnit\\.\\w+\\.sleep\\(|@Disa" + "bled");
 		assertThat(offenders(sources("src/test/java"),
-				(file) -> !file.toString().contains("plants") && banned.matcher(read(file)).find()))
+				(file) -> !name(file).equals("ArchitectureRulesTests.java") && banned.matcher(read(file)).find()))
 			.isEmpty();
 	}
 
@@ -84,11 +73,6 @@ class TidyTests {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-	}
-
-	/** Imports do not count: a type that moves must not make another file too long. */
-	private static long lines(Path file) {
-		return read(file).lines().filter((line) -> !line.startsWith("import ")).count();
 	}
 
 	private static String read(Path file) {

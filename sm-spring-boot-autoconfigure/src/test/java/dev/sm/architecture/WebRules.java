@@ -22,9 +22,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 /**
- * The rules for what takes requests and what sends them, for a root package.
+ * The rules for what takes requests and what sends them.
  */
-record WebRules(String root) {
+final class WebRules {
 
 	/** What takes requests without being a controller. */
 	private static final List<Class<?>> TAKERS = List.of(Servlet.class, Filter.class, HttpRequestHandler.class,
@@ -36,7 +36,7 @@ record WebRules(String root) {
 	}
 
 	private ArchRule requestsAreGuarded() {
-		String room = this.root + ".keyvalue";
+		String room = "dev.sm.internal.services.keyvalue";
 		return classes().that().resideInAPackage(room).and(new DescribedPredicate<>("take requests") {
 			@Override
 			public boolean test(JavaClass type) {

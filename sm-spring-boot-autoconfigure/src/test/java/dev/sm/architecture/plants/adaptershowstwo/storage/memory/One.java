@@ -1,5 +1,0 @@
-package dev.sm.architecture.plants.adaptershowstwo.storage.memory;
-
-public class One {
-
-}

@@ -1,5 +1,0 @@
-package dev.sm.architecture.plants.adapterusessibling.storage.memory;
-
-public class Adapter {
-
-}

@@ -1,5 +1,0 @@
-package dev.sm.architecture.plants.backdoor.cache.node;
-
-public class Hidden {
-
-}

@@ -1,5 +1,0 @@
-package dev.sm.architecture.plants.continuumusesshard.shard;
-
-public class Thing {
-
-}

@@ -1,5 +1,0 @@
-package dev.sm.architecture.plants.coreknowswiring.autoconfigure;
-
-public class Wiring {
-
-}

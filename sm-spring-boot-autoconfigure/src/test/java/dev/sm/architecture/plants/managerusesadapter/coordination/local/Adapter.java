@@ -1,5 +1,0 @@
-package dev.sm.architecture.plants.managerusesadapter.coordination.local;
-
-public class Adapter {
-
-}

@@ -1,7 +1,0 @@
-package dev.sm.architecture.plants.mutablevalue.shard;
-
-public class Bad {
-
-	int count;
-
-}

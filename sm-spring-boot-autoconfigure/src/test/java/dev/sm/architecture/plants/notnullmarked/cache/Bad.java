@@ -1,5 +1,0 @@
-package dev.sm.architecture.plants.notnullmarked.cache;
-
-class Bad {
-
-}

@@ -1,8 +1,0 @@
-package dev.sm.architecture.plants.publicconfiguration.autoconfigure;
-
-import org.springframework.context.annotation.Configuration;
-
-@Configuration(proxyBeanMethods = false)
-public class Bad {
-
-}

@@ -1,4 +1,0 @@
-package dev.sm.architecture.plants.secretshown.coordination;
-
-record Bad(String host, String token) {
-}

@@ -1,8 +1,0 @@
-package dev.sm.architecture.plants.unguardedcontroller.keyvalue;
-
-import org.springframework.web.bind.annotation.RestController;
-
-@RestController
-class Bad {
-
-}

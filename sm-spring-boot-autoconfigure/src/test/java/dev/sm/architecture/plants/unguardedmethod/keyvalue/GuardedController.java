@@ -1,5 +1,0 @@
-package dev.sm.architecture.plants.unguardedmethod.keyvalue;
-
-abstract class GuardedController {
-
-}

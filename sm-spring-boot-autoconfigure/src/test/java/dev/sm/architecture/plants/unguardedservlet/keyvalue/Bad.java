@@ -1,8 +1,0 @@
-package dev.sm.architecture.plants.unguardedservlet.keyvalue;
-
-import jakarta.servlet.http.HttpServlet;
-
-@SuppressWarnings("serial")
-class Bad extends HttpServlet {
-
-}
