@@ -290,7 +290,9 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <!-- Two default checks are off. Keys and values are byte arrays in records, which nothing compares.
+                       Callbacks on futures end a chain, and the future that they return has no further use. -->
+                  <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.children="append">
                   <path>

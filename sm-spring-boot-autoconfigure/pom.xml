@@ -380,6 +380,11 @@
                   <classifier>with-dependencies</classifier>
                 </artifactItem>
                 <artifactItem>
+                  <groupId>io.github.eisop</groupId>
+                  <artifactId>dataflow-errorprone</artifactId>
+                  <version>3.41.0-eisop1</version>
+                </artifactItem>
+                <artifactItem>
                   <groupId>com.uber.nullaway</groupId>
                   <artifactId>nullaway</artifactId>
                   <version>${nullaway.version}</version>

@@ -41,6 +41,11 @@ class CompilerGateTests {
 	}
 
 	@Test
+	void aValueThatIsNeverUsedIsAnError() throws Exception {
+		assertThat(compile("int reserve = 1; return 0;")).contains("[UnusedVariable]");
+	}
+
+	@Test
 	void aWarningIsAnError() throws Exception {
 		assertThat(compile("java.util.List raw = new java.util.ArrayList(); return raw.size();")).contains("[rawtypes]")
 			.contains("warnings found and -Werror specified");
@@ -49,6 +54,8 @@ class CompilerGateTests {
 	private String compile(String statements) throws IOException, InterruptedException {
 		Path source = this.folder.resolve("Plant.java");
 		Files.writeString(source, """
+				package planted;
+
 				@org.jspecify.annotations.NullMarked
 				class Plant {
 					int length(@org.jspecify.annotations.Nullable String text) {
