@@ -80,7 +80,8 @@ final class PoolSettingsMapper {
 			.health(health(pool.health()))
 			.replicas(replicas(pool))
 			.values(new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove())))
-			.gutter(StringUtils.hasText(pool.gutter()) ? new FailoverSettings(pool.gutter(), pool.gutterTtl()) : null)
+			.failover(StringUtils.hasText(pool.failoverPool())
+					? new FailoverSettings(pool.failoverPool(), pool.failoverTtl()) : null)
 			.near(pool.nearCache().enabled()
 					? new NearSettings(pool.nearCache().maxEntries(), pool.nearCache().maxStaleness()) : null);
 		pool.nodes().forEach((id, node) -> builder.node(node(name, id, pool, node, details.get(id))));

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import dev.sm.autoconfigure.properties.CoordinationProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.CacheCodec;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.PoolRefresh.Outcome;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.coordination.CoordinationStore;
@@ -111,7 +112,7 @@ final class PoolsFactory {
 			}
 
 			@Override
-			public void onStep(String pool, long migration, String step, Map<String, Integer> weights) {
+			public void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> weights) {
 				listeners.forEach((listener) -> listener.onStep(pool, migration, step, weights));
 			}
 

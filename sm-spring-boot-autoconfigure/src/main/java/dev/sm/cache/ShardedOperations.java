@@ -135,8 +135,8 @@ public interface ShardedOperations {
 	 * calls of its instance fail with a {@link DataAccessException}, and the next call
 	 * loads again. A loaded value never replaces one that was written in the meantime.
 	 * The loader runs on the calling thread. Only if the pool reloads values in the
-	 * background ({@link LoadSettings}) does it run on the executor that the pools are
-	 * configured with.
+	 * background ({@code load.stale-ttl}, {@code load.early-refresh}) does it run on the
+	 * executor that the pools are configured with.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value
@@ -155,8 +155,8 @@ public interface ShardedOperations {
 	 * calls of its instance fail with a {@link DataAccessException}, and the next call
 	 * loads again. A loaded value never replaces one that was written in the meantime.
 	 * The loader runs on the calling thread. Only if the pool reloads values in the
-	 * background ({@link LoadSettings}) does it run on the executor that the pools are
-	 * configured with.
+	 * background ({@code load.stale-ttl}, {@code load.early-refresh}) does it run on the
+	 * executor that the pools are configured with.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value

@@ -3,8 +3,6 @@ package dev.sm.cache;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.internal.cache.NearCache;
-
 /**
  * Template for the operations of one pool, which also describes the pool's state. Each
  * pool has a bean of this type. Thread-safe.
@@ -41,6 +39,6 @@ public interface ShardedTemplate extends ShardedOperations {
 	 * Returns the statistics of the near cache.
 	 * @return the statistics; empty if the pool has no near cache
 	 */
-	Optional<NearCache.Counts> near();
+	Optional<NearCacheStatistics> near();
 
 }

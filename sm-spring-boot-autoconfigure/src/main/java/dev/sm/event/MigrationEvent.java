@@ -1,13 +1,15 @@
 package dev.sm.event;
 
+import dev.sm.cache.MigrationPhase;
+
 /**
  * Event published when a pool's migration enters its next phase. Each instance publishes
  * it. Immutable.
  *
  * @param pool the name of the pool
  * @param migration the number of the migration; grows with every migration and abort
- * @param step the step, as in {@code GET /actuator/migration}; {@code STABLE} at the end
+ * @param step the phase that has begun; {@link MigrationPhase#STABLE} at the end
  */
-public record MigrationEvent(String pool, long migration, String step) implements SmEvent {
+public record MigrationEvent(String pool, long migration, MigrationPhase step) implements SmEvent {
 
 }

@@ -85,9 +85,10 @@ class StartFailureTests {
 	}
 
 	@Test
-	void gutterIsNoPool(CapturedOutput output) {
-		assertThat(FailedStart.of(output, "--sm.cache.pools.p.nodes.n1.url=memory:", "--sm.cache.pools.p.gutter=other"))
-			.contains("'gutter' must name a pool that is configured (was 'other')");
+	void failoverPoolIsNoPool(CapturedOutput output) {
+		assertThat(FailedStart.of(output, "--sm.cache.pools.p.nodes.n1.url=memory:",
+				"--sm.cache.pools.p.failover-pool=other"))
+			.contains("'failover-pool' must name a pool that is configured (was 'other')");
 	}
 
 	@Test

@@ -80,8 +80,8 @@ class DocsConfigurationTests {
 	}
 
 	@Test
-	void theGutterOfTheCachePageStarts() {
-		with("gutter.yml").run((context) -> {
+	void theFailoverPoolOfTheCachePageStarts() {
+		with("failover-pool.yml").run((context) -> {
 			assertThat(context).hasNotFailed();
 			assertThat(context.getBean(ShardedTemplates.class).names()).containsExactlyInAnyOrder("default", "spare");
 		});

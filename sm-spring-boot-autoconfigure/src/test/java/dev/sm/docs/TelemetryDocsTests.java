@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.event.ElectionEvent;
@@ -77,7 +78,7 @@ class TelemetryDocsTests {
 		context.getBean(CacheMetrics.class).onEvent("plain", "n1", Event.CLOSED);
 		PoolMigrations migrations = context.getBean(PoolMigrations.class);
 		migrations.begin("plain", Map.of("n1", 0, "n2", 1), MigrationMode.PASSIVE);
-		await(() -> migrations.status("plain").phase().equals("RUN"));
+		await(() -> migrations.status("plain").phase() == MigrationPhase.RUN);
 		migrations.end("plain");
 		other.close();
 		await(() -> held(context) == 8);
@@ -157,7 +158,7 @@ class TelemetryDocsTests {
 			.contains(HandoffEvent.Kind.STARTED, HandoffEvent.Kind.ENDED);
 		assertThat(listener.events).filteredOn(MigrationEvent.class::isInstance)
 			.extracting((event) -> ((MigrationEvent) event).step())
-			.contains("RUN", "STABLE");
+			.contains(MigrationPhase.RUN, MigrationPhase.STABLE);
 		assertThat(listener.events).doesNotHaveDuplicates();
 		assertThat(TelemetryPage.rows("Events").keySet()).containsExactlyInAnyOrderElementsOf(Stream
 			.of(ShardEvent.class, HandoffEvent.class, ParticipantEvent.class, ElectionEvent.class, MigrationEvent.class,

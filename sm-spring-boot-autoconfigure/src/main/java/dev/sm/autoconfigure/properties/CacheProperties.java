@@ -128,9 +128,9 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * the write succeeds.
 	 * @param read Reads of a replicated pool.
 	 * @param repair Repair of replicated nodes that missed writes.
-	 * @param gutter Name of the failover pool, used while a node's circuit breaker is
-	 * open.
-	 * @param gutterTtl Maximum TTL of values in the failover pool, 1ms or more.
+	 * @param failoverPool Name of the failover pool, used while a node's circuit breaker
+	 * is open.
+	 * @param failoverTtl Maximum TTL of values in the failover pool, 1ms or more.
 	 * @param values Size limit and compression of values.
 	 * @param nearCache Near cache inside the instance.
 	 * @param health Circuit breaker of each node.
@@ -142,8 +142,8 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 			@Nullable Duration defaultTtl, @DefaultValue("2s") Duration timeout,
 			@DefaultValue("keep") OnChange onChange, @DefaultValue Map<String, Node> nodes,
 			@DefaultValue("false") boolean allowPrivateNodes, @DefaultValue("all") ReplicaSettings.Write write,
-			@DefaultValue Read read, @DefaultValue Repair repair, @Nullable String gutter,
-			@DefaultValue("10s") Duration gutterTtl, @DefaultValue Values values, @DefaultValue NearCache nearCache,
+			@DefaultValue Read read, @DefaultValue Repair repair, @Nullable String failoverPool,
+			@DefaultValue("10s") Duration failoverTtl, @DefaultValue Values values, @DefaultValue NearCache nearCache,
 			@DefaultValue Health health, @DefaultValue Migration migration, @DefaultValue Load load) {
 
 	}

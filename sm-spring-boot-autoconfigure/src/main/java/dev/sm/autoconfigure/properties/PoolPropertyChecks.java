@@ -54,7 +54,7 @@ public final class PoolPropertyChecks {
 				prefix + "near-cache.max-staleness", PropertyChecks.text(pool.nearCache().maxStaleness()),
 				NearSettings.MIN_STALENESS.toMillis() + "ms or more");
 		PropertyChecks.positive(prefix + "migration.rate", pool.migration().rate());
-		PropertyChecks.positive(prefix + "gutter-ttl", pool.gutterTtl());
+		PropertyChecks.positive(prefix + "failover-ttl", pool.failoverTtl());
 		checkSize(prefix + "values.max-size", pool.values().maxSize(), 1);
 		checkSize(prefix + "values.compress-above", pool.values().compressAbove(), 0);
 		checkHealth(prefix + "health.", pool.health());

@@ -2,6 +2,8 @@ package dev.sm.internal.cache;
 
 import java.util.Map;
 
+import dev.sm.cache.MigrationPhase;
+
 /**
  * Listener for the results of the commands that pools send to nodes, used for metrics.
  * Called on the thread that receives the response; implementations must be thread-safe,
@@ -31,7 +33,7 @@ public interface CacheListener {
 	 * running
 	 * @param weights the weights of its nodes; during a migration, the target weights
 	 */
-	default void onStep(String pool, long migration, String step, Map<String, Integer> weights) {
+	default void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> weights) {
 	}
 
 	/** Event of a node. */

@@ -13,10 +13,10 @@ public record FailoverSettings(String pool, Duration ttl) {
 
 	public FailoverSettings {
 		if (pool.isBlank()) {
-			throw new IllegalArgumentException("'gutter' must name a pool (was empty)");
+			throw new IllegalArgumentException("'failover-pool' must name a pool (was empty)");
 		}
 		if (ttl.toMillis() < 1) {
-			throw new IllegalArgumentException("'gutter-ttl' must be 1ms or more (was " + ttl + ")");
+			throw new IllegalArgumentException("'failover-ttl' must be 1ms or more (was " + ttl + ")");
 		}
 	}
 

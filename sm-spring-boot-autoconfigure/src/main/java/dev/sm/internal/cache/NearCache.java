@@ -3,6 +3,7 @@ package dev.sm.internal.cache;
 import java.util.List;
 import java.util.function.LongSupplier;
 
+import dev.sm.cache.NearCacheStatistics;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.TrackingStorage;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public interface NearCache {
 	NearStorage of(TrackingStorage node);
 
 	/** Returns the statistics since the start. */
-	Counts counts();
+	NearCacheStatistics counts();
 
 	/** Factory of near caches, called for each pool that has one. */
 	@FunctionalInterface
@@ -58,19 +59,6 @@ public interface NearCache {
 
 		/** Invalidates a key, also if it is being read. */
 		void forget(byte[] key);
-
-	}
-
-	/**
-	 * Statistics of a near cache.
-	 *
-	 * @param hits the number of reads that were answered from memory
-	 * @param misses the number of reads that went to the node
-	 * @param invalidations the number of keys that nodes have invalidated
-	 * @param losses how often all values of a node were dropped, because an invalidation
-	 * may have been missed
-	 */
-	record Counts(long hits, long misses, long invalidations, long losses) {
 
 	}
 

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param health the settings of the circuit breakers
  * @param replicas the settings for writes and reads of a replicated pool
  * @param near the settings of the near cache, or {@code null} for none
- * @param gutter the settings of the failover pool, or {@code null} for none
+ * @param failover the settings of the failover pool, or {@code null} for none
  * @param values the settings for the size and compression of values
  */
 public record PoolSettings(String name, Type type, String algorithm, @Nullable String hash, @Nullable String hashTag,
 		String keyPrefix, @Nullable Duration defaultTtl, Duration timeout, LoadSettings load, OnChange onChange,
 		@Nullable Integer migrationRate, MigrationFence migrationFence, HealthSettings health, ReplicaSettings replicas,
-		@Nullable NearSettings near, @Nullable FailoverSettings gutter, ValueSettings values,
+		@Nullable NearSettings near, @Nullable FailoverSettings failover, ValueSettings values,
 		List<NodeSettings> nodes) {
 
 	/** The algorithms that use hash tags by default; all others hash whole keys. */
@@ -65,7 +65,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 				"'migration.rate' must be 1 or more (was " + migrationRate + ")");
 		checkNear(name, near, migrationFence);
 		checkCopies(name, type, near, nodes);
-		checkGutter(name, type, gutter, migrationFence);
+		checkFailover(name, type, failover, migrationFence);
 		checkNodes(name, nodes);
 		hashTag = tag;
 	}
@@ -79,7 +79,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 	public PoolSettings withNodes(List<NodeSettings> others) {
 		return new PoolSettings(this.name, this.type, this.algorithm, this.hash, this.hashTag, this.keyPrefix,
 				this.defaultTtl, this.timeout, this.load, this.onChange, this.migrationRate, this.migrationFence,
-				this.health, this.replicas, this.near, this.gutter, this.values, others);
+				this.health, this.replicas, this.near, this.failover, this.values, others);
 	}
 
 	/**
@@ -93,7 +93,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 				: this.hashTag;
 		return new PoolSettings(this.name, this.type, other, itsHash, tag, this.keyPrefix, this.defaultTtl,
 				this.timeout, this.load, this.onChange, this.migrationRate, this.migrationFence, this.health,
-				this.replicas, this.near, this.gutter, this.values, this.nodes);
+				this.replicas, this.near, this.failover, this.values, this.nodes);
 	}
 
 	private static String standardTag(String algorithm) {
@@ -134,12 +134,14 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 		}
 	}
 
-	private static void checkGutter(String pool, Type type, @Nullable FailoverSettings gutter, MigrationFence fence) {
-		check(gutter == null || type == Type.SHARDED, pool, "'gutter' needs 'type' to be 'sharded'");
-		check(gutter == null || !gutter.pool().equals(pool), pool, "'gutter' must name another pool than itself");
-		check(gutter == null || fence == MigrationFence.CONNECTION, pool,
-				"'gutter' needs 'migration.fence' to be 'connection' (was '" + fence.name().toLowerCase(Locale.ROOT)
-						+ "'): failover pools do not support scripts");
+	private static void checkFailover(String pool, Type type, @Nullable FailoverSettings failover,
+			MigrationFence fence) {
+		check(failover == null || type == Type.SHARDED, pool, "'failover-pool' needs 'type' to be 'sharded'");
+		check(failover == null || !failover.pool().equals(pool), pool,
+				"'failover-pool' must name another pool than itself");
+		check(failover == null || fence == MigrationFence.CONNECTION, pool,
+				"'failover-pool' needs 'migration.fence' to be 'connection' (was '"
+						+ fence.name().toLowerCase(Locale.ROOT) + "'): failover pools do not support scripts");
 	}
 
 	private static void checkNodes(String pool, List<NodeSettings> nodes) {
@@ -249,7 +251,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 
 		private @Nullable NearSettings near;
 
-		private @Nullable FailoverSettings gutter;
+		private @Nullable FailoverSettings failover;
 
 		private ValueSettings values = ValueSettings.DEFAULT;
 
@@ -333,8 +335,8 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 			return this;
 		}
 
-		public Builder gutter(@Nullable FailoverSettings gutter) {
-			this.gutter = gutter;
+		public Builder failover(@Nullable FailoverSettings failover) {
+			this.failover = failover;
 			return this;
 		}
 
@@ -355,7 +357,7 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 		public PoolSettings build() {
 			return new PoolSettings(this.name, this.type, this.algorithm, this.hash, this.hashTag, this.keyPrefix,
 					this.defaultTtl, this.timeout, this.load, this.onChange, this.migrationRate, this.migrationFence,
-					this.health, this.replicas, this.near, this.gutter, this.values, this.nodes);
+					this.health, this.replicas, this.near, this.failover, this.values, this.nodes);
 		}
 
 	}

@@ -3,6 +3,7 @@ package dev.sm.internal.cache;
 import java.util.Map;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
@@ -35,7 +36,7 @@ class PoolMigrationsTests {
 	void poolIsStable() {
 		Map<String, Integer> weights = Map.of("n1", 100, "n2", 100, "n3", 100, "n4", 0);
 		assertThat(this.migrations.status("p"))
-			.isEqualTo(new MigrationStatus("STABLE", null, weights, weights, 0, 0L, 0, null));
+			.isEqualTo(new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null));
 	}
 
 	@Test
@@ -100,7 +101,7 @@ class PoolMigrationsTests {
 			.withMessageContaining("no coordination store");
 		assertThatExceptionOfType(MigrationRefusedException.class).isThrownBy(() -> this.migrations.end("p"));
 		assertThatExceptionOfType(MigrationRefusedException.class).isThrownBy(() -> this.migrations.abort("p"));
-		assertThat(this.migrations.status("p").phase()).isEqualTo("STABLE");
+		assertThat(this.migrations.status("p").phase()).isEqualTo(MigrationPhase.STABLE);
 	}
 
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.PoolRefresh.Outcome;
 import dev.sm.cache.PoolRefresh.Result;
 import dev.sm.cache.ShardedTemplate;
@@ -172,7 +173,7 @@ class PoolRefreshTests {
 	}
 
 	private static boolean stable(Pools pools) {
-		return pools.migrations().status("p").phase().equals("STABLE");
+		return pools.migrations().status("p").phase() == MigrationPhase.STABLE;
 	}
 
 	private static Map<String, Integer> weights(Pools pools) {

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
+import dev.sm.cache.NearCacheStatistics;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.fixture.TcpProxyFixture;
@@ -117,7 +118,7 @@ public final class StaleReads {
 		await().atMost(Duration.ofSeconds(60)).until(() -> this.reader.near().orElseThrow().hits() > 100);
 		this.stop.set(true);
 		this.work.join();
-		NearCache.Counts counts = this.reader.near().orElseThrow();
+		NearCacheStatistics counts = this.reader.near().orElseThrow();
 		long worst = worst();
 		System.out.printf("%s: %d writes, %d reads, %s, stalest %.1f ms of %d ms%n", what, this.written.size(),
 				this.reads.size(), counts, worst / 1e6, bound / 1_000_000);

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
@@ -85,7 +86,7 @@ final class LivePoolMigrations implements PoolMigrations {
 	public MigrationStatus begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum,
 			MigrationMode mode) {
 		begin(pool, weights, continuum, mode, false);
-		await(pool, (phase) -> phase.step() != Phase.Step.PURGE);
+		await(pool, (phase) -> phase.step() != MigrationPhase.PURGE);
 		return status(pool);
 	}
 
@@ -101,7 +102,7 @@ final class LivePoolMigrations implements PoolMigrations {
 			boolean automatic) {
 		PoolSettings settings = this.view.known(pool).settings();
 		change(pool, (phase) -> {
-			if (phase.step() != Phase.Step.STABLE) {
+			if (phase.step() != MigrationPhase.STABLE) {
 				throw refused("a migration of pool '" + pool + "' is already running (" + phase.step()
 						+ "); end or abort it first");
 			}
@@ -170,13 +171,13 @@ final class LivePoolMigrations implements PoolMigrations {
 	@Override
 	public MigrationStatus end(String pool) {
 		change(pool, (phase) -> {
-			if (phase.step() == Phase.Step.STABLE || phase.step() == Phase.Step.CANCEL) {
+			if (phase.step() == MigrationPhase.STABLE || phase.step() == MigrationPhase.CANCEL) {
 				throw refused("there is no migration of pool '" + pool + "' to end");
 			}
-			if (phase.step() == Phase.Step.CLOSED || phase.step() == Phase.Step.NEW) {
+			if (phase.step() == MigrationPhase.CLOSED || phase.step() == MigrationPhase.NEW) {
 				return null;
 			}
-			if (phase.step() != Phase.Step.RUN) {
+			if (phase.step() != MigrationPhase.RUN) {
 				throw refused("the migration of pool '" + pool + "' has only started (" + phase.step() + ")");
 			}
 			Progress progress = progress(pool);
@@ -187,9 +188,9 @@ final class LivePoolMigrations implements PoolMigrations {
 						+ ((progress.problem() != null) ? ": " + progress.problem() : "")
 						+ "); end it when 'remaining' is 0");
 			}
-			return phase.at(Phase.Step.CLOSED);
+			return phase.at(MigrationPhase.CLOSED);
 		});
-		await(pool, (phase) -> phase.step() == Phase.Step.STABLE);
+		await(pool, (phase) -> phase.step() == MigrationPhase.STABLE);
 		return status(pool);
 	}
 
@@ -209,7 +210,7 @@ final class LivePoolMigrations implements PoolMigrations {
 			}
 			case NEW -> throw refused("the migration of pool '" + pool + "' has ended; migrate back instead");
 		});
-		await(pool, (phase) -> phase.step() == Phase.Step.STABLE || phase.step() == Phase.Step.RUN);
+		await(pool, (phase) -> phase.step() == MigrationPhase.STABLE || phase.step() == MigrationPhase.RUN);
 		return status(pool);
 	}
 
@@ -222,14 +223,14 @@ final class LivePoolMigrations implements PoolMigrations {
 		MigrationParticipant.Known known = member.known();
 		Phase phase = known.phase();
 		Map<String, Integer> to = this.view.complete(pool, phase.to().weights());
-		if (phase.step() == Phase.Step.STABLE) {
-			return new MigrationStatus("STABLE", null, to, to, 0, 0L, 0, null);
+		if (phase.step() == MigrationPhase.STABLE) {
+			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null);
 		}
 		Progress progress = (known.progress().m() == phase.migrationId()) ? known.progress()
 				: Progress.none(phase.migrationId());
 		Map<String, Integer> from = this.view.complete(pool, phase.from().weights());
 		Long remaining = (phase.mode() == MigrationMode.PASSIVE) ? null : progress.remaining();
-		return new MigrationStatus(phase.step().name(), phase.mode(), from, to, progress.moved(), remaining,
+		return new MigrationStatus(phase.step(), phase.mode(), from, to, progress.moved(), remaining,
 				this.view.share(pool, phase.from(), phase.to()),
 				(phase.startedAt() > 0) ? Instant.ofEpochMilli(phase.startedAt()) : null);
 	}

@@ -80,7 +80,7 @@ final class PoolBootstrap {
 				throw new InvalidPoolException(pool.name(), "is configured twice");
 			}
 			boolean migrates = pool.type() == PoolSettings.Type.SHARDED;
-			refuseGutters(pool);
+			checkFailoverPool(pool);
 			pools.put(pool.name(), (migrates && store != null && driver != null && phases != null)
 					? this.maker.shared(pool, phases, driver, store, this.given.storePrefix) : this.maker.alone(pool));
 		}
@@ -98,19 +98,19 @@ final class PoolBootstrap {
 		return new Beside(live, this.deadlines, driver, new PoolRefresher(live, driver, this.maker));
 	}
 
-	private void refuseGutters(PoolSettings pool) {
-		FailoverSettings gutter = pool.gutter();
-		if (gutter == null) {
+	private void checkFailoverPool(PoolSettings pool) {
+		FailoverSettings failover = pool.failover();
+		if (failover == null) {
 			return;
 		}
 		PoolSettings target = this.given.settings.stream()
-			.filter((other) -> other.name().equals(gutter.pool()))
+			.filter((other) -> other.name().equals(failover.pool()))
 			.findFirst()
 			.orElseThrow(() -> new InvalidPoolException(pool.name(),
-					"'gutter' must name a pool that is configured (was '" + gutter.pool() + "')"));
-		if (target.gutter() != null || target.type() != PoolSettings.Type.SHARDED) {
-			throw new InvalidPoolException(pool.name(), "'gutter' must name a pool of type 'sharded' without a"
-					+ " gutter of its own (was '" + gutter.pool() + "')");
+					"'failover-pool' must name a pool that is configured (was '" + failover.pool() + "')"));
+		if (target.failover() != null || target.type() != PoolSettings.Type.SHARDED) {
+			throw new InvalidPoolException(pool.name(), "'failover-pool' must name a pool of type 'sharded' without a"
+					+ " failover pool of its own (was '" + failover.pool() + "')");
 		}
 	}
 

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
@@ -94,7 +95,7 @@ final class PoolMigrationsView implements PoolMigrations {
 	@Override
 	public MigrationStatus status(String pool) {
 		Map<String, Integer> weights = known(pool).topology().weights();
-		return new MigrationStatus("STABLE", null, weights, weights, 0, 0L, 0, null);
+		return new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null);
 	}
 
 	/**

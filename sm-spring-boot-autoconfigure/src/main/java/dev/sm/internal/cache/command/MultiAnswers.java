@@ -7,6 +7,7 @@ import java.util.function.BiFunction;
 
 import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.PartialResultException;
+import dev.sm.internal.cache.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ final class MultiAnswers {
 			}
 		}
 		if (!failures.isEmpty()) {
-			throw partial("multiGet", pool, results, failures);
+			throw partial(Operation.MULTI_GET, pool, results, failures);
 		}
 		return results;
 	}
@@ -65,7 +66,7 @@ final class MultiAnswers {
 	 * Checks that no node failed.
 	 * @throws PartialResultException if one did
 	 */
-	static void check(String verb, String pool, List<? extends NodeAnswer<?>> answers) {
+	static void check(Operation operation, String pool, List<? extends NodeAnswer<?>> answers) {
 		Map<String, Object> results = new LinkedHashMap<>();
 		Map<String, Throwable> failures = new LinkedHashMap<>();
 		for (NodeAnswer<?> answer : answers) {
@@ -80,7 +81,7 @@ final class MultiAnswers {
 			}
 		}
 		if (!failures.isEmpty()) {
-			throw partial(verb, pool, results, failures);
+			throw partial(operation, pool, results, failures);
 		}
 	}
 
@@ -93,11 +94,12 @@ final class MultiAnswers {
 		return sum;
 	}
 
-	private static PartialResultException partial(String verb, String pool, Map<String, ?> results,
+	private static PartialResultException partial(Operation operation, String pool, Map<String, ?> results,
 			Map<String, Throwable> failures) {
 		String reason = failures.values().iterator().next().getMessage();
-		return new PartialResultException(verb + " in pool '" + pool + "' failed for " + failures.size() + " of "
-				+ (failures.size() + results.size()) + " keys; the first reason: " + reason, results, failures);
+		return new PartialResultException(operation.label() + " in pool '" + pool + "' failed for " + failures.size()
+				+ " of " + (failures.size() + results.size()) + " keys; the first reason: " + reason, results,
+				failures);
 	}
 
 }

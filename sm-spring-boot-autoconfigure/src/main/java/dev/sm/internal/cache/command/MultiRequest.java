@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 
 import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.storage.Fence;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param fence the ownership whose epoch the nodes must know first, or {@code null}
  * @param merge merges the responses of all nodes into the result
  */
-public record MultiRequest<R, T>(String verb, List<String> keys, List<byte[]> stored,
+public record MultiRequest<R, T>(Operation operation, List<String> keys, List<byte[]> stored,
 		Function<KeyGroup, NodeCommand<R>> command, @Nullable Fence fence, Function<List<NodeAnswer<R>>, T> merge) {
 
 	/**
@@ -57,7 +58,7 @@ public record MultiRequest<R, T>(String verb, List<String> keys, List<byte[]> st
 	public String what(KeyGroup group) {
 		int size = group.keys().size();
 		String first = "key '" + KeyText.abbreviate(group.keys().get(0)) + "'";
-		return this.verb + " of " + ((size == 1) ? first : size + " keys, the first being " + first + ",");
+		return this.operation.label() + " of " + ((size == 1) ? first : size + " keys, the first being " + first + ",");
 	}
 
 	/** Part of a request that is sent to one node. */

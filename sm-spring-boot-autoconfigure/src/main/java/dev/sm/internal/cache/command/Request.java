@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.storage.Fence;
@@ -19,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param fence the ownership whose epoch the node must know first, or {@code null}
  * @param answer converts the response to the result
  */
-public record Request<R, T>(String verb, String key, byte @Nullable [] placed, @Nullable PoolNode fixed,
+public record Request<R, T>(Operation operation, String key, byte @Nullable [] placed, @Nullable PoolNode fixed,
 		NodeCommand<R> command, @Nullable Fence fence, Function<R, T> answer) {
 
 	/** Returns a command for a given node, whatever keys are placed there. */
-	public static <R, T> Request<R, T> to(String verb, String key, PoolNode node, NodeCommand<R> command,
+	public static <R, T> Request<R, T> to(Operation operation, String key, PoolNode node, NodeCommand<R> command,
 			@Nullable Fence fence, Function<R, T> answer) {
-		return new Request<>(verb, key, null, node, command, fence, answer);
+		return new Request<>(operation, key, null, node, command, fence, answer);
 	}
 
 	/** Returns the node that receives the command, or receives it first. */
@@ -35,11 +36,11 @@ public record Request<R, T>(String verb, String key, byte @Nullable [] placed, @
 
 	/** Describes the request for messages. */
 	public String describe() {
-		return describe(this.verb, this.key);
+		return describe(this.operation, this.key);
 	}
 
-	public static String describe(String verb, String key) {
-		return verb + " of key '" + KeyText.abbreviate(key) + "'";
+	public static String describe(Operation operation, String key) {
+		return operation.label() + " of key '" + KeyText.abbreviate(key) + "'";
 	}
 
 }

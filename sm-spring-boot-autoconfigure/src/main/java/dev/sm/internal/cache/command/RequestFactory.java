@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.KeyEncoder;
 import dev.sm.internal.cache.topology.Topology;
@@ -71,7 +72,7 @@ public final class RequestFactory {
 	/** Reads a value; {@code decode} is not called for an absent one. */
 	public <T> Request<List<byte @Nullable []>, @Nullable T> getRaw(String key, Function<byte[], T> decode) {
 		byte[] stored = this.keys.encode(key);
-		return request("get", key, stored, NodeCommand.Get.of(stored), (answer) -> {
+		return request(Operation.GET, key, stored, NodeCommand.Get.of(stored), (answer) -> {
 			byte[] bytes = answer.get(0);
 			return (bytes != null) ? decode.apply(bytes) : null;
 		});
@@ -88,7 +89,8 @@ public final class RequestFactory {
 	private Request<Boolean, @Nullable Void> put(String key, Object value, @Nullable Duration ttl) {
 		byte[] stored = this.keys.encode(key);
 		KeyValue entry = new KeyValue(stored, this.values.encode(key, value));
-		return request("set", key, stored, new NodeCommand.Put(List.of(entry), ttl, this.fence), (answer) -> null);
+		return request(Operation.SET, key, stored, new NodeCommand.Put(List.of(entry), ttl, this.fence),
+				(answer) -> null);
 	}
 
 	public Request<Boolean, Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
@@ -98,32 +100,32 @@ public final class RequestFactory {
 	Request<Boolean, Boolean> setIfAbsentRaw(String key, byte[] value, @Nullable Duration ttl) {
 		byte[] stored = this.keys.encode(key);
 		KeyValue entry = new KeyValue(stored, value);
-		return request("setIfAbsent", key, stored, new NodeCommand.PutIfAbsent(entry, ttl(ttl), this.fence),
+		return request(Operation.SET_IF_ABSENT, key, stored, new NodeCommand.PutIfAbsent(entry, ttl(ttl), this.fence),
 				Function.identity());
 	}
 
 	public Request<Long, Boolean> delete(String key) {
 		byte[] stored = this.keys.encode(key);
-		return request("delete", key, stored, new NodeCommand.Delete(List.of(stored), this.fence),
+		return request(Operation.DELETE, key, stored, new NodeCommand.Delete(List.of(stored), this.fence),
 				(existed) -> existed > 0);
 	}
 
 	public Request<Long, Long> increment(String key, long delta) {
 		byte[] stored = this.keys.encode(key);
-		return request("increment", key, stored, new NodeCommand.Increment(stored, delta, this.defaultTtl, this.fence),
-				Function.identity());
+		return request(Operation.INCREMENT, key, stored,
+				new NodeCommand.Increment(stored, delta, this.defaultTtl, this.fence), Function.identity());
 	}
 
 	public Request<Boolean, Boolean> expire(String key, Duration ttl) {
 		byte[] stored = this.keys.encode(key);
-		return request("expire", key, stored, new NodeCommand.Expire(stored, checkedTtl(ttl), this.fence),
+		return request(Operation.EXPIRE, key, stored, new NodeCommand.Expire(stored, checkedTtl(ttl), this.fence),
 				Function.identity());
 	}
 
 	public <T> MultiRequest<List<byte @Nullable []>, Map<String, T>> multiGet(Collection<String> asked, Type type) {
 		checkType(type);
 		List<String> all = checkedKeys(asked);
-		return multi("multiGet", all, (group) -> new NodeCommand.Get(group.stored()), (answers) -> MultiAnswers
+		return multi(Operation.MULTI_GET, all, (group) -> new NodeCommand.Get(group.stored()), (answers) -> MultiAnswers
 			.values(this.pool, all, answers, (key, bytes) -> this.values.<T>decode(key, bytes, type)));
 	}
 
@@ -134,17 +136,17 @@ public final class RequestFactory {
 		Duration lives = ttl(ttl);
 		List<byte[]> encoded = new ArrayList<>(entries.size());
 		entries.forEach((key, value) -> encoded.add(this.values.encode(String.valueOf(key), value)));
-		return multi("multiSet", new ArrayList<>(entries.keySet()),
+		return multi(Operation.MULTI_SET, new ArrayList<>(entries.keySet()),
 				(group) -> new NodeCommand.Put(entries(group, encoded), lives, this.fence), (answers) -> {
-					MultiAnswers.check("multiSet", this.pool, answers);
+					MultiAnswers.check(Operation.MULTI_SET, this.pool, answers);
 					return null;
 				});
 	}
 
 	public MultiRequest<Long, Long> multiDelete(Collection<String> asked) {
-		return multi("multiDelete", new ArrayList<>(new LinkedHashSet<>(checkedKeys(asked))),
+		return multi(Operation.MULTI_DELETE, new ArrayList<>(new LinkedHashSet<>(checkedKeys(asked))),
 				(group) -> new NodeCommand.Delete(group.stored(), this.fence), (answers) -> {
-					MultiAnswers.check("multiDelete", this.pool, answers);
+					MultiAnswers.check(Operation.MULTI_DELETE, this.pool, answers);
 					return MultiAnswers.sum(answers);
 				});
 	}
@@ -193,16 +195,16 @@ public final class RequestFactory {
 		return (ttl != null) ? checkedTtl(ttl) : this.defaultTtl;
 	}
 
-	public <R, T> Request<R, T> request(String verb, String key, byte[] stored, NodeCommand<R> command,
+	public <R, T> Request<R, T> request(Operation operation, String key, byte[] stored, NodeCommand<R> command,
 			Function<R, T> answer) {
-		return new Request<>(verb, key, stored, null, command, this.fence, answer);
+		return new Request<>(operation, key, stored, null, command, this.fence, answer);
 	}
 
-	private <R, T> MultiRequest<R, T> multi(String verb, List<String> all, Function<KeyGroup, NodeCommand<R>> command,
-			Function<List<NodeAnswer<R>>, T> merge) {
+	private <R, T> MultiRequest<R, T> multi(Operation operation, List<String> all,
+			Function<KeyGroup, NodeCommand<R>> command, Function<List<NodeAnswer<R>>, T> merge) {
 		List<byte[]> stored = new ArrayList<>(all.size());
 		all.forEach((key) -> stored.add(this.keys.encode(key)));
-		return new MultiRequest<>(verb, all, stored, command, this.fence, merge);
+		return new MultiRequest<>(operation, all, stored, command, this.fence, merge);
 	}
 
 	private static List<KeyValue> entries(KeyGroup group, List<byte[]> values) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.storage.KeyValue;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * to, and each moves on its own in a migration.
  */
 final class LoadRequests {
-
-	private static final String VERB = "getOrLoad";
 
 	/**
 	 * The content of a lease while it is remembered that the loader returned no value.
@@ -130,7 +129,7 @@ final class LoadRequests {
 	}
 
 	private <R, T extends @Nullable Object> Request<R, T> request(NodeCommand<R> command, Function<R, T> answer) {
-		return this.requests.request(VERB, this.key, this.stored, command, answer);
+		return this.requests.request(Operation.GET_OR_LOAD, this.key, this.stored, command, answer);
 	}
 
 }

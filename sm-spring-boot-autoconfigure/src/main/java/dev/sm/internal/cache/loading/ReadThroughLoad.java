@@ -11,6 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.CacheLoadException;
 import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.node.Failures;
@@ -65,7 +66,7 @@ public final class ReadThroughLoad<T> {
 	}
 
 	public @Nullable T await() {
-		Failures.checkMayWait(() -> Request.describe("getOrLoad", this.key));
+		Failures.checkMayWait(() -> Request.describe(Operation.GET_OR_LOAD, this.key));
 		for (int attempt = 1;; attempt++) {
 			try {
 				return attempt();

@@ -2,13 +2,13 @@ package dev.sm.internal.cache.migration;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import dev.sm.cache.MigrationPhase;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
@@ -57,7 +57,7 @@ public final class InitialPhaseLoader {
 		PoolNames names = PoolNames.of(this.prefix, settings.name());
 		Entry entry = stored(settings, names);
 		Phase phase = parse(settings.name(), entry, PhaseDocument::parse, "phase");
-		if (phase.step() == Phase.Step.STABLE) {
+		if (phase.step() == MigrationPhase.STABLE) {
 			InitialWeights.of(settings, phase.to().weights()).warnings().forEach(logger::warn);
 			warnOfAnother(settings, phase.to().apply(settings));
 		}
@@ -120,17 +120,12 @@ public final class InitialPhaseLoader {
 			if (phase != null) {
 				return phase;
 			}
-			Entry weights = await(this.store.get(names.weights()));
-			Map<String, Integer> first = (weights != null)
-					? parse(settings.name(), weights, WeightsDocument::parse, "weights")
-					: InitialWeights.configured(settings);
+			Layout first = new Layout(InitialWeights.configured(settings));
 			Transaction.Builder transaction = Transaction.builder()
 				.ifAbsent(names.phase())
-				.ifUnchanged(names.weights(), (weights != null) ? weights.revision() : 0)
-				.put(names.phase(), PhaseDocument.format(Phase.stable(Phase.FIRST, new Layout(first))));
-			if (weights == null) {
-				transaction.put(names.weights(), WeightsDocument.format(first));
-			}
+
+				.put(names.phase(), PhaseDocument.format(Phase.stable(Phase.FIRST, first)));
+
 			await(this.store.commit(transaction.build()));
 			return null;
 		});

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.cache.CacheListener;
@@ -162,7 +163,7 @@ public final class MigrationParticipant implements MigrationHooks {
 					(progress != null) ? Progress.parse(progress.value()) : Progress.none(phase.migrationId()));
 			dispatch(new FollowerEvent.Seen(phase, entry.revision()));
 			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
-				this.listener.onStep(this.parts.pool(), phase.migrationId(), phase.step().name(), phase.to().weights());
+				this.listener.onStep(this.parts.pool(), phase.migrationId(), phase.step(), phase.to().weights());
 			}
 			this.waiters.removeIf((waiter) -> waiter.condition().apply(phase) && waiter.seen().complete(true));
 		}
@@ -285,7 +286,7 @@ public final class MigrationParticipant implements MigrationHooks {
 	public void used(byte[] key, PoolNode source, PoolNode target, long m) {
 		Phase phase = this.known.phase();
 		if (phase.migrationId() == m && phase.mode() == MigrationMode.PASSIVE && !phase.copying()
-				&& phase.step() == Phase.Step.RUN) {
+				&& phase.step() == MigrationPhase.RUN) {
 			this.moves.add(key, source, target, m);
 		}
 	}

@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.cache.MigrationPhase;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.cache.migration.ControllerAction.Job;
 import dev.sm.internal.cache.migration.ControllerAction.Kind;
@@ -195,8 +196,8 @@ final class MigrationStateMachine {
 		switch (job.kind()) {
 			case RECORDS -> pause(now, REST);
 			case SWEEP -> advance(phase.swept());
-			case PURGE -> advance(phase.at(Phase.Step.AWARE));
-			case OPEN, SETTLE -> advance(phase.at(Phase.Step.RUN));
+			case PURGE -> advance(phase.at(MigrationPhase.AWARE));
+			case OPEN, SETTLE -> advance(phase.at(MigrationPhase.RUN));
 			case RUN -> {
 				this.opened = true;
 				if (!phase.copying() || this.copied) {
@@ -205,14 +206,14 @@ final class MigrationStateMachine {
 			}
 			case COPY -> {
 				if (phase.automatic()) {
-					advance(phase.at(Phase.Step.CLOSED));
+					advance(phase.at(MigrationPhase.CLOSED));
 				}
 				else {
 					this.copied = true;
 					pause(now, REST);
 				}
 			}
-			case CLOSE -> advance(phase.at(Phase.Step.NEW));
+			case CLOSE -> advance(phase.at(MigrationPhase.NEW));
 			case FINISH -> advance(phase.finished());
 			case CANCEL -> advance(phase.cancelled());
 		}
@@ -226,9 +227,7 @@ final class MigrationStateMachine {
 		Transaction.Builder transaction = this.election
 			.compare(Transaction.builder().ifUnchanged(this.names.phase(), seen.phaseRevision()))
 			.put(this.names.phase(), PhaseDocument.format(next));
-		if (next.step() == Phase.Step.STABLE) {
-			transaction.put(this.names.weights(), WeightsDocument.format(next.to().weights()));
-		}
+
 		commit(transaction.build());
 	}
 

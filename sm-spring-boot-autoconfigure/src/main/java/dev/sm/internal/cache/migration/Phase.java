@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param sweep whether leftovers must still be removed
  * @param startedAt when the migration started, in milliseconds since 1970, or 0
  */
-public record Phase(long migrationId, Step step, @Nullable MigrationMode mode, Layout from, Layout to, boolean copying,
-		boolean automatic, boolean sweep, long startedAt) {
+public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMode mode, Layout from, Layout to,
+		boolean copying, boolean automatic, boolean sweep, long startedAt) {
 
 	/** The id that a pool starts with, so that 0 precedes every migration. */
 	static final long FIRST = 1;
 
 	static Phase stable(long m, Layout places) {
-		return new Phase(m, Step.STABLE, null, places, places, false, false, false, 0);
+		return new Phase(m, MigrationPhase.STABLE, null, places, places, false, false, false, 0);
 	}
 
 	/**
@@ -35,18 +36,18 @@ public record Phase(long migrationId, Step step, @Nullable MigrationMode mode, L
 	 * @param source the current layout, which names its continuum if the new one does
 	 */
 	public Phase begin(Layout source, Layout target, MigrationMode how, boolean auto, long now) {
-		return new Phase(this.migrationId + 1, Step.PURGE, how, source, target, how == MigrationMode.ACTIVE, auto,
-				this.sweep, now);
+		return new Phase(this.migrationId + 1, MigrationPhase.PURGE, how, source, target, how == MigrationMode.ACTIVE,
+				auto, this.sweep, now);
 	}
 
-	public Phase at(Step next) {
+	public Phase at(MigrationPhase next) {
 		return new Phase(this.migrationId, next, this.mode, this.from, this.to, this.copying, this.automatic,
 				this.sweep, this.startedAt);
 	}
 
 	/** Ends a migration whose keys are all on their new nodes. */
 	Phase finished() {
-		return new Phase(this.migrationId + 1, Step.STABLE, null, this.from, this.to, false, false, true, 0);
+		return new Phase(this.migrationId + 1, MigrationPhase.STABLE, null, this.from, this.to, false, false, true, 0);
 	}
 
 	Phase swept() {
@@ -55,17 +56,18 @@ public record Phase(long migrationId, Step step, @Nullable MigrationMode mode, L
 
 	/** Aborts a migration that has not moved any keys yet. */
 	public Phase cancel() {
-		return new Phase(this.migrationId + 1, Step.CANCEL, this.mode, this.from, this.from, false, true, this.sweep,
-				this.startedAt);
+		return new Phase(this.migrationId + 1, MigrationPhase.CANCEL, this.mode, this.from, this.from, false, true,
+				this.sweep, this.startedAt);
 	}
 
 	Phase cancelled() {
-		return new Phase(this.migrationId, Step.STABLE, null, this.from, this.from, false, false, this.sweep, 0);
+		return new Phase(this.migrationId, MigrationPhase.STABLE, null, this.from, this.from, false, false, this.sweep,
+				0);
 	}
 
 	/** Reverses a migration: keys that have moved go back, and it ends automatically. */
 	public Phase turn() {
-		return new Phase(this.migrationId + 1, Step.SETTLE, this.mode, this.to, this.from, true, true, false,
+		return new Phase(this.migrationId + 1, MigrationPhase.SETTLE, this.mode, this.to, this.from, true, true, false,
 				this.startedAt);
 	}
 
@@ -98,35 +100,6 @@ public record Phase(long migrationId, Step step, @Nullable MigrationMode mode, L
 			}
 		});
 		return nodes;
-	}
-
-	/** Step of a migration. */
-	public enum Step {
-
-		/** No migration is running. */
-		STABLE,
-
-		/** Leftovers are removed from the new nodes; all instances use the old nodes. */
-		PURGE,
-
-		/** All instances learn about the migration; keys are on their old nodes. */
-		AWARE,
-
-		/** The migration was reversed: no key moves until all marks are gone. */
-		SETTLE,
-
-		/** Keys move. */
-		RUN,
-
-		/** Values that are left on old nodes are no longer read. */
-		CLOSED,
-
-		/** All instances switch to the new nodes. */
-		NEW,
-
-		/** The migration is aborted before any key has moved. */
-		CANCEL
-
 	}
 
 	/**

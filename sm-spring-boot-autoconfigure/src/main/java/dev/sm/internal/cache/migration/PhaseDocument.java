@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.internal.cache.NodeSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -79,8 +80,9 @@ public final class PhaseDocument {
 			throw new IllegalArgumentException("both 'continuum.from' and 'continuum.to' must be there, or neither");
 		}
 		String mode = values.getOrDefault("mode", "");
-		return new Phase(number(values, "m"), Phase.Step.valueOf(values.getOrDefault("step", "")), mode(mode), from, to,
-				flag(values, "copying"), flag(values, "automatic"), flag(values, "sweep"), number(values, "startedAt"));
+		return new Phase(number(values, "m"), MigrationPhase.valueOf(values.getOrDefault("step", "")), mode(mode), from,
+				to, flag(values, "copying"), flag(values, "automatic"), flag(values, "sweep"),
+				number(values, "startedAt"));
 	}
 
 	private static Layout layout(Map<String, String> values, String side) {

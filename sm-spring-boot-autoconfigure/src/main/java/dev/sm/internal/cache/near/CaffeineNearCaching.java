@@ -4,6 +4,7 @@ import java.util.function.LongSupplier;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.sm.cache.NearCacheStatistics;
 import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.NearSettings;
 import dev.sm.storage.TrackingStorage;
@@ -41,7 +42,7 @@ public final class CaffeineNearCaching implements NearCache {
 	}
 
 	@Override
-	public Counts counts() {
+	public NearCacheStatistics counts() {
 		return this.counters.counts();
 	}
 

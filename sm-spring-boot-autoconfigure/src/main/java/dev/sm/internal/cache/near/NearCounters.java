@@ -2,7 +2,7 @@ package dev.sm.internal.cache.near;
 
 import java.util.concurrent.atomic.LongAdder;
 
-import dev.sm.internal.cache.NearCache.Counts;
+import dev.sm.cache.NearCacheStatistics;
 
 /**
  * Counters for the statistics of a near cache.
@@ -30,8 +30,8 @@ final class NearCounters {
 		this.losses.increment();
 	}
 
-	Counts counts() {
-		return new Counts(this.hits.sum(), this.misses.sum(), this.invalidations.sum(), this.losses.sum());
+	NearCacheStatistics counts() {
+		return new NearCacheStatistics(this.hits.sum(), this.misses.sum(), this.invalidations.sum(), this.losses.sum());
 	}
 
 }

@@ -117,6 +117,10 @@ public final class PoolNode {
 		return this.copies;
 	}
 
+	public boolean hasReadReplicas() {
+		return !this.copies.isEmpty();
+	}
+
 	/** Returns the next read replica (round-robin), if there are any. */
 	public @Nullable PoolNode copy() {
 		return this.copies.isEmpty() ? null

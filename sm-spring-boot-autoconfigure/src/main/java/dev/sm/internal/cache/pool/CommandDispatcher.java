@@ -13,6 +13,7 @@ import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.CacheListener.Outcome;
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.node.Failures;
@@ -62,7 +63,7 @@ public final class CommandDispatcher {
 
 	private final @Nullable Replicas replicas;
 
-	private volatile @Nullable FailoverPool gutter;
+	private volatile @Nullable FailoverPool failover;
 
 	private final ReadReplicaRouter copies;
 
@@ -86,15 +87,15 @@ public final class CommandDispatcher {
 	}
 
 	/** Returns the failover pool, or {@code null} if there is none. */
-	public @Nullable FailoverPool gutter() {
-		return this.gutter;
+	public @Nullable FailoverPool failover() {
+		return this.failover;
 	}
 
 	/** Sets the failover pool. */
-	void gutter(PoolSettings settings, FailoverCommands target, List<PoolNode> nodes) {
+	void startFailover(PoolSettings settings, FailoverCommands target, List<PoolNode> nodes) {
 		FailoverPool made = FailoverPool.create(settings, target, this.deadlines, () -> this.closed, this::recordNode,
 				this.listener);
-		this.gutter = made;
+		this.failover = made;
 		made.start(nodes);
 	}
 
@@ -133,15 +134,15 @@ public final class CommandDispatcher {
 	private <R, T> T await(Request<R, T> request, PoolNode node, CompletableFuture<R> sent, long started) {
 		try {
 			R answer = sent.get(this.timeout, TimeUnit.NANOSECONDS);
-			record(node, request.verb(), null, started);
+			record(node, request.operation(), null, started);
 			return request.answer().apply(answer);
 		}
 		catch (ExecutionException ex) {
-			record(node, request.verb(), ex, started);
+			record(node, request.operation(), ex, started);
 			throw this.failures.translate(request.describe(), node.id(), ex);
 		}
 		catch (TimeoutException ex) {
-			record(node, request.verb(), ex, started);
+			record(node, request.operation(), ex, started);
 			throw this.failures.timedOut(request.describe(), node.id());
 		}
 		catch (InterruptedException ex) {
@@ -158,7 +159,8 @@ public final class CommandDispatcher {
 		CompletableFuture<Boolean> announced = (fence != null) ? node.announceEpoch(fence) : null;
 		if (fence != null && announced != null) {
 			NodeCommand.RaiseFence command = new NodeCommand.RaiseFence(fence);
-			await(Request.to("execute", key, node, command, fence, (answer) -> answer), node, announced, clock());
+			await(Request.to(Operation.EXECUTE, key, node, command, fence, (answer) -> answer), node, announced,
+					clock());
 		}
 	}
 
@@ -194,14 +196,14 @@ public final class CommandDispatcher {
 	 * Records the result of a command. Replicas record it for each node, and failover
 	 * pools for their own nodes.
 	 */
-	void record(PoolNode node, String verb, @Nullable Throwable failure, long started) {
-		boolean own = "ping".equals(verb) || "scan".equals(verb);
-		if (own || (this.replicas == null && !ReadReplicaRouter.concerns(node, verb) && !standsIn(node))) {
-			recordNode(node, verb, failure, started);
+	void record(PoolNode node, Operation operation, @Nullable Throwable failure, long started) {
+		boolean own = operation.addressesOneNode();
+		if (own || (this.replicas == null && !ReadReplicaRouter.concerns(node, operation) && !standsIn(node))) {
+			recordNode(node, operation, failure, started);
 		}
 	}
 
-	private void recordNode(PoolNode node, String verb, @Nullable Throwable failure, long started) {
+	private void recordNode(PoolNode node, Operation operation, @Nullable Throwable failure, long started) {
 		Outcome outcome = (failure != null) ? Failures.outcome(failure) : Outcome.SUCCESS;
 		long now = clock();
 		if (outcome == Outcome.UNAVAILABLE) {
@@ -212,7 +214,7 @@ public final class CommandDispatcher {
 			node.health().onSuccess(now - started, now);
 		}
 		if (this.listener != CacheListener.NONE) {
-			this.listener.onCommand(this.pool, node.id(), verb, outcome, now - started);
+			this.listener.onCommand(this.pool, node.id(), operation.label(), outcome, now - started);
 		}
 	}
 
@@ -225,8 +227,8 @@ public final class CommandDispatcher {
 			if (this.replicas != null) {
 				this.replicas.left(node);
 			}
-			if (this.gutter != null) {
-				this.gutter.left(node);
+			if (this.failover != null) {
+				this.failover.left(node);
 			}
 			this.probes.watch(node);
 		}
@@ -237,13 +239,13 @@ public final class CommandDispatcher {
 		if (this.replicas != null) {
 			this.replicas.returned(node);
 		}
-		if (this.gutter != null) {
-			this.gutter.returned(node);
+		if (this.failover != null) {
+			this.failover.returned(node);
 		}
 	}
 
 	private boolean standsIn(PoolNode node) {
-		FailoverPool failover = this.gutter;
+		FailoverPool failover = this.failover;
 		return failover != null && failover.standsInFor(node);
 	}
 
@@ -257,7 +259,7 @@ public final class CommandDispatcher {
 	 */
 	CompletableFuture<Boolean> probe(PoolNode node) {
 		long started = clock();
-		return async(Request.to("ping", "", node, new NodeCommand.Ping(), null, (answer) -> answer))
+		return async(Request.to(Operation.PING, "", node, new NodeCommand.Ping(), null, (answer) -> answer))
 			.exceptionally((failure) -> isErrorResponse(Futures.unwrap(failure).getCause()))
 			.whenComplete((answered, failure) -> this.probes.probed(node, answered, started));
 	}
@@ -295,11 +297,11 @@ public final class CommandDispatcher {
 			PoolNode node = request.node(topology);
 			byte[] placed = request.placed();
 			if (placed == null) {
-				return direct(node, request.verb(), request.command(), request.fence(), topology.inFlight());
+				return direct(node, request.operation(), request.command(), request.fence(), topology.inFlight());
 			}
 			boolean moves = this.replicas == null
 					&& this.moving.topologies().needsMigrationCheck(topology, placed, node);
-			return send(node, moves ? placed : null, request.verb(), request.command(), request.fence(),
+			return send(node, moves ? placed : null, request.operation(), request.command(), request.fence(),
 					topology.inFlight());
 		}
 		catch (RuntimeException ex) {
@@ -313,17 +315,17 @@ public final class CommandDispatcher {
 	 * @param moving the key, if it may be on two nodes, or {@code null}
 	 * @param inFlight counts the command until it can no longer have an effect
 	 */
-	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] moving, String verb, NodeCommand<R> command,
+	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] moving, Operation operation, NodeCommand<R> command,
 			@Nullable Fence fence, OperationCounter inFlight) {
 		if (this.replicas != null && !this.closed) {
 			inFlight.end();
-			return new InFlightRequest<>(node, this.replicas.execute(verb, node, command, fence), null);
+			return new InFlightRequest<>(node, this.replicas.execute(operation, node, command, fence), null);
 		}
 		if (moving != null && !this.closed) {
 			inFlight.end();
 			return new InFlightRequest<>(node, moving(node, moving, command, fence), null);
 		}
-		return direct(node, verb, command, fence, inFlight);
+		return direct(node, operation, command, fence, inFlight);
 	}
 
 	private <R> CompletableFuture<R> moving(PoolNode node, byte[] placed, NodeCommand<R> command,
@@ -336,8 +338,8 @@ public final class CommandDispatcher {
 	}
 
 	/** Sends a command to a node, its read replicas or its failover pool. */
-	private <R> InFlightRequest<R> direct(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence,
-			OperationCounter inFlight) {
+	private <R> InFlightRequest<R> direct(PoolNode node, Operation operation, NodeCommand<R> command,
+			@Nullable Fence fence, OperationCounter inFlight) {
 		if (this.closed) {
 			inFlight.end();
 			return new InFlightRequest<>(node, CompletableFuture.failedFuture(this.failures.closed()), null);
@@ -346,13 +348,14 @@ public final class CommandDispatcher {
 			inFlight.end();
 			return new InFlightRequest<>(node, node.send(command, fence), null);
 		}
-		FailoverPool failover = this.gutter;
+		FailoverPool failover = this.failover;
 		if (failover != null && failover.standsInFor(node) && !(command instanceof NodeCommand.Scan)) {
 			inFlight.end();
-			return new InFlightRequest<>(node, failover.execute(node, verb, command, fence), null);
+			return new InFlightRequest<>(node, failover.execute(node, operation, command, fence), null);
 		}
-		if (ReadReplicaRouter.concerns(node, verb)) {
-			CompletableFuture<R> read = this.copies.read(node, verb, command, fence, () -> asked(node, command, fence));
+		if (ReadReplicaRouter.concerns(node, operation)) {
+			CompletableFuture<R> read = this.copies.read(node, operation, command, fence,
+					() -> asked(node, command, fence));
 			read.whenComplete((answer, failure) -> inFlight.end());
 			return new InFlightRequest<>(node, read, null);
 		}

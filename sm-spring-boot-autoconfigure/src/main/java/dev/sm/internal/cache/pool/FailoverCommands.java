@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
@@ -27,10 +28,10 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 	}
 
 	/** Whether a node other than the key's own can execute a command. */
-	static boolean can(String verb, NodeCommand<?> command) {
+	static boolean can(Operation operation, NodeCommand<?> command) {
 		boolean decides = command instanceof NodeCommand.PutIfAbsent || command instanceof NodeCommand.Replace;
 		return reads(command) || command instanceof NodeCommand.Put || command instanceof NodeCommand.Delete
-				|| (decides && "getOrLoad".equals(verb));
+				|| (decides && operation == Operation.GET_OR_LOAD);
 	}
 
 	static boolean reads(NodeCommand<?> command) {
@@ -39,55 +40,56 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 
 	/** Executes a command that the failover pool {@linkplain #can can} execute. */
 	@SuppressWarnings("unchecked")
-	<R> CompletableFuture<R> execute(String verb, NodeCommand<R> command) {
+	<R> CompletableFuture<R> execute(Operation operation, NodeCommand<R> command) {
 		if (command instanceof NodeCommand.Get get) {
-			return (CompletableFuture<R>) each(verb, get.keys(), (key) -> NodeCommand.Get.of(key),
+			return (CompletableFuture<R>) each(operation, get.keys(), (key) -> NodeCommand.Get.of(key),
 					(answers) -> answers.stream().<byte @Nullable []>map((answer) -> answer.get(0)).toList());
 		}
 		if (command instanceof NodeCommand.Put put) {
-			return (CompletableFuture<R>) put(verb, put);
+			return (CompletableFuture<R>) put(operation, put);
 		}
 		if (command instanceof NodeCommand.Delete delete) {
-			return (CompletableFuture<R>) delete(verb, delete.keys());
+			return (CompletableFuture<R>) delete(operation, delete.keys());
 		}
 		if (command instanceof NodeCommand.GetWithTtl look) {
-			return (CompletableFuture<R>) send(verb, new NodeCommand.GetWithTtl(named(look.key())), named(look.key()));
+			return (CompletableFuture<R>) send(operation, new NodeCommand.GetWithTtl(named(look.key())),
+					named(look.key()));
 		}
 		if (command instanceof NodeCommand.PutIfAbsent put) {
 			byte[] key = named(put.entry().key());
-			return (CompletableFuture<R>) send(verb,
+			return (CompletableFuture<R>) send(operation,
 					new NodeCommand.PutIfAbsent(new KeyValue(key, put.entry().value()), capped(put.ttl()), null), key);
 		}
 		if (command instanceof NodeCommand.Replace replace) {
 			byte[] key = named(replace.key());
-			return (CompletableFuture<R>) send(verb, new NodeCommand.Replace(key, replace.expected(), replace.value(),
-					(replace.value() != null) ? capped(replace.ttl()) : null, null), key);
+			return (CompletableFuture<R>) send(operation, new NodeCommand.Replace(key, replace.expected(),
+					replace.value(), (replace.value() != null) ? capped(replace.ttl()) : null, null), key);
 		}
 		throw new IllegalArgumentException("cannot execute " + command.getClass().getSimpleName());
 	}
 
 	/** Removes keys, and returns how many existed. */
-	CompletableFuture<Long> delete(String verb, List<byte[]> keys) {
-		return each(verb, keys, (key) -> new NodeCommand.Delete(List.of(key), null),
+	CompletableFuture<Long> delete(Operation operation, List<byte[]> keys) {
+		return each(operation, keys, (key) -> new NodeCommand.Delete(List.of(key), null),
 				(answers) -> answers.stream().mapToLong(Long::longValue).sum());
 	}
 
-	private CompletableFuture<Boolean> put(String verb, NodeCommand.Put put) {
+	private CompletableFuture<Boolean> put(Operation operation, NodeCommand.Put put) {
 		List<CompletableFuture<Boolean>> sent = new ArrayList<>();
 		for (KeyValue entry : put.entries()) {
 			byte[] key = named(entry.key());
-			sent.add(send(verb, new NodeCommand.Put(List.of(new KeyValue(key, entry.value())), capped(put.ttl()), null),
-					key));
+			sent.add(send(operation,
+					new NodeCommand.Put(List.of(new KeyValue(key, entry.value())), capped(put.ttl()), null), key));
 		}
 		return all(sent).thenApply((answers) -> true);
 	}
 
-	private <R, T> CompletableFuture<T> each(String verb, List<byte[]> keys, Function<byte[], NodeCommand<R>> command,
-			Function<List<R>, T> merge) {
+	private <R, T> CompletableFuture<T> each(Operation operation, List<byte[]> keys,
+			Function<byte[], NodeCommand<R>> command, Function<List<R>, T> merge) {
 		List<CompletableFuture<R>> sent = new ArrayList<>(keys.size());
 		for (byte[] key : keys) {
 			byte[] named = named(key);
-			sent.add(send(verb, command.apply(named), named));
+			sent.add(send(operation, command.apply(named), named));
 		}
 		return all(sent).thenApply(merge);
 	}
@@ -97,9 +99,9 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 			.thenApply((done) -> sent.stream().map(CompletableFuture::join).toList());
 	}
 
-	private <R> CompletableFuture<R> send(String verb, NodeCommand<R> command, byte[] named) {
+	private <R> CompletableFuture<R> send(Operation operation, NodeCommand<R> command, byte[] named) {
 		return this.target.runner()
-			.async(new Request<>(verb, new String(named, StandardCharsets.UTF_8), named, null, command, null,
+			.async(new Request<>(operation, new String(named, StandardCharsets.UTF_8), named, null, command, null,
 					Function.identity()));
 	}
 

@@ -11,6 +11,7 @@ import java.util.function.Function;
 
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailoverPool {
 
-	private final FailoverCommands gutter;
+	private final FailoverCommands commands;
 
 	private final ReplicaContext context;
 
@@ -46,12 +47,12 @@ public final class FailoverPool {
 
 	/**
 	 * Creates a failover pool.
-	 * @param gutter sends commands to the failover pool
+	 * @param commands sends commands to the failover pool
 	 * @param context the context that the pool's nodes share
 	 * @param writes creates the pending writes of a node
 	 */
-	public FailoverPool(FailoverCommands gutter, ReplicaContext context, Function<PoolNode, PendingWrites> writes) {
-		this.gutter = gutter;
+	public FailoverPool(FailoverCommands commands, ReplicaContext context, Function<PoolNode, PendingWrites> writes) {
+		this.commands = commands;
 		this.context = context;
 		this.writes = writes;
 		this.catchUp = new MissedWriteRepair(context);
@@ -88,33 +89,35 @@ public final class FailoverPool {
 
 	/** Whether the failover pool can serve all keys. */
 	public boolean serves() {
-		return this.gutter.target().describe().unserved() == 0;
+		return this.commands.target().describe().unserved() == 0;
 	}
 
 	/** Executes a command instead of a node. */
-	<R> CompletableFuture<R> execute(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence) {
+	<R> CompletableFuture<R> execute(PoolNode node, Operation operation, NodeCommand<R> command,
+			@Nullable Fence fence) {
 		if (fence != null) {
 			return refused(node, "only the key's own node can check the epoch");
 		}
-		if (!FailoverCommands.can(verb, command)) {
-			return refused(node, "only the key's own node can execute " + verb);
+		if (!FailoverCommands.can(operation, command)) {
+			return refused(node, "only the key's own node can execute " + operation.label());
 		}
 		StandIn failover = of(node);
 		if (failover.unsure(this.context.clock().getAsLong())) {
 			return refused(node, "it may have old values, because it recovered a moment ago");
 		}
-		return FailoverCommands.reads(command) ? this.gutter.execute(verb, command) : write(failover, verb, command);
+		return FailoverCommands.reads(command) ? this.commands.execute(operation, command)
+				: write(failover, operation, command);
 	}
 
-	private <R> CompletableFuture<R> write(StandIn failover, String verb, NodeCommand<R> command) {
+	private <R> CompletableFuture<R> write(StandIn failover, Operation operation, NodeCommand<R> command) {
 		List<byte[]> keys = command.keys();
 		PendingWrites open = failover.replica.writes();
 		long[] numbers = new long[keys.size()];
 		for (int i = 0; i < numbers.length; i++) {
 			numbers[i] = open.begun(keys.get(i));
 		}
-		return this.gutter.execute(verb, command).whenComplete((done, failure) -> {
-			failover.lingers(this.context.clock().getAsLong() + this.gutter.ttl().toNanos());
+		return this.commands.execute(operation, command).whenComplete((done, failure) -> {
+			failover.lingers(this.context.clock().getAsLong() + this.commands.ttl().toNanos());
 			for (int i = 0; i < numbers.length; i++) {
 				open.ended(keys.get(i), numbers[i], false);
 			}
@@ -126,7 +129,7 @@ public final class FailoverPool {
 	private <R> CompletableFuture<R> refused(PoolNode node, String reason) {
 		String why = node.health().open() ? node.health().reason() : "it is still removing outdated values";
 		return CompletableFuture.failedFuture(new NodeCircuitOpenException(why + "; pool '"
-				+ this.gutter.target().name() + "', its failover pool, cannot execute this: " + reason));
+				+ this.commands.target().name() + "', its failover pool, cannot execute this: " + reason));
 	}
 
 	/** Sends a write to a node, after removing its keys from the failover pool. */
@@ -138,12 +141,13 @@ public final class FailoverPool {
 			return send.apply(command);
 		}
 		List<byte[]> keys = command.keys();
-		return keys.isEmpty() ? send.apply(command) : this.gutter.delete("delete", keys).handle((done, failure) -> {
-			if (failure != null) {
-				failover.unsureUntil = now + this.gutter.ttl().toNanos();
-			}
-			return true;
-		}).thenCompose((done) -> send.apply(command));
+		return keys.isEmpty() ? send.apply(command)
+				: this.commands.delete(Operation.DELETE, keys).handle((done, failure) -> {
+					if (failure != null) {
+						failover.unsureUntil = now + this.commands.ttl().toNanos();
+					}
+					return true;
+				}).thenCompose((done) -> send.apply(command));
 	}
 
 	/** Called when a node's circuit breaker has opened. */

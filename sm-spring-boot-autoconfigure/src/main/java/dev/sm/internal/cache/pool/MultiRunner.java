@@ -31,7 +31,7 @@ public final class MultiRunner {
 	/** Sends a request and waits for the responses of all nodes. */
 	public <R, T> T await(MultiRequest<R, T> request) {
 
-		Failures.checkMayWait(request::verb);
+		Failures.checkMayWait(request.operation()::label);
 		long started = this.runner.clock();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
 		List<MultiRequest.Part<R>> parts = send(request, sent);
@@ -84,13 +84,13 @@ public final class MultiRunner {
 	<R> NodeAnswer<R> answered(MultiRequest<R, ?> request, KeyGroup group, @Nullable R answer,
 			@Nullable Throwable failure, long started) {
 		PoolNode node = group.node();
-		this.runner.record(node, request.verb(), failure, started);
+		this.runner.record(node, request.operation(), failure, started);
 		return new NodeAnswer<>(group, answer,
 				(failure != null) ? this.runner.failures().translate(request.what(group), node.id(), failure) : null);
 	}
 
 	<R> NodeAnswer<R> timedOut(MultiRequest<R, ?> request, KeyGroup group, long started) {
-		this.runner.record(group.node(), request.verb(), new TimeoutException(), started);
+		this.runner.record(group.node(), request.operation(), new TimeoutException(), started);
 		return new NodeAnswer<>(group, null, this.runner.failures().timedOut(request.what(group), group.node().id()));
 	}
 
@@ -110,8 +110,8 @@ public final class MultiRunner {
 					this.runner.replicas() != null);
 			for (MultiRequest.Part<R> part : parts) {
 				topology.inFlight().begin();
-				sent.add(this.runner.send(part.group().node(), part.group().placed(), request.verb(), part.command(),
-						request.fence(), topology.inFlight()));
+				sent.add(this.runner.send(part.group().node(), part.group().placed(), request.operation(),
+						part.command(), request.fence(), topology.inFlight()));
 			}
 			return parts;
 		}

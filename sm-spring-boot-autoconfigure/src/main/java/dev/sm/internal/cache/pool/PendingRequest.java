@@ -39,7 +39,7 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 			return;
 		}
 		PoolNode node = this.sent.node();
-		this.runner.record(node, this.request.verb(), failure, this.started);
+		this.runner.record(node, this.request.operation(), failure, this.started);
 		if (failure != null) {
 			completeExceptionally(this.runner.failures().translate(this.request.describe(), node.id(), failure));
 			return;
@@ -60,7 +60,7 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 	@Override
 	public void expire() {
 		PoolNode node = this.sent.node();
-		this.runner.record(node, this.request.verb(), new TimeoutException(), this.started);
+		this.runner.record(node, this.request.operation(), new TimeoutException(), this.started);
 		completeExceptionally(this.runner.failures().timedOut(this.request.describe(), node.id()));
 	}
 

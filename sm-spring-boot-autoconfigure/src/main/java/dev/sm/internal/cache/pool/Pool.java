@@ -122,10 +122,11 @@ public final class Pool {
 
 	/** Finds the failover pool among all pools. */
 	public void failoverPools(Map<String, Pool> all) {
-		FailoverSettings gutter = this.settings.gutter();
-		Pool target = (gutter != null) ? all.get(gutter.pool()) : null;
-		if (gutter != null && target != null) {
-			this.runner.gutter(this.settings, FailoverCommands.of(name(), target, gutter.ttl()), topology().nodes());
+		FailoverSettings failover = this.settings.failover();
+		Pool target = (failover != null) ? all.get(failover.pool()) : null;
+		if (failover != null && target != null) {
+			this.runner.startFailover(this.settings, FailoverCommands.of(name(), target, failover.ttl()),
+					topology().nodes());
 		}
 	}
 

@@ -23,13 +23,13 @@ final class PoolStatus {
 		Topology topology = pool.topology();
 		Map<String, Double> shares = topology.continuum().shares();
 		List<PoolDescription.NodeInfo> nodes = new ArrayList<>();
-		FailoverPool gutter = pool.runner().gutter();
+		FailoverPool failover = pool.runner().failover();
 		double unserved = 0;
 		for (PoolNode node : topology.nodes()) {
 			double share = shares.getOrDefault(node.continuumName(), 0.0);
 			NodeState state = state(pool, node);
 			boolean up = node.up() && state != NodeState.CIRCUIT_OPEN;
-			boolean elsewhere = gutter != null && gutter.standsInFor(node) && gutter.serves();
+			boolean elsewhere = failover != null && failover.standsInFor(node) && failover.serves();
 			nodes.add(new PoolDescription.NodeInfo(node.id(), topology.weight(node), share, up, state));
 			unserved += (up || elsewhere) ? 0 : share;
 		}
@@ -49,9 +49,9 @@ final class PoolStatus {
 			return NodeState.CIRCUIT_OPEN;
 		}
 		Replicas replicas = pool.runner().replicas();
-		FailoverPool gutter = pool.runner().gutter();
-		if (gutter != null) {
-			return gutter.standsInFor(node) ? NodeState.CATCHING_UP : NodeState.SERVING;
+		FailoverPool failover = pool.runner().failover();
+		if (failover != null) {
+			return failover.standsInFor(node) ? NodeState.CATCHING_UP : NodeState.SERVING;
 		}
 		if (replicas == null || node.settings().weight() == 0) {
 			return NodeState.SERVING;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.Operation;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.ScanPage;
 import org.slf4j.Logger;
@@ -97,7 +98,8 @@ public record MissedWriteRepair(ReplicaContext context) {
 		long started = this.context.clock().getAsLong();
 		return replica.node()
 			.send(command, null)
-			.whenComplete((answer, failure) -> this.context.record().done(replica.node(), "repair", failure, started));
+			.whenComplete((answer, failure) -> this.context.record()
+				.done(replica.node(), Operation.REPAIR, failure, started));
 	}
 
 }

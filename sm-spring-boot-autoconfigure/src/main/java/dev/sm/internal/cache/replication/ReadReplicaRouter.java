@@ -6,6 +6,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.storage.Fence;
@@ -24,23 +25,23 @@ import org.jspecify.annotations.Nullable;
 public record ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext.Record record) {
 
 	/** Whether read replicas can execute a command. */
-	public static boolean concerns(PoolNode node, String verb) {
-		return !node.copies().isEmpty() && ("get".equals(verb) || "multiGet".equals(verb));
+	public static boolean concerns(PoolNode node, Operation operation) {
+		return node.hasReadReplicas() && operation.toleratesStaleReads();
 	}
 
 	/**
 	 * Executes a read.
 	 * @param primary sends a command to the primary, without recording it
 	 */
-	public <R> CompletableFuture<R> read(PoolNode node, String verb, NodeCommand<R> command, @Nullable Fence fence,
-			Supplier<CompletableFuture<R>> primary) {
+	public <R> CompletableFuture<R> read(PoolNode node, Operation operation, NodeCommand<R> command,
+			@Nullable Fence fence, Supplier<CompletableFuture<R>> primary) {
 		PoolNode copy = (fence == null) ? node.copy() : null;
 		if (copy == null || !copy.health().tryAcquirePermission()) {
-			return noted(node, verb, primary);
+			return noted(node, operation, primary);
 		}
-		return noted(copy, verb, () -> send(copy, command)).handle((answer, failure) -> {
+		return noted(copy, operation, () -> send(copy, command)).handle((answer, failure) -> {
 			boolean silent = failure != null && !Failures.answered(failure);
-			return silent ? noted(node, verb, primary) : settled(answer, failure);
+			return silent ? noted(node, operation, primary) : settled(answer, failure);
 		}).thenCompose(Function.identity());
 	}
 
@@ -54,9 +55,9 @@ public record ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext
 		return (failure != null) ? CompletableFuture.failedFuture(failure) : CompletableFuture.completedFuture(answer);
 	}
 
-	private <R> CompletableFuture<R> noted(PoolNode node, String verb, Supplier<CompletableFuture<R>> send) {
+	private <R> CompletableFuture<R> noted(PoolNode node, Operation operation, Supplier<CompletableFuture<R>> send) {
 		long started = this.clock.getAsLong();
-		return send.get().whenComplete((answer, failure) -> this.record.done(node, verb, failure, started));
+		return send.get().whenComplete((answer, failure) -> this.record.done(node, operation, failure, started));
 	}
 
 }

@@ -5,6 +5,7 @@ import java.util.function.LongSupplier;
 
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.Scheduler;
@@ -29,7 +30,7 @@ public record ReplicaContext(String pool, byte[] prefix, ReplicaSettings setting
 	@FunctionalInterface
 	public interface Record {
 
-		void done(PoolNode node, String verb, @Nullable Throwable failure, long started);
+		void done(PoolNode node, Operation operation, @Nullable Throwable failure, long started);
 
 	}
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.Operation;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
@@ -22,8 +23,6 @@ import dev.sm.storage.ValueWithTtl;
  * once at a time, and the number of copies in progress is limited.
  */
 final class ReplicaCopy {
-
-	private static final String VERB = "repair";
 
 	/** The maximum number of copies in progress. */
 	private static final int MOST = 256;
@@ -113,7 +112,7 @@ final class ReplicaCopy {
 	}
 
 	private CompletableFuture<Boolean> put(Replica target, KeyValue entry, Duration ttl, Event event) {
-		return this.replicas.ask(target, VERB, new NodeCommand.PutIfAbsent(entry, ttl, null), null)
+		return this.replicas.ask(target, Operation.REPAIR, new NodeCommand.PutIfAbsent(entry, ttl, null), null)
 			.whenComplete((absent, failure) -> {
 				if (failure == null) {
 					target.copied(absent);
@@ -125,7 +124,7 @@ final class ReplicaCopy {
 	}
 
 	private CompletableFuture<ValueWithTtl> look(Replica replica, byte[] key) {
-		return this.replicas.ask(replica, VERB, new NodeCommand.GetWithTtl(key), null);
+		return this.replicas.ask(replica, Operation.REPAIR, new NodeCommand.GetWithTtl(key), null);
 	}
 
 	/** Copy of a key to a node. */

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
@@ -21,7 +22,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 
 	private final Replicas replicas;
 
-	private final String verb;
+	private final Operation operation;
 
 	private final List<byte[]> keys;
 
@@ -35,9 +36,10 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 
 	private @Nullable Throwable failure;
 
-	ReplicaGet(Replicas replicas, String verb, NodeCommand.Get command, Replicas.Order order, @Nullable Fence fence) {
+	ReplicaGet(Replicas replicas, Operation operation, NodeCommand.Get command, Replicas.Order order,
+			@Nullable Fence fence) {
 		this.replicas = replicas;
-		this.verb = verb;
+		this.operation = operation;
 		this.keys = command.keys();
 		this.nodes = order.nodes();
 		this.fence = fence;
@@ -50,7 +52,8 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 	ReplicaGet begin() {
 		this.replicas.budget().called();
 		if (this.fence != null) {
-			new ReplicaPut<>(this.replicas, this.verb, new NodeCommand.RaiseFence(this.fence), List.of(), this.fence)
+			new ReplicaPut<>(this.replicas, this.operation, new NodeCommand.RaiseFence(this.fence), List.of(),
+					this.fence)
 				.begin()
 				.whenComplete((told, failed) -> {
 					if (failed != null) {
@@ -138,7 +141,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 			return;
 		}
 		long sent = this.replicas.context().clock().getAsLong();
-		this.replicas.ask(replica, this.verb, new NodeCommand.Get(asked), this.fence)
+		this.replicas.ask(replica, this.operation, new NodeCommand.Get(asked), this.fence)
 			.whenComplete((values, failed) -> answered(index, missing, values, failed, sent));
 	}
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
@@ -20,7 +21,7 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 
 	private final Replicas replicas;
 
-	private final String verb;
+	private final Operation operation;
 
 	private final NodeCommand<R> command;
 
@@ -30,9 +31,10 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 
 	private final WriteQuorum<R> write;
 
-	ReplicaPut(Replicas replicas, String verb, NodeCommand<R> command, List<byte[]> keys, @Nullable Fence fence) {
+	ReplicaPut(Replicas replicas, Operation operation, NodeCommand<R> command, List<byte[]> keys,
+			@Nullable Fence fence) {
 		this.replicas = replicas;
-		this.verb = verb;
+		this.operation = operation;
 		this.command = command;
 		this.keys = keys;
 		this.fence = fence;
@@ -45,7 +47,7 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 		WriteOutcome effect = new WriteOutcome(this.replicas.all().size(), this.keys.size() == 1);
 		synchronized (this.replicas.turn()) {
 			for (Replica replica : this.replicas.all()) {
-				sent.add(this.replicas.write(replica, this.verb, this.command, this.keys, this.fence, effect));
+				sent.add(this.replicas.write(replica, this.operation, this.command, this.keys, this.fence, effect));
 			}
 		}
 		// waiting callers continue only now, when others can write again

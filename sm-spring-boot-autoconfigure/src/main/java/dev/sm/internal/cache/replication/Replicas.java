@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.internal.cache.CacheListener.Event;
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
@@ -68,36 +69,37 @@ public final class Replicas {
 
 	/** Executes a command on as many nodes as necessary. */
 	@SuppressWarnings("unchecked")
-	public <R> CompletableFuture<R> execute(String verb, PoolNode first, NodeCommand<R> command,
+	public <R> CompletableFuture<R> execute(Operation operation, PoolNode first, NodeCommand<R> command,
 			@Nullable Fence fence) {
 		if (fence != null && this.context.settings().write() == ReplicaSettings.Write.ASYNC) {
-			return refused(verb + " under an ownership", "one node is enough for a write, so a former owner's"
-					+ " could succeed; set 'write' to majority or all");
+			return refused(operation.label() + " under an ownership",
+					"one node is enough for a write, so a former owner's"
+							+ " could succeed; set 'write' to majority or all");
 		}
-		if (command instanceof NodeCommand.Increment || "setIfAbsent".equals(verb)) {
-			return refused(verb, "nodes could return different results; use a sharded pool");
+		if (command instanceof NodeCommand.Increment || operation == Operation.SET_IF_ABSENT) {
+			return refused(operation.label(), "nodes could return different results; use a sharded pool");
 		}
 		List<byte[]> keys = command.keys();
 		if (keys.isEmpty() || command instanceof NodeCommand.GetWithTtl || isReserved(keys.get(0))) {
-			return ask(nearest(keys, first).nodes().get(0), verb, command, fence);
+			return ask(nearest(keys, first).nodes().get(0), operation, command, fence);
 		}
 		if (command instanceof NodeCommand.Get get) {
-			return (CompletableFuture<R>) read(verb, get, nearest(keys, first), fence);
+			return (CompletableFuture<R>) read(operation, get, nearest(keys, first), fence);
 		}
-		return new ReplicaPut<>(this, verb, command, keys, fence).begin();
+		return new ReplicaPut<>(this, operation, command, keys, fence).begin();
 	}
 
 	/**
 	 * Reads from the near cache first, if it has values of the best node. Cached values
 	 * are never copied to nodes, which may have newer ones.
 	 */
-	private CompletableFuture<List<byte @Nullable []>> read(String verb, NodeCommand.Get get, Order nodes,
+	private CompletableFuture<List<byte @Nullable []>> read(Operation operation, NodeCommand.Get get, Order nodes,
 			@Nullable Fence fence) {
 		Replica best = nodes.nodes().get(0);
 		NearRead near = NearRead.of(get.keys(), (fence == null && best.distance(get.keys()) <= Replica.GOOD)
 				? best.node().getIfPresent(get.keys()) : List.of());
 		return near.isComplete() ? CompletableFuture.completedFuture(near.values())
-				: near.with(new ReplicaGet(this, verb, new NodeCommand.Get(near.missing()), nodes, fence).begin());
+				: near.with(new ReplicaGet(this, operation, new NodeCommand.Get(near.missing()), nodes, fence).begin());
 	}
 
 	private <R> CompletableFuture<R> refused(String what, String reason) {
@@ -146,7 +148,7 @@ public final class Replicas {
 
 	/** Sends a command to a node, if its bulkhead permits it. */
 	@SuppressWarnings("unchecked")
-	<R> CompletableFuture<R> ask(Replica replica, String verb, NodeCommand<R> command, @Nullable Fence fence) {
+	<R> CompletableFuture<R> ask(Replica replica, Operation operation, NodeCommand<R> command, @Nullable Fence fence) {
 		PoolNode node = replica.node();
 		if (command instanceof NodeCommand.RaiseFence && fence != null && !node.health().open()) {
 			CompletableFuture<Boolean> told = node.announceEpoch(fence);
@@ -154,24 +156,24 @@ public final class Replicas {
 		}
 		if (!node.health().tryAcquirePermission()) {
 			NodeCircuitOpenException refusal = new NodeCircuitOpenException(node.health().reason());
-			this.context.record().done(node, verb, refusal, 0);
+			this.context.record().done(node, operation, refusal, 0);
 			return CompletableFuture.failedFuture(refusal);
 		}
 		long started = this.context.clock().getAsLong();
 		return node.send(command, fence).whenComplete((answer, failure) -> {
 			node.health().releasePermission();
-			this.context.record().done(node, verb, failure, started);
+			this.context.record().done(node, operation, failure, started);
 		});
 	}
 
 	/** Sends a write to a node, and repairs the node if it misses the write. */
-	<R> CompletableFuture<R> write(Replica replica, String verb, NodeCommand<R> command, List<byte[]> keys,
+	<R> CompletableFuture<R> write(Replica replica, Operation operation, NodeCommand<R> command, List<byte[]> keys,
 			@Nullable Fence fence, WriteOutcome effect) {
 		long[] numbers = new long[keys.size()];
 		for (int i = 0; i < numbers.length; i++) {
 			numbers[i] = replica.writes().begun(keys.get(i));
 		}
-		return ask(replica, verb, command, fence)
+		return ask(replica, operation, command, fence)
 			.whenComplete((answer, failure) -> effect.ended(failure, (end) -> ended(replica, keys, numbers, end)));
 	}
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.cache.NearCacheStatistics;
 import dev.sm.cache.Placement;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.ShardedTemplate;
@@ -57,7 +58,7 @@ public final class DefaultShardedTemplate extends BlockingOperations implements 
 	}
 
 	@Override
-	public Optional<NearCache.Counts> near() {
+	public Optional<NearCacheStatistics> near() {
 		return Optional.ofNullable(this.pool.near()).map(NearCache::counts);
 	}
 

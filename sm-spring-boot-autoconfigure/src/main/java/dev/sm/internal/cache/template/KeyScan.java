@@ -10,6 +10,7 @@ import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.node.PoolNode;
@@ -145,7 +146,7 @@ final class KeyScan implements Iterator<String> {
 
 	private <R> R ask(PoolNode node, NodeCommand<R> command) {
 		return this.pool.runner()
-			.await(Request.to("scan", this.prefix, node, command, this.requests.fence(), (found) -> found));
+			.await(Request.to(Operation.SCAN, this.prefix, node, command, this.requests.fence(), (found) -> found));
 	}
 
 	private void close() {

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.node.Failures;
@@ -149,7 +150,7 @@ final class NodeCallbackExecutor {
 	}
 
 	private String what() {
-		return Request.describe("execute", this.key);
+		return Request.describe(Operation.EXECUTE, this.key);
 	}
 
 }

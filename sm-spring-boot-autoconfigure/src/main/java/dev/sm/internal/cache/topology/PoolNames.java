@@ -22,14 +22,6 @@ public record PoolNames(String root, String encoded) {
 		return Keys.child(this.root, "phase");
 	}
 
-	/**
-	 * Returns the key of the weights, which always match the phase; they are for
-	 * operators and older versions.
-	 */
-	public String weights() {
-		return Keys.child(this.root, "weights");
-	}
-
 	/** Returns the key of the placement, which describes how the pool places keys. */
 	public String placement() {
 		return Keys.child(this.root, "placement");

@@ -39,7 +39,7 @@ final class MigrationFlows {
 		// the page shows the total flow of each node
 		boolean told = mode != null && !status.from().equals(status.to()) && description != null
 				&& description.algorithm().equals("weighted");
-		return new MigrationFlow(pool, status.phase(), mode, status.from(), status.to(), status.moved(),
+		return new MigrationFlow(pool, status.phase().name(), mode, status.from(), status.to(), status.moved(),
 				status.remaining(), status.share(), startedAt,
 				told ? kept.computeIfAbsent(change, this::flows) : List.of());
 	}

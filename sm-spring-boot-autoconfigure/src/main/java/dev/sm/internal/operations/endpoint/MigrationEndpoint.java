@@ -161,8 +161,8 @@ public class MigrationEndpoint {
 		private static Status of(MigrationStatus status) {
 			String mode = (status.mode() != null) ? status.mode().name().toLowerCase(Locale.ROOT) : null;
 			String startedAt = (status.startedAt() != null) ? status.startedAt().toString() : null;
-			return new Status(status.phase(), mode, status.from(), status.to(), status.moved(), status.remaining(),
-					status.share(), startedAt);
+			return new Status(status.phase().name(), mode, status.from(), status.to(), status.moved(),
+					status.remaining(), status.share(), startedAt);
 		}
 
 	}

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
+import dev.sm.cache.MigrationPhase;
 import dev.sm.event.MigrationEvent;
 import dev.sm.event.NodeEvent;
 import dev.sm.event.PoolEvent;
@@ -42,9 +43,9 @@ public final class PoolEvents implements CacheListener {
 	}
 
 	@Override
-	public void onStep(String pool, long migration, String step, Map<String, Integer> next) {
+	public void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> next) {
 		this.events.accept(new MigrationEvent(pool, migration, step));
-		if (step.equals("STABLE") && !next.equals(this.weights.put(pool, next))) {
+		if (step == MigrationPhase.STABLE && !next.equals(this.weights.put(pool, next))) {
 			this.events.accept(new PoolEvent(pool, next));
 		}
 	}

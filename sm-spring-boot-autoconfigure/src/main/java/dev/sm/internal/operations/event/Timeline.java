@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
+import dev.sm.cache.MigrationPhase;
 import dev.sm.event.MigrationEvent;
 import dev.sm.event.NodeEvent;
 import dev.sm.event.OperatorAction;
@@ -32,8 +33,6 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	 * The time within which a change counts as the result of an operator's request: 5 s.
 	 */
 	private static final long TOGETHER = 5000;
-
-	private static final String STABLE = "STABLE";
 
 	private final LongSupplier clock;
 
@@ -149,7 +148,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	/** Processes the step of a migration. */
 	public synchronized void migration(MigrationEvent event) {
 		String key = "migration/" + event.pool();
-		if (event.step().equals(STABLE)) {
+		if (event.step() == MigrationPhase.STABLE) {
 			end(key);
 		}
 		else {

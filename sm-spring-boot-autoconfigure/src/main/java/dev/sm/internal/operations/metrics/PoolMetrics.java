@@ -2,13 +2,14 @@ package dev.sm.internal.operations.metrics;
 
 import java.util.function.ToDoubleFunction;
 
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationStatus;
+import dev.sm.cache.NearCacheStatistics;
 import dev.sm.cache.PoolDescription.NodeInfo;
 import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.internal.cache.NearCache.Counts;
 import dev.sm.internal.cache.bootstrap.Pools;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -70,7 +71,7 @@ public class PoolMetrics implements MeterBinder {
 	private static void migration(MeterRegistry registry, PoolMigrations migrations, String pool) {
 		Gauge
 			.builder("sm.cache.migration.running", migrations,
-					(all) -> all.status(pool).phase().equals("STABLE") ? 0 : 1)
+					(all) -> all.status(pool).phase() == MigrationPhase.STABLE ? 0 : 1)
 			.description("Whether a migration is running: 1 or 0")
 			.tag("pool", pool)
 			.strongReference(true)
@@ -78,7 +79,7 @@ public class PoolMetrics implements MeterBinder {
 		Gauge.builder("sm.cache.migration.remaining", migrations, (all) -> {
 			MigrationStatus status = all.status(pool);
 			Long remaining = status.remaining();
-			return status.phase().equals("STABLE") ? 0 : (remaining != null) ? remaining : Double.NaN;
+			return status.phase() == MigrationPhase.STABLE ? 0 : (remaining != null) ? remaining : Double.NaN;
 		})
 			.description("Keys that still have to move; NaN while unknown")
 			.tag("pool", pool)
@@ -88,16 +89,16 @@ public class PoolMetrics implements MeterBinder {
 
 	private static void near(MeterRegistry registry, ShardedTemplate template) {
 		String reads = "Reads of a pool with a near cache";
-		count(registry, template, "sm.cache.near.reads", reads, Tags.of("result", "hit"), Counts::hits);
-		count(registry, template, "sm.cache.near.reads", reads, Tags.of("result", "miss"), Counts::misses);
+		count(registry, template, "sm.cache.near.reads", reads, Tags.of("result", "hit"), NearCacheStatistics::hits);
+		count(registry, template, "sm.cache.near.reads", reads, Tags.of("result", "miss"), NearCacheStatistics::misses);
 		count(registry, template, "sm.cache.near.invalidations", "Keys that nodes invalidated", Tags.empty(),
-				Counts::invalidations);
+				NearCacheStatistics::invalidations);
 		count(registry, template, "sm.cache.near.losses", "How often all cached values of a node were dropped",
-				Tags.empty(), Counts::losses);
+				Tags.empty(), NearCacheStatistics::losses);
 	}
 
 	private static void count(MeterRegistry registry, ShardedTemplate template, String name, String description,
-			Tags tags, ToDoubleFunction<Counts> value) {
+			Tags tags, ToDoubleFunction<NearCacheStatistics> value) {
 		FunctionCounter
 			.builder(name, template, (pool) -> pool.near().map((counts) -> value.applyAsDouble(counts)).orElse(0.0))
 			.description(description)

@@ -15,18 +15,11 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a pool of an earlier version had in the store, byte for byte.
+ * The stored formats of a pool, byte for byte.
  */
 class FormerPoolDocumentsTests {
 
 	private final Map<String, String> former = read();
-
-	@Test
-	void weightsAreReadAndWrittenAsTheyWere() {
-		Map<String, Integer> weights = WeightsDocument.parse(this.former.get("weights"));
-		assertThat(weights).isEqualTo(Map.of("n1", 100, "n2", 150, "n3", 0));
-		assertThat(WeightsDocument.format(weights)).isEqualTo(this.former.get("weights"));
-	}
 
 	@Test
 	void phasesAreReadAndWrittenAsTheyWere() {

@@ -10,14 +10,12 @@ import dev.sm.internal.cache.PoolWeightsChangedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Which weights a pool starts with, and the text in which they are stored.
+ * Which weights a pool starts with.
  */
 class InitialWeightsTests {
 
@@ -75,21 +73,6 @@ class InitialWeightsTests {
 		InitialWeights decision = InitialWeights.of(settings(OnChange.MIGRATE), Map.of("n1", 1, "n2", 150));
 		assertThat(decision.weights()).containsEntry("n1", 1).containsEntry("n2", 150);
 		assertThat(decision.warnings()).isEmpty();
-	}
-
-	@Test
-	void documentIsReadAsItWasWritten() {
-		Map<String, Integer> weights = Map.of("n1", 100, "n2", 0);
-		assertThat(WeightsDocument.format(weights)).isEqualTo("sm-weights 1\nn1=100\nn2=0\n");
-		assertThat(WeightsDocument.parse(WeightsDocument.format(weights))).isEqualTo(weights);
-	}
-
-	@ParameterizedTest
-	@ValueSource(strings = { "", "sm-weights 2\nn1=1\n", "sm-weights 1\n", "sm-weights 1\nn1=0\n", "sm-weights 1\nn1\n",
-			"sm-weights 1\n=1\n", "sm-weights 1\nn1=\n", "sm-weights 1\nn1=-1\n", "sm-weights 1\nn1=1000001\n",
-			"sm-weights 1\nn1=99999999\n", "sm-weights 1\nn1=1\nn1=1\n", "sm-weights 1\nn1=1\n\nn2=1\n" })
-	void damagedDocumentIsRefused(String text) {
-		assertThatIllegalArgumentException().isThrownBy(() -> WeightsDocument.parse(text));
 	}
 
 	private static PoolSettings settings(OnChange onChange) {

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.coordination.CoordinationStore;
@@ -193,12 +194,12 @@ final class MigrationWorld {
 		this.faulty = false;
 		this.store.away(false);
 		this.time.runUntil(this.instances.stream().mapToLong((instance) -> instance.pausedUntil).max().orElse(0));
-		for (int i = 0; i < 100 && phase().step() != Phase.Step.STABLE; i++) {
+		for (int i = 0; i < 100 && phase().step() != MigrationPhase.STABLE; i++) {
 			finish();
 			this.time.runUntil(this.time.now() + 1_000 * MS);
 		}
 		this.time.runUntil(this.time.now() + 3_000 * MS);
-		if (phase().step() != Phase.Step.STABLE || phase().sweep()) {
+		if (phase().step() != MigrationPhase.STABLE || phase().sweep()) {
 			return "the migration does not come to an end: " + phase();
 		}
 		this.instances.stream().filter((instance) -> !instance.dead).forEach((instance) -> {
@@ -227,8 +228,8 @@ final class MigrationWorld {
 		Phase phase = phase();
 		Progress progress = progress();
 		boolean clean = progress.m() == phase.migrationId() && progress.clean();
-		if (phase.step() == Phase.Step.RUN && (!phase.copying() || clean)) {
-			change(phase.at(Phase.Step.CLOSED));
+		if (phase.step() == MigrationPhase.RUN && (!phase.copying() || clean)) {
+			change(phase.at(MigrationPhase.CLOSED));
 		}
 	}
 

@@ -43,10 +43,7 @@ public class PoolDocumentFuzzTests {
 				+ "from.n1=100\nfrom.n2=1\nto.n1=0\nto.n2=5\n",
 				"sm-phase 2\nm=3\nstep=RUN\nmode=PASSIVE\nstartedAt=1\ncontinuum.from=jump\nhash.from=\n"
 						+ "hash-tag.from={}\nfrom.n1=1\ncontinuum.to=weighted\nhash.to=x\nhash-tag.to=\nto.n1=5\n"),
-				FuzzTarget.text("weights", REFUSED, (text) -> {
-					var weights = WeightsDocument.parse(text);
-					assertThat(WeightsDocument.parse(WeightsDocument.format(weights))).isEqualTo(weights);
-				}, "sm-weights 1\nn1=100\nn2=0\n"),
+
 				FuzzTarget.text("placement", Set.of(), (text) -> PlacementDocument.differences(text,
 						"sm-placement 1\ncontinuum=jump\nhash=\nhash-tag={}\nkey-prefix=x\nnode.n1=n1 0\n", false),
 						"sm-placement 1\ncontinuum=weighted\nhash=\nhash-tag={}\nkey-prefix=\nnode.n1=n1\n"),

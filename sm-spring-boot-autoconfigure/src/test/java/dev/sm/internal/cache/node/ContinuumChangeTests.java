@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.continuum.ContinuumSpec;
@@ -155,7 +156,8 @@ class ContinuumChangeTests {
 			pools.migrations().end("p");
 			return true;
 		});
-		await().atMost(Duration.ofSeconds(60)).until(() -> pools.migrations().status("p").phase().equals("STABLE"));
+		await().atMost(Duration.ofSeconds(60))
+			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
 	}
 
 	private Pools open(String algorithm, String hash, String url) {

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
@@ -72,7 +73,8 @@ class ExecuteMigrationTests {
 			pools.migrations().end("p");
 			return true;
 		});
-		await().atMost(Duration.ofSeconds(60)).until(() -> pools.migrations().status("p").phase().equals("STABLE"));
+		await().atMost(Duration.ofSeconds(60))
+			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
 	}
 
 	private static Pools open(RedisServerFixture server, CoordinationStore store) {

@@ -216,17 +216,17 @@ class FailoverPoolTests {
 
 	@Test
 	void standInMustBeAnotherPoolThatCan() {
-		assertRefused(new FailoverSettings("nobody", TTL), "'gutter' must name a pool that is configured");
+		assertRefused(new FailoverSettings("nobody", TTL), "'failover-pool' must name a pool that is configured");
 		assertRefused(new FailoverSettings("p", TTL), "another pool than itself");
 		assertThatExceptionOfType(InvalidPoolException.class)
 			.isThrownBy(() -> TestPools.memory(1,
-					(pool) -> pool.gutter(new FailoverSettings("spare", TTL)).type(PoolSettings.Type.REPLICATED)))
-			.withMessageContaining("'gutter' needs 'type' to be 'sharded'");
+					(pool) -> pool.failover(new FailoverSettings("spare", TTL)).type(PoolSettings.Type.REPLICATED)))
+			.withMessageContaining("'failover-pool' needs 'type' to be 'sharded'");
 	}
 
-	private static void assertRefused(FailoverSettings gutter, String message) {
+	private static void assertRefused(FailoverSettings failover, String message) {
 		assertThatExceptionOfType(InvalidPoolException.class)
-			.isThrownBy(() -> TestPools.open(TestPools.memory(1, (pool) -> pool.gutter(gutter))))
+			.isThrownBy(() -> TestPools.open(TestPools.memory(1, (pool) -> pool.failover(failover))))
 			.withMessageContaining(message);
 	}
 
@@ -255,7 +255,7 @@ class FailoverPoolTests {
 		PoolSettings settings = TestPools.settings(List.of(ScriptedNodes.URL, ScriptedNodes.URL),
 				(pool) -> change
 					.apply(pool.health(new HealthSettings(5, Duration.ofMillis(20), Duration.ofMillis(50), 100))
-						.gutter(new FailoverSettings("spare", ttl))));
+						.failover(new FailoverSettings("spare", ttl))));
 		Pools pools = TestPools.builder(this.nodes).pools(List.of(settings, spare)).build();
 		this.opened.add(pools);
 		return pools;

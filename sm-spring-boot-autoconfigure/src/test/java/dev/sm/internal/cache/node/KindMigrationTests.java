@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.DatabaseServerFixture;
@@ -180,7 +181,8 @@ class KindMigrationTests {
 			pools.migrations().end("p");
 			return true;
 		});
-		await().atMost(Duration.ofSeconds(60)).until(() -> pools.migrations().status("p").phase().equals("STABLE"));
+		await().atMost(Duration.ofSeconds(60))
+			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
 	}
 
 }

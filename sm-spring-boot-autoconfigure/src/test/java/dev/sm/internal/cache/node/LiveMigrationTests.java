@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
@@ -171,7 +172,7 @@ class LiveMigrationTests {
 		ShardedTemplate template = pools.get("p");
 		fill(template, 500);
 		pools.migrations().begin("p", FOUR, MigrationMode.PASSIVE);
-		await().until(() -> pools.migrations().status("p").phase().equals("RUN"));
+		await().until(() -> pools.migrations().status("p").phase() == MigrationPhase.RUN);
 		assertThat(pools.migrations().status("p").remaining()).isNull();
 		assertFilled(template, 500);
 		await().until(() -> Long.parseLong(
@@ -191,7 +192,7 @@ class LiveMigrationTests {
 		ShardedTemplate template = pools.get("p");
 		fill(template, 2000);
 		pools.migrations().begin("p", FOUR, MigrationMode.ACTIVE);
-		await().until(() -> pools.migrations().status("p").phase().equals("RUN"));
+		await().until(() -> pools.migrations().status("p").phase() == MigrationPhase.RUN);
 		try (Stream<String> keys = template.scan("key")) {
 			assertThat(keys.collect(Collectors.toSet())).hasSize(2000);
 		}
@@ -267,7 +268,8 @@ class LiveMigrationTests {
 	}
 
 	private static void awaitStable(Pools pools) {
-		await().atMost(Duration.ofSeconds(60)).until(() -> pools.migrations().status("p").phase().equals("STABLE"));
+		await().atMost(Duration.ofSeconds(60))
+			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
 	}
 
 	private Pools open(String kind, UnaryOperator<PoolSettings.Builder> change) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.UUID;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.ShardedTemplate;
@@ -101,7 +102,7 @@ class MigrationRightsTests {
 			.isThrownBy(
 					() -> pools.migrations().begin("p", Map.of("n1", 100, "n2", 100, "n3", 100), MigrationMode.ACTIVE))
 			.withMessageContainingAll("node 'n1' of pool 'p' cannot take part", "client|kill", "migration.fence");
-		assertThat(pools.migrations().status("p").phase()).isEqualTo("STABLE");
+		assertThat(pools.migrations().status("p").phase()).isEqualTo(MigrationPhase.STABLE);
 		assertFilled(pools.get("p"));
 	}
 
@@ -143,7 +144,8 @@ class MigrationRightsTests {
 			pools.migrations().end("p");
 			return true;
 		});
-		await().atMost(Duration.ofSeconds(60)).until(() -> pools.migrations().status("p").phase().equals("STABLE"));
+		await().atMost(Duration.ofSeconds(60))
+			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
 	}
 
 	private Pools open(MigrationFence fence) {

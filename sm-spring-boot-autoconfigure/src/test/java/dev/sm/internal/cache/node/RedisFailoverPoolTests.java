@@ -35,7 +35,7 @@ class RedisFailoverPoolTests {
 
 	private static final int FAILURES = 5;
 
-	private static final Duration GUTTER_TTL = Duration.ofSeconds(3);
+	private static final Duration FAILOVER_TTL = Duration.ofSeconds(3);
 
 	@RegisterExtension
 	static final RedisServers servers = new RedisServers(3);
@@ -57,7 +57,7 @@ class RedisFailoverPoolTests {
 			.pools(List.of(
 					TestPools.settings(List.of(this.victim.url(), this.living.url()),
 							(pool) -> pool.timeout(Duration.ofSeconds(1))
-								.gutter(new FailoverSettings("spare", GUTTER_TTL))
+								.failover(new FailoverSettings("spare", FAILOVER_TTL))
 								.health(new HealthSettings(FAILURES, Duration.ofMillis(50), Duration.ofMillis(200),
 										64))),
 					PoolSettings.named("spare")
@@ -120,7 +120,7 @@ class RedisFailoverPoolTests {
 			assertThat(this.template.nodeFor(mine.get(i))).isEqualTo("n1");
 			assertThat(this.template.nodeFor(others.get(i))).isEqualTo("n2");
 			String left = this.spare.execute("PTTL", "p/" + mine.get(i));
-			assertThat(Long.parseLong(left.substring(1))).isBetween(1L, GUTTER_TTL.toMillis());
+			assertThat(Long.parseLong(left.substring(1))).isBetween(1L, FAILOVER_TTL.toMillis());
 			assertThat(this.spare.execute("EXISTS", "p/" + others.get(i))).isEqualTo(":0");
 		}
 		assertThat(this.living.execute("DBSIZE")).as("no key has moved to the living").isEqualTo(":" + KEYS);
@@ -156,7 +156,9 @@ class RedisFailoverPoolTests {
 		await().atMost(Duration.ofSeconds(30)).until(() -> state() == NodeState.SERVING);
 	}
 
-	/** It answers, so its keys stay its own: nothing of them comes into the gutter. */
+	/**
+	 * It answers, so its keys stay its own: nothing of them comes into the failover pool.
+	 */
 	@Test
 	void aFullServerIsNotStoodInFor() {
 		String key = mine(0);
@@ -180,7 +182,7 @@ class RedisFailoverPoolTests {
 
 	/** What it has can be read and deleted there, and what it refuses is not written. */
 	@Test
-	void aFullGutterRefusesWritesOfADeadServersKeys() {
+	void aFullFailoverPoolRefusesWritesOfADeadServersKeys() {
 		String key = mine(0);
 		this.victim.kill();
 		await().ignoreExceptionsInstanceOf(DataAccessException.class).until(() -> {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.UUID;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
@@ -59,7 +60,7 @@ class ShardedKvUpgradeTests {
 					return true;
 				});
 				await().atMost(Duration.ofSeconds(60))
-					.until(() -> pools.migrations().status("p").phase().equals("STABLE"));
+					.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
 				placed.forEach((key, bucket) -> assertThat(template.get(key, String.class)).isEqualTo("of " + key));
 				assertThat(placed.keySet()).anyMatch((key) -> template.nodeFor(key).equals("four"));
 			}

@@ -24,6 +24,7 @@ import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
 import dev.sm.internal.cache.PoolWeightsChangedException;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.cache.migration.PhaseDocument;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,21 +38,21 @@ class StoredWeightsTests {
 
 	private static final Duration SHORT = Duration.ofMillis(500);
 
-	private static final String KEY = "/sm/pools/p/weights";
+	private static final String KEY = "/sm/pools/p/phase";
 
 	private final MapStore store = new MapStore();
 
 	@Test
 	void firstStartWritesTheConfiguredWeights() {
 		try (Pools pools = open(1, 3, OnChange.KEEP)) {
-			assertThat(this.store.weights()).isEqualTo("sm-weights 1\nn1=1\nn2=3\n");
+			assertThat(PhaseDocument.parse(this.store.phase()).to().weights()).isEqualTo(Map.of("n1", 1, "n2", 3));
 			assertThat(pools.migrations().status("p").to()).containsEntry("n2", 3);
 		}
 	}
 
 	@Test
 	void laterStartKeepsTheStoredWeights() {
-		this.store.weights("sm-weights 1\nn1=1\nn2=3\n");
+		this.store.phase(stable(1, 3));
 		try (Pools pools = open(5, 5, OnChange.KEEP)) {
 			assertThat(pools.migrations().status("p").to()).containsEntry("n1", 1).containsEntry("n2", 3);
 			assertThat(pools.get("p").describe().nodes().get(1).share()).isCloseTo(0.75, offset(0.01));
@@ -60,7 +61,7 @@ class StoredWeightsTests {
 
 	@Test
 	void whoeverLosesTheRaceOfFirstStartsUsesWhatTheOtherWrote() {
-		this.store.beforeCommit = () -> this.store.weights("sm-weights 1\nn1=7\nn2=3\n");
+		this.store.beforeCommit = () -> this.store.phase(stable(7, 3));
 		try (Pools pools = open(1, 3, OnChange.KEEP)) {
 			assertThat(pools.migrations().status("p").to()).containsEntry("n1", 7);
 		}
@@ -71,19 +72,19 @@ class StoredWeightsTests {
 		this.store.failures.set(2);
 		try (Pools pools = open(1, 3, OnChange.FAIL)) {
 			assertThat(pools.names()).containsExactly("p");
-			assertThat(this.store.weights()).isEqualTo("sm-weights 1\nn1=1\nn2=3\n");
+			assertThat(PhaseDocument.parse(this.store.phase()).to().weights()).isEqualTo(Map.of("n1", 1, "n2", 3));
 		}
 	}
 
 	@Test
 	void changeFailsTheStartIfAskedAndClosesWhatWasOpened() {
-		this.store.weights("sm-weights 1\nn1=1\nn2=3\n");
+		this.store.phase(stable(1, 3));
 		assertThatExceptionOfType(PoolWeightsChangedException.class).isThrownBy(() -> open(5, 5, OnChange.FAIL));
 	}
 
 	@Test
 	void damagedWeightsFailTheStartAndNameTheirKey() {
-		this.store.weights("garbage");
+		this.store.phase("garbage");
 		assertThatExceptionOfType(InvalidPoolException.class).isThrownBy(() -> open(5, 5, OnChange.KEEP))
 			.withMessageContainingAll("'p'", KEY);
 	}
@@ -100,6 +101,11 @@ class StoredWeightsTests {
 		this.store.silent = true;
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> open(1, 3, OnChange.KEEP, SHORT))
 			.withMessageContainingAll("'p'", "500ms");
+	}
+
+	private static String stable(int first, int second) {
+		return "sm-phase 1\nm=1\nstep=STABLE\nstartedAt=0\nfrom.n1=%1$d\nfrom.n2=%2$d\nto.n1=%1$d\nto.n2=%2$d\n"
+			.formatted(first, second);
 	}
 
 	private Pools open(int first, int second, OnChange onChange) {
@@ -127,11 +133,11 @@ class StoredWeightsTests {
 		private volatile Runnable beforeCommit = () -> {
 		};
 
-		private void weights(String value) {
+		private void phase(String value) {
 			this.entries.put(KEY, new Entry(KEY, value, 1, null));
 		}
 
-		private String weights() {
+		private String phase() {
 			Entry entry = this.entries.get(KEY);
 			return (entry != null) ? entry.value() : null;
 		}

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolDescription;
 import dev.sm.continuum.ContinuumDiff;
@@ -77,8 +78,8 @@ class ChangesTests {
 
 	@Test
 	void migrationFlowsBetweenPairsOfNodes() {
-		MigrationStatus status = new MigrationStatus("RUN", MigrationMode.ACTIVE, Map.of("n1", 100, "n2", 100),
-				Map.of("n1", 100, "n2", 100, "n3", 100), 5, 10L, 0.33, null);
+		MigrationStatus status = new MigrationStatus(MigrationPhase.RUN, MigrationMode.ACTIVE,
+				Map.of("n1", 100, "n2", 100), Map.of("n1", 100, "n2", 100, "n3", 100), 5, 10L, 0.33, null);
 		ConsoleView view = Views.view(Map.of(), Map.of("p", new PoolDescription("p", "weighted", List.of(), 0)),
 				Map.of("p", status), List.of());
 		MigrationFlows flows = new MigrationFlows();

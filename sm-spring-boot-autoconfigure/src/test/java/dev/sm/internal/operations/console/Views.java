@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeInfo;
@@ -60,7 +61,7 @@ final class Views {
 				List.of(new NodeInfo(text, 100, 0.5, true, NodeState.SERVING),
 						new NodeInfo(text + "2", 100, 0.5, false, NodeState.CIRCUIT_OPEN)),
 				0.5);
-		MigrationStatus migration = new MigrationStatus("RUN", MigrationMode.ACTIVE, Map.of(text, 100),
+		MigrationStatus migration = new MigrationStatus(MigrationPhase.RUN, MigrationMode.ACTIVE, Map.of(text, 100),
 				Map.of(text, 100, text + "2", 100), 1L, 2L, 0.5, java.time.Instant.ofEpochMilli(1_700_000_000_000L));
 		return view(Map.of(text, new ServiceDescription(text, turn, text, participants, shards)), Map.of(text, pool),
 				Map.of(text, migration),
@@ -88,7 +89,7 @@ final class Views {
 						new NodeInfo("n3", 100, 0.4, false, NodeState.CIRCUIT_OPEN),
 						new NodeInfo("n4", 0, 0, true, NodeState.SERVING)),
 				0.4);
-		MigrationStatus migration = new MigrationStatus("RUN", MigrationMode.ACTIVE,
+		MigrationStatus migration = new MigrationStatus(MigrationPhase.RUN, MigrationMode.ACTIVE,
 				Map.of("n1", 100, "n2", 100, "n3", 100), Map.of("n1", 100, "n2", 100, "n3", 100, "n4", 100),
 				1000L * (turn + 1), 100_000L - 1000L * (turn + 1), 0.25,
 				java.time.Instant.ofEpochMilli(1_700_000_000_000L));

@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.cache.MigrationPhase;
 import dev.sm.event.MigrationEvent;
 import dev.sm.event.SmEvent;
 import org.awaitility.Awaitility;
@@ -55,7 +56,7 @@ class AsyncEventPublisherTests {
 	}
 
 	private static SmEvent event(long migration) {
-		return new MigrationEvent("pool", migration, "RUN");
+		return new MigrationEvent("pool", migration, MigrationPhase.RUN);
 	}
 
 	private static void await(CountDownLatch latch) {

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.ShardedTemplate;
@@ -214,10 +215,10 @@ final class Rebalance {
 		StringBuilder steps = new StringBuilder();
 		pools.migrations().begin(name, Map.of("n1", 100, "n2", 100, "n3", 100, "n4", weight), MigrationMode.ACTIVE);
 		long moved = 0;
-		String last = "";
-		while (!last.equals("STABLE")) {
+		MigrationPhase last = null;
+		while (last != MigrationPhase.STABLE) {
 			MigrationStatus status = pools.migrations().status(name);
-			if (!status.phase().equals(last)) {
+			if (status.phase() != last) {
 				last = status.phase();
 				steps.append(String.format(" %s %d ms", last, (System.nanoTime() - began) / 1_000_000));
 			}
@@ -225,7 +226,7 @@ final class Rebalance {
 			if (System.nanoTime() - began > PATIENCE) {
 				throw new IllegalStateException("a migration does not come to an end:" + steps + ", " + status);
 			}
-			if (last.equals("RUN") && Long.valueOf(0).equals(status.remaining())) {
+			if (last == MigrationPhase.RUN && Long.valueOf(0).equals(status.remaining())) {
 				end(pools, name);
 			}
 			Servers.sleep(5);

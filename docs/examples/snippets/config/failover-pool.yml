@@ -2,8 +2,8 @@ sm:
   cache:
     pools:
       default:
-        gutter: spare
-        gutter-ttl: 10s       # maximum TTL there
+        failover-pool: spare
+        failover-ttl: 10s       # maximum TTL there
         repair:
           directory: target/missed
         nodes:

@@ -1,0 +1,14 @@
+package dev.sm.cache;
+
+/**
+ * Statistics of a near cache since the start. Immutable.
+ *
+ * @param hits the number of reads that were answered from memory
+ * @param misses the number of reads that went to the node
+ * @param invalidations the number of keys that nodes have invalidated
+ * @param losses how often all values of a node were dropped, because an invalidation may
+ * have been missed
+ */
+public record NearCacheStatistics(long hits, long misses, long invalidations, long losses) {
+
+}
