@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -110,6 +111,28 @@ class ShardingRuntimeTests {
 		one.driver.stop(Duration.ofSeconds(15));
 		assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(10));
 		assertThat(this.instances.journal.of("p1", "drop")).hasSize(8);
+	}
+
+	@Test
+	void slowHandoffLeavesTimeToCloseTheSession() {
+		Semaphore dropsMayEnd = new Semaphore(0);
+		Instance one = this.instances.start("p1", new Nothing() {
+			@Override
+			public void drop(Shard shard) {
+				dropsMayEnd.acquireUninterruptibly();
+			}
+		});
+		eventually(() -> this.instances.settled(8));
+		Duration budget = Duration.ofSeconds(6);
+		long before = System.nanoTime();
+		try {
+			one.driver.stop(budget);
+			assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(budget);
+			assertThat(one.store.openSessions()).isEmpty();
+		}
+		finally {
+			dropsMayEnd.release(8);
+		}
 	}
 
 	@Test

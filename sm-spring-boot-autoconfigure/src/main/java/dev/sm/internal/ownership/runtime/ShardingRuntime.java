@@ -281,13 +281,15 @@ public final class ShardingRuntime implements AutoCloseable {
 			return;
 		}
 		long deadline = this.loop.now() + budget.toNanos();
-		Duration reserve = reserve(budget);
+		Duration handoffBudget = budget.minus(reserve(budget));
+		long handoffDeadline = this.loop.now() + handoffBudget.toNanos();
 		Map<String, ServiceDriver> drivers = this.running;
 		if (!drivers.isEmpty() && !budget.isZero()) {
-			CompletableFuture<Void> handedOff = CompletableFuture.allOf(each(drivers, (driver) -> driver.stop(budget)));
-			if (!await(handedOff, deadline)) {
+			CompletableFuture<Void> handedOff = CompletableFuture
+				.allOf(each(drivers, (driver) -> driver.stop(handoffBudget)));
+			if (!await(handedOff, handoffDeadline)) {
 				logger.warn("Participant '{}' could not hand off all shards within {} ms",
-						this.settings.participantId(), budget.toMillis());
+						this.settings.participantId(), handoffBudget.toMillis());
 			}
 		}
 		await(this.membership.stop().toCompletableFuture(), deadline);
