@@ -402,16 +402,6 @@ public final class SimulatedCluster implements AutoCloseable {
 			return null;
 		}
 
-		@Override
-		public void add(Shard shard) {
-			// holds none
-		}
-
-		@Override
-		public void drop(Shard shard) {
-			// holds none
-		}
-
 	}
 
 }

@@ -184,21 +184,15 @@ class SimulatedClusterTests {
 		}
 
 		@Override
-		public void add(Shard shard) {
-		}
-
-		@Override
 		public void add(Shard shard, byte[] state) {
-			SimulatedClusterTests.this.states.add(new String(state, StandardCharsets.UTF_8));
+			if (state != null) {
+				SimulatedClusterTests.this.states.add(new String(state, StandardCharsets.UTF_8));
+			}
 		}
 
 		@Override
-		public byte[] release(Shard shard) {
+		public byte[] drop(Shard shard) {
 			return ("left by " + this.id).getBytes(StandardCharsets.UTF_8);
-		}
-
-		@Override
-		public void drop(Shard shard) {
 		}
 
 		@Override

@@ -244,16 +244,9 @@ public final class SimulatedParticipant {
 			ShardCallback callback = SimulatedParticipant.this.callback;
 			switch (invoke.call()) {
 				case PREPARE -> callback.prepare(shard);
-				case ADD -> {
-					if (invoke.state() != null) {
-						callback.add(shard, invoke.state());
-					}
-					else {
-						callback.add(shard);
-					}
-				}
+				case ADD -> callback.add(shard, invoke.state());
 				case DROP -> {
-					return callback.release(shard);
+					return callback.drop(shard);
 				}
 				case DISCARD -> callback.discard(shard);
 				case KEEP -> {

@@ -90,16 +90,7 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	@Override
-	public void add(Shard shard) throws Exception {
-		addWith(shard, null);
-	}
-
-	@Override
-	public void add(Shard shard, byte[] state) throws Exception {
-		addWith(shard, state);
-	}
-
-	private void addWith(Shard shard, byte @Nullable [] handed) throws Exception {
+	public void add(Shard shard, byte @Nullable [] handed) throws Exception {
 		begin(shard, this.stateMethods.add(shard, handed));
 		this.states.taken(shard, handed);
 		if (this.stateMethods.takesState() && (!hasSnapshots() || this.states.kept().snapshotInterval().isZero())) {
@@ -133,7 +124,7 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	@Override
-	public byte @Nullable [] release(Shard shard) throws Exception {
+	public byte @Nullable [] drop(Shard shard) throws Exception {
 		Life life = this.lives.remove(shard.id());
 		if (life == null) {
 			this.stateMethods.drop(shard);
@@ -147,21 +138,11 @@ final class BeanShardCallback implements ShardCallback {
 		return this.states.keep(shard, state);
 	}
 
-	@Override
-	public void drop(Shard shard) throws Exception {
-		Life life = this.lives.remove(shard.id());
-		StateBuffer offered = (life != null) ? life.end() : null;
-		if (offered != null) {
-			this.states.withdraw(offered);
-		}
-		this.stateMethods.drop(shard);
-	}
-
 	/** Calls the handler only if it was called to prepare the shard. */
 	@Override
 	public void discard(Shard shard) throws Exception {
 		if (this.stateMethods.isPrepared(shard)) {
-			drop(shard);
+			this.stateMethods.drop(shard);
 		}
 		this.states.passed(shard);
 	}

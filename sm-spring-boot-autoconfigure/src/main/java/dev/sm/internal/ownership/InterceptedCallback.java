@@ -1,64 +1,70 @@
 package dev.sm.internal.ownership;
 
+import java.util.Collection;
+
 import dev.sm.internal.ownership.ShardCallInterceptor.Event;
 import dev.sm.shard.Shard;
+import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Callback whose calls an interceptor gets first.
  */
-final class InterceptedCallback extends ForwardingCallback {
-
-	private final ShardCallInterceptor interceptor;
-
-	InterceptedCallback(ShardCallback delegate, ShardCallInterceptor interceptor) {
-		super(delegate);
-		this.interceptor = interceptor;
-	}
+record InterceptedCallback(ShardCallback delegate, ShardCallInterceptor interceptor) implements ShardCallback {
 
 	@Override
 	public void prepare(Shard shard) throws Exception {
-		intercept(Event.PREPARE, shard, () -> this.delegate.prepare(shard));
-	}
-
-	@Override
-	public void add(Shard shard) throws Exception {
-		intercept(Event.ADD, shard, () -> this.delegate.add(shard));
-	}
-
-	@Override
-	public void add(Shard shard, byte[] state) throws Exception {
-		intercept(Event.ADD, shard, () -> this.delegate.add(shard, state));
-	}
-
-	@Override
-	public byte @Nullable [] release(Shard shard) throws Exception {
-		return this.interceptor.intercept(Event.DROP, shard, () -> this.delegate.release(shard));
-	}
-
-	@Override
-	public void drop(Shard shard) throws Exception {
-		intercept(Event.DROP, shard, () -> this.delegate.drop(shard));
-	}
-
-	@Override
-	public void discard(Shard shard) throws Exception {
-		intercept(Event.DISCARD, shard, () -> this.delegate.discard(shard));
-	}
-
-	private void intercept(Event event, Shard shard, StatelessCall call) throws Exception {
-		this.interceptor.intercept(event, shard, () -> {
-			call.run();
+		this.interceptor.intercept(Event.PREPARE, shard, () -> {
+			this.delegate.prepare(shard);
 			return null;
 		});
 	}
 
-	/** Call that returns no state. */
-	@FunctionalInterface
-	private interface StatelessCall {
+	@Override
+	public void add(Shard shard, byte @Nullable [] state) throws Exception {
+		this.interceptor.intercept(Event.ADD, shard, () -> {
+			this.delegate.add(shard, state);
+			return null;
+		});
+	}
 
-		void run() throws Exception;
+	@Override
+	public byte @Nullable [] drop(Shard shard) throws Exception {
+		return this.interceptor.intercept(Event.DROP, shard, () -> this.delegate.drop(shard));
+	}
 
+	@Override
+	public void discard(Shard shard) throws Exception {
+		this.interceptor.intercept(Event.DISCARD, shard, () -> {
+			this.delegate.discard(shard);
+			return null;
+		});
+	}
+
+	@Override
+	public @Nullable Collection<ShardSpec> shards() throws Exception {
+		return this.delegate.shards();
+	}
+
+	@Override
+	public boolean keep(Shard shard, byte[] state) throws Exception {
+		return this.delegate.keep(shard, state);
+	}
+
+	@Override
+	public ShardLoad load(Shard shard) throws Exception {
+		return this.delegate.load(shard);
+	}
+
+	@Override
+	public HandoffSupport handoffSupport() {
+		return this.delegate.handoffSupport();
+	}
+
+	@Override
+	public String toString() {
+		return this.delegate.toString();
 	}
 
 }

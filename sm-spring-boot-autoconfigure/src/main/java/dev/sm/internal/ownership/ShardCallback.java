@@ -18,6 +18,10 @@ public interface ShardCallback {
 	/** The maximum size of the state that an owner hands to the next one, in bytes. */
 	int MAX_STATE_BYTES = 32 * 1024;
 
+	/** Callback that accepts every shard and does nothing. */
+	ShardCallback NONE = new ShardCallback() {
+	};
+
 	/**
 	 * Returns all shards of the service, if this callback knows them. The controller
 	 * calls this method periodically, and {@link ShardManager#refresh()} calls it at
@@ -42,18 +46,11 @@ public interface ShardCallback {
 
 	/**
 	 * Adds a shard, which this participant owns from now on.
-	 * @throws Exception if it cannot be added; sm retries, then tries another participant
-	 */
-	void add(Shard shard) throws Exception;
-
-	/**
-	 * Adds a shard together with the state that its last owner handed over.
-	 * @param state the value that {@link #release(Shard)} returned there
+	 * @param state what {@link #drop(Shard)} returned on the last owner, or {@code null}
 	 * @throws Exception if it cannot be added; sm retries, then tries another
 	 * participant, with the same state
 	 */
-	default void add(Shard shard, byte[] state) throws Exception {
-		add(shard);
+	default void add(Shard shard, byte @Nullable [] state) throws Exception {
 	}
 
 	/**
@@ -65,15 +62,14 @@ public interface ShardCallback {
 	 * @return at most {@link #MAX_STATE_BYTES} for the next owner, or {@code null}
 	 * @throws Exception if dropping failed; the shard counts as dropped all the same
 	 */
-	default byte @Nullable [] release(Shard shard) throws Exception {
-		drop(shard);
+	default byte @Nullable [] drop(Shard shard) throws Exception {
 		return null;
 	}
 
 	/**
-	 * Saves state that {@link #release(Shard)} returned and that has no next owner,
-	 * because no other participant is running or the session has ended. This is the last
-	 * chance to save it.
+	 * Saves state that {@link #drop(Shard)} returned and that has no next owner, because
+	 * no other participant is running or the session has ended. This is the last chance
+	 * to save it.
 	 * @param shard the shard, no longer held
 	 * @return whether a later owner will find the state
 	 * @throws Exception if it could not be saved
@@ -81,13 +77,6 @@ public interface ShardCallback {
 	default boolean keep(Shard shard, byte[] state) throws Exception {
 		return false;
 	}
-
-	/**
-	 * Drops a shard. This participant owns the shard until the method returns.
-	 * @param shard the shard, possibly no longer held
-	 * @throws Exception if dropping failed; the shard counts as dropped all the same
-	 */
-	void drop(Shard shard) throws Exception;
 
 	/**
 	 * Discards what was loaded for a shard that was prepared but never added, and is no

@@ -44,8 +44,8 @@ class HandedOverStateTests {
 	void textGoesFromDropToAdd() throws Exception {
 		ShardCallback callback = callback(new Texts(this.calls));
 		callback.add(ShardHandlersTests.SHARD, STATE);
-		assertThat(callback.release(ShardHandlersTests.SHARD)).isEqualTo(STATE);
-		callback.add(ShardHandlersTests.SHARD);
+		assertThat(callback.drop(ShardHandlersTests.SHARD)).isEqualTo(STATE);
+		callback.add(ShardHandlersTests.SHARD, null);
 		assertThat(this.calls).containsExactly("add 7 läuft", "add 7 null");
 	}
 
@@ -53,23 +53,23 @@ class HandedOverStateTests {
 	void bytesGoFromDropToAdd() throws Exception {
 		ShardCallback callback = callback(new Bytes(this.calls));
 		callback.add(ShardHandlersTests.SHARD, STATE);
-		assertThat(callback.release(ShardHandlersTests.SHARD)).isEqualTo(STATE);
+		assertThat(callback.drop(ShardHandlersTests.SHARD)).isEqualTo(STATE);
 		assertThat(this.calls).containsExactly("add 7 6");
 	}
 
 	@Test
 	void valuesGoFromDropToAdd() throws Exception {
 		ShardCallback callback = callback(new Values(this.calls));
-		callback.add(ShardHandlersTests.SHARD);
-		callback.add(ShardHandlersTests.SHARD, callback.release(ShardHandlersTests.SHARD));
+		callback.add(ShardHandlersTests.SHARD, null);
+		callback.add(ShardHandlersTests.SHARD, callback.drop(ShardHandlersTests.SHARD));
 		assertThat(this.calls).containsExactly("add null", "add {a=[Item[name=b]]}");
 	}
 
 	@Test
 	void streamsGoFromDropToAdd() throws Exception {
 		ShardCallback callback = callback(new Streams(this.calls));
-		callback.add(ShardHandlersTests.SHARD);
-		callback.add(ShardHandlersTests.SHARD, callback.release(ShardHandlersTests.SHARD));
+		callback.add(ShardHandlersTests.SHARD, null);
+		callback.add(ShardHandlersTests.SHARD, callback.drop(ShardHandlersTests.SHARD));
 		assertThat(this.calls).containsExactly("add nothing", "add läuft");
 	}
 
@@ -77,13 +77,13 @@ class HandedOverStateTests {
 	void anAddThatWantsNoneIsCalledAllTheSame() throws Exception {
 		ShardCallback callback = callback(new Plain(this.calls));
 		callback.add(ShardHandlersTests.SHARD, STATE);
-		assertThat(callback.release(ShardHandlersTests.SHARD)).isNull();
+		assertThat(callback.drop(ShardHandlersTests.SHARD)).isNull();
 		assertThat(this.calls).containsExactly("add 7");
 	}
 
 	@Test
 	void whatWasNeverAddedLeavesNothing() throws Exception {
-		assertThat(callback(new Texts(this.calls)).release(ShardHandlersTests.SHARD)).isNull();
+		assertThat(callback(new Texts(this.calls)).drop(ShardHandlersTests.SHARD)).isNull();
 	}
 
 	@Test

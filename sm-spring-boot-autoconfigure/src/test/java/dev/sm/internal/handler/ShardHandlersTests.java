@@ -63,7 +63,7 @@ class ShardHandlersTests {
 		try (GenericApplicationContext context = contextWith(AllMethods.class)) {
 			ShardCallback callback = callback(context);
 			callback.prepare(SHARD);
-			callback.add(SHARD);
+			callback.add(SHARD, null);
 			double load = callback.load(SHARD).value();
 			callback.drop(SHARD);
 			assertThat(context.getBean(AllMethods.class).calls).containsExactly("prepare 7", "add 7", "drop");
@@ -85,7 +85,8 @@ class ShardHandlersTests {
 	void whatAMethodThrowsComesOut() {
 		try (GenericApplicationContext context = contextWith(Throwing.class)) {
 			ShardCallback callback = callback(context);
-			assertThatExceptionOfType(IOException.class).isThrownBy(() -> callback.add(SHARD)).withMessage("no disk");
+			assertThatExceptionOfType(IOException.class).isThrownBy(() -> callback.add(SHARD, null))
+				.withMessage("no disk");
 		}
 	}
 
@@ -95,7 +96,7 @@ class ShardHandlersTests {
 			context.registerBean("lazy", AllMethods.class, (definition) -> definition.setLazyInit(true));
 			context.refresh();
 			assertThat(context.getBeanFactory().containsSingleton("lazy")).isFalse();
-			callback(context).add(SHARD);
+			callback(context).add(SHARD, null);
 			assertThat(context.getBean(AllMethods.class).calls).containsExactly("add 7");
 		}
 	}
@@ -103,7 +104,7 @@ class ShardHandlersTests {
 	@Test
 	void inheritedMethodsAreCalled() throws Exception {
 		try (GenericApplicationContext context = contextWith(Inheriting.class)) {
-			callback(context).add(SHARD);
+			callback(context).add(SHARD, null);
 			assertThat(context.getBean(Inheriting.class).calls).containsExactly("inherited add 7");
 		}
 	}
@@ -112,7 +113,7 @@ class ShardHandlersTests {
 	void callsGoThroughAClassProxy() throws Exception {
 		List<String> intercepted = new ArrayList<>();
 		try (GenericApplicationContext context = proxying(AllMethods.class, true, intercepted)) {
-			callback(context).add(SHARD);
+			callback(context).add(SHARD, null);
 			assertThat(intercepted).contains("add");
 			assertThat(((AllMethods) context.getBean("handler")).calls()).containsExactly("add 7");
 		}
@@ -122,7 +123,7 @@ class ShardHandlersTests {
 	void callsGoThroughAnInterfaceProxy() throws Exception {
 		List<String> intercepted = new ArrayList<>();
 		try (GenericApplicationContext context = proxying(BehindInterface.class, false, intercepted)) {
-			callback(context).add(SHARD);
+			callback(context).add(SHARD, null);
 			assertThat(intercepted).containsExactly("add");
 			assertThat(context.getBean("handler")).isNotInstanceOf(BehindInterface.class);
 		}
@@ -138,7 +139,7 @@ class ShardHandlersTests {
 			definition.setInstanceSupplier(BehindInterface::new);
 			context.registerBeanDefinition("handler", definition);
 			context.refresh();
-			callback(context).add(SHARD);
+			callback(context).add(SHARD, null);
 			assertThat(intercepted).containsExactly("add");
 		}
 	}
@@ -190,7 +191,7 @@ class ShardHandlersTests {
 	@Test
 	void everyMethodIsOptional() throws Exception {
 		try (GenericApplicationContext context = contextWith(WithoutAdd.class)) {
-			callback(context).add(SHARD);
+			callback(context).add(SHARD, null);
 		}
 	}
 

@@ -51,9 +51,9 @@ class ShardLifeTests {
 	void whatAddReturnsIsStartedAndStoppedBeforeTheDrop() throws Exception {
 		Containers.EVENTS.clear();
 		ShardCallback callback = callback(Containers.class, Duration.ofSeconds(5));
-		callback.add(SHARD);
+		callback.add(SHARD, null);
 		assertThat(Containers.EVENTS).containsExactly("add", "start a", "start b");
-		callback.release(SHARD);
+		callback.drop(SHARD);
 		assertThat(Containers.EVENTS).containsExactly("add", "start a", "start b", "stop b", "destroy b", "stop a",
 				"destroy a", "close", "drop");
 	}
@@ -62,7 +62,7 @@ class ShardLifeTests {
 	void whatIsStartedStopsWhenTheNextCannotStart() {
 		Containers.EVENTS.clear();
 		ShardCallback callback = callback(Broken.class, Duration.ofSeconds(5));
-		assertThatIllegalStateException().isThrownBy(() -> callback.add(SHARD)).withMessage("no broker");
+		assertThatIllegalStateException().isThrownBy(() -> callback.add(SHARD, null)).withMessage("no broker");
 		assertThat(Containers.EVENTS).containsExactly("start a", "start broken", "destroy broken", "stop a",
 				"destroy a");
 	}
@@ -70,8 +70,8 @@ class ShardLifeTests {
 	@Test
 	void shardIsDroppedThoughItsLastSnapshotFails() throws Exception {
 		ShardCallback callback = callback(BrokenSnapshot.class, Duration.ofSeconds(5));
-		callback.add(SHARD);
-		assertThatIllegalStateException().isThrownBy(() -> callback.release(SHARD)).withMessage("not serializable");
+		callback.add(SHARD, null);
+		assertThatIllegalStateException().isThrownBy(() -> callback.drop(SHARD)).withMessage("not serializable");
 		assertThat(BrokenSnapshot.dropped).isTrue();
 	}
 
@@ -79,7 +79,7 @@ class ShardLifeTests {
 	void runsNeverOverlapAndEndBeforeTheDrop() throws Exception {
 		Slow.reset();
 		ShardCallback callback = callback(Slow.class, Duration.ofSeconds(20));
-		callback.add(SHARD);
+		callback.add(SHARD, null);
 		assertThat(Slow.started.await(20, TimeUnit.SECONDS)).isTrue();
 		CompletableFuture<Void> dropped = CompletableFuture.runAsync(() -> release(callback));
 		assertThat(dropped).isNotDone();
@@ -95,16 +95,16 @@ class ShardLifeTests {
 	void runThatTakesTooLongIsInterrupted() throws Exception {
 		Slow.reset();
 		ShardCallback callback = callback(Slow.class, Duration.ofMillis(50));
-		callback.add(SHARD);
+		callback.add(SHARD, null);
 		assertThat(Slow.started.await(20, TimeUnit.SECONDS)).isTrue();
-		callback.release(SHARD);
+		callback.drop(SHARD);
 		assertThat(Slow.interrupted).isTrue();
 		assertThat(Slow.DROPPED).isTrue();
 	}
 
 	private static void release(ShardCallback callback) {
 		try {
-			callback.release(SHARD);
+			callback.drop(SHARD);
 		}
 		catch (Exception ex) {
 			throw new IllegalStateException(ex);

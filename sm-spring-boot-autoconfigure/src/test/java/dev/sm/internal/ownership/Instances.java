@@ -13,6 +13,8 @@ import java.util.concurrent.Executors;
 
 import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.ownership.ShardCallInterceptor.Call;
+import dev.sm.internal.ownership.ShardCallInterceptor.Event;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
@@ -60,17 +62,7 @@ final class Instances implements AutoCloseable {
 	}
 
 	Instance start(String id) {
-		return start(id, new ShardCallback() {
-
-			@Override
-			public void add(Shard shard) {
-			}
-
-			@Override
-			public void drop(Shard shard) {
-			}
-
-		});
+		return start(id, ShardCallback.NONE);
 	}
 
 	Instance start(String id, @Nullable ShardCallback callback) {
@@ -155,7 +147,8 @@ final class Instances implements AutoCloseable {
 			this.driver = new ShardingRuntime(this.store, settings, List.of(Instances.this.service),
 					Instances.this.executor);
 			if (callback != null) {
-				this.driver.register(SERVICE, new Recorder(callback));
+				ShardCallInterceptor recorder = this::record;
+				this.driver.register(SERVICE, recorder.around(callback));
 			}
 		}
 
@@ -180,42 +173,21 @@ final class Instances implements AutoCloseable {
 		}
 
 		/**
-		 * Writes the journal. A drop is written when it is over, the rest when it begins.
+		 * Writes the journal: a prepare when it begins, an add or drop when it is over.
 		 */
-		private final class Recorder extends ForwardingCallback {
-
-			private Recorder(ShardCallback callback) {
-				super(callback);
-			}
-
-			@Override
-			public void prepare(Shard shard) throws Exception {
+		private byte @Nullable [] record(Event event, Shard shard, Call call) throws Exception {
+			if (event == Event.PREPARE) {
 				write("prepare", shard);
-				super.prepare(shard);
 			}
-
-			@Override
-			public void add(Shard shard) throws Exception {
-				super.add(shard);
-				write("add", shard);
+			byte[] state = call.proceed();
+			if (event == Event.ADD || event == Event.DROP) {
+				write((event == Event.ADD) ? "add" : "drop", shard);
 			}
+			return state;
+		}
 
-			@Override
-			public void drop(Shard shard) throws Exception {
-				super.drop(shard);
-				write("drop", shard);
-			}
-
-			@Override
-			public byte[] release(Shard shard) throws Exception {
-				drop(shard);
-				return null;
-			}
-
-			private void write(String call, Shard shard) {
-				Instances.this.journal.write(Instance.this.settings.participantId(), call, shard);
-			}
-
+		private void write(String call, Shard shard) {
+			Instances.this.journal.write(this.settings.participantId(), call, shard);
 		}
 
 	}

@@ -141,14 +141,6 @@ class NamedShardsTests {
 			return NamedShardsTests.this.rows.stream().map(ShardSpec::of).toList();
 		}
 
-		@Override
-		public void add(Shard shard) {
-		}
-
-		@Override
-		public void drop(Shard shard) {
-		}
-
 	}
 
 }

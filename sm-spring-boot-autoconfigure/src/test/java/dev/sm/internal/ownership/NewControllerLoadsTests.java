@@ -61,14 +61,6 @@ class NewControllerLoadsTests {
 	private static final class Uneven implements ShardCallback {
 
 		@Override
-		public void add(Shard shard) {
-		}
-
-		@Override
-		public void drop(Shard shard) {
-		}
-
-		@Override
 		public ShardLoad load(Shard shard) {
 			return ShardLoad.of((Integer.parseInt(shard.id()) < 9) ? 20 : 1);
 		}

@@ -21,6 +21,7 @@ import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,10 +117,11 @@ class ShardingRuntimeTests {
 	@Test
 	void slowHandoffLeavesTimeToCloseTheSession() {
 		Semaphore dropsMayEnd = new Semaphore(0);
-		Instance one = this.instances.start("p1", new Nothing() {
+		Instance one = this.instances.start("p1", new ShardCallback() {
 			@Override
-			public void drop(Shard shard) {
+			public byte @Nullable [] drop(Shard shard) {
 				dropsMayEnd.acquireUninterruptibly();
+				return null;
 			}
 		});
 		eventually(() -> this.instances.settled(8));
@@ -163,7 +165,7 @@ class ShardingRuntimeTests {
 		this.instances.withTtl(Duration.ofSeconds(2));
 		Instance one = this.instances.start("p1");
 		eventually(() -> this.instances.settled(8));
-		Instance twin = this.instances.create(this.instances.settings("p1"), new Nothing());
+		Instance twin = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
 		twin.driver.start();
 		assertThatExceptionOfType(DuplicateParticipantException.class)
 			.isThrownBy(() -> twin.driver.awaitReady(Duration.ofSeconds(20)))
@@ -203,7 +205,7 @@ class ShardingRuntimeTests {
 
 	@Test
 	void addressOfTheStartIsTold() {
-		Instance one = this.instances.create(this.instances.settings("p1"), new Nothing());
+		Instance one = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
 		one.driver.start(URI.create("http://127.0.0.1:4711"));
 		one.driver.awaitReady(Duration.ofSeconds(20));
 		eventually(() -> one.manager()
@@ -215,7 +217,7 @@ class ShardingRuntimeTests {
 
 	@Test
 	void absentStoreIsNotReadyUntilItIsThere() {
-		Instance one = this.instances.create(this.instances.settings("p1"), new Nothing());
+		Instance one = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
 		one.store.cut();
 		one.driver.start();
 		assertThatExceptionOfType(ShardManagerException.class)
@@ -232,10 +234,10 @@ class ShardingRuntimeTests {
 		this.instances.with(ServiceSettings.of(Instances.SERVICE, 3000));
 		AtomicReference<ShardManager> manager = new AtomicReference<>();
 		Set<String> missing = ConcurrentHashMap.newKeySet();
-		Instance one = this.instances.create(this.instances.settings("p1"), new Nothing() {
+		Instance one = this.instances.create(this.instances.settings("p1"), new ShardCallback() {
 
 			@Override
-			public void add(Shard shard) {
+			public void add(Shard shard, byte @Nullable [] state) {
 				if (manager.get().held(shard.id()).isEmpty()) {
 					missing.add(shard.id());
 				}
@@ -251,10 +253,10 @@ class ShardingRuntimeTests {
 	@Test
 	void handlerThatThrowsOnceIsCalledAgain() {
 		AtomicInteger attempts = new AtomicInteger();
-		Instance one = this.instances.start("p1", new Nothing() {
+		Instance one = this.instances.start("p1", new ShardCallback() {
 
 			@Override
-			public void add(Shard shard) {
+			public void add(Shard shard, byte @Nullable [] state) {
 				if (shard.id().equals("3") && attempts.incrementAndGet() == 1) {
 					throw new IllegalStateException("expected by a test");
 				}
@@ -268,10 +270,10 @@ class ShardingRuntimeTests {
 
 	@Test
 	void shardThatFailsHereIsHeldElsewhere() {
-		Instance one = this.instances.start("p1", new Nothing() {
+		Instance one = this.instances.start("p1", new ShardCallback() {
 
 			@Override
-			public void add(Shard shard) {
+			public void add(Shard shard, byte @Nullable [] state) {
 				if (shard.id().equals("3")) {
 					throw new IllegalStateException("expected by a test");
 				}
@@ -287,10 +289,10 @@ class ShardingRuntimeTests {
 	void handlerThatHangsHarmsItsShardOnly() {
 		this.instances.with(service(Duration.ofMillis(200), DropTimeoutPolicy.FENCE));
 		CountDownLatch interrupted = new CountDownLatch(1);
-		Instance one = this.instances.start("p1", new Nothing() {
+		Instance one = this.instances.start("p1", new ShardCallback() {
 
 			@Override
-			public void add(Shard shard) throws Exception {
+			public void add(Shard shard, byte @Nullable [] state) throws Exception {
 				if (shard.id().equals("3")) {
 					hang(interrupted);
 				}
@@ -308,13 +310,14 @@ class ShardingRuntimeTests {
 	void dropThatHangsIsFencedAndHandedOver() {
 		this.instances.with(service(Duration.ofMillis(200), DropTimeoutPolicy.FENCE));
 		AtomicBoolean hangs = new AtomicBoolean(true);
-		Instance one = this.instances.start("p1", new Nothing() {
+		Instance one = this.instances.start("p1", new ShardCallback() {
 
 			@Override
-			public void drop(Shard shard) {
+			public byte @Nullable [] drop(Shard shard) {
 				while (hangs.get()) {
 					Thread.onSpinWait();
 				}
+				return null;
 			}
 
 		});
@@ -336,13 +339,14 @@ class ShardingRuntimeTests {
 	void dropThatHangsCanGiveUpTheSession() throws Exception {
 		this.instances.with(service(Duration.ofMillis(200), DropTimeoutPolicy.EXIT));
 		AtomicBoolean hangs = new AtomicBoolean(true);
-		Instance one = this.instances.start("p1", new Nothing() {
+		Instance one = this.instances.start("p1", new ShardCallback() {
 
 			@Override
-			public void drop(Shard shard) {
+			public byte @Nullable [] drop(Shard shard) {
 				while (hangs.get()) {
 					Thread.onSpinWait();
 				}
+				return null;
 			}
 
 		});
@@ -363,8 +367,8 @@ class ShardingRuntimeTests {
 	@Test
 	void callbackIsRegisteredOnceAndBeforeTheStart() {
 		Instance one = this.instances.start("p1");
-		assertThatIllegalStateException().isThrownBy(() -> one.driver.register(Instances.SERVICE, new Nothing()));
-		assertThatIllegalArgumentException().isThrownBy(() -> one.driver.register("other", new Nothing()))
+		assertThatIllegalStateException().isThrownBy(() -> one.driver.register(Instances.SERVICE, ShardCallback.NONE));
+		assertThatIllegalArgumentException().isThrownBy(() -> one.driver.register("other", ShardCallback.NONE))
 			.withMessageContaining("'other'");
 	}
 
@@ -415,21 +419,6 @@ class ShardingRuntimeTests {
 		finally {
 			interrupted.countDown();
 		}
-	}
-
-	/**
-	 * Does nothing.
-	 */
-	private static class Nothing implements ShardCallback {
-
-		@Override
-		public void add(Shard shard) throws Exception {
-		}
-
-		@Override
-		public void drop(Shard shard) throws Exception {
-		}
-
 	}
 
 }

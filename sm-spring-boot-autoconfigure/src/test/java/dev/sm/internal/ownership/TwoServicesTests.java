@@ -82,8 +82,8 @@ class TwoServicesTests {
 
 	private ShardingRuntime started(OwnershipSettings settings) {
 		ShardingRuntime driver = new ShardingRuntime(this.store, settings, SERVICES, this.executor);
-		driver.register("orders", new Nothing());
-		driver.register("bills", new Nothing());
+		driver.register("orders", ShardCallback.NONE);
+		driver.register("bills", ShardCallback.NONE);
 		driver.start();
 		driver.awaitReady(Duration.ofSeconds(20));
 		return driver;
@@ -91,21 +91,6 @@ class TwoServicesTests {
 
 	private static int held(ShardingRuntime driver, String service) {
 		return driver.manager(service).held().size();
-	}
-
-	/**
-	 * Does nothing.
-	 */
-	private static final class Nothing implements ShardCallback {
-
-		@Override
-		public void add(Shard shard) {
-		}
-
-		@Override
-		public void drop(Shard shard) {
-		}
-
 	}
 
 }

@@ -8,7 +8,6 @@ import java.util.concurrent.Callable;
 import dev.sm.internal.ownership.Instances.Instance;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
-import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -34,17 +33,7 @@ class UserRequestTests {
 	@BeforeEach
 	void start() {
 		this.one = this.instances.start("p1");
-		this.two = this.instances.create(this.instances.settings("p2", Set.of("ssd")), new ShardCallback() {
-
-			@Override
-			public void add(Shard shard) {
-			}
-
-			@Override
-			public void drop(Shard shard) {
-			}
-
-		});
+		this.two = this.instances.create(this.instances.settings("p2", Set.of("ssd")), ShardCallback.NONE);
 		this.two.driver.start();
 		this.two.driver.awaitReady(Duration.ofSeconds(20));
 		eventually(() -> this.instances.settled(4) && this.instances.counts().equals(List.of(2, 2)));

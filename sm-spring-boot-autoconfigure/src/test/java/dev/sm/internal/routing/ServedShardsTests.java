@@ -30,7 +30,7 @@ class ServedShardsTests {
 	@Test
 	void aShardIsServedFromTheTimeWhenItIsAdded() throws Exception {
 		assertThat(this.served.enter("orders", "7")).isNull();
-		this.followed.add(this.shard);
+		this.followed.add(this.shard, null);
 		ServedShards.Visit visit = this.served.enter("orders", "7");
 		assertThat(visit).isNotNull();
 		assertThat(visit.shard()).isSameAs(this.shard);
@@ -40,20 +40,20 @@ class ServedShardsTests {
 	@Test
 	void aShardThatCannotBeAddedIsNotServed() {
 		this.handler.failing = true;
-		assertThatIllegalStateException().isThrownBy(() -> this.followed.add(this.shard));
+		assertThatIllegalStateException().isThrownBy(() -> this.followed.add(this.shard, null));
 		assertThat(this.served.enter("orders", "7")).isNull();
 	}
 
 	@Test
 	void aShardThatIsNotHeldIsNotServed() throws Exception {
-		this.followed.add(this.shard);
+		this.followed.add(this.shard, null);
 		this.shard.held = false;
 		assertThat(this.served.enter("orders", "7")).isNull();
 	}
 
 	@Test
 	void aDropWaitsForRequestsUnderWayAndLetsNoneIn() throws Exception {
-		this.followed.add(this.shard);
+		this.followed.add(this.shard, null);
 		ServedShards.Visit visit = this.served.enter("orders", "7");
 		long version = this.changes.version();
 		CompletableFuture<Void> dropped = drop();
@@ -70,7 +70,7 @@ class ServedShardsTests {
 	void aDropDoesNotWaitForEver() throws Exception {
 		ServedShards impatient = new ServedShards(this.changes, System::nanoTime, 1);
 		ShardCallback callback = impatient.around(this.handler);
-		callback.add(this.shard);
+		callback.add(this.shard, null);
 		assertThat(impatient.enter("orders", "7")).isNotNull();
 		callback.drop(this.shard);
 		assertThat(this.handler.drops).isEqualTo(1);
@@ -78,7 +78,7 @@ class ServedShardsTests {
 
 	@Test
 	void aDropOfWhatIsHeldNoLongerDoesNotWait() throws Exception {
-		this.followed.add(this.shard);
+		this.followed.add(this.shard, null);
 		assertThat(this.served.enter("orders", "7")).isNotNull();
 		this.shard.held = false;
 		drop().get(10, TimeUnit.SECONDS);
@@ -104,15 +104,16 @@ class ServedShardsTests {
 		private volatile int drops;
 
 		@Override
-		public void add(Shard shard) {
+		public void add(Shard shard, byte @Nullable [] state) {
 			if (this.failing) {
 				throw new IllegalStateException("not today");
 			}
 		}
 
 		@Override
-		public void drop(Shard shard) {
+		public byte @Nullable [] drop(Shard shard) {
 			this.drops++;
+			return null;
 		}
 
 	}

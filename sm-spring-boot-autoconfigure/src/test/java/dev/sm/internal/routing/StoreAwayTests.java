@@ -13,7 +13,6 @@ import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
-import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,7 +29,7 @@ class StoreAwayTests {
 				java.util.Set.of(), true, Duration.ofMillis(500), Duration.ofSeconds(1));
 		try (ShardingRuntime driver = new ShardingRuntime(store, settings, List.of(ServiceSettings.of("orders", 4)),
 				Runnable::run)) {
-			driver.register("orders", new Idle());
+			driver.register("orders", ShardCallback.NONE);
 			driver.start();
 			ShardRouter router = new DefaultShardRouter(driver.manager("orders"), Map.of("orders", 4));
 			Awaitility.await().until(() -> driver.manager("orders").held().size() == 4);
@@ -42,19 +41,6 @@ class StoreAwayTests {
 			assertThat(router.ownerOf("3")).contains(owner);
 			store.join();
 		}
-	}
-
-	/** Does nothing. */
-	private static final class Idle implements ShardCallback {
-
-		@Override
-		public void add(Shard shard) {
-		}
-
-		@Override
-		public void drop(Shard shard) {
-		}
-
 	}
 
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.json.JsonParseException;
 import org.springframework.boot.json.JsonParserFactory;
@@ -53,7 +54,7 @@ public final class ProgramCallback implements ShardCallback {
 	}
 
 	@Override
-	public void add(Shard shard) throws IOException, InterruptedException {
+	public void add(Shard shard, byte @Nullable [] state) throws IOException, InterruptedException {
 		require(send("add-shard", shard), shard);
 	}
 
@@ -62,11 +63,12 @@ public final class ProgramCallback implements ShardCallback {
 	 * shard.
 	 */
 	@Override
-	public void drop(Shard shard) throws IOException, InterruptedException {
+	public byte @Nullable [] drop(Shard shard) throws IOException, InterruptedException {
 		HttpResponse<byte[]> answer = send("drop-shard", shard);
 		if (answer.statusCode() != 404) {
 			require(answer, shard);
 		}
+		return null;
 	}
 
 	/** Reads the load, which the process need not support. */

@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
-import dev.sm.internal.ownership.ForwardingCallback;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Callback that tracks the shards that a handler has added, and drops them at once when
- * the session ends. Another instance may add them a moment later, and the state machine
- * may be busy. When the state machine then orders the drop, it gets the result of the
- * first one. Thread-safe.
+ * The shards that a handler has added, tracked to drop them at once when the session
+ * ends. Another instance may add them a moment later, and the state machine may be busy.
+ * When the state machine then orders the drop, it gets the result of the first one.
+ * Thread-safe.
  */
-final class AddedShards extends ForwardingCallback {
+final class AddedShards {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
+
+	private final ShardCallback callback;
 
 	private final Executor threads;
 
@@ -39,12 +40,11 @@ final class AddedShards extends ForwardingCallback {
 	private final AtomicLong late = new AtomicLong();
 
 	/**
-	 * Creates a callback without a shard.
 	 * @param threads run the drops after the end of a session
 	 * @param clock the monotonic time in nanoseconds
 	 */
 	AddedShards(ShardCallback callback, Executor threads, LongSupplier clock) {
-		super(callback);
+		this.callback = callback;
 		this.threads = threads;
 		this.clock = clock;
 	}
@@ -68,21 +68,11 @@ final class AddedShards extends ForwardingCallback {
 		return this.late.get();
 	}
 
-	@Override
-	public void add(Shard shard) throws Exception {
-		add(shard, () -> this.delegate.add(shard));
-	}
-
-	@Override
-	public void add(Shard shard, byte[] state) throws Exception {
-		add(shard, () -> this.delegate.add(shard, state));
-	}
-
 	/**
 	 * Adds a shard, unless it is no longer held when its turn comes; then it is not
 	 * dropped either.
 	 */
-	private void add(Shard shard, Call call) throws Exception {
+	void add(Shard shard, byte @Nullable [] state) throws Exception {
 		Added entry = this.added.get(shard.id());
 		if (entry == null || entry.shard != shard) {
 			if (!shard.held()) {
@@ -93,7 +83,7 @@ final class AddedShards extends ForwardingCallback {
 		}
 		if (entry.begin()) {
 			try {
-				call.run();
+				this.callback.add(shard, state);
 			}
 			finally {
 				entry.end();
@@ -101,22 +91,9 @@ final class AddedShards extends ForwardingCallback {
 		}
 	}
 
-	@Override
-	public byte @Nullable [] release(Shard shard) throws Exception {
+	byte @Nullable [] drop(Shard shard) throws Exception {
 		Added entry = this.added.remove(shard.id());
 		return (entry != null) ? entry.await() : null;
-	}
-
-	@Override
-	public void drop(Shard shard) throws Exception {
-		release(shard);
-	}
-
-	/** Call that adds a shard. */
-	private interface Call {
-
-		void run() throws Exception;
-
 	}
 
 	/** Shard with its only drop, whichever side starts it. */
@@ -124,7 +101,7 @@ final class AddedShards extends ForwardingCallback {
 
 		private final Shard shard;
 
-		private final FutureTask<byte @Nullable []> drop = new FutureTask<>(this::release);
+		private final FutureTask<byte @Nullable []> drop = new FutureTask<>(this::callHandler);
 
 		private boolean adding;
 
@@ -171,14 +148,14 @@ final class AddedShards extends ForwardingCallback {
 			this.drop.run();
 		}
 
-		private byte @Nullable [] release() throws Exception {
+		private byte @Nullable [] callHandler() throws Exception {
 			Expiry over = this.expiry;
 			if (over != null) {
 				over.begins();
 			}
 			this.thread = Thread.currentThread();
 			try {
-				return AddedShards.this.delegate.release(this.shard);
+				return AddedShards.this.callback.drop(this.shard);
 			}
 			finally {
 				this.thread = null;

@@ -33,6 +33,8 @@ final class HandlerActions {
 
 	private final String participantId;
 
+	private final ShardCallback callback;
+
 	private final AddedShards shards;
 
 	private final HandlerThreads threads;
@@ -48,6 +50,7 @@ final class HandlerActions {
 	HandlerActions(String participantId, ServiceSettings service, ShardCallback callback, Executor executor,
 			LongSupplier clock, Consumer<ServiceEvent> post) {
 		this.participantId = participantId;
+		this.callback = callback;
 		this.threads = new HandlerThreads(executor);
 		this.shards = new AddedShards(callback, this.threads, clock);
 		this.post = post;
@@ -76,7 +79,7 @@ final class HandlerActions {
 	}
 
 	private void invoke(ServiceAction.Invoke action) {
-		Invocation invocation = new Invocation(action, this.shards,
+		Invocation invocation = new Invocation(action, this.callback, this.shards,
 				(error) -> failed(action.call().name(), action.shard(), error),
 				(error, state) -> done(action, error, state));
 		this.running.put(action.invocationId(), invocation);

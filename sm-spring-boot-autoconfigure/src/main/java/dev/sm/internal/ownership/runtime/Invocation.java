@@ -19,6 +19,8 @@ final class Invocation implements Runnable {
 
 	private final ShardCallback callback;
 
+	private final AddedShards shards;
+
 	private final Consumer<Throwable> failed;
 
 	private final Done done;
@@ -36,9 +38,11 @@ final class Invocation implements Runnable {
 	 * @param failed receives the exception of a failed call
 	 * @param done is called once, after the call has returned
 	 */
-	Invocation(ServiceAction.Invoke action, ShardCallback callback, Consumer<Throwable> failed, Done done) {
+	Invocation(ServiceAction.Invoke action, ShardCallback callback, AddedShards shards, Consumer<Throwable> failed,
+			Done done) {
 		this.action = action;
 		this.callback = callback;
+		this.shards = shards;
 		this.failed = failed;
 		this.done = done;
 	}
@@ -96,16 +100,9 @@ final class Invocation implements Runnable {
 		byte[] state = this.action.state();
 		switch (this.action.call()) {
 			case PREPARE -> this.callback.prepare(shard);
-			case ADD -> {
-				if (state != null) {
-					this.callback.add(shard, state.clone());
-				}
-				else {
-					this.callback.add(shard);
-				}
-			}
+			case ADD -> this.shards.add(shard, (state != null) ? state.clone() : null);
 			case DISCARD -> this.callback.discard(shard);
-			case DROP -> this.left = checked(this.callback.release(shard));
+			case DROP -> this.left = checked(this.shards.drop(shard));
 			case KEEP -> {
 				if (state == null || !this.callback.keep(shard, state)) {
 					return "no place is set for it";

@@ -52,9 +52,6 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	/** The maximum time that the first request for the whole service waits. */
 	private static final long LOOK = TimeUnit.SECONDS.toNanos(1);
 
-	static final ShardCallback NO_HANDLER = (Noop) (shard) -> {
-	};
-
 	private final OwnershipSettings settings;
 
 	private final String service;
@@ -112,7 +109,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 				loop::now);
 		this.storeActions = new StoreActions(store, this::post, this::refused);
 		this.handlerActions = new HandlerActions(settings.participantId(), service,
-				(callback != null) ? callback : NO_HANDLER, executor, loop::now, this::post);
+				(callback != null) ? callback : ShardCallback.NONE, executor, loop::now, this::post);
 		this.wakeUp = loop.wakeUp(() -> take(new ServiceEvent.Tick()));
 		this.handlers = loop.wakeUp(this::grow);
 		this.published = ServiceSnapshot.nothing(this.service);
@@ -326,15 +323,6 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 			this.whole.complete(null);
 		}
 		this.changed.run();
-	}
-
-	/** Callback that does nothing. */
-	private interface Noop extends ShardCallback {
-
-		@Override
-		default void drop(Shard shard) {
-		}
-
 	}
 
 }

@@ -212,7 +212,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	/** Replaces a driver that only observes a service by one that participates. */
 	private synchronized void participate(String service) {
 		ServiceDriver onlooker = this.running.get(service);
-		if (this.stopped || this.callbacks.putIfAbsent(service, ServiceDriver.NO_HANDLER) != null || onlooker == null) {
+		if (this.stopped || this.callbacks.putIfAbsent(service, ShardCallback.NONE) != null || onlooker == null) {
 			return;
 		}
 		Map<String, ServiceDriver> drivers = new TreeMap<>(this.running);

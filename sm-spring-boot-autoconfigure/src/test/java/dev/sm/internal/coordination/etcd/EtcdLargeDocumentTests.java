@@ -16,7 +16,6 @@ import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -112,26 +111,13 @@ class EtcdLargeDocumentTests {
 				new OwnershipSettings("/sm", id, null, "", 1, null, Set.of(), true, TTL, Duration.ofSeconds(5)),
 				List.of(ServiceSettings.of("orders", SHARDS).withDocumentBytes(DOCUMENT_BYTES)), this.executor);
 		this.drivers.add(driver);
-		driver.register("orders", new Idle());
+		driver.register("orders", ShardCallback.NONE);
 		driver.start();
 		driver.awaitReady(Duration.ofSeconds(60));
 	}
 
 	private static void eventually(Callable<Boolean> condition) {
 		Awaitility.await().atMost(Duration.ofSeconds(200)).pollInterval(Duration.ofMillis(100)).until(condition);
-	}
-
-	/** A handler that has nothing to do. */
-	private static final class Idle implements ShardCallback {
-
-		@Override
-		public void add(Shard shard) {
-		}
-
-		@Override
-		public void drop(Shard shard) {
-		}
-
 	}
 
 }

@@ -30,7 +30,7 @@ class HandlerMetricsTests {
 	void callsGoThroughAndAreTimed() throws Exception {
 		this.metrics.bindTo(this.registry);
 		this.timed.prepare(new OneShard());
-		this.timed.add(new OneShard());
+		this.timed.add(new OneShard(), null);
 		assertThat(this.timed.load(new OneShard())).isEqualTo(ShardLoad.of(4));
 		assertThat(this.calls).containsExactly("prepare", "add");
 		assertThat(this.registry.get("sm.handler")
@@ -48,7 +48,7 @@ class HandlerMetricsTests {
 
 	@Test
 	void worksWithoutARegistry() throws Exception {
-		this.timed.add(new OneShard());
+		this.timed.add(new OneShard(), null);
 		assertThat(this.calls).containsExactly("add");
 	}
 
@@ -60,12 +60,12 @@ class HandlerMetricsTests {
 		}
 
 		@Override
-		public void add(Shard shard) {
+		public void add(Shard shard, byte @Nullable [] state) {
 			HandlerMetricsTests.this.calls.add("add");
 		}
 
 		@Override
-		public void drop(Shard shard) {
+		public byte @Nullable [] drop(Shard shard) {
 			throw new IllegalStateException("cannot");
 		}
 

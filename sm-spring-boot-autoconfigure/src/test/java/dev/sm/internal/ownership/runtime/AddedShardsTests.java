@@ -31,19 +31,19 @@ class AddedShardsTests {
 
 	@Test
 	void endOfTheSessionDropsAShardOnce() throws Exception {
-		this.shards.add(this.seven);
+		this.shards.add(this.seven, null);
 		this.seven.held = false;
 		this.shards.expire(this.incarnation);
 		this.shards.expire(this.incarnation);
 		this.drops.forEach(Runnable::run);
-		assertThat(this.shards.release(this.seven)).asString(StandardCharsets.UTF_8).isEqualTo("left");
+		assertThat(this.shards.drop(this.seven)).asString(StandardCharsets.UTF_8).isEqualTo("left");
 		assertThat(this.calls).containsExactly("add", "drop");
 		assertThat(this.shards.late()).isZero();
 	}
 
 	@Test
 	void dropThatBeginsWhenAnotherInstanceMayHaveTheShardIsCounted() throws Exception {
-		this.shards.add(this.seven);
+		this.shards.add(this.seven, null);
 		this.seven.held = false;
 		this.shards.expire(this.incarnation);
 		this.now = this.incarnation.goneAt();
@@ -53,7 +53,7 @@ class AddedShardsTests {
 
 	@Test
 	void shardThatIsStillOwnedStays() throws Exception {
-		this.shards.add(this.seven);
+		this.shards.add(this.seven, null);
 		this.shards.expire(this.incarnation);
 		assertThat(this.drops).isEmpty();
 	}
@@ -61,8 +61,8 @@ class AddedShardsTests {
 	@Test
 	void shardThatWasLostBeforeItsTurnIsNotAdded() throws Exception {
 		this.seven.held = false;
-		this.shards.add(this.seven);
-		assertThat(this.shards.release(this.seven)).isNull();
+		this.shards.add(this.seven, null);
+		assertThat(this.shards.drop(this.seven)).isNull();
 		assertThat(this.calls).isEmpty();
 	}
 
@@ -72,7 +72,7 @@ class AddedShardsTests {
 			this.seven.held = false;
 			this.shards.expire(this.incarnation);
 		};
-		this.shards.add(this.seven);
+		this.shards.add(this.seven, null);
 		assertThat(this.drops).isEmpty();
 		assertThat(this.calls).containsExactly("add", "drop");
 	}
@@ -87,19 +87,14 @@ class AddedShardsTests {
 	private final class Handler implements ShardCallback {
 
 		@Override
-		public void add(Shard shard) {
+		public void add(Shard shard, byte @Nullable [] state) {
 			AddedShardsTests.this.calls.add("add");
 			AddedShardsTests.this.seven.whileAdding.run();
 		}
 
 		@Override
-		public void drop(Shard shard) {
+		public byte @Nullable [] drop(Shard shard) {
 			AddedShardsTests.this.calls.add("drop");
-		}
-
-		@Override
-		public byte @Nullable [] release(Shard shard) {
-			drop(shard);
 			return "left".getBytes(StandardCharsets.UTF_8);
 		}
 

@@ -13,6 +13,7 @@ import dev.sm.internal.ownership.state.ServiceAction;
 import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -72,12 +73,8 @@ class HandlerActionsTests {
 		return new HandlerActions("p1", ServiceSettings.of("orders", 8), new ShardCallback() {
 
 			@Override
-			public void add(Shard shard) {
+			public void add(Shard shard, byte @Nullable [] state) {
 				HandlerActionsTests.this.calls.add("add " + shard.id());
-			}
-
-			@Override
-			public void drop(Shard shard) {
 			}
 
 			@Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 class InvocationTests {
 
@@ -99,19 +100,33 @@ class InvocationTests {
 	}
 
 	private Invocation invocation(ServiceAction.Call call, Handler handler) {
-		return new Invocation(new ServiceAction.Invoke(1, call, TestShard.held("7"), null), handler, this.failures::add,
+		Shard shard = TestShard.held("7");
+		ShardCallback callback = new ShardCallback() {
+			@Override
+			public void add(Shard added, byte @Nullable [] state) throws Exception {
+				if (call == ServiceAction.Call.ADD) {
+					handler.handle(added);
+				}
+			}
+
+			@Override
+			public byte @Nullable [] drop(Shard dropped) throws Exception {
+				handler.handle(dropped);
+				return null;
+			}
+		};
+		AddedShards shards = new AddedShards(callback, Runnable::run, () -> 0);
+		if (call == ServiceAction.Call.DROP) {
+			assertThatNoException().isThrownBy(() -> shards.add(shard, null));
+		}
+		return new Invocation(new ServiceAction.Invoke(1, call, shard, null), callback, shards, this.failures::add,
 				(error, state) -> this.done.add(error));
 	}
 
-	/**
-	 * Does the same for adds and drops.
-	 */
-	private interface Handler extends ShardCallback {
+	/** What the callback does for adds and drops. */
+	private interface Handler {
 
-		@Override
-		default void drop(Shard shard) throws Exception {
-			add(shard);
-		}
+		void handle(Shard shard) throws Exception;
 
 	}
 

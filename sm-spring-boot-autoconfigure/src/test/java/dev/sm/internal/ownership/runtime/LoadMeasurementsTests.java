@@ -113,14 +113,6 @@ class LoadMeasurementsTests {
 		ShardCallback callback = new ShardCallback() {
 
 			@Override
-			public void add(Shard shard) {
-			}
-
-			@Override
-			public void drop(Shard shard) {
-			}
-
-			@Override
 			public ShardLoad load(Shard shard) {
 				return ShardLoad.of(measure.load(shard));
 			}

@@ -24,7 +24,6 @@ import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -191,7 +190,7 @@ class BrokenOwnerTests {
 			.withAddress(URI.create("http://127.0.0.1:" + this.server.getLocalPort()));
 		this.owner = new ShardingRuntime(this.instance.bean(CoordinationStore.class), settings,
 				List.of(ServiceSettings.of("routed", 8)), HandlerExecutors.create("broken-", false));
-		this.owner.register("routed", new Idle());
+		this.owner.register("routed", ShardCallback.NONE);
 		this.owner.start();
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(20))
@@ -245,19 +244,6 @@ class BrokenOwnerTests {
 	private interface Behaviour {
 
 		void take(Socket socket) throws IOException;
-
-	}
-
-	/** Does nothing. */
-	private static final class Idle implements ShardCallback {
-
-		@Override
-		public void add(Shard shard) {
-		}
-
-		@Override
-		public void drop(Shard shard) {
-		}
 
 	}
 
