@@ -208,7 +208,7 @@ public final class RaftFailoverBenchmark {
 		try (BufferedReader reader = new BufferedReader(
 				new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
 			for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-				String[] parts = line.split(" ");
+				String[] parts = line.split(" ", -1);
 				switch (parts[0]) {
 					case "leader" -> this.leader = parts[1].equals("null") ? this.leader : parts[1];
 					case "gone" -> {

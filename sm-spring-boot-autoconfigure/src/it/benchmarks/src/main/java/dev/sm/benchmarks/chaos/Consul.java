@@ -37,7 +37,7 @@ final class Consul extends Etcd {
 	@Override
 	List<String> arguments(Site site) {
 		Member agent = members().get(0);
-		String[] way = site.wayTo(agent.site(), agent.clientPort()).split(":");
+		String[] way = site.wayTo(agent.site(), agent.clientPort()).split(":", -1);
 		return List.of("--sm.coordination.type=consul", "--spring.cloud.consul.host=" + way[0],
 				"--spring.cloud.consul.port=" + way[1], "--spring.cloud.consul.discovery.register=false",
 				"--spring.cloud.consul.discovery.catalog-services-watch.enabled=false");

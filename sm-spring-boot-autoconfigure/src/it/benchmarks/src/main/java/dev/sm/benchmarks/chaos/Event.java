@@ -16,7 +16,7 @@ import java.util.Locale;
 record Event(Life life, long before, long after, String kind, String shard, long epoch, boolean held) {
 
 	static Event parse(Life life, String line) {
-		String[] parts = line.split(" ");
+		String[] parts = line.split(" ", -1);
 		long before = Long.parseLong(parts[1]);
 		long after = Long.parseLong(parts[2]);
 		if (parts.length < 7) {

@@ -110,7 +110,7 @@ final class Footprint implements AutoCloseable {
 			this.latest = census;
 			List<String> open = descriptors(pid);
 			this.descriptors.add(minutes, open.size());
-			this.sockets.add(minutes, open.stream().filter((target) -> target.startsWith("socket:")).count());
+			this.sockets.add(minutes, (double) open.stream().filter((target) -> target.startsWith("socket:")).count());
 			if (this.calm) {
 				shared(minutes);
 			}
@@ -163,7 +163,7 @@ final class Footprint implements AutoCloseable {
 		return this.bed.redis()
 			.stream()
 			.mapToLong((server) -> Commands
-				.output("redis-cli", "-h", server.split(":")[0], "-p", server.split(":")[1], "client", "list")
+				.output("redis-cli", "-h", server.split(":", -1)[0], "-p", server.split(":", -1)[1], "client", "list")
 				.lines()
 				.filter((line) -> line.startsWith("id="))
 				.count() - 1)

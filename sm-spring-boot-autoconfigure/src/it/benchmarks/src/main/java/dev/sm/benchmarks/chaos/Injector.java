@@ -120,7 +120,7 @@ final class Injector {
 
 	/** Nothing may come of it: whoever loses a shard has not been harmed. */
 	private long step(Participant victim) {
-		double seconds = Math.exp(this.random.nextDouble() * Math.log(Duration.ofDays(1).toSeconds()));
+		double seconds = Math.exp(this.random.nextDouble() * Math.log((double) Duration.ofDays(1).toSeconds()));
 		Duration offset = Duration.ofSeconds(Math.round(this.random.nextBoolean() ? seconds : -seconds));
 		say("step the clock of %s to %+d s", victim, offset.toSeconds());
 		long start = System.nanoTime();

@@ -128,7 +128,7 @@ final class Controllers {
 		int target = state[at + TARGET];
 		byte[] next = state.clone();
 		boolean holds = state[CONTROLLER] == controller + 1 && state[TERM] == state[at + OWN_TERM]
-				&& (work != GIVE && work != TAKE_FOR_HEIR || state[COUNTER] == state[at + READ_COUNTER]);
+				&& ((work != GIVE && work != TAKE_FOR_HEIR) || state[COUNTER] == state[at + READ_COUNTER]);
 		for (int id = 0; id < 2; id++) {
 			boolean written = work == GIVE || id == target;
 			boolean compared = written && !this.bound.has(Bound.Rule.DOCUMENTS_NOT_COMPARED);

@@ -65,7 +65,7 @@ public final class OwnershipCheck {
 	public static void main(String[] args) {
 		String what = (args.length > 0) ? args[0] : "small";
 		boolean right = switch (what) {
-			case "small" -> holds(small(), true) & holds(redundant(), true);
+			case "small" -> Boolean.logicalAnd(holds(small(), true), holds(redundant(), true));
 			case "large" -> holds(large(), false);
 			case "faults" -> faultsAreSeen();
 			default -> throw new IllegalArgumentException("'" + what + "' must be small, large or faults");

@@ -107,7 +107,7 @@ final class Participants {
 		next[at + HELD] = owns ? next[at + OWN + EPOCH] : 0;
 		byte held = next[at + HELD];
 		if (held != 0 && held != before) {
-			if (held < next[HIGHEST] || held == next[HIGHEST] && next[HIGHEST_BY] != incarnation(process)) {
+			if (held < next[HIGHEST] || (held == next[HIGHEST] && next[HIGHEST_BY] != incarnation(process))) {
 				steps.violation(what + ": O2, epoch " + held + " after epoch " + next[HIGHEST] + " of another");
 				return;
 			}

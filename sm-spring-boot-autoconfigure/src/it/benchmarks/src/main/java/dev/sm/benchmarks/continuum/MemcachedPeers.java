@@ -28,6 +28,8 @@ final class MemcachedPeers {
 		return new KetamaNodeLocator(nodes, DefaultHashAlgorithm.KETAMA_HASH)::getPrimary;
 	}
 
+	@SuppressWarnings("AddressSelection") // xmemcached hashes the address as it is
+											// written
 	static Placement xmemcached(List<InetSocketAddress> addresses) {
 		List<com.google.code.yanf4j.core.Session> sessions = new ArrayList<>();
 		for (InetSocketAddress address : addresses) {

@@ -187,7 +187,7 @@ final class Histories {
 	/** Longer than its session lives, and than its commands may take. */
 	private void pause(MemberProcess victim) {
 		victim.pause();
-		long millis = 4_000 + this.random.nextInt(5_000);
+		long millis = 4_000L + this.random.nextInt(5_000);
 		Thread later = new Thread(() -> {
 			Servers.sleep(millis);
 			victim.resume();

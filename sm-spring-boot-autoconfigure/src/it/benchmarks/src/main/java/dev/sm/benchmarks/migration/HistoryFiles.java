@@ -40,8 +40,8 @@ final class HistoryFiles {
 
 	private void read(String client, String text) {
 		Map<String, Operation> begun = new HashMap<>();
-		for (String line : text.substring(0, text.lastIndexOf('\n') + 1).split("\n")) {
-			String[] words = line.split(" ");
+		for (String line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
+			String[] words = line.split(" ", -1);
 			if (words[0].equals("B")) {
 				Operation operation = new Operation(client, Verb.valueOf(words[3]), Long.parseLong(words[4]),
 						Long.parseLong(words[5]), Long.parseLong(words[6]));

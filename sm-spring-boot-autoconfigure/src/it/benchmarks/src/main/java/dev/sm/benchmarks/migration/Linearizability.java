@@ -188,7 +188,7 @@ final class Linearizability {
 		static final Verdict UNDECIDED = new Verdict(true, "too many operations without an answer");
 
 		boolean decided() {
-			return this != UNDECIDED;
+			return !equals(UNDECIDED);
 		}
 
 	}

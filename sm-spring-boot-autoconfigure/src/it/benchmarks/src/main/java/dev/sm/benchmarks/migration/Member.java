@@ -136,7 +136,7 @@ final class Member {
 	/** Reads names and texts, as in {@code n1=a,n2=b}. */
 	static Map<String, String> nodes(String text) {
 		Map<String, String> nodes = new LinkedHashMap<>();
-		for (String part : text.split(",")) {
+		for (String part : text.split(",", -1)) {
 			nodes.put(part.substring(0, part.indexOf('=')), part.substring(part.indexOf('=') + 1));
 		}
 		return nodes;
@@ -246,7 +246,7 @@ final class Member {
 		long period = System.nanoTime() / PERIOD;
 		boolean look = random.nextInt(20) == 0;
 		String key = "h" + (look ? period - 1 - random.nextInt(8) : period) + "-" + random.nextInt(KEYS);
-		Verb verb = look ? Verb.GET : Verb.values()[random.nextInt(Verb.values().length)];
+		Verb verb = look ? Verb.GET : List.of(Verb.values()).get(random.nextInt(Verb.values().length));
 		long argument = (verb == Verb.INCREMENT) ? 1 : ((System.nanoTime() / 1000) << 10);
 		boolean expires = verb == Verb.EXPIRE
 				|| ((verb == Verb.SET || verb == Verb.SET_IF_ABSENT) && random.nextInt(3) == 0);

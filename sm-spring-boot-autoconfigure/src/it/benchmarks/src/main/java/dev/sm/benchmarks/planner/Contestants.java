@@ -42,6 +42,7 @@ enum Contestants {
 
 	private final boolean forgets;
 
+	@SuppressWarnings("ImmutableEnumChecker") // the suppliers have no state
 	private final Supplier<Contestant> supplier;
 
 	Contestants(String title, boolean forgets, Supplier<Contestant> supplier) {

@@ -26,7 +26,7 @@ record Scenario(int shards, int participants, boolean weighted, int @Nullable []
 	 * @return the scenario, in which nobody owns anything
 	 */
 	static Scenario of(String text) {
-		String[] parts = text.split("/");
+		String[] parts = text.split("/", -1);
 		return new Scenario(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), parts[2].equals("weighted"), null,
 				-1);
 	}

@@ -1,6 +1,7 @@
 package dev.sm.benchmarks.polling;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ public final class Polling {
 	public static void main(String[] args) throws Exception {
 		Path directory = Files.createTempDirectory("polling");
 		NIOServerCnxnFactory zookeeper = new NIOServerCnxnFactory();
-		zookeeper.configure(new InetSocketAddress("127.0.0.1", 0), 60);
+		zookeeper.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 60);
 		zookeeper.startup(new ZooKeeperServer(directory.toFile(), directory.toFile(), 2000));
 		Server database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", directory.toString())
 			.start();
@@ -63,7 +64,7 @@ public final class Polling {
 			}
 			String url = "jdbc:h2:" + database.getURL() + "/./" + poller.getSimpleName();
 			JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "sa", ""));
-			for (String table : TABLES.split(";")) {
+			for (String table : TABLES.split(";", 0)) {
 				jdbc.sql(table).update();
 			}
 			List<Process> instances = new ArrayList<>();

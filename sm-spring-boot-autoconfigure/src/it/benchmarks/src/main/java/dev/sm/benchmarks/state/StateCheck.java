@@ -27,7 +27,7 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class StateCheck implements AutoCloseable {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(180);
+	private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
 	private final Options options;
 
@@ -143,7 +143,7 @@ public final class StateCheck implements AutoCloseable {
 		Thread stop = new Thread(leaving::stop);
 		stop.start();
 		int[] left = { before };
-		Waits.until("a shard has moved", PATIENCE, () -> {
+		Waits.until("a shard has moved", TIMEOUT, () -> {
 			int now = this.fleet.shards(leaving);
 			left[0] = (now >= 0) ? now : left[0];
 			return left[0] < before || !leaving.running();
@@ -163,7 +163,7 @@ public final class StateCheck implements AutoCloseable {
 	private void awaitSnapshots() {
 		for (int time = 0; time < 2; time++) {
 			Instant since = Instant.now();
-			Waits.until("all shards are saved", PATIENCE, () -> saved(since) == this.options.shards());
+			Waits.until("all shards are saved", TIMEOUT, () -> saved(since) == this.options.shards());
 		}
 	}
 
@@ -183,14 +183,14 @@ public final class StateCheck implements AutoCloseable {
 		List<Instance> instances = this.fleet.instances();
 		instances.stream().filter((instance) -> !instance.running()).forEach(Instance::start);
 		for (Instance instance : instances) {
-			Waits.until(instance + " is ready", PATIENCE, () -> this.fleet.isReady(instance) || !instance.running());
+			Waits.until(instance + " is ready", TIMEOUT, () -> this.fleet.isReady(instance) || !instance.running());
 			if (!instance.running()) {
 				throw new IllegalStateException(instance + " has ended");
 			}
 			instance.ready = true;
 		}
 		int most = (int) Math.ceil(1.1 * this.options.shards() / instances.size());
-		Waits.until("shards are spread evenly", PATIENCE, () -> {
+		Waits.until("shards are spread evenly", TIMEOUT, () -> {
 			List<Integer> shares = instances.stream().map(this.fleet::shards).toList();
 			return shares.stream().mapToInt(Integer::intValue).sum() == this.options.shards()
 					&& shares.stream().allMatch((share) -> share <= most);
@@ -247,6 +247,7 @@ public final class StateCheck implements AutoCloseable {
 		return TimeUnit.NANOSECONDS.toMillis(nanos);
 	}
 
+	@SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
 	private void print(String format, Object... arguments) {
 		System.out.printf("%4d s  %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - this.begun),
 				String.format(format, arguments));
