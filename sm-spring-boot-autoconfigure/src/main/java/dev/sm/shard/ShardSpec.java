@@ -1,6 +1,8 @@
 package dev.sm.shard;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -10,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Specification of a shard: its task, weight and placement requirements. Immutable.
  *
- * @param id identifies the shard within its service: 1 to 200 letters, digits and
- * {@code . _ - : @ + =}
+ * @param id identifies the shard within its service: any text of 1 to 200 characters that
+ * is not blank. Ids differ when their characters differ, also in case or spaces
  * @param task an opaque payload for the owner, at most 64 KiB, or {@code null}
  * @param weight its share of a participant's capacity, in the same unit for all shards of
  * a service: more than 0, at most 1,000,000; 1 by default
@@ -26,10 +28,13 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 	/** The maximum size of a task, in bytes of UTF-8. */
 	public static final int MAX_TASK_BYTES = 64 * 1024;
 
+	/** The maximum length of an id, as {@link String#length()} counts it. */
+	public static final int MAX_ID_LENGTH = 200;
+
 	private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}._\\-:@+=]{1,200}");
 
 	public ShardSpec {
-		checkName("id", id);
+		checkId(id);
 		if (task != null && task.getBytes(StandardCharsets.UTF_8).length > MAX_TASK_BYTES) {
 			throw new IllegalArgumentException("'task' of shard '" + id + "' must have at most " + MAX_TASK_BYTES
 					+ " bytes (had " + task.getBytes(StandardCharsets.UTF_8).length + ")");
@@ -49,7 +54,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 			throw new IllegalArgumentException(
 					"'standbys' of shard '" + id + "' must be between 0 and 16 (was " + standbys + ")");
 		}
-		tags = java.util.Collections.unmodifiableSet(new TreeSet<>(tags));
+		tags = Collections.unmodifiableSet(new TreeSet<>(tags));
 	}
 
 	/**
@@ -83,12 +88,28 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 			.standbys(this.standbys);
 	}
 
+	private static void checkId(String id) {
+		if (id.isBlank() || id.length() > MAX_ID_LENGTH) {
+			throw new IllegalArgumentException("'id' of a shard must have 1 to " + MAX_ID_LENGTH
+					+ " characters, not only white space (was '" + shortened(id) + "')");
+		}
+		// Half a pair has no UTF-8, so it would come back from a store as another id.
+		if (id.codePoints().anyMatch((ch) -> Character.getType(ch) == Character.SURROGATE)) {
+			throw new IllegalArgumentException(
+					"'id' of a shard must not contain half of a surrogate pair (was '" + shortened(id) + "')");
+		}
+	}
+
 	private static void checkName(String what, String value) {
 		if (!NAME.matcher(value).matches() || value.equals(".") || value.equals("..")) {
 			throw new IllegalArgumentException(
 					"'" + what + "' of a shard must be 1 to 200 letters, digits or one of ._-:@+= (was '"
-							+ (value.length() > 64 ? value.substring(0, 64) + "..." : value) + "')");
+							+ shortened(value) + "')");
 		}
+	}
+
+	private static String shortened(String value) {
+		return (value.length() > 64) ? value.substring(0, 64) + "..." : value;
 	}
 
 	/**
@@ -170,7 +191,7 @@ public record ShardSpec(String id, @Nullable String task, double weight, @Nullab
 		 * @return this
 		 */
 		public Builder tags(String... tags) {
-			return tags(new TreeSet<>(java.util.Arrays.asList(tags)));
+			return tags(new TreeSet<>(Arrays.asList(tags)));
 		}
 
 		/**

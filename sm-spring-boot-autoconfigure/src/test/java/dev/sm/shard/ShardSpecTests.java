@@ -48,7 +48,14 @@ class ShardSpecTests {
 	void idHasAtMost200Characters() {
 		assertThat(ShardSpec.of("x".repeat(200)).id()).hasSize(200);
 		assertThatIllegalArgumentException().isThrownBy(() -> ShardSpec.of("x".repeat(201)))
-			.withMessageContaining("'id' of a shard must be 1 to 200 letters");
+			.withMessageContaining("'id' of a shard must have 1 to 200 characters");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", " ", "\t\n", "a\ud83d", "\udeb2a", "\udeb2\ud83d" })
+	void idIsNeitherBlankNorMalformed(String id) {
+		assertThatIllegalArgumentException().isThrownBy(() -> ShardSpec.of(id))
+			.withMessageStartingWith("'id' of a shard must");
 	}
 
 	@ParameterizedTest

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Assignment;
@@ -47,7 +46,7 @@ final class ParticipantManager implements ShardManager {
 	public Set<Shard> held() {
 		Set<Shard> held = new LinkedHashSet<>();
 		if (this.participant.get() != null) {
-			this.participant.get().given().stream().filter(Shard::held).map(EncodedId::decode).forEach(held::add);
+			this.participant.get().given().stream().filter(Shard::held).forEach(held::add);
 		}
 		return held;
 	}

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.transaction.FencedTransactions;
@@ -41,7 +40,7 @@ final class SimulatedTransactions implements FencedTransactions {
 	@Override
 	public void join(Shard shard) {
 		shard.requireHeld();
-		if (this.epochs.getOrDefault(EncodedId.encode(shard.id()), 0L) > shard.epoch()) {
+		if (this.epochs.getOrDefault(shard.id(), 0L) > shard.epoch()) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		}
 	}

@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 
 import dev.sm.internal.ownership.HandoffSupport;
 import dev.sm.internal.ownership.ShardCallback;
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateBuffer;
 import dev.sm.shard.Shard;
@@ -80,7 +79,7 @@ final class BeanShardCallback implements ShardCallback {
 					"@ShardIds of " + this.description + " must return a collection (was null)");
 		}
 		return several.stream()
-			.map((id) -> (id instanceof ShardSpec spec) ? spec : ShardSpec.of(EncodedId.encode(String.valueOf(id))))
+			.map((id) -> (id instanceof ShardSpec spec) ? spec : ShardSpec.of(String.valueOf(id)))
 			.toList();
 	}
 
@@ -107,7 +106,7 @@ final class BeanShardCallback implements ShardCallback {
 		companions.start(returned);
 		try {
 			ShardTasks tasks = this.scheduled.isEmpty() ? ShardTasks.NONE
-					: ShardTasks.start(this.scheduled, EncodedId.decode(shard), this.scheduling.get());
+					: ShardTasks.start(this.scheduled, shard, this.scheduling.get());
 			ShardSnapshots snapshots = hasSnapshots()
 					? new ShardSnapshots(shard,
 							(target) -> this.stateMethods.write(HandlerEvent.SNAPSHOT, shard, target), this.states)
@@ -158,7 +157,7 @@ final class BeanShardCallback implements ShardCallback {
 
 	private @Nullable Object call(HandlerEvent event, Shard shard) throws Exception {
 		HandlerMethod method = this.methods.get(event);
-		return (method != null) ? method.invoke(EncodedId.decode(shard), null) : null;
+		return (method != null) ? method.invoke(shard, null) : null;
 	}
 
 	@Override

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.ownership.HandoffBlockedException;
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateBuffer;
 import dev.sm.internal.state.StateParts;
@@ -204,14 +203,14 @@ final class StateMethods {
 		this.states.passed(shard);
 		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
 		if (drop != null) {
-			drop.invoke(EncodedId.decode(shard), OutputStream.nullOutputStream());
+			drop.invoke(shard, OutputStream.nullOutputStream());
 		}
 	}
 
 	/** Calls a method that leaves state, and returns whether it returned a value. */
 	boolean write(HandlerEvent event, Shard shard, OutputStream target) throws Exception {
 		HandlerMethod method = this.methods.get(event);
-		Object returned = (method != null) ? method.invoke(EncodedId.decode(shard), target) : null;
+		Object returned = (method != null) ? method.invoke(shard, target) : null;
 		if (returned != null) {
 			this.states.values().write(returned, target);
 		}
@@ -222,7 +221,7 @@ final class StateMethods {
 		HandlerMethod method = this.methods.get(event);
 		Type type = stateType(event);
 		Object value = (type != null) ? this.states.values().read(state, type) : null;
-		return (method != null) ? method.invoke(EncodedId.decode(shard), value) : null;
+		return (method != null) ? method.invoke(shard, value) : null;
 	}
 
 	private @Nullable Type stateType(HandlerEvent event) {

@@ -9,7 +9,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.continuum.Continuum;
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardOwner;
@@ -100,7 +99,7 @@ public final class DefaultShardRouter implements ShardRouter {
 
 	@Override
 	public Optional<ShardOwner> ownerOf(String shardId) {
-		Ownership ownership = this.manager.assignment().owners().get(EncodedId.encode(shardId));
+		Ownership ownership = this.manager.assignment().owners().get(shardId);
 		return Optional.ofNullable((ownership != null) ? owner(shardId, ownership) : null);
 	}
 
@@ -110,7 +109,7 @@ public final class DefaultShardRouter implements ShardRouter {
 		List<ShardOwner> owners = new ArrayList<>();
 		ownerOf(shardId).ifPresent(owners::add);
 		long epoch = owners.isEmpty() ? 0 : owners.get(0).epoch();
-		for (String standby : directory.standbys(EncodedId.encode(shardId))) {
+		for (String standby : directory.standbys(shardId)) {
 			if (directory.isLive(standby)) {
 				owners
 					.add(new ShardOwner(shardId, standby, directory.address(standby), epoch, ShardOwner.Role.STANDBY));

@@ -8,6 +8,7 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
@@ -97,15 +98,15 @@ public final class DatabaseStates implements StateStore {
 	}
 
 	private void write(Shard shard, InputStream state) {
-		this.jdbc.update("delete from sm_shard_state" + SHARD + " and epoch <= ?", shard.service(), shard.id(),
-				shard.epoch());
+		this.jdbc.update("delete from sm_shard_state" + SHARD + " and epoch <= ?", shard.service(),
+				PortableName.of(shard.id()), shard.epoch());
 		try {
 			int count = 0;
 			byte[] piece = state.readNBytes(StatePieces.SIZE);
 			do {
 				this.jdbc.update(
 						"insert into sm_shard_state (service, shard, epoch, piece, data) values (?, ?, ?, ?, ?)",
-						shard.service(), shard.id(), shard.epoch(), count++, piece);
+						shard.service(), PortableName.of(shard.id()), shard.epoch(), count++, piece);
 				piece = state.readNBytes(StatePieces.SIZE);
 			}
 			while (piece.length > 0);
@@ -128,13 +129,13 @@ public final class DatabaseStates implements StateStore {
 
 	private @Nullable Long last(Shard shard) {
 		return this.jdbc.queryForObject("select max(epoch) from sm_shard_state" + SHARD, Long.class, shard.service(),
-				shard.id());
+				PortableName.of(shard.id()));
 	}
 
 	private byte @Nullable [] piece(Shard shard, long epoch, int piece) {
 		List<byte[]> found = this.jdbc.queryForList(
 				"select data from sm_shard_state" + SHARD + " and epoch = ? and piece = ?", byte[].class,
-				shard.service(), shard.id(), epoch, piece);
+				shard.service(), PortableName.of(shard.id()), epoch, piece);
 		return found.isEmpty() ? null : found.get(0);
 	}
 

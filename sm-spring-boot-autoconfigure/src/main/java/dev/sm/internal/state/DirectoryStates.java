@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
+import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ public record DirectoryStates(Path directory) implements StateStore {
 	}
 
 	private Path folder(Shard shard) {
-		return this.directory.resolve(name(shard.service())).resolve(name(shard.id()));
+		return this.directory.resolve(name(shard.service())).resolve("_" + PortableName.of(shard.id()));
 	}
 
 	/** Encodes a name, so that no name leaves the directory. */

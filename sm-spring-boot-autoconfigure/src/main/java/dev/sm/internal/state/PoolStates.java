@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import dev.sm.cache.ShardedOperations;
+import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ public record PoolStates(Supplier<? extends ShardedOperations> pool) implements 
 	}
 
 	private static String key(Shard shard) {
-		return "sm:state:" + shard.service() + "/" + shard.id();
+		return "sm:state:" + shard.service() + "/" + PortableName.of(shard.id());
 	}
 
 	/** The keys of all pieces, from their common name and their number. */

@@ -96,13 +96,15 @@ public final class StateOffers {
 	/** Returns the sealed response, or {@code null} if no instance sent the request. */
 	@Nullable String answer(String sealed) {
 		String request = this.secret.unseal(sealed);
-		String[] fields = (request != null) ? request.split("\n") : new String[0];
+		// The id comes last, because it may contain line breaks.
+		String[] fields = (request != null) ? request.split("\n", 3) : new String[0];
 		Owner owner = (fields.length == 3) ? this.owners.get(fields[1]) : null;
 		if (owner == null) {
 			return null;
 		}
 		try {
-			byte[] reference = owner.offer(fields[2], Boolean.parseBoolean(fields[0]));
+			byte[] reference = owner.offer(fields[2].substring(0, fields[2].length() - 1),
+					Boolean.parseBoolean(fields[0]));
 			return this.secret.seal(READY + request + new String(reference, StandardCharsets.UTF_8));
 		}
 		catch (Exception ex) {

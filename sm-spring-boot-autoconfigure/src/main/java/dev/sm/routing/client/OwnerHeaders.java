@@ -2,11 +2,14 @@ package dev.sm.routing.client;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 
 import dev.sm.routing.ShardOwner;
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpHeaders;
+import org.springframework.web.util.UriUtils;
 
 /**
  * Utility for the headers with which instances inform clients about owners.
@@ -22,7 +25,7 @@ final class OwnerHeaders {
 	/** Response header of an instance that is shutting down. */
 	private static final String LEAVING = "Sm-Leaving";
 
-	private static final int MAX_LENGTH = 300;
+	private static final int MAX_ADDRESS_LENGTH = 300;
 
 	private OwnerHeaders() {
 	}
@@ -44,18 +47,19 @@ final class OwnerHeaders {
 		}
 		String shard = headers.getFirst("Sm-Shard");
 		String address = headers.getFirst("Sm-Owner");
-		if (shard == null || address == null || shard.length() > MAX_LENGTH || address.length() > MAX_LENGTH) {
+		if (shard == null || address == null || address.length() > MAX_ADDRESS_LENGTH) {
 			return;
 		}
 		try {
 			URI uri = new URI(address);
-			if (uri.getHost() != null && isAsSafe(target, uri)) {
+			String shardId = UriUtils.decode(shard, StandardCharsets.UTF_8);
+			if (shardId.length() <= ShardSpec.MAX_ID_LENGTH && uri.getHost() != null && isAsSafe(target, uri)) {
 				owners.learn(
-						new ShardOwner(shard, "", uri, number(headers.getFirst("Sm-Epoch")), ShardOwner.Role.OWNER),
+						new ShardOwner(shardId, "", uri, number(headers.getFirst("Sm-Epoch")), ShardOwner.Role.OWNER),
 						(int) number(headers.getFirst("Sm-Shards")));
 			}
 		}
-		catch (URISyntaxException | NumberFormatException ex) {
+		catch (URISyntaxException | IllegalArgumentException ex) {
 			// the next response may be valid
 		}
 	}

@@ -1,16 +1,19 @@
 package dev.sm.internal.ownership;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 import dev.sm.internal.ownership.Instances.Instance;
-import dev.sm.internal.ownership.document.EncodedId;
+import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
+import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,50 @@ class NamedShardsTests {
 	void close() {
 		assertThat(this.instances.journal.violations()).isEmpty();
 		this.instances.close();
+	}
+
+	@Test
+	void everyIdWorksInEveryRequest() {
+		List<String> ids = AwkwardIds.ALL;
+		ShardManager one = this.instances.start("p1").manager();
+		ShardManager two = this.instances.start("p2").manager();
+		ids.forEach((id) -> one.add(ShardSpec.of(id)));
+		eventually(() -> this.instances.settled(ids.size()));
+		assertThat(two.assignment().owners()).containsOnlyKeys(ids);
+		assertThat(two.describe().shards()).extracting(ShardInfo::id).containsExactlyInAnyOrderElementsOf(ids);
+		for (String id : ids) {
+			one.update(ShardSpec.builder(id).task(id).build());
+			one.resumeShard(id);
+			one.move(id, "p2");
+		}
+		eventually(() -> ids.stream()
+			.allMatch((id) -> two.held(id).filter((shard) -> id.equals(shard.task())).isPresent()));
+		assertThat(two.held()).extracting(Shard::id).containsExactlyInAnyOrderElementsOf(ids);
+		ids.forEach(one::remove);
+		eventually(() -> this.instances.settled(0));
+	}
+
+	@Test
+	void handlerNamesAndRemovesEveryId() {
+		this.instances.with(ServiceSettings.of(Instances.SERVICE, 0).withMaxRemoval(1));
+		Instance one = this.instances.start("p1", new Rows());
+		this.rows.addAll(AwkwardIds.ALL);
+		one.manager().refresh();
+		eventually(() -> one.heldIds().equals(Set.copyOf(AwkwardIds.ALL)));
+		this.rows.retainAll(List.of("a=2Fb"));
+		one.manager().refresh();
+		eventually(() -> one.heldIds().equals(Set.of("a=2Fb")));
+	}
+
+	@Test
+	void runLogKeepsEveryIdApart() {
+		RunLog log = this.instances.start("p1").driver.runs(Instances.SERVICE);
+		for (String id : AwkwardIds.ALL) {
+			RunLog.Entry entry = new RunLog.Entry(Instant.EPOCH, true);
+			assertThat(log.read(TestShard.held(id), "poll")).isNull();
+			log.write(TestShard.held(id), "poll", entry);
+			assertThat(log.read(TestShard.held(id), "poll")).isEqualTo(entry);
+		}
 	}
 
 	@Test
@@ -101,7 +148,7 @@ class NamedShardsTests {
 	@Test
 	void findsOneThatIsHeldByItsName() {
 		Instance one = this.instances.start("p1");
-		one.manager().ensure(List.of(ShardSpec.of(EncodedId.encode("rack 1/a"))));
+		one.manager().ensure(List.of(ShardSpec.of("rack 1/a")));
 		eventually(() -> one.manager().held("rack 1/a").isPresent());
 		assertThat(one.manager().held("rack 1/a").map(Shard::id)).contains("rack 1/a");
 		assertThat(one.manager().held("rack 2/a")).isEmpty();

@@ -3,12 +3,14 @@ package dev.sm.internal.state;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.UUID;
 
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.node.TestPools;
 import dev.sm.internal.ownership.TestShard;
+import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.Shard;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -30,7 +32,7 @@ class StateStoresTests {
 	@Test
 	void databaseKeepsTheLatest() throws IOException {
 		JdbcDataSource dataSource = new JdbcDataSource();
-		dataSource.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+		dataSource.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;IGNORECASE=TRUE");
 		new DatabaseStates(dataSource);
 		keepsTheLatest(new DatabaseStates(dataSource));
 	}
@@ -55,6 +57,18 @@ class StateStoresTests {
 		assertThat(read(store)).containsExactly(2);
 		put(store, 8, new byte[0]);
 		assertThat(store.get(shard(9))).isNull();
+		keepsAllIdsApart(store);
+	}
+
+	private static void keepsAllIdsApart(StateStore store) throws IOException {
+		for (String id : AwkwardIds.ALL) {
+			store.put(TestShard.held(id), new ByteArrayInputStream(id.getBytes(StandardCharsets.UTF_8)));
+		}
+		for (String id : AwkwardIds.ALL) {
+			try (InputStream state = store.get(TestShard.held(id))) {
+				assertThat(state).hasBinaryContent(id.getBytes(StandardCharsets.UTF_8));
+			}
+		}
 	}
 
 	private static void put(StateStore store, long epoch, byte[] state) throws IOException {
@@ -68,7 +82,7 @@ class StateStoresTests {
 	}
 
 	private static Shard shard(long epoch) {
-		return new TestShard("orders", "a=2Fb", epoch, false);
+		return new TestShard("orders", "rack 1/a", epoch, false);
 	}
 
 }

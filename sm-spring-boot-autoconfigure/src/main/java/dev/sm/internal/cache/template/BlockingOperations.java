@@ -13,7 +13,6 @@ import dev.sm.cache.ShardedOperations;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
 import dev.sm.internal.cache.pool.Pool;
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.storage.Fence;
@@ -155,7 +154,7 @@ public class BlockingOperations implements ShardedOperations {
 		if (shard.epoch() <= 0) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		}
-		return new Fence(shard.service() + "/" + EncodedId.encode(shard.id()), shard.epoch());
+		return new Fence(shard.service() + "/" + shard.id(), shard.epoch());
 	}
 
 	@Override

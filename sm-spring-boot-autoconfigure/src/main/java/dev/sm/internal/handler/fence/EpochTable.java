@@ -4,7 +4,7 @@ import java.util.Objects;
 
 import javax.sql.DataSource;
 
-import dev.sm.internal.ownership.document.EncodedId;
+import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.shard.Shard;
 import dev.sm.transaction.FencedTransactions;
 import org.jspecify.annotations.Nullable;
@@ -72,25 +72,25 @@ final class EpochTable {
 		String shareLock = this.database.shareLock();
 		if (shareLock == null) {
 			return this.jdbc.update("update " + NAME + " set epoch = epoch" + ROW + " and epoch = ?", shard.service(),
-					EncodedId.encode(shard.id()), shard.epoch()) == 1;
+					PortableName.of(shard.id()), shard.epoch()) == 1;
 		}
 		return !this.jdbc
 			.queryForList("select epoch from " + NAME + ROW + " and epoch = ?" + shareLock, Long.class, shard.service(),
-					EncodedId.encode(shard.id()), shard.epoch())
+					PortableName.of(shard.id()), shard.epoch())
 			.isEmpty();
 	}
 
 	private boolean raise(Shard shard) {
 		return this.jdbc.update("update " + NAME + " set epoch = ?" + ROW + " and epoch < ?", shard.epoch(),
-				shard.service(), EncodedId.encode(shard.id()), shard.epoch()) == 1;
+				shard.service(), PortableName.of(shard.id()), shard.epoch()) == 1;
 	}
 
 	private boolean insert(Shard shard) {
 		boolean absent = this.jdbc
-			.queryForList("select epoch from " + NAME + ROW, Long.class, shard.service(), EncodedId.encode(shard.id()))
+			.queryForList("select epoch from " + NAME + ROW, Long.class, shard.service(), PortableName.of(shard.id()))
 			.isEmpty();
 		return absent && this.jdbc.update("insert into " + NAME + " (service, shard, epoch) values (?, ?, ?)",
-				shard.service(), EncodedId.encode(shard.id()), shard.epoch()) == 1;
+				shard.service(), PortableName.of(shard.id()), shard.epoch()) == 1;
 	}
 
 	/**

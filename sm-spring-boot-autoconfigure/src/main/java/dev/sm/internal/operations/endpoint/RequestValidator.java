@@ -23,7 +23,8 @@ final class RequestValidator {
 		if (value == null || value.isBlank()) {
 			throw new IllegalArgumentException("'" + name + "' is required for the action '" + action + "'");
 		}
-		return value.strip();
+		// Not stripped: 'a' and 'a ' are different shards.
+		return value;
 	}
 
 	/**

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.coordination.Keys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +41,7 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 
 	/** The maximum size of a new entry without a next owner. */
 	static int bytes(String shardId) {
-		return Keys.bytes(shardId) + BYTES_BESIDE_NAME;
+		return TabSeparatedFormat.bytes(shardId) + BYTES_BESIDE_NAME;
 	}
 
 	/** The maximum size of entries without next owners, whatever their epochs are. */
@@ -53,9 +52,10 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 	static int bytes(String shardId, Item item) {
 		NextOwner nextOwner = item.nextOwner();
 		if (nextOwner != null) {
-			return bytes(shardId) + Keys.bytes(nextOwner.participant()) + Keys.bytes(nextOwner.incarnation());
+			return bytes(shardId) + TabSeparatedFormat.bytes(nextOwner.participant())
+					+ TabSeparatedFormat.bytes(nextOwner.incarnation());
 		}
-		return (item.stateEpoch() != 0) ? bytes(shardId) : Keys.bytes(shardId) + BYTES_OF_EPOCH;
+		return (item.stateEpoch() != 0) ? bytes(shardId) : TabSeparatedFormat.bytes(shardId) + BYTES_OF_EPOCH;
 	}
 
 	String encode() {

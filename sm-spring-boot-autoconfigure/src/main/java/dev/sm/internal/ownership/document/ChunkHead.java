@@ -1,12 +1,8 @@
 package dev.sm.internal.ownership.document;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -95,16 +91,7 @@ public record ChunkHead(String first, SortedMap<String, String> hashes) {
 
 	/** The hash of a chunk's text, as the head lists it. */
 	public static String hash(String text) {
-		if (text.isEmpty()) {
-			return "";
-		}
-		try {
-			byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-			return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("every Java platform has SHA-256", ex);
-		}
+		return text.isEmpty() ? "" : DocumentCodec.sha256(text, HASH_BYTES);
 	}
 
 }

@@ -1,15 +1,24 @@
 package dev.sm.internal.ownership.document;
 
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import dev.sm.coordination.Keys;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of a service's documents in the coordination store.
+ * Keys of a service's documents in the coordination store. Shard ids are plain everywhere
+ * in memory, and only this class encodes them as segments of keys.
  */
 public record ServiceKeys(String root) {
+
+	private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+	private static final Pattern ESCAPE = Pattern.compile("=([0-7][0-9A-F])");
 
 	public static ServiceKeys of(String prefix, String service) {
 		return new ServiceKeys(Keys.child(prefix, service));
@@ -68,7 +77,7 @@ public record ServiceKeys(String root) {
 	}
 
 	public String spec(String shardId) {
-		return Keys.child(specs(), shardId);
+		return Keys.child(specs(), encode(shardId));
 	}
 
 	public String drain(String participantId) {
@@ -80,19 +89,19 @@ public record ServiceKeys(String root) {
 	}
 
 	public String resume(String shardId) {
-		return Keys.child(resumes(), shardId);
+		return Keys.child(resumes(), encode(shardId));
 	}
 
 	public String move(String shardId) {
-		return Keys.child(this.root + "/moves", shardId);
+		return Keys.child(this.root + "/moves", encode(shardId));
 	}
 
 	public String state(String shardId) {
-		return Keys.child(this.root + "/states", shardId);
+		return Keys.child(this.root + "/states", encode(shardId));
 	}
 
 	public String run(String shardId, String task) {
-		return Keys.child(Keys.child(this.root + "/runs", shardId), task);
+		return Keys.child(Keys.child(this.root + "/runs", encode(shardId)), task);
 	}
 
 	public String report() {
@@ -109,8 +118,43 @@ public record ServiceKeys(String root) {
 		return (slash < 0) ? new Path(rest, "") : new Path(rest.substring(0, slash), rest.substring(slash + 1));
 	}
 
+	/**
+	 * Writes each ASCII character other than letters, digits and {@code ._-:@+} as
+	 * {@code =XX}: {@code a/b} becomes {@code a=2Fb}, and {@code a=2Fb} becomes
+	 * {@code a=3D2Fb}. No character takes more than three bytes.
+	 */
+	private static String encode(String shardId) {
+		if (shardId.equals(".") || shardId.equals("..")) {
+			return "=2E".repeat(shardId.length());
+		}
+		StringBuilder segment = new StringBuilder(shardId.length());
+		for (int i = 0; i < shardId.length(); i++) {
+			char ch = shardId.charAt(i);
+			if (ch >= 0x80 || Character.isLetterOrDigit(ch) || "._-:@+".indexOf(ch) >= 0) {
+				segment.append(ch);
+			}
+			else {
+				segment.append('=').append(HEX.toHexDigits((byte) ch));
+			}
+		}
+		return segment.toString();
+	}
+
 	/** Key below the root, split into its kind and the rest. */
 	public record Path(String kind, String name) {
+
+		/**
+		 * Returns the shard that the key of a spec, move, resume or state belongs to.
+		 * @return its id, or {@code null} if no id is encoded like this name
+		 */
+		public @Nullable String shardId() {
+			String id = ESCAPE.matcher(this.name)
+				.replaceAll((escape) -> Matcher
+					.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
+			// A foreign client may write 'a=41' beside 'aA'. Only one key counts for a
+			// shard.
+			return (!id.isEmpty() && encode(id).equals(this.name)) ? id : null;
+		}
 
 	}
 

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-import dev.sm.coordination.Keys;
 import dev.sm.shard.ShardLoad;
 
 /**
@@ -35,11 +34,11 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 
 	/** No prepared shard. */
 	public static final ShardMap<Boolean> NONE_PREPARED = ShardMap
-		.empty((shard, ready) -> shard.length() + (ready ? 3 : 4 + BLOCKED.length()));
+		.empty((shard, ready) -> TabSeparatedFormat.bytes(shard) + (ready ? 3 : 4 + BLOCKED.length()));
 
 	/** No quarantined shard. */
 	public static final ShardMap<String> NONE_QUARANTINED = ShardMap
-		.empty((shard, reason) -> Keys.bytes(shard) + Keys.bytes(reason) + 4);
+		.empty((shard, reason) -> TabSeparatedFormat.bytes(shard) + TabSeparatedFormat.bytes(reason) + 4);
 
 	public String encode() {
 		StringBuilder text = new StringBuilder(firstLine(this.docRevision));
@@ -75,7 +74,7 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 
 	private static int bytes(String shard, Held held) {
 		int load = held.load().isEmpty() ? NO_LOAD : DocumentCodec.load(held.load()).length();
-		return Keys.bytes(shard) + BYTES_OF_EPOCH + load;
+		return TabSeparatedFormat.bytes(shard) + BYTES_OF_EPOCH + load;
 	}
 
 	private static String line(String shard, Held held) {

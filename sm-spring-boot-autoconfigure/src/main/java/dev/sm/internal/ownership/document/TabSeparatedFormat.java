@@ -3,6 +3,7 @@ package dev.sm.internal.ownership.document;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.coordination.Keys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,11 @@ final class TabSeparatedFormat {
 			line.append((i == 0) ? "" : "\t").append(escape(String.valueOf(fields[i])));
 		}
 		return line.toString();
+	}
+
+	/** The size of a field as it is written, in bytes. */
+	static int bytes(String field) {
+		return Keys.bytes(escape(field));
 	}
 
 	static String optional(@Nullable Object value) {

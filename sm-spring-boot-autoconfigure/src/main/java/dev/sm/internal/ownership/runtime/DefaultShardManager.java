@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Assignment;
@@ -51,7 +50,7 @@ final class DefaultShardManager implements ShardManager {
 		Set<Shard> held = new LinkedHashSet<>();
 		for (Shard shard : new TreeMap<>(this.source.owned()).values()) {
 			if (shard.held()) {
-				held.add(EncodedId.decode(shard));
+				held.add(shard);
 			}
 		}
 		return Collections.unmodifiableSet(held);
@@ -59,8 +58,8 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public Optional<Shard> held(String shardId) {
-		Shard shard = this.source.owned().get(EncodedId.encode(shardId));
-		return Optional.ofNullable((shard != null && shard.held()) ? EncodedId.decode(shard) : null);
+		Shard shard = this.source.owned().get(shardId);
+		return Optional.ofNullable((shard != null && shard.held()) ? shard : null);
 	}
 
 	@Override
@@ -116,12 +115,12 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public void remove(String shardId) {
-		this.userRequests.remove(EncodedId.encode(shardId));
+		this.userRequests.remove(shardId);
 	}
 
 	@Override
 	public void move(String shardId, String participantId) {
-		this.userRequests.move(EncodedId.encode(shardId), participantId);
+		this.userRequests.move(shardId, participantId);
 	}
 
 	@Override

@@ -321,8 +321,9 @@ public final class OwnershipStateMachine {
 		}
 		warnIfUnreadable(key);
 		ServiceKeys.Path path = this.state.keys().path(key);
-		if (this.participant != null && path.kind().equals("specs")) {
-			this.participant.specChanged(path.name());
+		String shard = path.kind().equals("specs") ? path.shardId() : null;
+		if (this.participant != null && shard != null) {
+			this.participant.specChanged(shard);
 		}
 	}
 

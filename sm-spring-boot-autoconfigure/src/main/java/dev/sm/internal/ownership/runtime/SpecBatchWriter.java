@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,11 @@ final class SpecBatchWriter {
 	/** The ids of all shards that have a spec. */
 	Set<String> ids() {
 		Set<String> ids = new TreeSet<>();
-		readAll().keySet().forEach((key) -> ids.add(this.keys.path(key).name()));
+		readAll().keySet()
+			.stream()
+			.map((key) -> this.keys.path(key).shardId())
+			.filter(Objects::nonNull)
+			.forEach(ids::add);
 		return ids;
 	}
 

@@ -6,7 +6,6 @@ import java.util.function.LongSupplier;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.ownership.RunLog;
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.internal.ownership.document.RunDocument;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.shard.Shard;
@@ -62,7 +61,7 @@ final class StoredRunLog implements RunLog {
 	}
 
 	private String key(Shard shard, String task) {
-		return this.keys.run(EncodedId.encode(shard.id()), task);
+		return this.keys.run(shard.id(), task);
 	}
 
 	private StoreRequestDeadline calls(String verb, Shard shard) {

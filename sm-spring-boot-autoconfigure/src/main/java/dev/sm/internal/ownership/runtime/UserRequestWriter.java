@@ -10,7 +10,6 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.CorruptDocumentException;
-import dev.sm.internal.ownership.document.EncodedId;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.UserRequests;
@@ -214,7 +213,7 @@ final class UserRequestWriter {
 	}
 
 	private String shard(String shardId) {
-		return "shard '" + EncodedId.decode(shardId) + "' of service '" + this.service + "'";
+		return "shard '" + shardId + "' of service '" + this.service + "'";
 	}
 
 	private ShardManagerException noShard(String shardId) {

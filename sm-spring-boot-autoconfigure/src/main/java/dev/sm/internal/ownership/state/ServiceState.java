@@ -102,11 +102,8 @@ public final class ServiceState implements ServiceDocuments {
 					take(path, entry, null);
 				}
 			}
-			case "specs" -> spec(name, entry);
-			case "moves" -> replan(this.moves, name, versioned(entry, UserRequests::readMove, null));
+			case "specs", "moves", "resumes", "states" -> shardKey(path, entry);
 			case "drains" -> drain(name, entry != null);
-			case "resumes" -> put(this.resumes, name, (entry != null) ? (Long) entry.revision() : null);
-			case "states" -> put(this.states, name, versioned(entry, HandoffStateDocument::decode, null));
 			case "count" -> count(entry);
 			case "controller" -> this.controller = entry;
 			case "epoch" -> epoch(entry);
@@ -117,6 +114,22 @@ public final class ServiceState implements ServiceDocuments {
 			default -> {
 				// runs, by which nothing is decided, or a key of a later version
 			}
+		}
+	}
+
+	private void shardKey(ServiceKeys.Path path, @Nullable Entry entry) {
+		String shard = path.shardId();
+		if (shard == null) {
+			if (entry != null) {
+				this.corrupt.put(entry.key(), "'" + path.name() + "' is not the encoded id of a shard");
+			}
+			return;
+		}
+		switch (path.kind()) {
+			case "specs" -> spec(shard, entry);
+			case "moves" -> replan(this.moves, shard, versioned(entry, UserRequests::readMove, null));
+			case "resumes" -> put(this.resumes, shard, (entry != null) ? (Long) entry.revision() : null);
+			default -> put(this.states, shard, versioned(entry, HandoffStateDocument::decode, null));
 		}
 	}
 

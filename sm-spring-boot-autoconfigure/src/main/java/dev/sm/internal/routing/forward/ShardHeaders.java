@@ -6,6 +6,8 @@ import java.util.Map;
 import dev.sm.routing.ShardOwner;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.web.util.UriUtils;
+
 /**
  * Utility for what an instance tells clients: reasons of rejections, and headers about
  * owners.
@@ -40,10 +42,12 @@ public final class ShardHeaders {
 
 	/**
 	 * Returns the headers that inform a client about the owner of its request's shard.
+	 * The id is percent-encoded, because a header carries only some ASCII characters.
 	 */
 	static Map<String, String> owner(ShardOwner owner, int count) {
-		return Map.of("Sm-Owner", String.valueOf(owner.address()), "Sm-Shard", owner.shardId(), "Sm-Epoch",
-				Long.toString(owner.epoch()), "Sm-Shards", Integer.toString(count));
+		return Map.of("Sm-Owner", String.valueOf(owner.address()), "Sm-Shard",
+				UriUtils.encode(owner.shardId(), StandardCharsets.UTF_8), "Sm-Epoch", Long.toString(owner.epoch()),
+				"Sm-Shards", Integer.toString(count));
 	}
 
 	/**

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.ShardNotHeldException;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,17 @@ class FencedTransactionsTests {
 		this.jdbc = new JdbcTemplate(this.dataSource);
 		this.jdbc.execute("create table written (epoch bigint)");
 		this.fenced = new JdbcFencedTransactions(this.dataSource, this.manager, Duration.ofSeconds(5), null);
+	}
+
+	@Test
+	void everyIdHasItsOwnEpochEvenIfTheTableIgnoresCase() {
+		this.jdbc.execute("alter table sm_shard_epoch alter column shard set data type varchar_ignorecase(200)");
+		long epoch = AwkwardIds.ALL.size();
+		for (String id : AwkwardIds.ALL) {
+			// the epochs fall, so a shared row would reject this owner
+			this.fenced.run(new OwnedShard(id, epoch--), () -> write(1));
+		}
+		assertThat(written()).isEqualTo(AwkwardIds.ALL.size());
 	}
 
 	@Test

@@ -7,6 +7,7 @@ import dev.sm.internal.operations.endpoint.EndpointServer.Answer;
 import dev.sm.internal.ownership.RecordingShardManager;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
+import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,6 +60,19 @@ class ShardsEndpointTests {
 	void reset() {
 		orders.wishes.clear();
 		orders.refusal = null;
+	}
+
+	@Test
+	void everyIdReachesTheManagerUnchanged() {
+		for (String id : AwkwardIds.ALL) {
+			orders.wishes.clear();
+			for (String action : List.of("add", "resume", "remove")) {
+				server.post("shards/orders",
+						new JsonMapper().writeValueAsString(Map.of("action", action, "shard", id)));
+			}
+			assertThat(orders.wishes).containsExactly(List.of("add", ShardSpec.of(id)), List.of("resumeShard", id),
+					List.of("remove", id));
+		}
 	}
 
 	@Test
@@ -159,7 +174,7 @@ class ShardsEndpointTests {
 					{"action":"drain"}                            | 'participant' is required for the action 'drain'
 					{"action":"add","shard":"s","weight":"heavy"} | 'weight' must be a number (was 'heavy')
 					{"action":"add","shard":"s","weight":0}       | 'weight' of shard 's' must be more than 0 and at most 1000000 (was 0.0)
-					{"action":"add","shard":"a/b"}                | 'id' of a shard must be 1 to 200 letters, digits or one of ._-:@+= (was 'a/b')
+					{"action":"add","shard":"s","group":"a/b"}    | 'group' of a shard must be 1 to 200 letters, digits or one of ._-:@+= (was 'a/b')
 					""",
 			quoteCharacter = '~')
 	void wishThatMakesNoSenseIsRefused(String body, String error) {

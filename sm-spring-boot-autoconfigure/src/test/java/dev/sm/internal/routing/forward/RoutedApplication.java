@@ -210,6 +210,11 @@ final class RoutedApplication implements AutoCloseable {
 			return this.self;
 		}
 
+		@GetMapping("/named")
+		String named(@ShardKey(shardId = true) @RequestParam String id) {
+			return this.self;
+		}
+
 		@GetMapping("/cookie")
 		String cookie(@ShardKey @CookieValue String key) {
 			return this.self;

@@ -1,0 +1,33 @@
+package dev.sm.internal.ownership.document;
+
+import java.util.regex.Pattern;
+
+/**
+ * Name of a shard in a table, a directory or a cache pool. These may ignore case, accents
+ * or trailing spaces, or reject some characters, and must still keep all shards apart.
+ */
+public final class PortableName {
+
+	private static final Pattern PORTABLE = Pattern.compile("[a-z0-9._@+-]*[a-z0-9_-]");
+
+	private static final Pattern NOT_SHOWN = Pattern.compile("[^A-Za-z0-9._-]");
+
+	private static final int MAX_SHOWN = 100;
+
+	private PortableName() {
+	}
+
+	/**
+	 * Returns an id such as {@code device-7} as it is, and any other as its readable part
+	 * and its hash: {@code Big_Boiler~9f2c...}. The result is ASCII, has at most 200
+	 * characters, and cannot be decoded.
+	 */
+	public static String of(String shardId) {
+		if (PORTABLE.matcher(shardId).matches()) {
+			return shardId;
+		}
+		String shown = NOT_SHOWN.matcher(shardId).replaceAll("_");
+		return shown.substring(0, Math.min(shown.length(), MAX_SHOWN)) + "~" + DocumentCodec.sha256(shardId, 16);
+	}
+
+}

@@ -1,0 +1,19 @@
+package dev.sm.shard;
+
+import java.util.List;
+
+/**
+ * Valid shard ids that a store, a format or a protocol could reject or confuse.
+ */
+public final class AwkwardIds {
+
+	public static final List<String> ALL = List.of("a", "A", "a ", " a", "a.", "ä", "a\u0308", "big boiler",
+			"big+boiler", "big%20boiler", "big_boiler", "a/b", "a=2Fb", "a=2fb", "a=3D2Fb", "a%2Fb", "a\\b", "a:b",
+			"a~b", "/", "=", "50%", ".", "..", "=2E", "../a", "a\tb", "a\\tb", "a\nb", "a\n", "a\r\n", "a\0b", "a,b",
+			"a;b=c?d#e&f", "{a}", "$1", "it's \"<b>\"", "分片", "🚲", "x".repeat(200), "/".repeat(200), "\\".repeat(200),
+			"分".repeat(200), "分".repeat(199) + "片");
+
+	private AwkwardIds() {
+	}
+
+}
