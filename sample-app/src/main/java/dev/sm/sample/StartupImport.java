@@ -8,6 +8,7 @@ import java.util.List;
 import dev.sm.cache.CacheCodec;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,7 +84,7 @@ class StartupImport implements ApplicationRunner {
 
 	private boolean allOwned() {
 		List<ShardInfo> shards = this.manager.describe().shards();
-		return !shards.isEmpty() && shards.stream().allMatch((shard) -> shard.state().equals("HELD"));
+		return !shards.isEmpty() && shards.stream().allMatch((shard) -> shard.state() == ShardState.HELD);
 	}
 
 }

@@ -55,12 +55,12 @@ public record ServiceDescription(String service, long generation, @Nullable Stri
 	 * @param address the address for requests to its shards, as a URI, or {@code null}
 	 * @param zone the zone that it runs in, or {@code ""}
 	 * @param weight its share relative to others
-	 * @param state {@code ACTIVE} or {@code DRAINING}
+	 * @param state whether it takes shards
 	 * @param load the sum of the loads that it reported, each by its first metric
 	 * @param shards the number of shards that it owns
 	 */
-	public record ParticipantInfo(String id, @Nullable String address, String zone, double weight, String state,
-			double load, int shards) {
+	public record ParticipantInfo(String id, @Nullable String address, String zone, double weight,
+			ParticipantState state, double load, int shards) {
 
 	}
 
@@ -70,14 +70,13 @@ public record ServiceDescription(String service, long generation, @Nullable Stri
 	 * @param id identifies it
 	 * @param owner the participant that owns it, or {@code null}
 	 * @param epoch the fencing token of its ownership; 0 without an owner
-	 * @param state {@code HELD}, {@code ADDING} (owned, but its handler has not added it
-	 * yet), {@code DROPPING}, {@code UNPLACED}, {@code QUARANTINED}
+	 * @param state whether it has an owner, and how far its handler is
 	 * @param load the load that its owner reported, by its first metric
 	 * @param standbys the participants that keep a copy
 	 * @param reason why it has this owner, or none; {@code ""} if there is no reason to
 	 * show
 	 */
-	public record ShardInfo(String id, @Nullable String owner, long epoch, String state, double load,
+	public record ShardInfo(String id, @Nullable String owner, long epoch, ShardState state, double load,
 			List<String> standbys, String reason) {
 
 		public ShardInfo {

@@ -14,6 +14,7 @@ import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
 import dev.sm.proxy.PlantedProxy;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
@@ -114,7 +115,7 @@ class ProgramShardsTests {
 			.atMost(Duration.ofSeconds(30))
 			.untilAsserted(() -> assertThat(context.getBean(ShardManager.class).describe().shards()).hasSize(4)
 				.allSatisfy((shard) -> {
-					assertThat(shard.state()).isIn("UNPLACED", "QUARANTINED");
+					assertThat(shard.state()).isIn(ShardState.UNPLACED, ShardState.QUARANTINED);
 					assertThat(shard.reason()).isNotBlank();
 				})));
 	}

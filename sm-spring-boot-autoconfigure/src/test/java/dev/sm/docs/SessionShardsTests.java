@@ -19,6 +19,7 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateServer;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
@@ -194,7 +195,7 @@ class SessionShardsTests {
 	private void awaitAdded(Watched handler) {
 		ShardManager last = this.contexts.get(this.contexts.size() - 1).getBean(ShardManager.class);
 		await().until(() -> handler.calls.stream().anyMatch((call) -> call.startsWith("add"))
-				&& last.describe().shards().get(0).state().equals("HELD"));
+				&& last.describe().shards().get(0).state() == ShardState.HELD);
 	}
 
 	private static ConditionFactory await() {

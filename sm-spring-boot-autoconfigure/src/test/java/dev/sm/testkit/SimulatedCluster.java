@@ -35,6 +35,7 @@ import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import tools.jackson.databind.json.JsonMapper;
@@ -216,7 +217,7 @@ public final class SimulatedCluster implements AutoCloseable {
 					&& (!participant.reachable() || known.contains(participant.id())))
 				&& seen.shards()
 					.stream()
-					.allMatch((shard) -> shard.owner() == null || shard.state().equals("HELD")
+					.allMatch((shard) -> shard.owner() == null || shard.state() == ShardState.HELD
 							&& held.getOrDefault(shard.owner(), Set.of()).contains(shard.id()));
 	}
 

@@ -4,6 +4,7 @@ import dev.sm.autoconfigure.OwnedServices;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.TargetResolver.Presence;
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 
@@ -36,7 +37,7 @@ final class BeanServices {
 			.stream()
 			.filter((each) -> each.id().equals(participant))
 			.findFirst()
-			.map((each) -> each.state().equals("DRAINING") ? Presence.LEAVING : Presence.LIVE)
+			.map((each) -> each.state() == ParticipantState.DRAINING ? Presence.LEAVING : Presence.LIVE)
 			.orElse(Presence.GONE);
 	}
 

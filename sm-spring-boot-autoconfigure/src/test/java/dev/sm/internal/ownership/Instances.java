@@ -17,6 +17,7 @@ import dev.sm.internal.ownership.ShardCallInterceptor.Call;
 import dev.sm.internal.ownership.ShardCallInterceptor.Event;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -120,7 +121,7 @@ final class Instances implements AutoCloseable {
 				.describe()
 				.shards()
 				.stream()
-				.allMatch((shard) -> shard.state().equals("HELD")));
+				.allMatch((shard) -> shard.state() == ShardState.HELD));
 	}
 
 	@Override

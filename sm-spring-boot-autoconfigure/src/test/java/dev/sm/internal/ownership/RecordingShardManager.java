@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
@@ -48,8 +50,8 @@ public final class RecordingShardManager implements ShardManager {
 	 * @param state its state
 	 * @return this
 	 */
-	public RecordingShardManager shard(String id, String state) {
-		boolean owned = state.equals("HELD");
+	public RecordingShardManager shard(String id, ShardState state) {
+		boolean owned = state == ShardState.HELD;
 		this.shards.add(new ShardInfo(id, owned ? "p1" : null, owned ? 7 : 0, state, owned ? 0.5 : Double.NaN,
 				List.of(), owned ? "" : "no participant has the tags [gpu]"));
 		if (owned) {
@@ -75,9 +77,9 @@ public final class RecordingShardManager implements ShardManager {
 
 	@Override
 	public ServiceDescription describe() {
-		ParticipantInfo participant = new ParticipantInfo("p1", "http://localhost:8080", "z1", 2, "ACTIVE", 0.5,
-				this.held.size());
-		ParticipantInfo other = new ParticipantInfo("p2", null, "", 1, "DRAINING", 0, 0);
+		ParticipantInfo participant = new ParticipantInfo("p1", "http://localhost:8080", "z1", 2,
+				ParticipantState.ACTIVE, 0.5, this.held.size());
+		ParticipantInfo other = new ParticipantInfo("p2", null, "", 1, ParticipantState.DRAINING, 0, 0);
 		return new ServiceDescription(this.service, 3, this.shards.isEmpty() ? null : "p1", List.of(participant, other),
 				this.shards);
 	}

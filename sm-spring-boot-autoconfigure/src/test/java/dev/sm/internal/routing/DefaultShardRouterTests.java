@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
+import dev.sm.manager.ShardState;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Assignment;
@@ -177,14 +179,14 @@ class DefaultShardRouterTests {
 
 		private KnownShards participant(String id, String address) {
 			List<ParticipantInfo> participants = new java.util.ArrayList<>(this.description.participants());
-			participants.add(new ParticipantInfo(id, address, "", 1, "ACTIVE", 0, 0));
+			participants.add(new ParticipantInfo(id, address, "", 1, ParticipantState.ACTIVE, 0, 0));
 			this.description = new ServiceDescription(this.service, 1, null, participants, this.description.shards());
 			return this;
 		}
 
 		private KnownShards standbys(String shard, String... standbys) {
 			this.description = new ServiceDescription(this.service, 1, null, this.description.participants(),
-					List.of(new ShardInfo(shard, null, 0, "HELD", 0, List.of(standbys), "")));
+					List.of(new ShardInfo(shard, null, 0, ShardState.HELD, 0, List.of(standbys), "")));
 			return this;
 		}
 

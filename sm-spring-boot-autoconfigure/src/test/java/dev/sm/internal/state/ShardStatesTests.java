@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
+import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +63,21 @@ class ShardStatesTests {
 		this.next.taken(SHARD, handed);
 		this.last.awaitTaken(Duration.ofSeconds(10));
 		assertThat(states().take(SHARD, handed)).isNull();
+	}
+
+	@Test
+	void ownerIsAskedForEveryIdUnchanged() throws Exception {
+		this.last.serveAt(this.server::get);
+		List<String> asked = new CopyOnWriteArrayList<>();
+		String published = this.last.offers().open("orders", (id, download) -> {
+			asked.add(id);
+			return new byte[0];
+		});
+		this.next.offers().connect((shard) -> published, true);
+		for (String id : AwkwardIds.ALL) {
+			this.next.offers().ask(TestShard.held(id), false);
+		}
+		assertThat(asked).isEqualTo(AwkwardIds.ALL);
 	}
 
 	@Test

@@ -12,6 +12,7 @@ import dev.sm.cache.Placement;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ public final class KeyLookup {
 			.stream()
 			.filter((candidate) -> candidate.id().equals(shard))
 			.findFirst()
-			.orElse(new ShardInfo(shard, null, 0, "UNPLACED", 0, List.of(), ""));
+			.orElse(new ShardInfo(shard, null, 0, ShardState.UNPLACED, 0, List.of(), ""));
 		String address = routes.ownerOf(shard).map(ShardOwner::address).map(String::valueOf).orElse(null);
 		return Optional.of(new InService(service, shard, info.owner(), address, info.epoch(), info.state(),
 				info.standbys(), info.reason()));
@@ -103,7 +104,7 @@ public final class KeyLookup {
 	 * @param reason why it has this owner, or none
 	 */
 	record InService(String service, String shard, @Nullable String owner, @Nullable String address, long epoch,
-			String state, List<String> standbys, String reason) {
+			ShardState state, List<String> standbys, String reason) {
 
 	}
 

@@ -16,7 +16,7 @@ record ShardRow(String id, @Nullable String owner, long epoch, String state, dou
 		List<String> standbys) {
 
 	static ShardRow of(ShardInfo shard) {
-		return new ShardRow(shard.id(), shard.owner(), shard.epoch(), shard.state().substring(0, 1),
+		return new ShardRow(shard.id(), shard.owner(), shard.epoch(), shard.state().name().substring(0, 1),
 				ShardRows.rounded(shard.load()), shard.reason(), shard.standbys());
 	}
 

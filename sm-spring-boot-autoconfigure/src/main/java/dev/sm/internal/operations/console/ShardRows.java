@@ -40,7 +40,7 @@ record ShardRows(List<String> names, List<String> ids, int[] owners, long[] epoc
 				return names.size() - 1;
 			});
 			epochs[row] = shard.epoch();
-			states.append(shard.state().charAt(0));
+			states.append(shard.state().name().charAt(0));
 			loads[row] = rounded(shard.load());
 			if (!shard.reason().isEmpty()) {
 				reasons.put(row, shard.reason());

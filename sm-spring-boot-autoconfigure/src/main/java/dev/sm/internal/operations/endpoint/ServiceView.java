@@ -64,7 +64,7 @@ record ServiceView(long generation, @Nullable String controller, @Nullable Strin
 
 		private static ParticipantView of(ParticipantInfo info, @Nullable String outdated) {
 			return new ParticipantView(info.id(), info.address(), info.zone(), info.weight(),
-					(outdated != null) ? UNKNOWN : info.state(), finite(info.load()), info.shards());
+					(outdated != null) ? UNKNOWN : info.state().name(), finite(info.load()), info.shards());
 		}
 
 	}
@@ -81,7 +81,7 @@ record ServiceView(long generation, @Nullable String controller, @Nullable Strin
 
 		static ShardView of(ShardInfo info, @Nullable Instant since, @Nullable String outdated) {
 			return new ShardView(info.id(), info.owner(), since, info.epoch(),
-					(outdated != null) ? UNKNOWN : info.state(), finite(info.load()), info.standbys(),
+					(outdated != null) ? UNKNOWN : info.state().name(), finite(info.load()), info.standbys(),
 					(outdated != null) ? outdated : info.reason());
 		}
 

@@ -14,9 +14,11 @@ import dev.sm.event.HandoffEvent;
 import dev.sm.event.ParticipantEvent;
 import dev.sm.event.ShardEvent;
 import dev.sm.event.SmEvent;
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceChanges {
 
-	private static final Set<String> NOWHERE = Set.of("UNPLACED", "QUARANTINED");
+	private static final Set<ShardState> NOWHERE = Set.of(ShardState.UNPLACED, ShardState.QUARANTINED);
 
 	private final String participantId;
 
@@ -35,7 +37,7 @@ final class ServiceChanges {
 	 * The shards that the last events reported as unplaced or quarantined, with that
 	 * state.
 	 */
-	private final Map<String, String> nowhere = new HashMap<>();
+	private final Map<String, ShardState> nowhere = new HashMap<>();
 
 	private @Nullable ServiceDescription seen;
 
@@ -81,16 +83,17 @@ final class ServiceChanges {
 	}
 
 	private static void participants(ServiceDescription before, ServiceDescription now, List<SmEvent> events) {
-		Map<String, String> states = new TreeMap<>();
+		Map<String, ParticipantState> states = new TreeMap<>();
 		before.participants().forEach((participant) -> states.put(participant.id(), participant.state()));
 		for (ParticipantInfo participant : now.participants()) {
-			String known = states.remove(participant.id());
+			ParticipantState known = states.remove(participant.id());
 			if (known == null) {
 				events.add(new ParticipantEvent(now.service(), participant.id(), ParticipantEvent.Kind.JOINED));
 			}
-			else if (!known.equals(participant.state())) {
-				events.add(new ParticipantEvent(now.service(), participant.id(), participant.state().equals("DRAINING")
-						? ParticipantEvent.Kind.DRAINING : ParticipantEvent.Kind.RESUMED));
+			else if (known != participant.state()) {
+				events.add(new ParticipantEvent(now.service(), participant.id(),
+						participant.state() == ParticipantState.DRAINING ? ParticipantEvent.Kind.DRAINING
+								: ParticipantEvent.Kind.RESUMED));
 			}
 		}
 		states.keySet()
@@ -136,8 +139,9 @@ final class ServiceChanges {
 				events.add(new ShardEvent(service, shard.id(), shard.epoch(), ShardEvent.Kind.PLACED, shard.reason()));
 			}
 		}
-		else if (!shard.reason().isEmpty() && !shard.state().equals(this.nowhere.put(shard.id(), shard.state()))) {
-			events.add(new ShardEvent(service, shard.id(), shard.epoch(), ShardEvent.Kind.valueOf(shard.state()),
+		else if (!shard.reason().isEmpty() && shard.state() != this.nowhere.put(shard.id(), shard.state())) {
+			events.add(new ShardEvent(service, shard.id(), shard.epoch(),
+					(shard.state() == ShardState.UNPLACED) ? ShardEvent.Kind.UNPLACED : ShardEvent.Kind.QUARANTINED,
 					shard.reason()));
 		}
 	}
@@ -147,16 +151,16 @@ final class ServiceChanges {
 	 * two descriptions. It differs from a failover in that the last owner is still there.
 	 */
 	private static @Nullable String handedOffBy(@Nullable ShardInfo before, ShardInfo shard, Set<String> present) {
-		if (shard.state().equals("DROPPING")) {
+		if (shard.state() == ShardState.DROPPING) {
 			return shard.owner();
 		}
-		String last = (before != null && before.state().equals("HELD")) ? before.owner() : null;
+		String last = (before != null && before.state() == ShardState.HELD) ? before.owner() : null;
 		boolean moved = last != null && shard.owner() != null && !last.equals(shard.owner());
 		return (moved && present.contains(last)) ? last : null;
 	}
 
 	private void endHandoff(String service, ShardInfo shard, List<SmEvent> events) {
-		String from = shard.state().equals("HELD") ? this.handoffs.remove(shard.id()) : null;
+		String from = shard.state() == ShardState.HELD ? this.handoffs.remove(shard.id()) : null;
 		if (from != null) {
 			events.add(new HandoffEvent(service, shard.id(), from, shard.owner(),
 					from.equals(shard.owner()) ? HandoffEvent.Kind.CANCELLED : HandoffEvent.Kind.ENDED));

@@ -15,6 +15,7 @@ import dev.sm.event.SmEvent;
 import dev.sm.internal.operations.event.TimelineEntry.Move;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,7 +118,7 @@ final class ServiceTimeline {
 	}
 
 	private static boolean isMoving(ShardInfo shard) {
-		return shard.state().equals("DROPPING") || shard.state().equals("ADDING");
+		return shard.state() == ShardState.DROPPING || shard.state() == ShardState.ADDING;
 	}
 
 	private void elected(@Nullable String controller, long at) {
@@ -286,7 +287,7 @@ final class ServiceTimeline {
 		}
 
 		private void because(ShardInfo shard) {
-			boolean added = shard.state().equals("ADDING");
+			boolean added = shard.state() == ShardState.ADDING;
 			boolean onItsWay = added || shard.reason().isEmpty();
 			this.patience = onItsWay ? SLOW_HANDOFF : HANDOFF;
 			this.reason = added ? "Its handler has not finished adding it"

@@ -1,6 +1,7 @@
 package dev.sm.internal.operations.event;
 
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,7 @@ record ShardChange(@Nullable ShardInfo before, ShardInfo after) {
 
 	/** Whether its owner serves the shard, which it also does until it has dropped it. */
 	static boolean isServed(ShardInfo shard) {
-		return shard.owner() != null && (shard.state().equals("HELD") || shard.state().equals("DROPPING"));
+		return shard.owner() != null && (shard.state() == ShardState.HELD || shard.state() == ShardState.DROPPING);
 	}
 
 }

@@ -11,6 +11,7 @@ import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -97,14 +98,14 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 		}
 		details.put("participants", service.participants().size());
 		details.put("controller", (service.controller() != null) ? service.controller() : "none");
-		details.put("quarantined", ids(service, "QUARANTINED"));
-		details.put("unplaced", ids(service, "UNPLACED"));
+		details.put("quarantined", ids(service, ShardState.QUARANTINED));
+		details.put("unplaced", ids(service, ShardState.UNPLACED));
 	}
 
-	private static List<String> ids(ServiceDescription service, String state) {
+	private static List<String> ids(ServiceDescription service, ShardState state) {
 		return service.shards()
 			.stream()
-			.filter((shard) -> shard.state().equals(state))
+			.filter((shard) -> shard.state() == state)
 			.map(ShardInfo::id)
 			.limit(MAX_LISTED)
 			.toList();

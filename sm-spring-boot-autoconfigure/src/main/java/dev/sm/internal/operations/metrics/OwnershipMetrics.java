@@ -9,6 +9,7 @@ import java.util.function.ToDoubleFunction;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -88,9 +89,9 @@ public class OwnershipMetrics implements MeterBinder {
 			gauge("sm.shards.assigned", "Shards that have an owner",
 					(manager) -> count(manager, (shard) -> shard.owner() != null));
 			gauge("sm.shards.unplaced", "Shards that no participant can own",
-					(manager) -> count(manager, (shard) -> shard.state().equals("UNPLACED")));
+					(manager) -> count(manager, (shard) -> shard.state() == ShardState.UNPLACED));
 			gauge("sm.shards.quarantined", "Shards whose handler failed too often",
-					(manager) -> count(manager, (shard) -> shard.state().equals("QUARANTINED")));
+					(manager) -> count(manager, (shard) -> shard.state() == ShardState.QUARANTINED));
 			gauge("sm.participants", "Participants of the service",
 					(manager) -> known(manager, (service) -> service.participants().size()));
 			gauge("sm.generation", "Generation of the assignment",

@@ -21,10 +21,12 @@ import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.document.Versioned;
 import dev.sm.internal.ownership.state.DocumentSnapshot;
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Ownership;
 import org.jspecify.annotations.Nullable;
@@ -152,24 +154,24 @@ final class Descriptions {
 		}
 		boolean draining = registration.draining() || this.state.drains().contains(id);
 		return new ParticipantInfo(id, registration.address(), registration.zone(), registration.weight(),
-				draining ? "DRAINING" : "ACTIVE", load, shards);
+				draining ? ParticipantState.DRAINING : ParticipantState.ACTIVE, load, shards);
 	}
 
 	private ShardInfo owned(String shard, String owner, Item item, List<String> standbys) {
 		Versioned<StatusDocument> status = this.state.statuses().get(owner);
 		StatusDocument.Held held = (status != null) ? status.value().held().get(shard) : null;
 		String quarantined = (status != null) ? status.value().quarantined().get(shard) : null;
-		String stage = stage(item, (held != null && held.epoch() == item.epoch()) ? held.stage() : null);
+		ShardState shardState = shardState(item, (held != null && held.epoch() == item.epoch()) ? held.stage() : null);
 		double load = (held == null || held.load().isEmpty()) ? 0 : held.load().value();
-		return new ShardInfo(shard, owner, item.epoch(), stage, load, List.copyOf(standbys),
+		return new ShardInfo(shard, owner, item.epoch(), shardState, load, List.copyOf(standbys),
 				(quarantined != null) ? quarantined : reason(shard));
 	}
 
 	private ShardInfo unowned(String shard, @Nullable String failedOwner, List<String> standbys) {
 		String reason = (failedOwner != null) ? afterFailureOf(failedOwner) : reason(shard);
 		String failed = failure(shard);
-		return new ShardInfo(shard, null, 0, (failed != null) ? "QUARANTINED" : "UNPLACED", 0, List.copyOf(standbys),
-				(failed != null) ? together(reason, failed) : reason);
+		return new ShardInfo(shard, null, 0, (failed != null) ? ShardState.QUARANTINED : ShardState.UNPLACED, 0,
+				List.copyOf(standbys), (failed != null) ? together(reason, failed) : reason);
 	}
 
 	private String reason(String shard) {
@@ -205,14 +207,14 @@ final class Descriptions {
 		return null;
 	}
 
-	private static String stage(Item item, StatusDocument.@Nullable Stage stage) {
+	private static ShardState shardState(Item item, StatusDocument.@Nullable Stage stage) {
 		if (item.mark() == Mark.DROP || stage == StatusDocument.Stage.DROPPING) {
-			return "DROPPING";
+			return ShardState.DROPPING;
 		}
 		if (stage == StatusDocument.Stage.FAILED) {
-			return "QUARANTINED";
+			return ShardState.QUARANTINED;
 		}
-		return (stage == StatusDocument.Stage.HELD) ? "HELD" : "ADDING";
+		return (stage == StatusDocument.Stage.HELD) ? ShardState.HELD : ShardState.ADDING;
 	}
 
 	/** Visitor of the entries of assignment documents. */

@@ -12,6 +12,7 @@ import dev.sm.continuum.ContinuumDiff;
 import dev.sm.internal.operations.console.Changes.AllShards;
 import dev.sm.internal.operations.console.Changes.ShardChanges;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardState;
 import org.junit.jupiter.api.Test;
 
 import static dev.sm.internal.operations.console.Views.held;
@@ -22,9 +23,9 @@ class ChangesTests {
 
 	@Test
 	void tellsAllShardsToWhoHasSeenNothing() {
-		List<Message> told = Changes
-			.between(ConsoleView.NOTHING, Views.of(service(1, held("0", "p1", 5), held("1", "p2", 6),
-					new ShardInfo("2", null, 0, "UNPLACED", 0, List.of("p2"), "no participant has the tag 'gpu'"))));
+		List<Message> told = Changes.between(ConsoleView.NOTHING,
+				Views.of(service(1, held("0", "p1", 5), held("1", "p2", 6), new ShardInfo("2", null, 0,
+						ShardState.UNPLACED, 0, List.of("p2"), "no participant has the tag 'gpu'"))));
 		assertThat(told).extracting(Message::name).containsExactly("service", "shards");
 		ShardRows rows = ((AllShards) told.get(1).data()).shards();
 		assertThat(rows.names()).containsExactly("p1", "p2");
@@ -61,10 +62,10 @@ class ChangesTests {
 	void doesNotTellALoadThatLooksTheSame() {
 		ShardInfo[] some = IntStream.range(0, 9).mapToObj((i) -> held("" + i, "p1", 1)).toArray(ShardInfo[]::new);
 		ShardInfo[] other = some.clone();
-		some[0] = new ShardInfo("0", "p1", 1, "HELD", 123.4, List.of(), "");
-		other[0] = new ShardInfo("0", "p1", 1, "HELD", 123.44, List.of(), "");
+		some[0] = new ShardInfo("0", "p1", 1, ShardState.HELD, 123.4, List.of(), "");
+		other[0] = new ShardInfo("0", "p1", 1, ShardState.HELD, 123.44, List.of(), "");
 		assertThat(Changes.between(Views.of(service(1, some)), Views.of(service(1, other)))).isEmpty();
-		other[0] = new ShardInfo("0", "p1", 1, "HELD", 125, List.of(), "");
+		other[0] = new ShardInfo("0", "p1", 1, ShardState.HELD, 125, List.of(), "");
 		assertThat(Changes.between(Views.of(service(1, some)), Views.of(service(1, other)))).hasSize(1);
 	}
 

@@ -12,9 +12,11 @@ import dev.sm.cache.PoolDescription.NodeInfo;
 import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.internal.operations.event.Timeline.Handoffs;
 import dev.sm.internal.operations.event.TimelineEntry;
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardState;
 
 /** Views for tests. */
 final class Views {
@@ -42,21 +44,21 @@ final class Views {
 	}
 
 	static ParticipantInfo participant(String id, String zone) {
-		return new ParticipantInfo(id, "http://127.0.0.1:8080", zone, 1, "ACTIVE", 0, 1);
+		return new ParticipantInfo(id, "http://127.0.0.1:8080", zone, 1, ParticipantState.ACTIVE, 0, 1);
 	}
 
 	static ShardInfo held(String id, String owner, long epoch) {
-		return new ShardInfo(id, owner, epoch, "HELD", 0, List.of(), "");
+		return new ShardInfo(id, owner, epoch, ShardState.HELD, 0, List.of(), "");
 	}
 
 	/** A cluster in which every text is the same one. */
 	static ConsoleView saying(String text, int turn) {
-		List<ParticipantInfo> participants = List.of(new ParticipantInfo(text, text, text, 1, text, 0, 2),
-				participant("p2", text));
+		List<ParticipantInfo> participants = List
+			.of(new ParticipantInfo(text, text, text, 1, ParticipantState.ACTIVE, 0, 2), participant("p2", text));
 		List<ShardInfo> shards = List.of(
-				new ShardInfo(text, (turn % 2 == 0) ? text : "p2", turn + 1, "HELD", 0, List.of(text), text),
-				new ShardInfo(text + "2", text, 1, "QUARANTINED", 0, List.of(), text),
-				new ShardInfo(text + "3", null, 1, "UNPLACED", 0, List.of(), text));
+				new ShardInfo(text, (turn % 2 == 0) ? text : "p2", turn + 1, ShardState.HELD, 0, List.of(text), text),
+				new ShardInfo(text + "2", text, 1, ShardState.QUARANTINED, 0, List.of(), text),
+				new ShardInfo(text + "3", null, 1, ShardState.UNPLACED, 0, List.of(), text));
 		PoolDescription pool = new PoolDescription(text, text,
 				List.of(new NodeInfo(text, 100, 0.5, true, NodeState.SERVING),
 						new NodeInfo(text + "2", 100, 0.5, false, NodeState.CIRCUIT_OPEN)),
@@ -73,15 +75,16 @@ final class Views {
 		List<ParticipantInfo> infos = new ArrayList<>();
 		for (int p = 0; p < participants; p++) {
 			infos.add(new ParticipantInfo("worker-" + p, "http://10.0.0.1:8080", "zone-" + (p % 3), 1,
-					(p % 97 == 96) ? "DRAINING" : "ACTIVE", p, shards / participants));
+					(p % 97 == 96) ? ParticipantState.DRAINING : ParticipantState.ACTIVE, p, shards / participants));
 		}
 		List<ShardInfo> all = new ArrayList<>();
 		for (int s = 0; s < shards; s++) {
 			int owner = (s < 50) ? (s + turn) % participants : s % participants;
 			// none stays ADDING, which the page counts as not served after some seconds
-			String state = (s % 1000 == 7) ? "QUARANTINED" : (s % 500 == 3) ? "DROPPING" : "HELD";
+			ShardState state = (s % 1000 == 7) ? ShardState.QUARANTINED
+					: (s % 500 == 3) ? ShardState.DROPPING : ShardState.HELD;
 			all.add(new ShardInfo(Integer.toString(s), "worker-" + owner, turn + 1, state, s % 10, List.of(),
-					state.equals("QUARANTINED") ? "its handler failed: no space left on device" : ""));
+					state == ShardState.QUARANTINED ? "its handler failed: no space left on device" : ""));
 		}
 		PoolDescription pool = new PoolDescription("default", "weighted",
 				List.of(new NodeInfo("n1", 100, 0.3, true, NodeState.SERVING),

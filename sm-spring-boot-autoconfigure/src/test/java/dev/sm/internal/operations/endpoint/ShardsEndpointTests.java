@@ -7,6 +7,7 @@ import dev.sm.internal.operations.endpoint.EndpointServer.Answer;
 import dev.sm.internal.ownership.RecordingShardManager;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.AfterAll;
@@ -42,10 +43,10 @@ class ShardsEndpointTests {
 
 	@BeforeAll
 	static void start() {
-		orders = new RecordingShardManager("orders").shard("0", "HELD").shard("1", "UNPLACED");
+		orders = new RecordingShardManager("orders").shard("0", ShardState.HELD).shard("1", ShardState.UNPLACED);
 		RecordingShardManager large = new RecordingShardManager("large");
 		for (int i = 0; i < 1001; i++) {
-			large.shard("" + i, "HELD");
+			large.shard("" + i, ShardState.HELD);
 		}
 		server = new EndpointServer(List.of(new ShardsEndpoint(() -> Map.of("orders", orders, "large", large))),
 				"management.endpoint.shards.access=unrestricted");

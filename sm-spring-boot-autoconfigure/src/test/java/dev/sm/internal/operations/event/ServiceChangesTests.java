@@ -8,9 +8,11 @@ import dev.sm.event.HandoffEvent;
 import dev.sm.event.ParticipantEvent;
 import dev.sm.event.ShardEvent;
 import dev.sm.event.SmEvent;
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -20,85 +22,90 @@ class ServiceChangesTests {
 
 	private final ServiceChanges changes = new ServiceChanges("p1");
 
-	private List<ParticipantInfo> participants = List.of(participant("p1", "ACTIVE"), participant("p2", "ACTIVE"));
+	private List<ParticipantInfo> participants = List.of(participant("p1", ParticipantState.ACTIVE),
+			participant("p2", ParticipantState.ACTIVE));
 
 	@Test
 	void whatWasThereIsNoNews() {
-		assertThat(next("p2", shard("a", "p1", 1, "HELD"), shard("b", null, 0, "UNPLACED")))
+		assertThat(next("p2", shard("a", "p1", 1, ShardState.HELD), shard("b", null, 0, ShardState.UNPLACED)))
 			.containsExactly(new ElectionEvent("s", "p2", false));
 	}
 
 	@Test
 	void participantsJoinDrainResumeAndLeave() {
 		next("p1");
-		this.participants = List.of(participant("p2", "DRAINING"), participant("p3", "ACTIVE"));
+		this.participants = List.of(participant("p2", ParticipantState.DRAINING),
+				participant("p3", ParticipantState.ACTIVE));
 		assertThat(next("p1")).containsExactly(event("p2", ParticipantEvent.Kind.DRAINING),
 				event("p3", ParticipantEvent.Kind.JOINED), event("p1", ParticipantEvent.Kind.LEFT));
-		this.participants = List.of(participant("p2", "ACTIVE"), participant("p3", "ACTIVE"));
+		this.participants = List.of(participant("p2", ParticipantState.ACTIVE),
+				participant("p3", ParticipantState.ACTIVE));
 		assertThat(next("p1")).containsExactly(event("p2", ParticipantEvent.Kind.RESUMED));
 	}
 
 	@Test
 	void aHandoffIsToldFromItsDropToItsAdd() {
-		next("p1", shard("a", "p1", 1, "HELD"));
-		assertThat(next("p1", shard("a", "p1", 1, "DROPPING")))
+		next("p1", shard("a", "p1", 1, ShardState.HELD));
+		assertThat(next("p1", shard("a", "p1", 1, ShardState.DROPPING)))
 			.containsExactly(new HandoffEvent("s", "a", "p1", null, HandoffEvent.Kind.STARTED));
-		assertThat(next("p1", shard("a", "p2", 2, "ADDING"))).isEmpty();
-		assertThat(next("p1", shard("a", "p2", 2, "HELD")))
+		assertThat(next("p1", shard("a", "p2", 2, ShardState.ADDING))).isEmpty();
+		assertThat(next("p1", shard("a", "p2", 2, ShardState.HELD)))
 			.containsExactly(new HandoffEvent("s", "a", "p1", "p2", HandoffEvent.Kind.ENDED));
 	}
 
 	@Test
 	void aHandoffWhoseDropWasTooFastToSeeIsPublished() {
-		next("p1", shard("a", "p1", 1, "HELD"), shard("b", "p1", 2, "HELD"));
-		assertThat(next("p1", shard("a", "p2", 3, "HELD"), shard("b", "p2", 4, "ADDING"))).containsExactly(
-				new HandoffEvent("s", "a", "p1", null, HandoffEvent.Kind.STARTED),
-				new HandoffEvent("s", "a", "p1", "p2", HandoffEvent.Kind.ENDED),
-				new HandoffEvent("s", "b", "p1", null, HandoffEvent.Kind.STARTED));
+		next("p1", shard("a", "p1", 1, ShardState.HELD), shard("b", "p1", 2, ShardState.HELD));
+		assertThat(next("p1", shard("a", "p2", 3, ShardState.HELD), shard("b", "p2", 4, ShardState.ADDING)))
+			.containsExactly(new HandoffEvent("s", "a", "p1", null, HandoffEvent.Kind.STARTED),
+					new HandoffEvent("s", "a", "p1", "p2", HandoffEvent.Kind.ENDED),
+					new HandoffEvent("s", "b", "p1", null, HandoffEvent.Kind.STARTED));
 	}
 
 	@Test
 	void aFailoverIsNoHandoff() {
-		next("p1", shard("a", "p2", 1, "HELD"));
-		this.participants = List.of(participant("p1", "ACTIVE"));
-		assertThat(next("p1", shard("a", "p1", 2, "HELD"))).containsExactly(event("p2", ParticipantEvent.Kind.LEFT));
+		next("p1", shard("a", "p2", 1, ShardState.HELD));
+		this.participants = List.of(participant("p1", ParticipantState.ACTIVE));
+		assertThat(next("p1", shard("a", "p1", 2, ShardState.HELD)))
+			.containsExactly(event("p2", ParticipantEvent.Kind.LEFT));
 	}
 
 	@Test
 	void aHandoffThatComesToNothingIsToldToo() {
-		next("p1", shard("a", "p1", 1, "DROPPING"), shard("b", "p1", 2, "DROPPING"), shard("c", "p1", 3, "DROPPING"));
-		assertThat(next("p1", shard("a", "p1", 1, "HELD"), shard("c", "p1", 3, "DROPPING"))).containsExactly(
-				new HandoffEvent("s", "a", "p1", "p1", HandoffEvent.Kind.CANCELLED),
-				new HandoffEvent("s", "b", "p1", null, HandoffEvent.Kind.CANCELLED));
-		assertThat(next("p2", shard("a", "p1", 1, "HELD"), shard("c", "p1", 3, "DROPPING"))).containsExactly(
-				new ElectionEvent("s", "p2", false),
-				new HandoffEvent("s", "c", "p1", null, HandoffEvent.Kind.CANCELLED));
+		next("p1", shard("a", "p1", 1, ShardState.DROPPING), shard("b", "p1", 2, ShardState.DROPPING),
+				shard("c", "p1", 3, ShardState.DROPPING));
+		assertThat(next("p1", shard("a", "p1", 1, ShardState.HELD), shard("c", "p1", 3, ShardState.DROPPING)))
+			.containsExactly(new HandoffEvent("s", "a", "p1", "p1", HandoffEvent.Kind.CANCELLED),
+					new HandoffEvent("s", "b", "p1", null, HandoffEvent.Kind.CANCELLED));
+		assertThat(next("p2", shard("a", "p1", 1, ShardState.HELD), shard("c", "p1", 3, ShardState.DROPPING)))
+			.containsExactly(new ElectionEvent("s", "p2", false),
+					new HandoffEvent("s", "c", "p1", null, HandoffEvent.Kind.CANCELLED));
 	}
 
 	@Test
 	void onlyTheControllerTellsOfHandoffs() {
-		next("p2", shard("a", "p1", 1, "HELD"));
-		assertThat(next("p2", shard("a", "p1", 1, "DROPPING"))).isEmpty();
+		next("p2", shard("a", "p1", 1, ShardState.HELD));
+		assertThat(next("p2", shard("a", "p1", 1, ShardState.DROPPING))).isEmpty();
 	}
 
 	@Test
 	void quarantinedShardsAndTheirReturnAreTold() {
-		next("p1", shard("a", "p1", 1, "HELD"));
-		assertThat(next("p1", shard("a", null, 0, "QUARANTINED")))
+		next("p1", shard("a", "p1", 1, ShardState.HELD));
+		assertThat(next("p1", shard("a", null, 0, ShardState.QUARANTINED)))
 			.containsExactly(new ShardEvent("s", "a", 0, ShardEvent.Kind.QUARANTINED, "because"));
-		assertThat(next("p1", shard("a", "p2", 4, "ADDING")))
+		assertThat(next("p1", shard("a", "p2", 4, ShardState.ADDING)))
 			.containsExactly(new ShardEvent("s", "a", 4, ShardEvent.Kind.PLACED, "because"));
 	}
 
 	@Test
 	void shardThatIsAboutToBeGivenIsNoNews() {
 		next("p1");
-		ShardInfo waiting = new ShardInfo("a", null, 0, "UNPLACED", 0, List.of(), "");
+		ShardInfo waiting = new ShardInfo("a", null, 0, ShardState.UNPLACED, 0, List.of(), "");
 		assertThat(next("p1", waiting)).isEmpty();
-		assertThat(next("p1", shard("a", null, 0, "UNPLACED")))
+		assertThat(next("p1", shard("a", null, 0, ShardState.UNPLACED)))
 			.containsExactly(new ShardEvent("s", "a", 0, ShardEvent.Kind.UNPLACED, "because"));
 		assertThat(next("p1", waiting)).isEmpty();
-		assertThat(next("p1", shard("a", "p2", 4, "HELD")))
+		assertThat(next("p1", shard("a", "p2", 4, ShardState.HELD)))
 			.containsExactly(new ShardEvent("s", "a", 4, ShardEvent.Kind.PLACED, "because"));
 	}
 
@@ -111,11 +118,11 @@ class ServiceChangesTests {
 		return new ParticipantEvent("s", id, kind);
 	}
 
-	private static ParticipantInfo participant(String id, String state) {
+	private static ParticipantInfo participant(String id, ParticipantState state) {
 		return new ParticipantInfo(id, null, "", 1, state, 0, 0);
 	}
 
-	private static ShardInfo shard(String id, @Nullable String owner, long epoch, String state) {
+	private static ShardInfo shard(String id, @Nullable String owner, long epoch, ShardState state) {
 		return new ShardInfo(id, owner, epoch, state, 0, List.of(), "because");
 	}
 

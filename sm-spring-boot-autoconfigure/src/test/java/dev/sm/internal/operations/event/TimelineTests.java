@@ -10,9 +10,11 @@ import java.util.stream.IntStream;
 import dev.sm.event.NodeEvent;
 import dev.sm.event.OperatorAction;
 import dev.sm.internal.operations.event.TimelineEntry.Level;
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardState;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,13 +29,14 @@ class TimelineTests {
 
 	private final Map<String, ServiceChanges> changes = new TreeMap<>();
 
-	private final Map<String, String> states = new TreeMap<>(Map.of("p1", "ACTIVE", "p2", "ACTIVE"));
+	private final Map<String, ParticipantState> states = new TreeMap<>(
+			Map.of("p1", ParticipantState.ACTIVE, "p2", ParticipantState.ACTIVE));
 
 	private final Map<Integer, ShardInfo> shards = new TreeMap<>();
 
 	TimelineTests() {
-		own(0, SHARDS, "p1", "HELD", "");
-		own(0, SHARDS / 2, "p2", "HELD", "");
+		own(0, SHARDS, "p1", ShardState.HELD, "");
+		own(0, SHARDS / 2, "p2", ShardState.HELD, "");
 		look();
 	}
 
@@ -45,12 +48,12 @@ class TimelineTests {
 
 	@Test
 	void oneThatJoinsIsOneEntryHoweverManyShardsItTakes() {
-		this.states.put("p3", "ACTIVE");
+		this.states.put("p3", ParticipantState.ACTIVE);
 		look();
-		own(0, 2, "p3", "ADDING", "for balance");
+		own(0, 2, "p3", ShardState.ADDING, "for balance");
 		look(100);
-		own(0, 2, "p3", "HELD", "for balance");
-		own(6, 8, "p3", "HELD", "for balance");
+		own(0, 2, "p3", ShardState.HELD, "for balance");
+		own(6, 8, "p3", ShardState.HELD, "for balance");
 		look(400);
 		assertThat(this.timeline.since("s", "7")).isEqualTo(this.now);
 		TimelineEntry entry = settled().get(0);
@@ -64,14 +67,14 @@ class TimelineTests {
 
 	@Test
 	void oneThatJoinsIsOneEntryHoweverLongItsShardsTake() {
-		this.states.put("p3", "ACTIVE");
+		this.states.put("p3", ParticipantState.ACTIVE);
 		look();
 		assertThat(settled()).singleElement().matches((entry) -> entry.until() == 0);
-		own(0, 2, "p3", "HELD", "for balance");
-		own(6, 8, "p1", "DROPPING", "for balance");
+		own(0, 2, "p3", ShardState.HELD, "for balance");
+		own(6, 8, "p1", ShardState.DROPPING, "for balance");
 		look();
 		assertThat(settled()).singleElement().matches((entry) -> entry.until() == 0);
-		own(6, 8, "p3", "HELD", "for balance");
+		own(6, 8, "p3", ShardState.HELD, "for balance");
 		look();
 		assertThat(settled()).singleElement()
 			.satisfies((entry) -> assertThat(entry.text()).isEqualTo("Took 4 shards in 10 s"));
@@ -79,7 +82,7 @@ class TimelineTests {
 
 	@Test
 	void oneThatGetsNoShardsSaysSoInTheEnd() {
-		this.states.put("p3", "ACTIVE");
+		this.states.put("p3", ParticipantState.ACTIVE);
 		look(30_000);
 		this.now += 30_000;
 		assertThat(settled()).singleElement()
@@ -89,9 +92,9 @@ class TimelineTests {
 	@Test
 	void oneThatIsLostIsNamedAsTheCauseWithTheTimeWithoutOwner() {
 		this.states.remove("p2");
-		own(0, SHARDS / 2, null, "UNPLACED", "");
+		own(0, SHARDS / 2, null, ShardState.UNPLACED, "");
 		look();
-		own(0, SHARDS / 2, "p1", "HELD", "participant 'p2' is gone");
+		own(0, SHARDS / 2, "p1", ShardState.HELD, "participant 'p2' is gone");
 		look(900);
 		TimelineEntry entry = settled().get(0);
 		assertThat(entry.title()).isEqualTo("p2 was lost");
@@ -102,11 +105,11 @@ class TimelineTests {
 
 	@Test
 	void aDrainTellsHowFarItIsAndWhoAskedForIt() {
-		this.states.put("p2", "DRAINING");
+		this.states.put("p2", ParticipantState.DRAINING);
 		look();
 		this.timeline.asked(new OperatorAction("anna", "console", "drain", Map.of("participant", "p2"),
 				OperatorAction.Outcome.DONE, ""));
-		own(0, 4, "p1", "HELD", "'p2' is draining");
+		own(0, 4, "p1", ShardState.HELD, "'p2' is draining");
 		look(1000);
 		TimelineEntry entry = settled().get(0);
 		assertThat(entry.title()).isEqualTo("Draining p2");
@@ -114,15 +117,15 @@ class TimelineTests {
 		assertThat(entry.done()).isEqualTo(4);
 		assertThat(entry.total()).isEqualTo(6);
 		assertThat(entry.until()).as("it goes on").isZero();
-		own(4, 6, "p1", "HELD", "'p2' is draining");
+		own(4, 6, "p1", ShardState.HELD, "'p2' is draining");
 		look();
 		assertThat(settled().get(0).text()).endsWith("It can be stopped now");
 	}
 
 	@Test
 	void shardsThatAreNotServedAreTakenTogetherByReason() {
-		own(3, 4, null, "QUARANTINED", "disk quota exceeded");
-		own(7, 8, null, "QUARANTINED", "disk quota exceeded");
+		own(3, 4, null, ShardState.QUARANTINED, "disk quota exceeded");
+		own(7, 8, null, ShardState.QUARANTINED, "disk quota exceeded");
 		look();
 		assertThat(this.timeline.settle()).as("a handoff may take a moment").isEmpty();
 		assertThat(settled()).singleElement().satisfies((entry) -> {
@@ -130,15 +133,15 @@ class TimelineTests {
 			assertThat(entry.text()).isEqualTo("disk quota exceeded");
 			assertThat(entry.until()).isZero();
 		});
-		own(3, 4, "p2", "HELD", "");
-		own(7, 8, "p1", "HELD", "");
+		own(3, 4, "p2", ShardState.HELD, "");
+		own(7, 8, "p1", ShardState.HELD, "");
 		look();
 		assertThat(settled().get(0).text()).startsWith("Served again after");
 	}
 
 	@Test
 	void aHandlerMayTakeItsTimeToAddAShard() {
-		own(3, 4, "p2", "ADDING", "for balance");
+		own(3, 4, "p2", ShardState.ADDING, "for balance");
 		look();
 		assertThat(settled()).isEmpty();
 		this.now += 30_000;
@@ -150,16 +153,16 @@ class TimelineTests {
 	void aRollingRestartIsOneEntry() {
 		for (String id : List.of("p1", "p2")) {
 			String other = id.equals("p1") ? "p2" : "p1";
-			this.states.put(id, "DRAINING");
+			this.states.put(id, ParticipantState.DRAINING);
 			look(1000);
-			own(0, SHARDS, other, "HELD", "'" + id + "' is draining");
+			own(0, SHARDS, other, ShardState.HELD, "'" + id + "' is draining");
 			look(1000);
 			this.states.remove(id);
 			look(1000);
 			settled();
-			this.states.put(id, "ACTIVE");
+			this.states.put(id, ParticipantState.ACTIVE);
 			look(1000);
-			own(0, SHARDS / 2, id, "HELD", "for balance");
+			own(0, SHARDS / 2, id, ShardState.HELD, "for balance");
 			look(1000);
 			settled();
 		}
@@ -179,7 +182,7 @@ class TimelineTests {
 		assertThat(this.timeline.entries()).last().matches((entry) -> entry.until() > 0);
 	}
 
-	private void own(int from, int to, String owner, String state, String reason) {
+	private void own(int from, int to, String owner, ShardState state, String reason) {
 		IntStream.range(from, to)
 			.forEach((id) -> this.shards.put(id,
 					new ShardInfo(Integer.toString(id), owner, 1, state, 0, List.of(), reason)));

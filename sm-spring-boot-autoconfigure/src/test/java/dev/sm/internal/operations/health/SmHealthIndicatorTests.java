@@ -5,6 +5,7 @@ import java.util.Map;
 
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.ownership.RecordingShardManager;
+import dev.sm.manager.ShardState;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.health.contributor.Health;
@@ -17,8 +18,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class SmHealthIndicatorTests {
 
-	private final RecordingShardManager orders = new RecordingShardManager("orders").shard("0", "HELD")
-		.shard("1", "QUARANTINED");
+	private final RecordingShardManager orders = new RecordingShardManager("orders").shard("0", ShardState.HELD)
+		.shard("1", ShardState.QUARANTINED);
 
 	private MembershipStatus status = new MembershipStatus(true, "1", null);
 

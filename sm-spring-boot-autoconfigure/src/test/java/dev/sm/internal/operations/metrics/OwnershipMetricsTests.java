@@ -4,6 +4,7 @@ import java.util.List;
 
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.ownership.RecordingShardManager;
+import dev.sm.manager.ShardState;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,10 +17,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class OwnershipMetricsTests {
 
-	private final RecordingShardManager orders = new RecordingShardManager("orders").shard("0", "HELD")
-		.shard("1", "HELD")
-		.shard("2", "UNPLACED")
-		.shard("3", "QUARANTINED");
+	private final RecordingShardManager orders = new RecordingShardManager("orders").shard("0", ShardState.HELD)
+		.shard("1", ShardState.HELD)
+		.shard("2", ShardState.UNPLACED)
+		.shard("3", ShardState.QUARANTINED);
 
 	private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 

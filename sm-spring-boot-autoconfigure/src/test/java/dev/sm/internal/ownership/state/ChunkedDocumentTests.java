@@ -13,6 +13,7 @@ import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,7 @@ class ChunkedDocumentTests {
 		assertThat(this.cluster.read("assignments/p1")).startsWith("v2\t");
 		assertThat(this.cluster.read("status/p1")).startsWith("v2\t");
 		assertThat(this.cluster.keys("assignments/p1")).hasSizeGreaterThan(5);
-		assertThat(p1.machine().describe().shards()).allMatch((shard) -> shard.state().equals("HELD"));
+		assertThat(p1.machine().describe().shards()).allMatch((shard) -> shard.state() == ShardState.HELD);
 		assertThat(p1.machine().unreadableKeys()).isEmpty();
 	}
 
@@ -81,7 +82,8 @@ class ChunkedDocumentTests {
 		assertThat(p1.heldShards()).hasSize(SHARDS);
 		assertThat(writes(p1, "/sm/orders/status/p1/").stream().map(Operation.Put::key).distinct()).hasSize(1);
 		assertThat(this.cluster.keys("status/p1").size()).isGreaterThan(3);
-		assertThat(p1.machine().describe().shards()).hasSize(SHARDS).allMatch((shard) -> shard.state().equals("HELD"));
+		assertThat(p1.machine().describe().shards()).hasSize(SHARDS)
+			.allMatch((shard) -> shard.state() == ShardState.HELD);
 	}
 
 	@Test

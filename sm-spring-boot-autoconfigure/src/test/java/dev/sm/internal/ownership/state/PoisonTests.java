@@ -6,6 +6,7 @@ import java.util.List;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ class PoisonTests {
 		assertThat(tries()).isEqualTo(12);
 		this.cluster.pass(Duration.ofSeconds(30));
 		assertThat(tries()).as("tries while it is quarantined").isZero();
-		assertThat(describe().state()).isEqualTo("QUARANTINED");
+		assertThat(describe().state()).isEqualTo(ShardState.QUARANTINED);
 		assertThat(describe().reason()).contains("its handler failed on 3 participants", "IllegalStateException")
 			.as("an exception may name passwords")
 			.doesNotContain("planted");
@@ -50,7 +51,7 @@ class PoisonTests {
 		this.members.forEach((member) -> member.succeed("ADD a"));
 		this.cluster.write("resumes/a", UserRequests.resume());
 		this.cluster.pass(Duration.ofSeconds(1));
-		assertThat(describe().state()).isEqualTo("HELD");
+		assertThat(describe().state()).isEqualTo(ShardState.HELD);
 		assertThat(this.cluster.read("resumes/a")).isEmpty();
 	}
 

@@ -9,6 +9,7 @@ import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class ServiceMachineTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		assertThat(this.cluster.trace()).containsExactly("p1 ADD 0 held", "p1 ADD 1 held");
 		assertThat(p1.machine().describe().controller()).isEqualTo("p1");
-		assertThat(p1.machine().describe().shards()).allMatch((shard) -> shard.state().equals("HELD"));
+		assertThat(p1.machine().describe().shards()).allMatch((shard) -> shard.state() == ShardState.HELD);
 		assertThat(p1.said()).contains(new ServiceAction.Ready());
 	}
 
@@ -324,7 +325,7 @@ class ServiceMachineTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		this.cluster.pass(Duration.ofSeconds(3));
 		assertThat(p1.heldShards()).hasSizeBetween(5000, 7999);
-		assertThat(p1.machine().describe().shards()).filteredOn((shard) -> shard.state().equals("UNPLACED"))
+		assertThat(p1.machine().describe().shards()).filteredOn((shard) -> shard.state() == ShardState.UNPLACED)
 			.isNotEmpty()
 			.anyMatch((shard) -> shard.reason().contains("is full"));
 	}
