@@ -1,17 +1,24 @@
 package dev.sm.internal.concurrent;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Helper for futures that fail with the original exception, not a wrapped one.
+ * Helpers for futures and the exceptions that they fail with.
  */
 public final class Futures {
+
+	private static final int MAX_REASON_LENGTH = 300;
 
 	private Futures() {
 	}
@@ -51,6 +58,46 @@ public final class Futures {
 			}
 		});
 		return result;
+	}
+
+	/** Sends a request. If it throws an exception, the returned stage fails with it. */
+	public static <T extends @Nullable Object> CompletionStage<T> send(Supplier<? extends CompletionStage<T>> request) {
+		try {
+			return request.get();
+		}
+		catch (RuntimeException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	/**
+	 * Describes an exception for messages.
+	 * @return its message, or its type if it has none
+	 */
+	public static String reason(Throwable error) {
+		Throwable cause = unwrap(error);
+		String message = cause.getMessage();
+		String reason = (message != null && !message.isBlank()) ? message : cause.getClass().getSimpleName();
+		return (reason.length() > MAX_REASON_LENGTH) ? reason.substring(0, MAX_REASON_LENGTH) + "..." : reason;
+	}
+
+	/**
+	 * Waits for a future whose result does not matter. An interrupt ends the wait and
+	 * stays set.
+	 * @return whether the future completed normally in time
+	 */
+	public static boolean await(Future<?> future, Duration timeout) {
+		try {
+			future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+			return true;
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			return false;
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return false;
+		}
 	}
 
 }

@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
@@ -34,7 +33,7 @@ import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.coordination.session.StoreFutures;
+import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommandException;
 import org.jspecify.annotations.Nullable;
@@ -236,7 +235,7 @@ final class LivePoolMigrations implements PoolMigrations {
 	}
 
 	private Progress progress(String pool) {
-		Entry entry = read(() -> this.store.get(PoolNames.of(this.prefix, pool).progress()).toCompletableFuture());
+		Entry entry = blocking().get(PoolNames.of(this.prefix, pool).progress());
 		return (entry != null) ? Progress.parse(entry.value()) : Progress.none(0);
 	}
 
@@ -244,7 +243,7 @@ final class LivePoolMigrations implements PoolMigrations {
 	private void change(String pool, Function<Phase, @Nullable Phase> change) {
 		String key = PoolNames.of(this.prefix, this.view.known(pool).name()).phase();
 		for (int i = 0; i < ATTEMPTS; i++) {
-			Entry entry = read(() -> this.store.get(key).toCompletableFuture());
+			Entry entry = blocking().get(key);
 			if (entry == null) {
 				throw refused("the coordination store has no phase of pool '" + pool + "'");
 			}
@@ -256,9 +255,7 @@ final class LivePoolMigrations implements PoolMigrations {
 				.ifUnchanged(key, entry.revision())
 				.put(key, PhaseDocument.format(next))
 				.build();
-			if (Boolean.TRUE.equals(read(() -> this.store.commit(transaction)
-				.thenApply((result) -> (Boolean) result.applied())
-				.toCompletableFuture()))) {
+			if (blocking().commit(transaction)) {
 				return;
 			}
 		}
@@ -268,24 +265,12 @@ final class LivePoolMigrations implements PoolMigrations {
 	private void await(String pool, Function<Phase, Boolean> condition) {
 		MigrationParticipant member = this.driver.member(pool);
 		if (member != null) {
-			this.driver.await(member.seen(condition), PATIENCE);
+			Futures.await(member.seen(condition), PATIENCE);
 		}
 	}
 
-	private <T> @Nullable T read(Supplier<CompletableFuture<T>> request) {
-		try {
-			return request.get().get(STORE.toMillis(), TimeUnit.MILLISECONDS);
-		}
-		catch (ExecutionException ex) {
-			throw refused("the coordination store did not respond: " + StoreFutures.reason(ex));
-		}
-		catch (TimeoutException ex) {
-			throw refused("the coordination store did not respond within " + STORE.toMillis() + "ms");
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw refused("interrupted");
-		}
+	private BlockingStore blocking() {
+		return BlockingStore.of(this.store, STORE, (reason, cause) -> refused(reason));
 	}
 
 	/** Returns the problems that block migrations or misplace keys, for operators. */

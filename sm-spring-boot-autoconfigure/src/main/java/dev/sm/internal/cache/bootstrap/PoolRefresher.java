@@ -15,6 +15,7 @@ import dev.sm.internal.cache.migration.MigrationParticipant;
 import dev.sm.internal.cache.node.ConfiguredNodes;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.InvalidNodeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ final class PoolRefresher {
 		}
 		configured.change(change.settings(), added);
 		added.forEach(PoolNode::warmUp);
-		this.driver.await(member.configured(), MigrationDriver.PATIENCE);
+		Futures.await(member.configured(), MigrationDriver.PATIENCE);
 		return decide(pool.name(), change);
 	}
 

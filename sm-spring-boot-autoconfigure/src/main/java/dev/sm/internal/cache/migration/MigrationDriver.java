@@ -7,13 +7,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.EventLoop;
 import dev.sm.internal.coordination.session.MembershipListener;
 import dev.sm.internal.coordination.session.SessionDriver;
@@ -106,25 +105,10 @@ public final class MigrationDriver implements AutoCloseable {
 		return System.currentTimeMillis();
 	}
 
-	/** Waits briefly until a future completes. */
-	public boolean await(CompletableFuture<?> seen, Duration patience) {
-		try {
-			seen.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-			return true;
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			return false;
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			return false;
-		}
-	}
-
 	@Override
 	public void close() {
 		this.loop.execute(() -> this.members.values().forEach(MigrationParticipant::stop));
-		await(this.membership.stop().toCompletableFuture(), Duration.ofNanos(CLOSE_NANOS));
+		Futures.await(this.membership.stop().toCompletableFuture(), Duration.ofNanos(CLOSE_NANOS));
 		this.loop.close(CLOSE_NANOS);
 	}
 

@@ -12,7 +12,6 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.coordination.session.StoreFutures;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
@@ -102,7 +101,7 @@ final class MigrationExecutor {
 
 	private void perform(ControllerAction action) {
 		if (action instanceof ControllerAction.Commit commit) {
-			StoreFutures.send(() -> this.parts.store().commit(commit.transaction()))
+			Futures.send(() -> this.parts.store().commit(commit.transaction()))
 				.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
 					if (failure == null && result.applied()) {
 						log(commit.transaction());
@@ -241,7 +240,7 @@ final class MigrationExecutor {
 	}
 
 	private void commit(Progress progress) {
-		StoreFutures.send(() -> this.parts.store()
+		Futures.send(() -> this.parts.store()
 			.commit(Transaction.builder().put(this.parts.names().progress(), progress.format()).build()));
 	}
 

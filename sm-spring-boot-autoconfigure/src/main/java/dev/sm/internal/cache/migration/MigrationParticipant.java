@@ -20,7 +20,6 @@ import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.TopologyHistory;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.StoreCache;
-import dev.sm.internal.coordination.session.StoreFutures;
 import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -238,7 +237,7 @@ public final class MigrationParticipant implements MigrationHooks {
 			.ifUnchanged(this.parts.names().phase(), confirm.revision())
 			.put(this.key, confirmation.format(), confirm.session())
 			.build();
-		StoreFutures.send(() -> this.parts.store().commit(transaction))
+		Futures.send(() -> this.parts.store().commit(transaction))
 			.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
 				dispatch((failure == null) ? new FollowerEvent.Written(result.applied()) : new FollowerEvent.Failed());
 				if (failure == null && !result.applied()) {
@@ -258,7 +257,7 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private CompletableFuture<Phase> read() {
 		CompletableFuture<Phase> read = new CompletableFuture<>();
-		StoreFutures.send(() -> this.parts.store().get(this.parts.names().phase()))
+		Futures.send(() -> this.parts.store().get(this.parts.names().phase()))
 			.whenComplete((entry, failure) -> this.tools.loop().execute(() -> {
 				Phase phase = (entry != null) ? this.phases.read(entry) : null;
 				PhaseReader.CannotFollowException obstacle = (phase != null) ? this.phases.obstacle(phase) : null;

@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.ThrottledLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +22,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(EventLoop.class);
 
-	private final FirstOccurrenceLogger failures = new FirstOccurrenceLogger(logger);
+	private final ThrottledLogger failures = new ThrottledLogger(logger);
 
 	private final ScheduledThreadPoolExecutor executor;
 
@@ -100,7 +101,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 			task.run();
 		}
 		catch (Throwable ex) {
-			this.failures.report("A task of the loop", ex);
+			this.failures.failed("A task of the loop", ex);
 		}
 	}
 

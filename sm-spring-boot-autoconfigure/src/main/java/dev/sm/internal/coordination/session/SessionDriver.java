@@ -17,6 +17,7 @@ import dev.sm.coordination.Session;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.ThrottledLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +56,7 @@ public final class SessionDriver {
 
 	private final EventLoop.WakeUp wakeUp;
 
-	private final FirstOccurrenceLogger failures = new FirstOccurrenceLogger(logger);
+	private final ThrottledLogger failures = new ThrottledLogger(logger);
 
 	private final List<MembershipListener> listeners = new CopyOnWriteArrayList<>();
 
@@ -157,7 +158,7 @@ public final class SessionDriver {
 			actions = this.machine.on(event, this.loop.now());
 		}
 		catch (RuntimeException ex) {
-			this.failures.report("The session's machine", ex);
+			this.failures.failed("The session's machine", ex);
 			minDelay = WAKE_UP_AFTER_FAILURE;
 		}
 		this.incarnation = this.machine.incarnation().orElse(null);
@@ -199,7 +200,7 @@ public final class SessionDriver {
 			perform(action);
 		}
 		catch (RuntimeException ex) {
-			this.failures.report("The session's action " + action.getClass().getSimpleName(), ex);
+			this.failures.failed("The session's action " + action.getClass().getSimpleName(), ex);
 		}
 	}
 
@@ -249,7 +250,7 @@ public final class SessionDriver {
 
 	private void open(Duration ttl) {
 		long sentAt = this.loop.now();
-		this.opening = StoreFutures.send(() -> this.store.openSession(ttl)).whenComplete((session, error) -> {
+		this.opening = Futures.send(() -> this.store.openSession(ttl)).whenComplete((session, error) -> {
 			if (error == null) {
 				this.answeredAt = this.loop.now();
 				this.sessions.put(session.id(), session);
@@ -259,7 +260,7 @@ public final class SessionDriver {
 				if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
 					this.listeners.forEach((listener) -> notifySafely(listener, (each) -> each.refused(refusal)));
 				}
-				post(new SessionEvent.OpenFailed(StoreFutures.reason(error)));
+				post(new SessionEvent.OpenFailed(Futures.reason(error)));
 			}
 		}).toCompletableFuture();
 	}
@@ -271,7 +272,7 @@ public final class SessionDriver {
 			return;
 		}
 		long sentAt = this.loop.now();
-		StoreFutures.send(session::renew).whenComplete((result, error) -> {
+		Futures.send(session::renew).whenComplete((result, error) -> {
 			if (error == null) {
 				this.answeredAt = this.loop.now();
 				post(new SessionEvent.Renewed(sessionId, sentAt));
@@ -280,7 +281,7 @@ public final class SessionDriver {
 				post(new SessionEvent.Lost(sessionId));
 			}
 			else {
-				post(new SessionEvent.RenewFailed(sessionId, StoreFutures.reason(error)));
+				post(new SessionEvent.RenewFailed(sessionId, Futures.reason(error)));
 			}
 		});
 	}
@@ -288,7 +289,7 @@ public final class SessionDriver {
 	private void close(String sessionId) {
 		Session session = this.sessions.remove(sessionId);
 		if (session != null) {
-			this.closing = StoreFutures.send(session::close).toCompletableFuture();
+			this.closing = Futures.send(session::close).toCompletableFuture();
 		}
 	}
 
@@ -297,7 +298,7 @@ public final class SessionDriver {
 			call.accept(listener);
 		}
 		catch (RuntimeException ex) {
-			this.failures.report("A session listener", ex);
+			this.failures.failed("A session listener", ex);
 		}
 	}
 

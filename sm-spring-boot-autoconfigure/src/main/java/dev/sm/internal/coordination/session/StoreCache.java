@@ -11,6 +11,7 @@ import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
+import dev.sm.internal.concurrent.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,21 +62,20 @@ public final class StoreCache {
 		}
 		closeWatch();
 		int mine = ++this.generation;
-		StoreFutures.send(() -> this.store.list(this.prefix))
-			.whenComplete((snapshot, failure) -> this.loop.execute(() -> {
-				if (mine != this.generation || this.stopped) {
-					return;
-				}
-				if (failure != null) {
-					this.later.accept(() -> {
-						if (mine == this.generation) {
-							read();
-						}
-					});
-					return;
-				}
-				take(snapshot, mine);
-			}));
+		Futures.send(() -> this.store.list(this.prefix)).whenComplete((snapshot, failure) -> this.loop.execute(() -> {
+			if (mine != this.generation || this.stopped) {
+				return;
+			}
+			if (failure != null) {
+				this.later.accept(() -> {
+					if (mine == this.generation) {
+						read();
+					}
+				});
+				return;
+			}
+			take(snapshot, mine);
+		}));
 	}
 
 	private void take(Snapshot snapshot, int mine) {

@@ -2,15 +2,15 @@ package dev.sm.internal.ownership.runtime;
 
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.coordination.session.SessionValidity;
-import dev.sm.internal.coordination.session.StoreFutures;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.state.ServiceAction;
@@ -29,8 +29,6 @@ final class HandlerActions {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
 
-	private static final int MAX_FAILURES = 100;
-
 	private final String participantId;
 
 	private final ShardCallback callback;
@@ -43,7 +41,7 @@ final class HandlerActions {
 
 	private final Map<Long, Invocation> running = new ConcurrentHashMap<>();
 
-	private final Set<String> failures = ConcurrentHashMap.newKeySet();
+	private final ThrottledLogger failures = new ThrottledLogger(logger);
 
 	private final LoadMeasurements loads;
 
@@ -87,7 +85,7 @@ final class HandlerActions {
 			this.threads.execute(invocation);
 		}
 		catch (RejectedExecutionException ex) {
-			done(action, "the executor rejected the handler call: " + StoreFutures.reason(ex), null);
+			done(action, "the executor rejected the handler call: " + Futures.reason(ex), null);
 		}
 	}
 
@@ -137,8 +135,7 @@ final class HandlerActions {
 	 */
 	private void failed(String call, Shard shard, Throwable error) {
 		String event = call.toLowerCase(Locale.ROOT);
-		boolean first = this.failures.size() < MAX_FAILURES && this.failures.add(event + error.getClass().getName());
-		logger.atLevel(first ? Level.WARN : Level.DEBUG)
+		this.failures.atLevel(Level.WARN, event + error.getClass().getName())
 			.setCause(error)
 			.log("Service '{}', participant '{}': handler failed to {} shard '{}' at epoch {}", shard.service(),
 					this.participantId, event, shard.id(), shard.epoch());

@@ -2,7 +2,7 @@ package dev.sm.internal.ownership.runtime;
 
 import java.util.function.Consumer;
 
-import dev.sm.internal.coordination.session.StoreFutures;
+import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.state.ServiceAction;
@@ -89,7 +89,7 @@ final class Invocation implements Runnable {
 		}
 		catch (Throwable ex) {
 			this.failed.accept(ex);
-			return ex.getClass().getSimpleName() + ": " + StoreFutures.reason(ex);
+			return ex.getClass().getSimpleName() + ": " + Futures.reason(ex);
 		}
 		finally {
 			end();

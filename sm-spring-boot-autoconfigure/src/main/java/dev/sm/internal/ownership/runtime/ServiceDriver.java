@@ -8,18 +8,18 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.coordination.session.EventLoop;
-import dev.sm.internal.coordination.session.FirstOccurrenceLogger;
 import dev.sm.internal.coordination.session.MembershipListener;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.HandoffSupport;
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Driver of one service, which executes the actions of its state machine and publishes
@@ -51,6 +52,9 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 
 	/** The maximum time that the first request for the whole service waits. */
 	private static final long LOOK = TimeUnit.SECONDS.toNanos(1);
+
+	/** What may differ between warnings of one kind. */
+	private static final Pattern NAMES_AND_NUMBERS = Pattern.compile("'[^']*'|\\d+");
 
 	private final OwnershipSettings settings;
 
@@ -78,9 +82,9 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 
 	private final Runnable changed;
 
-	private final FirstOccurrenceLogger failures = new FirstOccurrenceLogger(logger);
+	private final ThrottledLogger failures = new ThrottledLogger(logger);
 
-	private final RepeatedWarnings warnings = new RepeatedWarnings();
+	private final ThrottledLogger warnings = new ThrottledLogger(logger, Duration.ofSeconds(10));
 
 	private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -180,17 +184,8 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 			return known;
 		}
 		look();
-		try {
-			long left = this.lookedAt + LOOK - this.loop.now();
-			if (left > 0 && !this.loop.isCurrent()) {
-				this.whole.get(left, TimeUnit.NANOSECONDS);
-			}
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			// the last known state has to be sufficient
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
+		if (!this.loop.isCurrent()) {
+			Futures.await(this.whole, Duration.ofNanos(this.lookedAt + LOOK - this.loop.now()));
 		}
 		return this.published;
 	}
@@ -253,7 +248,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 			actions.forEach(this::performSafely);
 		}
 		catch (RuntimeException ex) {
-			this.failures.report("The machine of service '" + this.service + "'", ex);
+			this.failures.failed("The machine of service '" + this.service + "'", ex);
 			minDelay = WAKE_UP_AFTER_FAILURE;
 		}
 		finally {
@@ -284,7 +279,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 		}
 		catch (RuntimeException ex) {
 			this.failures
-				.report("The action " + action.getClass().getSimpleName() + " of service '" + this.service + "'", ex);
+				.failed("The action " + action.getClass().getSimpleName() + " of service '" + this.service + "'", ex);
 		}
 	}
 
@@ -312,9 +307,10 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	}
 
 	private void log(ServiceAction.Notify notify) {
-		boolean repeated = notify.level() == Level.WARN && !this.warnings.isFirst(notify.message(), this.loop.now());
-		logger.atLevel(repeated ? Level.DEBUG : notify.level())
-			.log("Service '{}', participant '{}': {}", this.service, this.settings.participantId(), notify.message());
+		LoggingEventBuilder event = (notify.level() == Level.WARN)
+				? this.warnings.atLevel(Level.WARN, NAMES_AND_NUMBERS.matcher(notify.message()).replaceAll(""))
+				: logger.atLevel(notify.level());
+		event.log("Service '{}', participant '{}': {}", this.service, this.settings.participantId(), notify.message());
 	}
 
 	private void publish() {

@@ -26,7 +26,6 @@ import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.coordination.session.EventLoop;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.coordination.session.SessionDriver;
-import dev.sm.internal.coordination.session.StoreFutures;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.RunLog;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -109,7 +108,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		if (this.services.put(name, service) != null) {
 			throw new IllegalArgumentException("service '" + name + "' must be named only once");
 		}
-		UserRequestWriter userRequests = new UserRequestWriter(this.store, this.settings, service, this.loop::now);
+		UserRequestWriter userRequests = new UserRequestWriter(this.store, this.settings, service);
 		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), userRequests.batch(),
 				() -> manager(name).known(), service.maxRemoval());
 		RunningService running = new RunningService(name, () -> this.running.get(name), () -> this.looked.add(name));
@@ -145,7 +144,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	/** Returns the log of the scheduled runs of a service's shards. */
 	public RunLog runs(String service) {
 		return new StoredRunLog(this.store, ServiceKeys.of(this.settings.prefix(), service),
-				this.settings.requestTimeout(), this.loop::now);
+				this.settings.requestTimeout());
 	}
 
 	/**
@@ -250,7 +249,7 @@ public final class ShardingRuntime implements AutoCloseable {
 			if (cause instanceof DuplicateParticipantException || cause instanceof StoreAccessException) {
 				throw (RuntimeException) cause;
 			}
-			throw notReady(StoreFutures.reason(ex), ex);
+			throw notReady(Futures.reason(ex), ex);
 		}
 		catch (TimeoutException ex) {
 			String error = status().lastError();
@@ -282,17 +281,17 @@ public final class ShardingRuntime implements AutoCloseable {
 		}
 		long deadline = this.loop.now() + budget.toNanos();
 		Duration handoffBudget = budget.minus(reserve(budget));
-		long handoffDeadline = this.loop.now() + handoffBudget.toNanos();
+
 		Map<String, ServiceDriver> drivers = this.running;
 		if (!drivers.isEmpty() && !budget.isZero()) {
 			CompletableFuture<Void> handedOff = CompletableFuture
 				.allOf(each(drivers, (driver) -> driver.stop(handoffBudget)));
-			if (!await(handedOff, handoffDeadline)) {
+			if (!Futures.await(handedOff, handoffBudget)) {
 				logger.warn("Participant '{}' could not hand off all shards within {} ms",
 						this.settings.participantId(), handoffBudget.toMillis());
 			}
 		}
-		await(this.membership.stop().toCompletableFuture(), deadline);
+		Futures.await(this.membership.stop().toCompletableFuture(), Duration.ofNanos(deadline - this.loop.now()));
 		drivers.values().forEach(ServiceDriver::close);
 		this.ready.completeExceptionally(new ShardManagerException(Kind.UNAVAILABLE, "stopped"));
 		this.loop.close(Math.max(deadline - this.loop.now(), 0));
@@ -373,23 +372,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	private @Nullable Void fail(Throwable error) {
 		this.ready.completeExceptionally(Futures.unwrap(error));
 		return null;
-	}
-
-	private boolean await(CompletableFuture<?> future, long deadline) {
-		try {
-			future.get(Math.max(deadline - this.loop.now(), 0), TimeUnit.NANOSECONDS);
-			return true;
-		}
-		catch (ExecutionException ex) {
-			return true;
-		}
-		catch (TimeoutException ex) {
-			return false;
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			return false;
-		}
 	}
 
 	private ShardManagerException notReady(String reason, Exception cause) {

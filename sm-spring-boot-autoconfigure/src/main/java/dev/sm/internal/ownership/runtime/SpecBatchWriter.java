@@ -9,13 +9,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 import dev.sm.coordination.CommitResult;
-import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
@@ -36,26 +36,17 @@ final class SpecBatchWriter {
 	 */
 	private static final int FEW = 16;
 
-	private final CoordinationStore store;
-
 	private final ServiceKeys keys;
 
-	private final FixedShardIds fixed;
+	/** The number of fixed shards, which exist without a spec. */
+	private final int fixedCount;
 
-	private final Supplier<StoreRequestDeadline> calls;
+	private final StoreOperation operation;
 
-	/**
-	 * Creates a writer.
-	 * @param keys the keys of the service's documents
-	 * @param fixed the shards that exist without a spec
-	 * @param calls creates the deadline of a group of requests
-	 */
-	SpecBatchWriter(CoordinationStore store, ServiceKeys keys, FixedShardIds fixed,
-			Supplier<StoreRequestDeadline> calls) {
-		this.store = store;
+	SpecBatchWriter(ServiceKeys keys, int fixedCount, StoreOperation operation) {
 		this.keys = keys;
-		this.fixed = fixed;
-		this.calls = calls;
+		this.fixedCount = fixedCount;
+		this.operation = operation;
 	}
 
 	/** The ids of all shards that have a spec. */
@@ -80,25 +71,22 @@ final class SpecBatchWriter {
 				return;
 			}
 		}
-		throw this.calls.get().changedMeanwhile();
+		throw this.operation.keptChanging();
 	}
 
 	private Map<String, Entry> readAll() {
 		Map<String, Entry> stored = new HashMap<>();
-		this.calls.get()
-			.await(() -> this.store.list(this.keys.specs()))
-			.entries()
-			.forEach((entry) -> stored.put(entry.key(), entry));
+		this.operation.begin().list(this.keys.specs()).entries().forEach((entry) -> stored.put(entry.key(), entry));
 		return stored;
 	}
 
 	private Map<String, Entry> read(Collection<ShardSpec> specs, Collection<String> removed) {
-		StoreRequestDeadline calls = this.calls.get();
+		BlockingStore store = this.operation.begin();
 		Map<String, Entry> stored = new HashMap<>();
 		List<String> ids = new ArrayList<>(removed);
 		specs.forEach((spec) -> ids.add(spec.id()));
 		for (String id : ids) {
-			Entry entry = calls.await(() -> this.store.get(this.keys.spec(id)));
+			Entry entry = store.get(this.keys.spec(id));
 			if (entry != null) {
 				stored.put(entry.key(), entry);
 			}
@@ -114,7 +102,7 @@ final class SpecBatchWriter {
 			String value = UserRequests.spec(spec);
 			Entry entry = stored.get(key);
 			boolean there = (entry != null) ? entry.value().equals(value)
-					: this.fixed.contains(spec.id()) && spec.equals(ShardSpec.of(spec.id()));
+					: ShardCount.isFixed(spec.id(), this.fixedCount) && spec.equals(ShardSpec.of(spec.id()));
 			if (!there) {
 				batches.next(value.length()).ifUnchanged(key, revision(entry)).put(key, value);
 			}
@@ -143,14 +131,14 @@ final class SpecBatchWriter {
 	private boolean commit(List<Transaction> transactions) {
 		boolean applied = true;
 		for (int from = 0; from < transactions.size(); from += IN_FLIGHT) {
-			StoreRequestDeadline calls = this.calls.get();
+			BlockingStore store = this.operation.begin();
 			List<CompletableFuture<CommitResult>> results = transactions
 				.subList(from, Math.min(from + IN_FLIGHT, transactions.size()))
 				.stream()
-				.map((transaction) -> this.store.commit(transaction).toCompletableFuture())
+				.map((transaction) -> this.operation.store().commit(transaction).toCompletableFuture())
 				.toList();
 			for (CompletableFuture<CommitResult> result : results) {
-				applied &= calls.await(() -> result).applied();
+				applied &= store.await(() -> result).applied();
 			}
 		}
 		return applied;

@@ -11,7 +11,6 @@ import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.coordination.session.StoreFutures;
 import dev.sm.internal.ownership.state.ServiceAction;
 import dev.sm.internal.ownership.state.ServiceEvent;
 
@@ -67,14 +66,14 @@ final class StoreActions {
 	}
 
 	private void list(ServiceAction.ListKeys action) {
-		StoreFutures.send(() -> this.store.list(action.prefix()))
+		Futures.send(() -> this.store.list(action.prefix()))
 			.whenComplete((snapshot, error) -> this.post
 				.accept((error == null) ? new ServiceEvent.Listed(action.requestId(), snapshot)
 						: new ServiceEvent.ListFailed(action.requestId(), reason(error))));
 	}
 
 	private void commit(ServiceAction.Commit action) {
-		StoreFutures.send(() -> this.store.commit(action.transaction()))
+		Futures.send(() -> this.store.commit(action.transaction()))
 			.whenComplete((result, error) -> this.post
 				.accept((error == null) ? new ServiceEvent.Committed(action.requestId(), result)
 						: new ServiceEvent.CommitFailed(action.requestId(), reason(error))));
@@ -84,7 +83,7 @@ final class StoreActions {
 		if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
 			this.refused.accept(refusal);
 		}
-		return StoreFutures.reason(error);
+		return Futures.reason(error);
 	}
 
 	private void watch(ServiceAction.Watch action) {
@@ -93,7 +92,7 @@ final class StoreActions {
 			this.watches.put(action.watchId(), watch);
 		}
 		catch (RuntimeException ex) {
-			this.post.accept(new ServiceEvent.Gap(action.watchId(), StoreFutures.reason(ex)));
+			this.post.accept(new ServiceEvent.Gap(action.watchId(), Futures.reason(ex)));
 		}
 	}
 

@@ -1,10 +1,10 @@
 package dev.sm.internal.ownership.runtime;
 
 import java.time.Duration;
-import java.util.function.LongSupplier;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.internal.ownership.RunLog;
 import dev.sm.internal.ownership.document.RunDocument;
 import dev.sm.internal.ownership.document.ServiceKeys;
@@ -25,27 +25,26 @@ final class StoredRunLog implements RunLog {
 
 	private final Duration timeout;
 
-	private final LongSupplier clock;
-
-	StoredRunLog(CoordinationStore store, ServiceKeys keys, Duration timeout, LongSupplier clock) {
+	StoredRunLog(CoordinationStore store, ServiceKeys keys, Duration timeout) {
 		this.store = store;
 		this.keys = keys;
 		this.timeout = timeout;
-		this.clock = clock;
 	}
 
 	@Override
 	public @Nullable Entry read(Shard shard, String task) {
-		return calls("read", shard).await(() -> this.store.get(key(shard, task))
-			.thenApply((entry) -> (entry != null) ? RunDocument.decode(entry.value()).entry() : null));
+		return operation("read", shard).begin()
+			.await(() -> this.store.get(key(shard, task))
+				.thenApply((entry) -> (entry != null) ? RunDocument.decode(entry.value()).entry() : null));
 	}
 
 	@Override
 	public void write(Shard shard, String task, Entry entry) {
-		StoreRequestDeadline calls = calls("write", shard);
+		StoreOperation operation = operation("write", shard);
+		BlockingStore store = operation.begin();
 		String key = key(shard, task);
 		for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-			dev.sm.coordination.Entry last = calls.await(() -> this.store.get(key));
+			dev.sm.coordination.Entry last = store.get(key);
 			if (last != null && RunDocument.decode(last.value()).epoch() > shard.epoch()) {
 				throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 			}
@@ -53,19 +52,19 @@ final class StoredRunLog implements RunLog {
 				.ifUnchanged(key, (last != null) ? last.revision() : 0)
 				.put(key, new RunDocument(shard.epoch(), entry).encode())
 				.build();
-			if (calls.await(() -> this.store.commit(transaction)).applied()) {
+			if (store.commit(transaction)) {
 				return;
 			}
 		}
-		throw calls.changedMeanwhile();
+		throw operation.keptChanging();
 	}
 
 	private String key(Shard shard, String task) {
 		return this.keys.run(shard.id(), task);
 	}
 
-	private StoreRequestDeadline calls(String verb, Shard shard) {
-		return new StoreRequestDeadline(this.clock, this.timeout, verb + " the run log of shard '" + shard.id() + "'");
+	private StoreOperation operation(String action, Shard shard) {
+		return new StoreOperation(this.store, this.timeout, action + " the run log of shard '" + shard.id() + "'");
 	}
 
 }

@@ -2,16 +2,17 @@ package dev.sm.internal.ownership.runtime;
 
 import java.time.Duration;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.CorruptDocumentException;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
@@ -33,31 +34,27 @@ final class UserRequestWriter {
 
 	private final ServiceKeys keys;
 
-	private final FixedShardIds fixed;
+	private final int fixedCount;
 
 	private final Duration timeout;
 
-	private final LongSupplier clock;
-
-	UserRequestWriter(CoordinationStore store, OwnershipSettings settings, ServiceSettings service,
-			LongSupplier clock) {
+	UserRequestWriter(CoordinationStore store, OwnershipSettings settings, ServiceSettings service) {
 		this.store = store;
 		this.service = service.service();
 		this.keys = ServiceKeys.of(settings.prefix(), service.service());
-		this.fixed = new FixedShardIds(service.count());
+		this.fixedCount = service.count();
 		this.timeout = settings.requestTimeout();
-		this.clock = clock;
 	}
 
 	/** Writes many specs at once. */
 	SpecBatchWriter batch() {
-		return new SpecBatchWriter(this.store, this.keys, this.fixed, () -> new StoreRequestDeadline(this.clock,
-				this.timeout, "write the shards of service '" + this.service + "'"));
+		return new SpecBatchWriter(this.keys, this.fixedCount,
+				new StoreOperation(this.store, this.timeout, "write the shards of service '" + this.service + "'"));
 	}
 
 	void add(ShardSpec spec) {
-		write("add shard '" + spec.id() + "'", (calls) -> {
-			if (this.fixed.contains(spec.id()) || get(calls, this.keys.spec(spec.id())) != null) {
+		write("add shard '" + spec.id() + "'", (store) -> {
+			if (ShardCount.isFixed(spec.id(), this.fixedCount) || store.get(this.keys.spec(spec.id())) != null) {
 				throw conflict(shard(spec.id()) + " exists already");
 			}
 			return Transaction.builder()
@@ -67,35 +64,35 @@ final class UserRequestWriter {
 	}
 
 	void update(ShardSpec spec) {
-		write("update shard '" + spec.id() + "'", (calls) -> {
+		write("update shard '" + spec.id() + "'", (store) -> {
 			String key = this.keys.spec(spec.id());
 			return Transaction.builder()
-				.ifUnchanged(key, specRevision(calls, spec.id()))
+				.ifUnchanged(key, specRevision(store, spec.id()))
 				.put(key, UserRequests.spec(spec));
 		});
 	}
 
 	void remove(String shardId) {
-		if (this.fixed.contains(shardId)) {
-			throw conflict(shard(shardId) + " is one of " + this.fixed.count()
+		if (ShardCount.isFixed(shardId, this.fixedCount)) {
+			throw conflict(shard(shardId) + " is one of " + this.fixedCount
 					+ " fixed shards and cannot be removed; 'count' defines their number");
 		}
 		write("remove shard '" + shardId + "'",
-				(calls) -> Transaction.builder()
-					.ifUnchanged(specKey(shardId), specRevision(calls, shardId))
+				(store) -> Transaction.builder()
+					.ifUnchanged(specKey(shardId), specRevision(store, shardId))
 					.delete(specKey(shardId))
 					.delete(this.keys.move(shardId))
 					.delete(this.keys.resume(shardId)));
 	}
 
 	void move(String shardId, String participantId) {
-		write("move shard '" + shardId + "' to '" + participantId + "'", (calls) -> {
-			Entry spec = get(calls, specKey(shardId));
-			if (spec == null && !this.fixed.contains(shardId)) {
+		write("move shard '" + shardId + "' to '" + participantId + "'", (store) -> {
+			Entry spec = store.get(specKey(shardId));
+			if (spec == null && !ShardCount.isFixed(shardId, this.fixedCount)) {
 				throw noShard(shardId);
 			}
-			Entry participant = participant(calls, participantId);
-			checkMayOwn(calls, shardId, spec, participantId, participant);
+			Entry participant = participant(store, participantId);
+			checkMayOwn(store, shardId, spec, participantId, participant);
 			return Transaction.builder()
 				.ifUnchanged(specKey(shardId), revision(spec))
 				.ifUnchanged(participant.key(), participant.revision())
@@ -105,8 +102,8 @@ final class UserRequestWriter {
 	}
 
 	void drain(String participantId) {
-		write("drain participant '" + participantId + "'", (calls) -> {
-			Entry participant = participant(calls, participantId);
+		write("drain participant '" + participantId + "'", (store) -> {
+			Entry participant = participant(store, participantId);
 			return Transaction.builder()
 				.ifUnchanged(participant.key(), participant.revision())
 				.put(this.keys.drain(participantId), UserRequests.drain());
@@ -114,10 +111,10 @@ final class UserRequestWriter {
 	}
 
 	void resume(String participantId) {
-		write("resume participant '" + participantId + "'", (calls) -> {
-			Entry drain = get(calls, participantKey(participantId, this.keys::drain));
+		write("resume participant '" + participantId + "'", (store) -> {
+			Entry drain = store.get(participantKey(participantId, this.keys::drain));
 			if (drain == null) {
-				participant(calls, participantId);
+				participant(store, participantId);
 				return null;
 			}
 			return Transaction.builder().ifUnchanged(drain.key(), drain.revision()).delete(drain.key());
@@ -125,21 +122,22 @@ final class UserRequestWriter {
 	}
 
 	void resumeShard(String shardId) {
-		write("resume shard '" + shardId + "'", (calls) -> {
-			long revision = specRevision(calls, shardId);
+		write("resume shard '" + shardId + "'", (store) -> {
+			long revision = specRevision(store, shardId);
 			return Transaction.builder()
 				.ifUnchanged(specKey(shardId), revision)
 				.put(this.keys.resume(shardId), UserRequests.resume());
 		});
 	}
 
-	private void write(String userRequest, Function<StoreRequestDeadline, Transaction.@Nullable Builder> attempt) {
-		StoreRequestDeadline calls = new StoreRequestDeadline(this.clock, this.timeout,
+	private void write(String userRequest, Function<BlockingStore, Transaction.@Nullable Builder> attempt) {
+		StoreOperation operation = new StoreOperation(this.store, this.timeout,
 				userRequest + " of service '" + this.service + "'");
+		BlockingStore store = operation.begin();
 		try {
 			for (int i = 0; i < ATTEMPTS; i++) {
-				Transaction.Builder transaction = attempt.apply(calls);
-				if (transaction == null || calls.await(() -> this.store.commit(transaction.build())).applied()) {
+				Transaction.Builder transaction = attempt.apply(store);
+				if (transaction == null || store.commit(transaction.build())) {
 					return;
 				}
 			}
@@ -148,12 +146,12 @@ final class UserRequestWriter {
 			throw new ShardManagerException(Kind.CONFLICT,
 					"could not " + userRequest + ": cannot read the stored data: " + ex.getMessage(), ex);
 		}
-		throw calls.changedMeanwhile();
+		throw operation.keptChanging();
 	}
 
-	private void checkMayOwn(StoreRequestDeadline calls, String shardId, @Nullable Entry spec, String participantId,
+	private void checkMayOwn(BlockingStore store, String shardId, @Nullable Entry spec, String participantId,
 			Entry participant) {
-		if (get(calls, this.keys.drain(participantId)) != null) {
+		if (store.get(this.keys.drain(participantId)) != null) {
 			throw conflict("participant '" + participantId + "' of service '" + this.service
 					+ "' is draining; resume it first");
 		}
@@ -167,19 +165,18 @@ final class UserRequestWriter {
 
 	/**
 	 * Returns the revision of a shard's spec.
-	 * @param calls sends the requests to the store
 	 * @return the revision; 0 for a fixed shard without a spec of its own
 	 */
-	private long specRevision(StoreRequestDeadline calls, String shardId) {
-		Entry spec = get(calls, specKey(shardId));
-		if (spec == null && !this.fixed.contains(shardId)) {
+	private long specRevision(BlockingStore store, String shardId) {
+		Entry spec = store.get(specKey(shardId));
+		if (spec == null && !ShardCount.isFixed(shardId, this.fixedCount)) {
 			throw noShard(shardId);
 		}
 		return revision(spec);
 	}
 
-	private Entry participant(StoreRequestDeadline calls, String participantId) {
-		Entry entry = get(calls, participantKey(participantId, this.keys::participant));
+	private Entry participant(BlockingStore store, String participantId) {
+		Entry entry = store.get(participantKey(participantId, this.keys::participant));
 		if (entry == null) {
 			throw noParticipant(participantId);
 		}
@@ -202,10 +199,6 @@ final class UserRequestWriter {
 		catch (IllegalArgumentException ex) {
 			throw noParticipant(participantId);
 		}
-	}
-
-	private @Nullable Entry get(StoreRequestDeadline calls, String key) {
-		return calls.await(() -> this.store.get(key));
 	}
 
 	private static long revision(@Nullable Entry entry) {

@@ -105,6 +105,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	/** Starts the driver. */
 	public void start(Duration interval) {
+		this.ringStore.start();
 		this.loop.scheduleWithFixedDelay(this::safely, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
@@ -131,8 +132,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private void safely() {
 		try {
-			this.ringStore.follow();
-			if (leads()) {
+			if (this.ringStore.isLoaded() && leads()) {
 				tick();
 			}
 			this.told.set(0);

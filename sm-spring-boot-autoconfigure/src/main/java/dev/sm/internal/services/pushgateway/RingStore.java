@@ -1,30 +1,30 @@
 package dev.sm.internal.services.pushgateway;
 
-import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
-import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
-import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
-import dev.sm.coordination.Watch;
-import dev.sm.coordination.WatchEvent;
-import dev.sm.coordination.WatchListener;
+import dev.sm.internal.coordination.session.BlockingStore;
+import dev.sm.internal.coordination.session.EventLoop;
+import dev.sm.internal.coordination.session.StoreCache;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Store for the set of active gateways, which all instances share through the
- * coordination store. It watches the set, and starts a new watch after a gap.
+ * coordination store.
  */
-final class RingStore implements WatchListener {
+final class RingStore {
 
 	private static final Logger logger = LoggerFactory.getLogger(RingStore.class);
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+	private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
 	private final CoordinationStore store;
 
@@ -32,56 +32,48 @@ final class RingStore implements WatchListener {
 
 	private final PushgatewayRouter router;
 
-	private @Nullable Watch watch;
+	private final EventLoop loop = new EventLoop("sm-pushgateway-ring");
+
+	private final StoreCache cache;
+
+	private volatile boolean loaded;
 
 	RingStore(CoordinationStore store, String prefix, String name, PushgatewayRouter router) {
 		this.store = store;
 		this.key = Keys.child(Keys.child(prefix, "pushgateways"), name);
 		this.router = router;
+		this.cache = new StoreCache(store, this.key, this.loop, (task) -> this.loop.later(RETRY_DELAY.toNanos(), task),
+				this::changed);
 	}
 
-	/** Reads the set if there is currently no watch. */
-	void follow() {
-		synchronized (this) {
-			if (this.watch != null) {
-				return;
-			}
-		}
-		Snapshot snapshot = answer(this.store.list(this.key));
-		snapshot.entries().forEach(this::take);
-		synchronized (this) {
-			this.watch = this.store.watch(this.key, snapshot.revision(), this);
-		}
+	/** Starts to read and watch the set. Returns at once. */
+	void start() {
+		this.loop.execute(this.cache::read);
+	}
+
+	/** Whether the store has responded, so that the router has the stored set. */
+	boolean isLoaded() {
+		return this.loaded;
+	}
+
+	private void changed(StoreCache cache) {
+		take(cache.get(this.key));
+		this.loaded = true;
 	}
 
 	/** Replaces the set if it has not changed since this instance read it. */
-	boolean replace(GatewayRing ring) {
-		CommitResult result = answer(this.store.commit(Transaction.builder()
+	void replace(GatewayRing ring) {
+		BlockingStore store = BlockingStore.of(this.store, TIMEOUT, (reason,
+				cause) -> new CoordinationException("could not write the list of Pushgateways: " + reason, cause));
+		store.commit(Transaction.builder()
 			.ifUnchanged(this.key, this.router.revision())
 			.put(this.key, ring.encode())
-			.build()));
-		Entry now = answer(this.store.get(this.key));
-		if (now != null) {
-			take(now);
-		}
-		return result.applied();
+			.build());
+		take(store.get(this.key));
 	}
 
-	private static <T> T answer(CompletionStage<T> stage) {
-		try {
-			return stage.toCompletableFuture().get(10, TimeUnit.SECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw new CoordinationException("interrupted", ex);
-		}
-		catch (Exception ex) {
-			throw new CoordinationException("could not read or write the list of Pushgateways: " + ex.getMessage(), ex);
-		}
-	}
-
-	private synchronized void take(Entry entry) {
-		if (entry.key().equals(this.key) && entry.revision() != this.router.revision()) {
+	private synchronized void take(@Nullable Entry entry) {
+		if (entry != null && entry.revision() != this.router.revision()) {
 			try {
 				GatewayRing ring = GatewayRing.decode(entry.value());
 				logger.info("Active Pushgateways: {}", ring.members().keySet());
@@ -93,24 +85,9 @@ final class RingStore implements WatchListener {
 		}
 	}
 
-	@Override
-	public void onEvents(List<WatchEvent> events, long revision) {
-		for (WatchEvent event : events) {
-			if (event.entry() != null) {
-				take(event.entry());
-			}
-		}
-	}
-
-	@Override
-	public synchronized void onGap(String reason) {
-		this.watch = null;
-	}
-
-	synchronized void close() {
-		if (this.watch != null) {
-			this.watch.close();
-		}
+	void close() {
+		this.loop.execute(this.cache::stop);
+		this.loop.close(RETRY_DELAY.toNanos());
 	}
 
 }

@@ -1,0 +1,76 @@
+package dev.sm.internal.coordination.session;
+
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+@Timeout(60)
+class BlockingStoreTests {
+
+	private static final Duration LONG = Duration.ofSeconds(30);
+
+	private final CoordinationStore store = LocalCoordinationStore.shared("test-" + UUID.randomUUID());
+
+	private final AtomicInteger requests = new AtomicInteger();
+
+	@AfterEach
+	void close() {
+		this.store.close();
+	}
+
+	@Test
+	void failedRequestIsNotRepeated() {
+		BlockingStore once = BlockingStore.of(this.store, LONG, IllegalStateException::new);
+		assertThatIllegalStateException().isThrownBy(() -> once.await(() -> failTimes(1)))
+			.withMessage("refused")
+			.withCauseInstanceOf(CoordinationException.class);
+	}
+
+	@Test
+	void retryingStoreRepeatsUntilSuccess() {
+		BlockingStore retrying = BlockingStore.retrying(this.store, LONG, IllegalStateException::new);
+		assertThat(retrying.<Integer>await(() -> failTimes(2))).isEqualTo(3);
+	}
+
+	@Test
+	void retriesEndAtTheDeadlineWithTheLastError() {
+		BlockingStore retrying = BlockingStore.retrying(this.store, Duration.ofMillis(50), IllegalStateException::new);
+		assertThatIllegalStateException().isThrownBy(() -> retrying.await(() -> failTimes(Integer.MAX_VALUE)))
+			.withMessage("the coordination store did not respond within 50 ms: refused");
+	}
+
+	@Test
+	void requestWithoutResponseTimesOut() {
+		BlockingStore once = BlockingStore.of(this.store, Duration.ofMillis(50), IllegalStateException::new);
+		assertThatIllegalStateException().isThrownBy(() -> once.await(CompletableFuture<String>::new))
+			.withCauseInstanceOf(TimeoutException.class);
+	}
+
+	@Test
+	void interruptEndsTheWaitAndStaysSet() {
+		BlockingStore retrying = BlockingStore.retrying(this.store, LONG, IllegalStateException::new);
+		Thread.currentThread().interrupt();
+		assertThatIllegalStateException().isThrownBy(() -> retrying.await(CompletableFuture<String>::new))
+			.withCauseInstanceOf(InterruptedException.class);
+		assertThat(Thread.interrupted()).isTrue();
+	}
+
+	private CompletableFuture<Integer> failTimes(int failures) {
+		int request = this.requests.incrementAndGet();
+		return (request <= failures) ? CompletableFuture.failedFuture(new CoordinationException("refused"))
+				: CompletableFuture.completedFuture(request);
+	}
+
+}
