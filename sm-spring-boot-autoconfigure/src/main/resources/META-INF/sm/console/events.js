@@ -1,4 +1,4 @@
-// What happened: one line for each cause, the latest first.
+// What happened: one line for each entry of the timeline, the latest first.
 import { h, byId, put, clock, duration, count, dialog, facts, choose, closeButton } from './dom.js';
 import { model, now } from './model.js';
 
@@ -30,7 +30,7 @@ export function showEvents() {
 function line(entry) {
   const runs = entry.until === 0;
   const level = { INFO: '', WARN: 'warn', ERROR: 'bad' }[entry.level];
-  const moves = runs && entry.total > 0 && entry.done < entry.total && entry.level === 'INFO';
+  const moves = runs && entry.kind === 'DRAIN' && entry.done < entry.total;
   return h('li', { class: `${level}${runs ? ' now' : ''}` }, h('i', {}), h('div', {},
     h('div', { class: 'row' }, h('button', { class: 'plain', 'data-entry': entry.number }, entry.title), h('time', {}, runs && now() - entry.at < 60000 ? 'now' : clock(entry.at))),
     moves ? h('div', { class: 'done' }, h('i', { css: { width: `${100 * entry.done / entry.total}%` } })) : null,
@@ -38,7 +38,7 @@ function line(entry) {
 }
 
 function text(entry, moves) {
-  const migration = entry.title.startsWith('Keys of pool') && !entry.until ? model.migrations.find((one) => entry.title === `Keys of pool ${one.pool} move`) : null;
+  const migration = entry.kind === 'MIGRATION' && !entry.until ? model.migrations.find((one) => one.pool === entry.subject) : null;
   const parts = [entry.text];
   if (migration) {
     parts[0] = migration.remaining === null ? `${count(migration.moved)} moved` : `${count(migration.moved)} of ${count(migration.moved + migration.remaining)} moved`;
@@ -61,6 +61,6 @@ async function open(number) {
     facts({ began: clock(entry.at, true), 'was over': entry.until ? clock(entry.until, true) : 'it goes on', 'longest gap': entry.gap ? duration(entry.gap) : null }),
     moves.length > 0 ? h('table', {}, h('thead', {}, h('tr', {}, ['Shard', 'From', 'To', 'Gap'].map((head) => h('th', { scope: 'col' }, head)))),
       h('tbody', {}, moves.map((move) => h('tr', { title: move.reason }, h('td', {}, h('b', {}, move.shard)), h('td', {}, move.from || 'none'), h('td', {}, move.to || 'none'), h('td', {}, move.gap ? duration(move.gap) : 'none'))))) : null,
-    entry.done > moves.length ? h('p', { class: 'soft' }, `The first ${count(moves.length)} of ${count(entry.done)}.`) : null,
+    moves.length > 0 && entry.done > moves.length ? h('p', { class: 'soft' }, `The first ${count(moves.length)} of ${count(entry.done)}.`) : null,
     h('div', { class: 'acts end' }, closeButton()));
 }

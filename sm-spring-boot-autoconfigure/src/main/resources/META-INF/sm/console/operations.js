@@ -38,10 +38,10 @@ function ask(title, text, verb, order, done) {
   dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton('Cancel'), h('button', { class: 'main', onclick: () => operate(order, done) }, verb)));
 }
 
-// How long a shard took in the last drain or join that was seen.
+// How long a shard took in the last moves that were seen.
 function guess(number) {
-  const last = [...model.timeline.values()].findLast((entry) => entry.until && entry.done > 3 && entry.total >= 0);
-  return last ? `, about ${duration(Math.max(1000, (last.until - 2000 - last.at) / last.done * number))}` : '';
+  const last = [...model.timeline.values()].findLast((entry) => entry.kind === 'MOVES' && entry.until && entry.done > 3);
+  return last ? `, about ${duration(Math.max(1000, (last.until - last.at) / last.done * number))}` : '';
 }
 
 export function drain(service, participant) {

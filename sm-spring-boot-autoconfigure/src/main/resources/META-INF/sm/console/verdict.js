@@ -96,7 +96,7 @@ function byReason(service, unserved) {
   }
   return [...groups].map(([reason, shards]) => {
     const failed = shards.every((shard) => shard.state === 'Q');
-    const since = Math.min(...[...model.timeline.values()].filter((entry) => entry.service === service.name && entry.level !== 'INFO' && !entry.until).map((entry) => entry.at), Infinity);
+    const since = Math.min(...[...model.timeline.values()].filter((entry) => entry.kind === 'NOT_SERVED' && entry.service === service.name && !entry.until).map((entry) => entry.at), Infinity);
     const { code, retry } = split(reason);
     return {
       level: '', what: [h('b', {}, `${service.name} ${list(shards.map((shard) => shard.id))}`), failed ? ' cannot be opened by any participant:' : shards.length === 1 ? ' has no owner:' : ' have no owner:'],
@@ -124,7 +124,7 @@ const down = () => model.pools.flatMap((pool) => pool.nodes.filter((node) => !no
 
 function nodes() {
   return down().map(({ pool, node }) => {
-    const entry = [...model.timeline.values()].findLast((one) => one.subject === node.name && !one.until && !one.service);
+    const entry = [...model.timeline.values()].findLast((one) => one.kind === 'NODE_DOWN' && one.subject === node.name && !one.until);
     return {
       level: '', what: [h('b', {}, `Node ${node.name}`), ` of pool ${pool.name} does not respond. `, node.share > 0 ? `It has ${percent(node.share)} of the keys.` : 'It has no keys.'],
       soft: `${entry ? `Since ${duration(now() - entry.at)}. ` : ''}It is used again as soon as it answers.`,

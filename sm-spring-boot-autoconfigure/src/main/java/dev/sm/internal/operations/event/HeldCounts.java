@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.event;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,8 +18,8 @@ import dev.sm.event.ShardEvent;
  */
 final class HeldCounts {
 
-	/** The time without a change after which counts are logged: 1 s. */
-	private static final long QUIET = 1000;
+	/** The time without a change after which counts are logged. */
+	private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
 	private final Map<String, Count> services = new TreeMap<>();
 
@@ -39,22 +40,22 @@ final class HeldCounts {
 	 * Returns the messages to log now.
 	 * @param now the time in milliseconds
 	 */
-	synchronized List<String> news(long now) {
-		List<String> news = new ArrayList<>();
+	synchronized List<String> takeMessages(long now) {
+		List<String> messages = new ArrayList<>();
 		this.services.forEach((service, count) -> {
-			if (count.isUnlogged() && now - count.changedAt >= QUIET) {
+			if (count.isUnlogged() && now - count.changedAt >= SETTLE_TIME.toMillis()) {
 				String changes = Stream
 					.of((count.taken > 0) ? "took " + count.taken : "",
 							(count.dropped > 0) ? "handed over " + count.dropped : "")
 					.filter((change) -> !change.isEmpty())
 					.collect(Collectors.joining(", "));
-				news.add("Service '" + service + "': this instance holds " + Cause.shards(count.held.size()) + " ("
-						+ changes + ")");
+				messages.add("Service '" + service + "': this instance holds " + Activity.shards(count.held.size())
+						+ " (" + changes + ")");
 				count.taken = 0;
 				count.dropped = 0;
 			}
 		});
-		return news;
+		return messages;
 	}
 
 	synchronized boolean isBusy() {

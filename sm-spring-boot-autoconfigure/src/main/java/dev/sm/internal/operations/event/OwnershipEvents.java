@@ -21,7 +21,7 @@ import org.slf4j.event.Level;
 
 /**
  * Observer of all services, which publishes their events as this instance sees them. It
- * also keeps the {@link Timeline}, and logs one line for each cause. Thread-safe.
+ * also keeps the {@link Timeline}, and logs its entries. Thread-safe.
  */
 public final class OwnershipEvents implements ShardCallInterceptor {
 
@@ -93,11 +93,11 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 	private void settle() {
 		this.timeline.settle().stream().filter((entry) -> isLoggedHere(entry.service())).forEach((entry) -> {
 			log(entry);
-			if (entry.isLoss()) {
+			if (entry.kind() == TimelineEntry.Kind.LOSS) {
 				this.listeners.forEach((listener) -> listener.lost(entry.service()));
 			}
 		});
-		this.held.news(this.clock.getAsLong()).forEach(logger::info);
+		this.held.takeMessages(this.clock.getAsLong()).forEach(logger::info);
 		if (this.timeline.isBusy() || this.held.isBusy()) {
 			settleLater();
 		}

@@ -43,24 +43,30 @@ final class ServiceChanges {
 
 	private final List<ShardChange> changes = new ArrayList<>();
 
-	private Map<String, ShardInfo> shards = Map.of();
+	private Set<String> removed = Set.of();
 
-	/** Creates an instance without a state. */
+	private Map<String, ShardInfo> shards = new HashMap<>();
+
 	ServiceChanges(String participantId) {
 		this.participantId = participantId;
 	}
 
 	/** The shards that have changed since the previous description. */
-	List<ShardChange> changes() {
+	List<ShardChange> changed() {
 		return this.changes;
 	}
 
-	boolean knows(String shard) {
-		return this.shards.containsKey(shard);
+	/** The shards that the previous description had, and the latest one has not. */
+	Set<String> removed() {
+		return this.removed;
 	}
 
+	// A manager returns the same description until something changes; equals would
+	// compare all shards.
+	@SuppressWarnings("ReferenceEquality")
 	List<SmEvent> next(ServiceDescription now) {
 		this.changes.clear();
+		this.removed = Set.of();
 		ServiceDescription before = this.seen;
 		if (before == now) {
 			return List.of();
@@ -104,12 +110,12 @@ final class ServiceChanges {
 		Map<String, ShardInfo> next = new HashMap<>(now.shards().size() * 2);
 		Set<String> present = now.participants().stream().map(ParticipantInfo::id).collect(Collectors.toSet());
 		for (ShardInfo shard : now.shards()) {
-			ShardInfo before = this.shards.get(shard.id());
+			ShardInfo before = this.shards.remove(shard.id());
 			next.put(shard.id(), shard);
-			if (before == shard || (before != null && before.equals(shard))) {
+			if (shard.equals(before)) {
 				continue;
 			}
-			this.changes.add(new ShardChange(before, shard));
+			this.changes.add(new ShardChange((before != null) ? before.owner() : null, shard));
 			place(now.service(), shard, known ? events : new ArrayList<>());
 			String from = isHere(now) ? handedOffBy(before, shard, present) : null;
 			if (from != null && this.handoffs.putIfAbsent(shard.id(), from) == null) {
@@ -126,6 +132,7 @@ final class ServiceChanges {
 			return over;
 		});
 		this.nowhere.keySet().retainAll(next.keySet());
+		this.removed = this.shards.keySet();
 		this.shards = next;
 	}
 
@@ -165,6 +172,13 @@ final class ServiceChanges {
 			events.add(new HandoffEvent(service, shard.id(), from, shard.owner(),
 					from.equals(shard.owner()) ? HandoffEvent.Kind.CANCELLED : HandoffEvent.Kind.ENDED));
 		}
+	}
+
+	/**
+	 * @param previousOwner {@code null} if the shard is new or had no owner
+	 */
+	record ShardChange(@Nullable String previousOwner, ShardInfo after) {
+
 	}
 
 }

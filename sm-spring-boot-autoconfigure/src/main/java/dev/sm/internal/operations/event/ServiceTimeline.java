@@ -1,17 +1,19 @@
 package dev.sm.internal.operations.event;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 import dev.sm.event.ParticipantEvent;
 import dev.sm.event.SmEvent;
+import dev.sm.internal.operations.event.TimelineEntry.Kind;
 import dev.sm.internal.operations.event.TimelineEntry.Move;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -19,256 +21,316 @@ import dev.sm.manager.ShardState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timeline of one service, which finds the cause of each shard that moves. Not
- * thread-safe, except for {@link #since(String)}.
+ * The part of the {@link Timeline} that is about one service. All moves up to a pause
+ * make one entry, which shows the reason that the controller has recorded for most of
+ * them. Times are in milliseconds since 1970. Not thread-safe.
  */
 final class ServiceTimeline {
 
-	/** The time without a move after which a cause has ended: 2 s. */
-	private static final long QUIET = 2000;
+	/** The pause after which moves have settled. */
+	private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
-	/** The time without an owner up to which a shard counts as being handed off: 3 s. */
-	private static final long HANDOFF = 3000;
+	/** The time after which a shard that cannot be placed is reported. */
+	private static final Duration UNPLACED_GRACE = Duration.ofSeconds(3);
 
-	/**
-	 * The same for a shard that is on its way, so that nobody has to do anything, and for
-	 * the first shard of a participant that has joined: 30 s.
-	 */
-	private static final long SLOW_HANDOFF = 30_000;
+	/** The same for a shard that is on its way to an owner. */
+	private static final Duration HANDOFF_GRACE = Duration.ofSeconds(30);
 
-	private final BiFunction<Cause.Kind, String, Cause> open;
+	private static final int MAX_NAMED_SHARDS = 3;
 
-	private final Map<String, Cause> joined = new HashMap<>();
+	private final String service;
 
-	private final Map<String, Cause> gone = new HashMap<>();
+	private final BiFunction<Kind, String, Activity> open;
 
-	private final Map<String, Absence> absent = new TreeMap<>();
+	private final Map<String, Activity> drains = new HashMap<>();
 
-	private final Map<String, Cause> notServed = new HashMap<>();
+	private final Map<String, Absence> absences = new TreeMap<>();
 
-	private final Map<String, Long> since = new ConcurrentHashMap<>();
+	private final Map<String, Long> ownedSince = new HashMap<>();
 
-	private @Nullable Cause balanced;
+	private final List<TimelineEntry> unlogged = new ArrayList<>();
 
-	private @Nullable String controller;
+	/** The number of shards of each participant, once a description was seen. */
+	private @Nullable Map<String, Integer> shardCounts;
 
-	private boolean looked;
+	private @Nullable String lastController;
 
-	/** Whether shards were on their way between participants. */
-	private boolean moving;
+	private boolean hasController;
+
+	private @Nullable Activity moves;
+
+	/** The participants that have received the shards of {@link #moves}. */
+	private final Set<String> receivers = new HashSet<>();
+
+	private boolean handoffInProgress;
 
 	private long handoffs;
 
 	private long longestGap;
 
-	private List<Long> gaps = new ArrayList<>();
-
 	/**
-	 * Creates a timeline.
-	 * @param open creates a cause of a kind, about a subject
+	 * @param open adds an entry of a kind, about a subject
 	 */
-	ServiceTimeline(BiFunction<Cause.Kind, String, Cause> open) {
+	ServiceTimeline(String service, BiFunction<Kind, String, Activity> open) {
+		this.service = service;
 		this.open = open;
 	}
 
-	/** Returns when a shard got its owner, if this instance has seen that. */
 	@Nullable Long since(String shard) {
-		return this.since.get(shard);
+		return this.ownedSince.get(shard);
 	}
 
 	long handoffs() {
 		return this.handoffs;
 	}
 
-	/**
-	 * Returns how long each shard had no owner that has changed owners since the last
-	 * call.
-	 */
-	List<Long> takeGaps() {
-		List<Long> taken = this.gaps;
-		this.gaps = new ArrayList<>();
-		return taken;
-	}
-
-	/** Returns the longest time that a shard had no owner since the last call. */
 	long takeLongestGap(long now) {
 		long longest = this.longestGap;
-		for (Absence absence : this.absent.values()) {
+		for (Absence absence : this.absences.values()) {
 			longest = Math.max(longest, now - absence.since);
 		}
 		this.longestGap = 0;
 		return longest;
 	}
 
-	void observe(List<SmEvent> events, ServiceChanges seen, ServiceDescription now, long at) {
-		Collection<ShardChange> changes = seen.changes();
+	/** Returns how long each shard that has changed owners had none. */
+	List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription description, long now) {
+		Map<String, Integer> before = this.shardCounts;
 		for (SmEvent event : events) {
-			if (event instanceof ParticipantEvent participant) {
-				participant(participant, changes, now, at);
+			if (event instanceof ParticipantEvent change && before != null) {
+				participantChanged(change, before.getOrDefault(change.participant(), 0), changes, now);
 			}
 		}
-		elected(now.controller(), at);
-		// the first participants have not just joined
-		changes.stream()
-			.filter((change) -> this.looked || !ShardChange.isServed(change.after()))
-			.forEach((change) -> changed(change, at));
-		this.looked = true;
-		this.moving = now.shards().stream().anyMatch(ServiceTimeline::isMoving);
-		this.absent.keySet().removeIf((shard) -> !seen.knows(shard));
-	}
-
-	private static boolean isMoving(ShardInfo shard) {
-		return shard.state() == ShardState.DROPPING || shard.state() == ShardState.ADDING;
-	}
-
-	private void elected(@Nullable String controller, long at) {
-		if (controller != null && this.controller != null && !controller.equals(this.controller)) {
-			this.open.apply(Cause.Kind.ELECTED, controller).because("It takes over from " + this.controller).end(at);
+		Map<String, Integer> counts = new HashMap<>();
+		description.participants().forEach((participant) -> counts.put(participant.id(), participant.shards()));
+		this.shardCounts = counts;
+		this.drains.forEach((id, drain) -> drainProgressed(drain, counts.getOrDefault(id, 0), now));
+		controllerSeen(description.controller());
+		this.hasController = counts.containsKey(description.controller());
+		List<Long> gaps = new ArrayList<>();
+		for (ServiceChanges.ShardChange change : changes.changed()) {
+			ShardInfo shard = change.after();
+			String owner = shard.owner();
+			String previousOwner = change.previousOwner();
+			if (owner == null || !isServed(shard)) {
+				this.absences.computeIfAbsent(shard.id(), (id) -> new Absence(previousOwner, now)).update(shard);
+			}
+			// What is served in the first description has not just moved.
+			else if (before != null) {
+				served(shard, owner, previousOwner, now, gaps);
+			}
 		}
-		this.controller = (controller != null) ? controller : this.controller;
+		changes.removed().forEach((shard) -> removed(shard, now));
+		this.handoffInProgress = description.shards()
+			.stream()
+			.anyMatch((shard) -> shard.state() == ShardState.DROPPING || shard.state() == ShardState.ADDING);
+		if (this.moves != null) {
+			describeMoves(this.moves);
+		}
+		return gaps;
 	}
 
-	private void participant(ParticipantEvent event, Collection<ShardChange> changes, ServiceDescription now, long at) {
+	/** An owner serves a shard until it has dropped it. */
+	private static boolean isServed(ShardInfo shard) {
+		return shard.state() == ShardState.HELD || shard.state() == ShardState.DROPPING;
+	}
+
+	private void participantChanged(ParticipantEvent event, int shards, ServiceChanges changes, long now) {
 		String id = event.participant();
+		Activity drain = this.drains.remove(id);
 		switch (event.kind()) {
-			case JOINED -> this.joined.put(id, this.open.apply(Cause.Kind.JOINED, id));
-			case DRAINING -> this.gone.put(id, this.open.apply(Cause.Kind.LEAVING, id).of(owned(changes, now, id)));
+			case JOINED -> note(Kind.PARTICIPANT, id, id + " joined", "It takes part in " + this.service);
+			case DRAINING -> {
+				Activity started = this.open.apply(Kind.DRAIN, id);
+				started.total = shards;
+				this.drains.put(id, started);
+			}
 			case RESUMED -> {
-				Cause drained = this.gone.remove(id);
-				if (drained != null) {
-					drained.resumed();
-					drained.end(at);
+				if (drain != null) {
+					end(drain.describe("Drain of " + id + " ended", handedOver(drain)), now);
+				}
+				note(Kind.PARTICIPANT, id, id + " resumed", "It takes shards of " + this.service + " again");
+			}
+			case LEFT -> {
+				if (drain != null) {
+					// Its last handoffs and its departure can be in one description.
+					drain.done = drain.total - (int) changes.changed()
+						.stream()
+						.filter((change) -> id.equals(change.previousOwner()) && change.after().owner() == null)
+						.count();
+					end(drain.describe(id + " stopped", handedOver(drain)), now);
+				}
+				else if (shards > 0) {
+					note(Kind.LOSS, id, id + " was lost", "Its session ended while it had " + shards(shards));
+				}
+				else {
+					note(Kind.PARTICIPANT, id, id + " stopped", "It had no shards of " + this.service);
 				}
 			}
-			case LEFT -> left(id, changes);
 		}
 	}
 
-	private void left(String id, Collection<ShardChange> changes) {
-		this.joined.remove(id);
-		Cause drained = this.gone.get(id);
-		if (drained != null) {
-			drained.left();
+	private void drainProgressed(Activity drain, int remaining, long now) {
+		// A handoff that began before the drain can still bring it a shard.
+		drain.total = Math.max(drain.total, drain.done + remaining);
+		if (drain.done != drain.total - remaining) {
+			drain.done = drain.total - remaining;
+			drain.progressAt = now;
+		}
+		drain.describe((remaining > 0) ? "Draining " + drain.subject : drain.subject + " is drained",
+				handedOver(drain) + ((remaining > 0) ? "" : ". It can be stopped now"));
+	}
+
+	private String handedOver(Activity drain) {
+		return (drain.total == 0) ? "It had no shards of " + this.service : "Handed over "
+				+ ((drain.done < drain.total) ? drain.done + " of " : "") + "its " + shards(drain.total);
+	}
+
+	private void controllerSeen(@Nullable String controller) {
+		if (controller == null) {
 			return;
 		}
-		int had = (int) changes.stream().filter((change) -> id.equals(owner(change.before()))).count();
-		Cause cause = this.open.apply((had > 0) ? Cause.Kind.LOST : Cause.Kind.LEAVING, id).of(had);
-		cause.left();
-		this.gone.put(id, cause);
+		if (this.lastController != null && !controller.equals(this.lastController)) {
+			note(Kind.ELECTION, controller, controller + " is the controller",
+					"It takes over " + this.service + " from " + this.lastController);
+		}
+		this.lastController = controller;
 	}
 
-	private static int owned(Collection<ShardChange> changes, ServiceDescription now, String participant) {
-		long had = changes.stream()
-			.filter((change) -> participant.equals(owner(change.before()))
-					&& !participant.equals(change.after().owner()))
-			.count();
-		return (int) had + now.participants()
-			.stream()
-			.filter((info) -> info.id().equals(participant))
-			.mapToInt(ServiceDescription.ParticipantInfo::shards)
-			.sum();
-	}
-
-	private static @Nullable String owner(@Nullable ShardInfo shard) {
-		return (shard != null) ? shard.owner() : null;
-	}
-
-	private void changed(ShardChange change, long at) {
-		ShardInfo shard = change.after();
-		if (!ShardChange.isServed(shard)) {
-			String from = owner(change.before());
-			this.absent.computeIfAbsent(shard.id(), (id) -> new Absence(from, at)).because(shard);
+	private void served(ShardInfo shard, String owner, @Nullable String previousOwner, long now, List<Long> gaps) {
+		Absence absence = this.absences.remove(shard.id());
+		if (absence != null && absence.report != null) {
+			absence.report.add(new Move(now, shard.id(), "", owner, now - absence.since, absence.reason));
+			endIfComplete(absence.report, absence.reason, now);
+		}
+		String from = (absence != null) ? absence.from : previousOwner;
+		if (owner.equals(from)) {
+			// The controller's report can arrive after the move that it explains.
+			if (this.moves != null && !shard.reason().isEmpty()) {
+				this.moves.moves.computeIfPresent(shard.id(), (id, move) -> move.withReason(shard.reason()));
+			}
 			return;
 		}
-		Absence absence = this.absent.remove(shard.id());
-		String from = (absence != null) ? absence.from : owner(change.before());
-		String to = Objects.requireNonNullElse(shard.owner(), "");
-		if (absence != null && absence.notServed != null) {
-			absence.notServed.moved(new Move(at, shard.id(), "", to, at - absence.since, absence.reason));
-		}
-		if (!to.equals(from)) {
-			this.since.put(shard.id(), at);
-			long gap = (from != null && absence != null) ? at - absence.since : 0;
-			moved(new Move(at, shard.id(), (from != null) ? from : "", to, gap, shard.reason()));
-		}
-	}
-
-	private void moved(Move move) {
-		this.longestGap = Math.max(this.longestGap, move.gap());
-		if (!move.from().isEmpty()) {
+		long gap = (from != null && absence != null) ? now - absence.since : 0;
+		if (from != null) {
 			this.handoffs++;
-			this.gaps.add(move.gap());
+			this.longestGap = Math.max(this.longestGap, gap);
+			gaps.add(gap);
 		}
-		Cause cause = this.gone.get(move.from());
-		if (cause == null) {
-			cause = this.joined.get(move.to());
+		if (this.moves == null) {
+			this.moves = this.open.apply(Kind.MOVES, "");
+			this.receivers.clear();
 		}
-		if (cause == null && move.from().isEmpty()) {
-			// it joined before this instance started to watch, and gets its first shards
-			// now
-			cause = this.open.apply(Cause.Kind.JOINED, move.to());
-			this.joined.put(move.to(), cause);
+		this.moves.add(new Move(now, shard.id(), (from != null) ? from : "", owner, gap, shard.reason()));
+		this.receivers.add(owner);
+		this.ownedSince.put(shard.id(), now);
+	}
+
+	private void removed(String shard, long now) {
+		this.ownedSince.remove(shard);
+		Absence absence = this.absences.remove(shard);
+		if (absence != null && absence.report != null) {
+			absence.report.total--;
+			endIfComplete(absence.report, absence.reason, now);
 		}
-		if (cause == null) {
-			cause = (this.balanced != null) ? this.balanced : this.open.apply(Cause.Kind.BALANCED, "");
-			this.balanced = cause.because(move.reason());
+	}
+
+	private void endIfComplete(Activity report, String reason, long now) {
+		if (report.done == report.total) {
+			report.end(now, ((report.done > 0) ? "Served again" : "Removed") + " after "
+					+ Activity.duration(now - report.at) + ": " + reason);
+			this.unlogged.add(report.entry());
 		}
-		cause.moved(move);
+	}
+
+	private void describeMoves(Activity moves) {
+		Map<String, Integer> reasons = new TreeMap<>();
+		moves.moves.values().forEach((move) -> reasons.merge(move.reason(), 1, Integer::sum));
+		// The controller's report has room for some hundred shards only.
+		reasons.remove("");
+		String reason = reasons.entrySet()
+			.stream()
+			.max(Map.Entry.comparingByValue())
+			.map((most) -> ": " + most.getKey() + ((reasons.size() > 1) ? ", among other reasons" : ""))
+			.orElse("");
+		String to = (this.receivers.size() == 1) ? this.receivers.iterator().next()
+				: this.receivers.size() + " participants";
+		moves.describe(shards(moves.done) + " moved",
+				"To " + to + " in " + Activity.duration(Math.max(moves.progressAt - moves.at, moves.gap)) + reason);
 	}
 
 	/**
-	 * Ends finished entries, and reports shards that have had no owner for longer than a
-	 * handoff takes.
+	 * Ends moves and drains that have settled, and reports shards that are not served.
+	 * @return the entries to log
 	 */
-	void settle(String service, long now) {
-		this.joined.values().removeIf((cause) -> isOver(cause, now, !this.moving && hasShares(cause, now)));
-		this.gone.values().removeIf((cause) -> isOver(cause, now, cause.isDone()));
-		if (this.balanced != null && isOver(this.balanced, now, !this.moving)) {
-			this.balanced = null;
+	List<TimelineEntry> settle(long now) {
+		// A handler that never finishes adding a shard must not keep the entry open.
+		if (this.moves != null && isQuiet(this.moves, this.handoffInProgress ? HANDOFF_GRACE : SETTLE_TIME, now)) {
+			end(this.moves, this.moves.progressAt);
+			this.moves = null;
 		}
-		Map<String, List<Absence>> fresh = new TreeMap<>();
-		Map<String, List<String>> shards = new HashMap<>();
-		this.absent.forEach((shard, absence) -> {
-			if (absence.notServed == null && now - absence.since >= absence.patience) {
-				fresh.computeIfAbsent(absence.reason, (any) -> new ArrayList<>()).add(absence);
-				shards.computeIfAbsent(absence.reason, (any) -> new ArrayList<>()).add(shard);
+		this.drains.values().removeIf((drain) -> {
+			// Waits a moment, so that a graceful shutdown is one entry.
+			boolean settled = drain.done == drain.total && isQuiet(drain, SETTLE_TIME, now);
+			if (settled) {
+				end(drain, drain.progressAt);
+			}
+			return settled;
+		});
+		Map<String, List<Map.Entry<String, Absence>>> overdue = new TreeMap<>();
+		this.absences.forEach((shard, absence) -> {
+			if (absence.report == null && now - absence.since >= absence.grace.toMillis()) {
+				overdue.computeIfAbsent(absence.reason, (any) -> new ArrayList<>()).add(Map.entry(shard, absence));
 			}
 		});
-		fresh.forEach((reason, absences) -> {
-			Cause cause = this.open
-				.apply(Cause.Kind.NOT_SERVED, Cause.names(service, shards.getOrDefault(reason, List.of())))
-				.because(reason)
-				.of(absences.size());
-			absences.forEach((absence) -> absence.notServed = cause);
-			this.notServed.put(reason, cause);
+		overdue.forEach((reason, shards) -> {
+			Activity report = this.open.apply(Kind.NOT_SERVED, "");
+			report.total = shards.size();
+			report.describe(names(shards.stream().map(Map.Entry::getKey).toList()) + " not served", reason);
+			shards.forEach((shard) -> shard.getValue().report = report);
+			this.unlogged.add(report.entry());
 		});
-		this.notServed.values().removeIf((cause) -> {
-			if (cause.isDone()) {
-				cause.end(now);
-			}
-			return cause.isDone();
-		});
-	}
-
-	/** Whether a participant that has joined has shards, or will hardly get any. */
-	private static boolean hasShares(Cause joined, long now) {
-		return !joined.moves().isEmpty() || joined.isQuiet(now, SLOW_HANDOFF);
-	}
-
-	private static boolean isOver(Cause cause, long now, boolean done) {
-		boolean over = done && cause.isQuiet(now, QUIET);
-		if (over) {
-			cause.end(now);
+		// Only the controller logs, and this instance may be the next one.
+		if (!this.hasController) {
+			return List.of();
 		}
-		return over;
+		List<TimelineEntry> entries = List.copyOf(this.unlogged);
+		this.unlogged.clear();
+		return entries;
 	}
 
-	/** Whether a cause is in progress that will end after some time. */
 	boolean isBusy() {
-		return this.balanced != null || !this.joined.isEmpty() || !this.gone.isEmpty() || !this.absent.isEmpty();
+		return this.moves != null || this.drains.values().stream().anyMatch((drain) -> drain.done == drain.total)
+				|| this.absences.values().stream().anyMatch((absence) -> absence.report == null);
 	}
 
-	/** Time in which a shard has no owner. */
+	private static boolean isQuiet(Activity activity, Duration time, long now) {
+		return now - activity.progressAt >= time.toMillis();
+	}
+
+	private void note(Kind kind, String subject, String title, String text) {
+		Activity activity = this.open.apply(kind, subject);
+		end(activity.describe(title, text), activity.at);
+	}
+
+	private void end(Activity activity, long at) {
+		activity.end(at);
+		this.unlogged.add(activity.entry());
+	}
+
+	private String shards(int count) {
+		return Activity.shards(count) + " of " + this.service;
+	}
+
+	/** For example "orders 3 and 7", or "orders 1, 2, 3 and 97 more". */
+	private String names(List<String> ids) {
+		int listed = Math.min(ids.size() - 1, MAX_NAMED_SHARDS);
+		String last = (ids.size() > MAX_NAMED_SHARDS) ? String.format(Locale.ROOT, "%,d more", ids.size() - listed)
+				: ids.get(listed);
+		return this.service + " " + String.join(", ", ids.subList(0, listed)) + ((listed > 0) ? " and " : "") + last;
+	}
+
+	/** Time in which a shard is not served. */
 	private static final class Absence {
 
 		private final @Nullable String from;
@@ -277,20 +339,25 @@ final class ServiceTimeline {
 
 		private String reason = "";
 
-		private long patience = HANDOFF;
+		private Duration grace = HANDOFF_GRACE;
 
-		private @Nullable Cause notServed;
+		/** Its "not served" entry, once the grace is over. */
+		private @Nullable Activity report;
 
 		private Absence(@Nullable String from, long since) {
 			this.from = from;
 			this.since = since;
 		}
 
-		private void because(ShardInfo shard) {
-			boolean added = shard.state() == ShardState.ADDING;
-			boolean onItsWay = added || shard.reason().isEmpty();
-			this.patience = onItsWay ? SLOW_HANDOFF : HANDOFF;
-			this.reason = added ? "Its handler has not finished adding it"
+		private void update(ShardInfo shard) {
+			if (this.report != null) {
+				// Keeps the reason that the entry shows.
+				return;
+			}
+			boolean adding = shard.state() == ShardState.ADDING;
+			boolean onItsWay = adding || shard.reason().isEmpty();
+			this.grace = onItsWay ? HANDOFF_GRACE : UNPLACED_GRACE;
+			this.reason = adding ? "Its handler has not finished adding it"
 					: onItsWay ? "It waits for a new owner" : shard.reason();
 		}
 

@@ -3,7 +3,7 @@ package dev.sm.internal.operations.event;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,44 +14,35 @@ import dev.sm.event.MigrationEvent;
 import dev.sm.event.NodeEvent;
 import dev.sm.event.OperatorAction;
 import dev.sm.event.SmEvent;
+import dev.sm.internal.operations.event.TimelineEntry.Kind;
 import dev.sm.manager.ServiceDescription;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.util.StringUtils;
 
 /**
- * Timeline of the latest {@value #MAX} causes of changes in all services, pools and
- * requests of operators. Thread-safe.
+ * The latest {@value #MAX_ENTRIES} things that this instance has seen happen to services
+ * and pools, and the requests of operators. Each entry states a fact; none is linked to
+ * another. Thread-safe.
  */
 public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>> {
 
-	/** The maximum number of entries. */
-	static final int MAX = 200;
-
-	/**
-	 * The time within which a change counts as the result of an operator's request: 5 s.
-	 */
-	private static final long TOGETHER = 5000;
+	static final int MAX_ENTRIES = 200;
 
 	private final LongSupplier clock;
 
-	private final Deque<Cause> causes = new ArrayDeque<>();
+	private final Deque<Activity> activities = new ArrayDeque<>();
 
 	private final Map<String, ServiceTimeline> services = new TreeMap<>();
 
-	private final Map<String, Cause> running = new TreeMap<>();
-
-	private final List<Cause> unlogged = new ArrayList<>();
-
-	private @Nullable OperatorAction asked;
-
-	private long askedAt;
+	/** The outages and migrations in progress. */
+	private final Map<List<?>, Activity> running = new HashMap<>();
 
 	private long count;
 
 	/**
-	 * Creates an empty timeline.
 	 * @param clock supplies the time in milliseconds since 1970
 	 */
 	public Timeline(LongSupplier clock) {
@@ -61,7 +52,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	@Override
 	public void onApplicationEvent(PayloadApplicationEvent<?> event) {
 		if (event.getPayload() instanceof OperatorAction action) {
-			asked(action);
+			operator(action);
 		}
 		else if (event.getPayload() instanceof NodeEvent change) {
 			node(change);
@@ -71,165 +62,119 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		}
 	}
 
-	/**
-	 * Processes the state of a service.
-	 * @return how long each shard had no owner that has changed owners, in milliseconds
-	 */
-	synchronized List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription now) {
-		String name = now.service();
-		ServiceTimeline service = this.services.computeIfAbsent(name,
-				(any) -> new ServiceTimeline((kind, subject) -> open(kind, name, subject)));
-		service.observe(events, changes, now, this.clock.getAsLong());
-		return service.takeGaps();
+	/** Returns how long each shard that has changed owners had none, in milliseconds. */
+	synchronized List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription description) {
+		return this.services
+			.computeIfAbsent(description.service(),
+					(name) -> new ServiceTimeline(name, (kind, subject) -> open(kind, name, subject)))
+			.observe(events, changes, description, this.clock.getAsLong());
 	}
 
-	private Cause open(Cause.Kind kind, String service, String subject) {
-		long now = this.clock.getAsLong();
-		Cause cause = new Cause(++this.count, kind, service, subject, now);
-		OperatorAction action = this.asked;
-		if (action != null && now - this.askedAt < TOGETHER && action.details().containsValue(subject)) {
-			cause.askedBy(action.who());
+	private Activity open(Kind kind, String service, String subject) {
+		Activity activity = new Activity(++this.count, kind, service, subject, this.clock.getAsLong());
+		this.activities.addLast(activity);
+		if (this.activities.size() > MAX_ENTRIES) {
+			this.activities.removeFirst();
 		}
-		this.causes.addLast(cause);
-		this.unlogged.add(cause);
-		if (this.causes.size() > MAX) {
-			this.causes.removeFirst();
-		}
-		return cause;
+		return activity;
 	}
 
-	/** Adds the request of an operator. */
-	public synchronized void asked(OperatorAction action) {
+	synchronized void operator(OperatorAction action) {
 		if (action.outcome() != OperatorAction.Outcome.DONE) {
 			return;
 		}
-		this.asked = action;
-		this.askedAt = this.clock.getAsLong();
-		String subject = action.details().getOrDefault("participant", action.details().getOrDefault("pool", ""));
-		Iterator<Cause> latest = this.causes.descendingIterator();
-		while (latest.hasNext()) {
-			Cause cause = latest.next();
-			if (this.askedAt - cause.at > TOGETHER) {
-				break;
-			}
-			if (!subject.isEmpty() && cause.subject.equals(subject)) {
-				cause.askedBy(action.who());
-				return;
-			}
-		}
-		if (!action.action().equals("drain") && !action.action().equals("begin")) {
-			open(Cause.Kind.OPERATOR, action.details().getOrDefault("service", ""), title(action)).askedBy(action.who())
-				.end(this.askedAt);
-		}
-	}
-
-	private static String title(OperatorAction action) {
 		Map<String, String> details = action.details();
 		String shard = details.containsKey("shard") ? " shard " + details.get("shard") : "";
 		String participant = details.containsKey("participant")
 				? (shard.isEmpty() ? " " : " to ") + details.get("participant") : "";
 		String pool = details.containsKey("pool") ? " migration of pool " + details.get("pool") : "";
-		String verb = action.action();
-		return Character.toUpperCase(verb.charAt(0)) + verb.substring(1) + shard + participant + pool;
+		Activity request = open(Kind.OPERATOR, details.getOrDefault("service", ""), "");
+		request.who = action.who();
+		request.describe(StringUtils.capitalize(action.action()) + shard + participant + pool, "").end(request.at);
 	}
 
-	/** Processes a change of a cache node. */
-	public synchronized void node(NodeEvent event) {
-		String key = event.pool() + "/" + event.node();
+	synchronized void node(NodeEvent event) {
+		List<?> key = List.of(Kind.NODE_DOWN, event.pool(), event.node());
 		if (event.kind() == NodeEvent.Kind.OPENED) {
-			this.running.computeIfAbsent(key, (any) -> open(Cause.Kind.NODE_DOWN, "", event.node()))
-				.because("Keys of pool " + event.pool() + " on this node cannot be read");
+			this.running.computeIfAbsent(key, (any) -> open(Kind.NODE_DOWN, "", event.node()))
+				.describe("Node " + event.node() + " does not respond",
+						"Keys of pool " + event.pool() + " on this node cannot be read");
 		}
 		else {
 			end(key);
 		}
 	}
 
-	/** Processes the step of a migration. */
-	public synchronized void migration(MigrationEvent event) {
-		String key = "migration/" + event.pool();
+	private synchronized void migration(MigrationEvent event) {
+		List<?> key = List.of(Kind.MIGRATION, event.pool());
 		if (event.step() == MigrationPhase.STABLE) {
 			end(key);
 		}
 		else {
-			this.running.computeIfAbsent(key,
-					(any) -> open(Cause.Kind.MIGRATION, "", "Keys of pool " + event.pool() + " move"));
+			this.running.computeIfAbsent(key, (any) -> open(Kind.MIGRATION, "", event.pool()))
+				.describe("Keys of pool " + event.pool() + " move", "");
 		}
 	}
 
-	/** Processes the state of this instance's session. */
+	/** Notes the state of this instance's session. */
 	public synchronized void session(boolean valid, String reason) {
+		List<?> key = List.of(Kind.STORE_DOWN);
 		if (valid) {
-			end("session");
+			end(key);
 		}
+		// An instance that has seen nothing yet is still waiting for its first session.
 		else if (this.count > 0) {
-			this.running.computeIfAbsent("session", (any) -> open(Cause.Kind.STORE_AWAY, "", "")).because(reason);
+			this.running.computeIfAbsent(key, (any) -> open(Kind.STORE_DOWN, "", ""))
+				.describe("Coordination store does not respond", reason);
 		}
 	}
 
-	private void end(String key) {
-		Cause cause = this.running.remove(key);
-		if (cause != null) {
-			cause.end(this.clock.getAsLong());
+	private void end(List<?> key) {
+		Activity activity = this.running.remove(key);
+		if (activity != null) {
+			long now = this.clock.getAsLong();
+			activity.end(now, (activity.kind == Kind.MIGRATION) ? ""
+					: "It responded again after " + Activity.duration(now - activity.at));
 		}
 	}
 
-	/**
-	 * Ends finished entries.
-	 * @return the entries to log now: those that have ended, and shards that are not
-	 * served
-	 */
+	/** Ends the entries of services that time has ended, and returns those to log. */
 	synchronized List<TimelineEntry> settle() {
 		long now = this.clock.getAsLong();
-		this.services.forEach((name, service) -> service.settle(name, now));
-		List<TimelineEntry> news = new ArrayList<>();
-		this.unlogged.removeIf((cause) -> {
-			if (cause.isOver() || cause.isLoggedAtOnce()) {
-				news.add(cause.entry());
-			}
-			return cause.isOver();
-		});
-		return news;
+		List<TimelineEntry> unlogged = new ArrayList<>();
+		this.services.values().forEach((service) -> unlogged.addAll(service.settle(now)));
+		return unlogged;
 	}
 
-	/** Whether an entry is in progress that ends after some time. */
+	/** Whether a later {@link #settle()} may have something to do. */
 	synchronized boolean isBusy() {
 		return this.services.values().stream().anyMatch(ServiceTimeline::isBusy);
 	}
 
-	/** Returns the latest entries. */
+	/** Returns the entries, the oldest first. */
 	public synchronized List<TimelineEntry> entries() {
-		return Digest.of(this.causes).stream().map(Cause::entry).toList();
+		return this.activities.stream().map(Activity::entry).toList();
 	}
 
-	/**
-	 * Returns one entry with the shards that moved.
-	 * @return the entry, or {@code null} if it was removed
-	 */
+	/** Returns an entry with its first moves, or {@code null} if it is too old. */
 	public synchronized TimelineEntry.@Nullable Details details(long number) {
-		for (Cause cause : Digest.of(this.causes)) {
-			if (cause.number == number) {
-				return new TimelineEntry.Details(cause.entry(), cause.moves());
+		for (Activity activity : this.activities) {
+			if (activity.number == number) {
+				return new TimelineEntry.Details(activity.entry(), List.copyOf(activity.moves.values()));
 			}
 		}
 		return null;
 	}
 
 	/**
-	 * Returns when a shard got its owner.
-	 * @return the time in milliseconds since 1970, or {@code null} if it had its owner
-	 * when this instance first saw it
+	 * Returns when a shard got its owner, in milliseconds since 1970, or {@code null} if
+	 * it had its owner when this instance first saw it.
 	 */
 	public synchronized @Nullable Long since(String service, String shard) {
 		ServiceTimeline timeline = this.services.get(service);
 		return (timeline != null) ? timeline.since(shard) : null;
 	}
 
-	/**
-	 * Returns the number of handoffs, and the longest time that a shard had no owner
-	 * since the last call.
-	 * @return the count since the start, and the time in milliseconds
-	 */
 	public synchronized Handoffs handoffs() {
 		long now = this.clock.getAsLong();
 		return new Handoffs(this.services.values().stream().mapToLong(ServiceTimeline::handoffs).sum(),
@@ -237,11 +182,12 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	}
 
 	/**
-	 * Number of handoffs, with the longest gap.
-	 *
-	 * @param longestGap the longest time that a shard had no owner, in milliseconds
+	 * @param count the handoffs since the start
+	 * @param longestGap the longest time that a shard had no owner since the last call of
+	 * {@link #handoffs()}, in milliseconds
 	 */
 	public record Handoffs(long count, long longestGap) {
+
 	}
 
 }

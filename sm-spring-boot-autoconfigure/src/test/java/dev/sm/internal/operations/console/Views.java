@@ -66,8 +66,8 @@ final class Views {
 		MigrationStatus migration = new MigrationStatus(MigrationPhase.RUN, MigrationMode.ACTIVE, Map.of(text, 100),
 				Map.of(text, 100, text + "2", 100), 1L, 2L, 0.5, java.time.Instant.ofEpochMilli(1_700_000_000_000L));
 		return view(Map.of(text, new ServiceDescription(text, turn, text, participants, shards)), Map.of(text, pool),
-				Map.of(text, migration),
-				List.of(new TimelineEntry(1, 1, 0, TimelineEntry.Level.WARN, text, text, text, text, text, 1, 2, 0)));
+				Map.of(text, migration), List.of(new TimelineEntry(1, TimelineEntry.Kind.NOT_SERVED, 1, 0,
+						TimelineEntry.Level.WARN, text, text, text, text, text, 1, 2, 0)));
 	}
 
 	/** A large cluster; the turn says who owns the first shards. */

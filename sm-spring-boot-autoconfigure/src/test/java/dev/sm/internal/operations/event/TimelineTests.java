@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 
 import dev.sm.event.NodeEvent;
 import dev.sm.event.OperatorAction;
+import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.internal.operations.event.TimelineEntry.Level;
 import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
@@ -18,6 +19,7 @@ import dev.sm.manager.ShardState;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 class TimelineTests {
 
@@ -34,10 +36,12 @@ class TimelineTests {
 
 	private final Map<Integer, ShardInfo> shards = new TreeMap<>();
 
+	private String controller = "p1";
+
 	TimelineTests() {
 		own(0, SHARDS, "p1", ShardState.HELD, "");
 		own(0, SHARDS / 2, "p2", ShardState.HELD, "");
-		look();
+		observe();
 	}
 
 	@Test
@@ -47,18 +51,19 @@ class TimelineTests {
 	}
 
 	@Test
-	void oneThatJoinsIsOneEntryHoweverManyShardsItTakes() {
+	void movesAreOneEntryWithTheReasonOfTheController() {
 		this.states.put("p3", ParticipantState.ACTIVE);
-		look();
+		observe();
 		own(0, 2, "p3", ShardState.ADDING, "for balance");
-		look(100);
+		observeAfter(100);
 		own(0, 2, "p3", ShardState.HELD, "for balance");
 		own(6, 8, "p3", ShardState.HELD, "for balance");
-		look(400);
+		observeAfter(400);
 		assertThat(this.timeline.since("s", "7")).isEqualTo(this.now);
-		TimelineEntry entry = settled().get(0);
-		assertThat(entry.title()).isEqualTo("p3 joined");
-		assertThat(entry.text()).isEqualTo("Took 4 shards in 0.5 s");
+		List<TimelineEntry> entries = settled();
+		assertThat(entries).extracting(TimelineEntry::title).containsExactly("4 shards of s moved", "p3 joined");
+		TimelineEntry entry = entries.get(0);
+		assertThat(entry.text()).isEqualTo("To p3 in 0.4 s: for balance");
 		assertThat(entry.until()).isPositive();
 		assertThat(this.timeline.details(entry.number()).moves()).hasSize(4)
 			.allMatch((move) -> move.to().equals("p3") && move.reason().equals("for balance"));
@@ -66,67 +71,103 @@ class TimelineTests {
 	}
 
 	@Test
-	void oneThatJoinsIsOneEntryHoweverLongItsShardsTake() {
-		this.states.put("p3", ParticipantState.ACTIVE);
-		look();
-		assertThat(settled()).singleElement().matches((entry) -> entry.until() == 0);
-		own(0, 2, "p3", ShardState.HELD, "for balance");
-		own(6, 8, "p1", ShardState.DROPPING, "for balance");
-		look();
-		assertThat(settled()).singleElement().matches((entry) -> entry.until() == 0);
-		own(6, 8, "p3", ShardState.HELD, "for balance");
-		look();
-		assertThat(settled()).singleElement()
-			.satisfies((entry) -> assertThat(entry.text()).isEqualTo("Took 4 shards in 10 s"));
+	void movesAreLoggedOnceWhenNoHandoffIsInProgress() {
+		own(0, 2, "p1", ShardState.HELD, "for balance");
+		own(6, 8, "p1", ShardState.DROPPING, "pinned to 'p2'");
+		observe();
+		this.now += 10_000;
+		assertThat(this.timeline.settle()).isEmpty();
+		own(6, 7, "p2", ShardState.HELD, "pinned to 'p2'");
+		own(7, 8, "p2", ShardState.HELD, "for balance");
+		observe();
+		assertThat(this.timeline.settle()).isEmpty();
+		this.now += 2000;
+		assertThat(this.timeline.settle()).extracting(TimelineEntry::text)
+			.containsExactly("To 2 participants in 10 s: for balance, among other reasons");
+		assertThat(this.timeline.settle()).isEmpty();
+		assertThat(this.timeline.isBusy()).isFalse();
 	}
 
 	@Test
-	void oneThatGetsNoShardsSaysSoInTheEnd() {
-		this.states.put("p3", ParticipantState.ACTIVE);
-		look(30_000);
-		this.now += 30_000;
-		assertThat(settled()).singleElement()
-			.satisfies((entry) -> assertThat(entry.text()).isEqualTo("Took no shards"));
+	void reasonMayArriveAfterTheMove() {
+		own(0, 1, "p1", ShardState.HELD, "");
+		observe();
+		own(0, 1, "p1", ShardState.HELD, "pinned to 'p1'");
+		observeAfter(100);
+		assertThat(settled()).extracting(TimelineEntry::text).containsExactly("To p1 in 0.1 s: pinned to 'p1'");
 	}
 
 	@Test
-	void oneThatIsLostIsNamedAsTheCauseWithTheTimeWithoutOwner() {
+	void lostParticipantIsReportedWithTheTimeWithoutOwner() {
 		this.states.remove("p2");
 		own(0, SHARDS / 2, null, ShardState.UNPLACED, "");
-		look();
+		observe();
 		own(0, SHARDS / 2, "p1", ShardState.HELD, "participant 'p2' is gone");
-		look(900);
-		TimelineEntry entry = settled().get(0);
-		assertThat(entry.title()).isEqualTo("p2 was lost");
-		assertThat(entry.text()).isEqualTo("Its session ended. 6 shards went to p1 and had no owner for 0.9 s");
-		assertThat(entry.level()).isEqualTo(Level.WARN);
+		observeAfter(900);
+		assertThat(settled()).extracting(TimelineEntry::title, TimelineEntry::text, TimelineEntry::level)
+			.containsExactly(tuple("6 shards of s moved", "To p1 in 0.9 s: participant 'p2' is gone", Level.INFO),
+					tuple("p2 was lost", "Its session ended while it had 6 shards of s", Level.WARN));
 		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(900);
 	}
 
 	@Test
-	void aDrainTellsHowFarItIsAndWhoAskedForIt() {
+	void lossOfTheControllerIsLoggedWhenThereIsANewOne() {
+		this.states.remove("p1");
+		own(SHARDS / 2, SHARDS, null, ShardState.UNPLACED, "");
+		observe();
+		assertThat(this.timeline.settle()).isEmpty();
+		this.controller = "p2";
+		observe();
+		assertThat(this.timeline.settle()).extracting(TimelineEntry::title)
+			.containsExactly("p1 was lost", "p2 is the controller");
+	}
+
+	@Test
+	void drainShowsItsProgress() {
 		this.states.put("p2", ParticipantState.DRAINING);
-		look();
-		this.timeline.asked(new OperatorAction("anna", "console", "drain", Map.of("participant", "p2"),
-				OperatorAction.Outcome.DONE, ""));
+		observe();
 		own(0, 4, "p1", ShardState.HELD, "'p2' is draining");
-		look(1000);
-		TimelineEntry entry = settled().get(0);
+		observeAfter(1000);
+		TimelineEntry entry = settled().get(1);
 		assertThat(entry.title()).isEqualTo("Draining p2");
-		assertThat(entry.who()).isEqualTo("anna");
 		assertThat(entry.done()).isEqualTo(4);
 		assertThat(entry.total()).isEqualTo(6);
 		assertThat(entry.until()).as("it goes on").isZero();
 		own(4, 6, "p1", ShardState.HELD, "'p2' is draining");
-		look();
-		assertThat(settled().get(0).text()).endsWith("It can be stopped now");
+		observe();
+		assertThat(settled()).last().satisfies((drained) -> {
+			assertThat(drained.text()).isEqualTo("Handed over its 6 shards of s. It can be stopped now");
+			assertThat(drained.until()).isPositive();
+		});
+	}
+
+	@Test
+	void gracefulShutdownIsNoLoss() {
+		this.states.put("p2", ParticipantState.DRAINING);
+		observe();
+		own(0, 6, "p1", ShardState.HELD, "'p2' is draining");
+		this.states.remove("p2");
+		observeAfter(100);
+		assertThat(settled()).extracting(TimelineEntry::title, TimelineEntry::text)
+			.containsExactly(tuple("6 shards of s moved", "To p1 in 0.1 s: 'p2' is draining"),
+					tuple("p2 stopped", "Handed over its 6 shards of s"));
+	}
+
+	@Test
+	void requestOfAnOperatorIsAnEntryIfItWasDone() {
+		for (Outcome outcome : Outcome.values()) {
+			this.timeline
+				.operator(new OperatorAction("anna", "console", "drain", Map.of("participant", "p2"), outcome, ""));
+		}
+		assertThat(settled()).extracting(TimelineEntry::title, TimelineEntry::who)
+			.containsExactly(tuple("Drain p2", "anna"));
 	}
 
 	@Test
 	void shardsThatAreNotServedAreTakenTogetherByReason() {
 		own(3, 4, null, ShardState.QUARANTINED, "disk quota exceeded");
 		own(7, 8, null, ShardState.QUARANTINED, "disk quota exceeded");
-		look();
+		observe();
 		assertThat(this.timeline.settle()).as("a handoff may take a moment").isEmpty();
 		assertThat(settled()).singleElement().satisfies((entry) -> {
 			assertThat(entry.title()).isEqualTo("s 3 and 7 not served");
@@ -135,14 +176,50 @@ class TimelineTests {
 		});
 		own(3, 4, "p2", ShardState.HELD, "");
 		own(7, 8, "p1", ShardState.HELD, "");
-		look();
+		observe();
 		assertThat(settled().get(0).text()).startsWith("Served again after");
+	}
+
+	@Test
+	void everyNotServedEntryEndsWhenShardsLoseTheirOwnerTwiceForOneReason() {
+		own(3, 4, null, ShardState.QUARANTINED, "disk quota exceeded");
+		observe();
+		settled();
+		own(7, 8, null, ShardState.QUARANTINED, "disk quota exceeded");
+		observe();
+		assertThat(settled()).hasSize(2).allMatch((entry) -> entry.until() == 0);
+		own(3, 4, "p2", ShardState.HELD, "");
+		own(7, 8, "p1", ShardState.HELD, "");
+		observe();
+		assertThat(settled()).filteredOn((entry) -> entry.level() == Level.WARN)
+			.hasSize(2)
+			.allMatch((entry) -> entry.until() > 0);
+	}
+
+	@Test
+	void notServedEntryEndsWhenItsShardIsRemoved() {
+		own(3, 4, null, ShardState.QUARANTINED, "disk quota exceeded");
+		observe();
+		settled();
+		this.shards.remove(3);
+		observe();
+		assertThat(settled()).singleElement().matches((entry) -> entry.until() > 0);
+	}
+
+	@Test
+	void removedShardIsForgotten() {
+		own(3, 4, "p1", ShardState.HELD, "for balance");
+		observe();
+		assertThat(this.timeline.since("s", "3")).isNotNull();
+		this.shards.remove(3);
+		observe();
+		assertThat(this.timeline.since("s", "3")).isNull();
 	}
 
 	@Test
 	void aHandlerMayTakeItsTimeToAddAShard() {
 		own(3, 4, "p2", ShardState.ADDING, "for balance");
-		look();
+		observe();
 		assertThat(settled()).isEmpty();
 		this.now += 30_000;
 		assertThat(settled()).singleElement()
@@ -150,35 +227,12 @@ class TimelineTests {
 	}
 
 	@Test
-	void aRollingRestartIsOneEntry() {
-		for (String id : List.of("p1", "p2")) {
-			String other = id.equals("p1") ? "p2" : "p1";
-			this.states.put(id, ParticipantState.DRAINING);
-			look(1000);
-			own(0, SHARDS, other, ShardState.HELD, "'" + id + "' is draining");
-			look(1000);
-			this.states.remove(id);
-			look(1000);
-			settled();
-			this.states.put(id, ParticipantState.ACTIVE);
-			look(1000);
-			own(0, SHARDS / 2, id, ShardState.HELD, "for balance");
-			look(1000);
-			settled();
-		}
-		assertThat(settled()).singleElement().satisfies((entry) -> {
-			assertThat(entry.title()).isEqualTo("Rolling restart");
-			assertThat(entry.text()).startsWith("2 instances, 24 shards handed over");
-		});
-	}
-
-	@Test
 	void theLatestAreKept() {
-		for (int i = 0; i < Timeline.MAX + 5; i++) {
+		for (int i = 0; i < Timeline.MAX_ENTRIES + 5; i++) {
 			this.timeline.node(new NodeEvent("pool", "n" + i, NodeEvent.Kind.OPENED));
 		}
-		assertThat(this.timeline.entries()).hasSize(Timeline.MAX).last().matches((entry) -> entry.until() == 0);
-		this.timeline.node(new NodeEvent("pool", "n" + (Timeline.MAX + 4), NodeEvent.Kind.CLOSED));
+		assertThat(this.timeline.entries()).hasSize(Timeline.MAX_ENTRIES).last().matches((entry) -> entry.until() == 0);
+		this.timeline.node(new NodeEvent("pool", "n" + (Timeline.MAX_ENTRIES + 4), NodeEvent.Kind.CLOSED));
 		assertThat(this.timeline.entries()).last().matches((entry) -> entry.until() > 0);
 	}
 
@@ -188,16 +242,17 @@ class TimelineTests {
 					new ShardInfo(Integer.toString(id), owner, 1, state, 0, List.of(), reason)));
 	}
 
-	private void look(long later) {
+	private void observeAfter(long later) {
 		this.now += later;
-		look();
+		observe();
 	}
 
-	private void look() {
+	private void observe() {
 		List<ParticipantInfo> participants = new ArrayList<>();
 		this.states.forEach((id, state) -> participants.add(new ParticipantInfo(id, null, "", 1, state, 0,
 				(int) this.shards.values().stream().filter((shard) -> id.equals(shard.owner())).count())));
-		ServiceDescription now = new ServiceDescription("s", 1, "p1", participants, List.copyOf(this.shards.values()));
+		ServiceDescription now = new ServiceDescription("s", 1, this.controller, participants,
+				List.copyOf(this.shards.values()));
 		ServiceChanges changes = this.changes.computeIfAbsent("s", (service) -> new ServiceChanges("p1"));
 		this.timeline.observe(changes.next(now), changes, now);
 	}
