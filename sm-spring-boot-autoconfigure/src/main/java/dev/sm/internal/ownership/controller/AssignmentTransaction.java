@@ -158,8 +158,9 @@ public final class AssignmentTransaction {
 		}
 		this.read.add(nextOwner);
 		AssignmentDocumentBuilder draft = draft(participant);
-		Item taken = this.rules.taken(item, new NextOwner(nextOwner, incarnation, this.rules.reserved(this.epoch + 1)));
-		if (taken == null || !draft.hasRoomFor(shard, taken)) {
+		Item taken = new Item(Mark.DROP, item.epoch(),
+				new NextOwner(nextOwner, incarnation, this.rules.reserved(this.epoch + 1)), 0);
+		if (!draft.hasRoomFor(shard, taken)) {
 			draft.set(shard, this.rules.taken(item));
 			return true;
 		}
@@ -196,8 +197,8 @@ public final class AssignmentTransaction {
 		return true;
 	}
 
-	boolean hasRoomFor(String shard, String participant, String incarnation) {
-		return known(participant).hasRoomFor(shard, incarnation);
+	boolean hasRoomFor(String shard, String participant) {
+		return known(participant).hasRoomFor(shard);
 	}
 
 	/**

@@ -263,7 +263,7 @@ final class RebalanceExecutor {
 		if (target == null) {
 			change.forget(shard, new HashSet<>(in), null);
 		}
-		else if (incarnation != null && fits(shard, target, incarnation, change)) {
+		else if (incarnation != null && fits(shard, target, change)) {
 			change.give(shard, target, incarnation);
 		}
 	}
@@ -273,7 +273,7 @@ final class RebalanceExecutor {
 		if (target == null) {
 			change.take(shard, owner);
 		}
-		else if (incarnation != null && fits(shard, target, incarnation, change)) {
+		else if (incarnation != null && fits(shard, target, change)) {
 			Item item = this.state.item(target, shard);
 			if (item != null && item.prepares() && incarnation.equals(addressee(target))) {
 				boolean counted = item.mark() == Mark.PREPARE && !this.preparations.isParked(shard);
@@ -311,16 +311,16 @@ final class RebalanceExecutor {
 		}
 	}
 
-	private boolean fits(String shard, String target, String incarnation, AssignmentTransaction change) {
+	private boolean fits(String shard, String target, AssignmentTransaction change) {
 		if (!writable(target)) {
 			this.refused.put(shard, "the assignment document of participant '" + target + "' cannot be read");
 			return false;
 		}
-		if (change.hasRoomFor(shard, target, incarnation)) {
+		if (change.hasRoomFor(shard, target)) {
 			return true;
 		}
 		this.refused.put(shard, "the assignment document of participant '" + target
-				+ "' is full, and its version does not read larger ones");
+				+ "' is full: too many of its shards have the same hash");
 		return false;
 	}
 

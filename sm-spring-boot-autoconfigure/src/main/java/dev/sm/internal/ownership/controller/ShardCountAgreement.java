@@ -61,7 +61,7 @@ final class ShardCountAgreement {
 
 	/**
 	 * The number that all instances are configured with, or {@code null} if they differ,
-	 * or one does not report it.
+	 * or a registration cannot be read.
 	 */
 	private @Nullable Integer asked() {
 		Set<@Nullable Integer> asked = new HashSet<>();

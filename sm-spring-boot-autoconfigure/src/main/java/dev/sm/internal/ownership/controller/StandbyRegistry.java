@@ -67,7 +67,7 @@ public final class StandbyRegistry {
 			Item item = this.state.item(standby, shard);
 			boolean free = item == null || !item.owns();
 			if (incarnation != null && free && !standby.equals(owner) && !stays(shard, standby)
-					&& writable.test(standby) && change.hasRoomFor(shard, standby, incarnation)) {
+					&& writable.test(standby) && change.hasRoomFor(shard, standby)) {
 				change.standBy(shard, standby, incarnation);
 			}
 		}

@@ -44,11 +44,6 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 		return TabSeparatedFormat.bytes(shardId) + BYTES_BESIDE_NAME;
 	}
 
-	/** The maximum size of entries without next owners, whatever their epochs are. */
-	static int maxBytes(ShardMap<Item> entries) {
-		return entries.bytes() + entries.size() * (BYTES_BESIDE_NAME - BYTES_OF_EPOCH);
-	}
-
 	static int bytes(String shardId, Item item) {
 		NextOwner nextOwner = item.nextOwner();
 		if (nextOwner != null) {
@@ -106,7 +101,7 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 
 		OWN("O"), PREPARE("P"), DROP("D"),
 
-		/** Keep a copy. Earlier versions read it as {@link #PREPARE}. */
+		/** Keep a copy. It is stored as {@link #PREPARE} with a further field. */
 		STANDBY("P");
 
 		private final String letter;
@@ -127,8 +122,7 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 	}
 
 	/**
-	 * Entry of one shard in a document. Versions that know neither next owners nor
-	 * handoff states read it without them, and act as if there were none.
+	 * Entry of one shard in a document.
 	 *
 	 * @param epoch the epoch of its ownership; 0 to prepare it or to keep a copy
 	 * @param nextOwner the next owner once this participant has dropped the shard, or

@@ -26,8 +26,6 @@ public final class AssignmentDocumentBuilder {
 
 	private final int maxBytes;
 
-	private final boolean chunkable;
-
 	private ShardMap<Item> entries;
 
 	private String incarnation;
@@ -41,16 +39,14 @@ public final class AssignmentDocumentBuilder {
 	 * @param document the document, or {@code null} if there is none
 	 * @param stored the chunks that are in the store
 	 * @param maxBytes the maximum size of one key
-	 * @param chunkable whether the participant can read chunks
 	 */
 	public AssignmentDocumentBuilder(@Nullable Versioned<AssignmentDocument> document, StoredChunks stored,
-			int maxBytes, boolean chunkable) {
+			int maxBytes) {
 		this.revision = (document != null) ? document.revision() : 0;
 		this.incarnation = (document != null) ? document.value().incarnation() : "";
 		this.entries = (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
 		this.stored = stored;
 		this.maxBytes = maxBytes;
-		this.chunkable = chunkable;
 		if (document != null && document.value().readable() && stored.isChunked()) {
 			this.chunks = new ShardChunks(maxBytes / 2, stored.hashes().keySet(), this::extent);
 		}
@@ -60,20 +56,15 @@ public final class AssignmentDocumentBuilder {
 		return this.entries.extent(bits);
 	}
 
-	/** Whether a shard fits into the document once that is addressed to a session. */
-	public boolean hasRoomFor(String shard, String incarnation) {
-		ShardMap<Item> present = incarnation.equals(this.incarnation) ? this.entries : AssignmentDocument.NOTHING;
-		return this.entries.containsKey(shard) || fits(shard, present, AssignmentDocument.bytes(shard));
+	/** Whether a new entry fits. Only a chunk that cannot be split again can be full. */
+	public boolean hasRoomFor(String shard) {
+		return this.entries.containsKey(shard) || this.chunks == null
+				|| this.chunks.hasRoomFor(shard, AssignmentDocument.bytes(shard));
 	}
 
 	/** Whether the entry of a shard can be replaced by a longer one. */
 	public boolean hasRoomFor(String shard, Item item) {
-		return fits(shard, this.entries, AssignmentDocument.bytes(shard, item));
-	}
-
-	private boolean fits(String shard, ShardMap<Item> present, int more) {
-		return this.chunkable ? this.chunks == null || this.chunks.hasRoomFor(shard, more)
-				: AssignmentDocument.maxBytes(present) + more <= this.maxBytes;
+		return this.chunks == null || this.chunks.hasRoomFor(shard, AssignmentDocument.bytes(shard, item));
 	}
 
 	/**

@@ -9,10 +9,9 @@ import java.util.TreeMap;
 
 /**
  * Head of a document that is split over several keys. It starts with the document's first
- * line, with a different version. So an instance that does not know chunks treats it as
- * unreadable, not as empty. The hashes of the document's chunks follow. The chunks are
- * keys below that of the head; each has some of the further lines. The head is written
- * with every change, so its revision is that of the document.
+ * line, with a different version, which marks it as a head. The hashes of the document's
+ * chunks follow. The chunks are keys below that of the head; each has some of the further
+ * lines. The head is written with every change, so its revision is that of the document.
  *
  * @param first the fields of the first line, as they are written
  * @param hashes the hashes of the chunks by name; {@code ""} for one that has no lines

@@ -15,7 +15,7 @@ import dev.sm.shard.ShardLoad;
  * @param docRevision the revision of the assignment document that it reflects
  * @param held the shards that it holds, or whose handler may still act on them
  * @param prepared the prepared shards; {@code false} for those whose state cannot be
- * handed over, which earlier versions read as prepared
+ * handed over
  * @param quarantined the shards whose handler failed here and that should go to another
  * participant, with the reason
  */

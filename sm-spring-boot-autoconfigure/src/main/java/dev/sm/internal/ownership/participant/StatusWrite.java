@@ -130,7 +130,7 @@ final class StatusWrite {
 				continue;
 			}
 			AssignmentDocumentBuilder draft = known.computeIfAbsent(nextOwner.participant(), this.state::draft);
-			if (draft.hasRoomFor(shard, nextOwner.incarnation()) && fits(shard, draft)) {
+			if (draft.hasRoomFor(shard) && fits(shard, draft)) {
 				this.nextOwners.put(nextOwner.participant(), draft);
 				draft.address(nextOwner.incarnation());
 				draft.put(shard,

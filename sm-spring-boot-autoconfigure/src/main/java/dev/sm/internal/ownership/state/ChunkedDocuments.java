@@ -39,8 +39,8 @@ public final class ChunkedDocuments {
 	 */
 	boolean take(String key, String name, @Nullable Entry entry) {
 		int slash = name.indexOf('/');
-		if (slash < 0 || !this.rules.knowsChunks()) {
-			return this.rules.knowsChunks() && head(key, entry);
+		if (slash < 0) {
+			return head(key, entry);
 		}
 		chunk(key.substring(0, key.length() - name.length() + slash), name.substring(slash + 1), entry);
 		return true;

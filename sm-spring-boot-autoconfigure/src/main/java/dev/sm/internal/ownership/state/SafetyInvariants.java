@@ -4,7 +4,6 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
-import dev.sm.internal.ownership.document.NextOwner;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.document.Versioned;
@@ -111,14 +110,6 @@ public class SafetyInvariants {
 		return stateEpoch == lastEpoch;
 	}
 
-	/**
-	 * The entry that replaces an owner's entry when a shard is taken away for a known
-	 * next owner.
-	 */
-	public @Nullable Item taken(Item item, NextOwner nextOwner) {
-		return new Item(Mark.DROP, item.epoch(), nextOwner, 0);
-	}
-
 	/** The epoch of a next owner, which is reserved when that owner is chosen. */
 	public long reserved(long epoch) {
 		return epoch;
@@ -167,11 +158,6 @@ public class SafetyInvariants {
 
 	/** Whether to wait for the end of another session that is registered with this id. */
 	public boolean waitsForOther() {
-		return true;
-	}
-
-	/** Whether split documents are read, which earlier versions cannot do. */
-	public boolean knowsChunks() {
 		return true;
 	}
 

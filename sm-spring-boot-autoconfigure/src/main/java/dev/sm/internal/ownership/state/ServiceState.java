@@ -283,10 +283,8 @@ public final class ServiceState implements ServiceDocuments {
 
 	/** Returns a builder for changes of a participant's assignment document. */
 	public AssignmentDocumentBuilder draft(String participant) {
-		Versioned<Registration> registration = this.registrations.get(participant);
 		return new AssignmentDocumentBuilder(this.assignments.get(participant),
-				this.chunked.stored(this.keys.assignment(participant)), this.maxBytes,
-				registration != null && registration.value().readsChunks());
+				this.chunked.stored(this.keys.assignment(participant)), this.maxBytes);
 	}
 
 	/** The revision of the head of a document, whether it can be read or not. */

@@ -36,7 +36,7 @@ public class DocumentFuzzTests {
 				document("status", StatusDocument::decode, StatusDocument::encode, "v1\ts7\t12",
 						"v1\ts7\t12\nH\ta\t5\t1.5\nA\tb\t6\tNaN\nD\tc\t7\tcpu=1.0;load=2.0\nP\td\nQ\te\tbroke\\n"),
 				document("participant", Registration::decode, Registration::encode,
-						"v1\ts7\t=http://h:1\tz\\t1\t1.5\t=3\ttrue\ta\tb\nseen-epoch\t5\nreads\tv2",
+						"v1\ts7\t=http://h:1\tz\\t1\t1.5\t=3\ttrue\ta\tb\nseen-epoch\t5\ncount\t8",
 						"v1\ts7\t\t\t1.0\t\tfalse"),
 				document("report", ReportDocument::decode, ReportDocument::encode, "v1", "v1\na\tno room\nb\tpinned"),
 				document("state", HandoffStateDocument::decode, HandoffStateDocument::encode, "v1\t5\tAAAA", "v1\t5\t"),

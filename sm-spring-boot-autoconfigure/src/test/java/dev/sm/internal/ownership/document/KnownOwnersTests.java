@@ -43,8 +43,8 @@ class KnownOwnersTests {
 	void register() {
 		List.of("p1", "p2").forEach((id) -> {
 			this.participants.put(id, new Participant(id, "", 1, null, Set.of(), false));
-			Registration registration = new Registration("session-" + id, null, "", 1, null, Set.of(), false, 0, false,
-					null, HandoffSupport.DEFAULT);
+			Registration registration = new Registration("session-" + id, null, "", 1, null, Set.of(), false, 0, null,
+					HandoffSupport.DEFAULT);
 			put(this.state.keys().participant(id), registration.encode());
 		});
 	}

@@ -1,10 +1,8 @@
 package dev.sm.internal.ownership.state;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,13 +24,10 @@ class ChunkedDocumentTests {
 
 	private static final int SHARDS = 24;
 
-	private final Deque<SafetyInvariants> planted = new ArrayDeque<>();
-
 	private final ScriptedCluster cluster = cluster(160);
 
 	private ScriptedCluster cluster(int documentBytes) {
-		return new ScriptedCluster(ServiceSettings.of("orders", SHARDS).withDocumentBytes(documentBytes),
-				() -> this.planted.isEmpty() ? new SafetyInvariants() : this.planted.poll());
+		return new ScriptedCluster(ServiceSettings.of("orders", SHARDS).withDocumentBytes(documentBytes));
 	}
 
 	@Test
@@ -178,39 +173,16 @@ class ChunkedDocumentTests {
 	}
 
 	@Test
-	void earlierVersionIsGivenWhatFitsIntoOneKey() {
-		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		this.planted.add(PlantedRules.withoutChunks());
-		ScriptedCluster.Member old = this.cluster.start("p2");
-		this.cluster.endSession(p1.crash());
-		ScriptedCluster.Member p3 = this.cluster.start("p3");
-		this.cluster.pass(Duration.ofSeconds(3));
-		assertThat(old.heldShards()).hasSizeBetween(2, 8);
-		assertThat(p3.heldShards()).hasSizeGreaterThanOrEqualTo(SHARDS / 2);
-		assertThat(this.cluster.read("assignments/p2")).startsWith("v1\t");
-	}
-
-	@Test
-	void controllerOfAnEarlierVersionTouchesNothingThatItCannotRead() {
-		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		this.planted.add(PlantedRules.withoutChunks());
-		ScriptedCluster.Member old = this.cluster.start("p0");
-		this.cluster.pass(Duration.ofSeconds(3));
-		List<String> held = p2.heldShards();
-		assertThat(this.cluster.read("assignments/p2")).startsWith("v2\t");
-		p2.cutOff(true);
-		this.cluster.endSession(p1.crash());
-		p2.cutOff(false);
-		this.cluster.pass(Duration.ofMillis(1500));
-		assertThat(old.machine().describe().controller()).isEqualTo("p0");
-		assertThat(p2.heldShards()).isEqualTo(held);
-		assertThat(old.heldShards()).doesNotContainAnyElementsOf(held);
-		ScriptedCluster.Member p4 = this.cluster.start("p4");
-		this.cluster.endSession(old.crash());
-		this.cluster.pass(Duration.ofSeconds(3));
-		assertThat(heldOnce()).isTrue();
-		assertThat(p4.heldShards()).hasSize(SHARDS / 2);
+	void shardThatFitsIntoNoChunkIsReported() {
+		ScriptedCluster small = new ScriptedCluster(ServiceSettings.of("orders", 0).withDocumentBytes(60));
+		ScriptedCluster.Member p1 = small.start("p1");
+		List<String> sameHash = List.of("s87705", "s239349", "s339762", "s574668");
+		sameHash.forEach((id) -> small.write("specs/" + id, UserRequests.spec(ShardSpec.of(id))));
+		small.pass(Duration.ofSeconds(3));
+		assertThat(p1.heldShards()).isNotEmpty();
+		assertThat(p1.machine().describe().shards()).filteredOn((shard) -> shard.state() == ShardState.UNPLACED)
+			.isNotEmpty()
+			.allMatch((shard) -> shard.reason().contains("is full"));
 	}
 
 	private boolean heldOnce() {

@@ -47,7 +47,7 @@ class PlantedFaultTests {
 		return Stream.of(
 				Arguments
 					.of(Named.of("current registrations, if they are compared", new Lagging(SafetyInvariants::new))),
-				Arguments.of(Named.of("knowing chunks, in some instances", new MixedVersions())),
+
 				Arguments.of(Named.of("compares of the term", planted(PlantedRules::termNotCompared))),
 				Arguments.of(Named.of("reading anew after the election", planted(PlantedRules::earlyReadCompared))));
 	}
@@ -166,24 +166,6 @@ class PlantedFaultTests {
 		@Override
 		public OwnershipStateMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
 			return new OwnershipStateMachine(settings, service, true, clock, this.rules.get());
-		}
-
-	}
-
-	/** Every third instance is of a version that does not know chunks. */
-	private static final class MixedVersions implements SimulatedMachines {
-
-		private int made;
-
-		@Override
-		public boolean smallDocuments(long seed) {
-			return true;
-		}
-
-		@Override
-		public OwnershipStateMachine service(OwnershipSettings settings, ServiceSettings service, LongSupplier clock) {
-			return new OwnershipStateMachine(settings, service, true, clock,
-					(++this.made % 3 == 0) ? PlantedRules.withoutChunks() : new SafetyInvariants());
 		}
 
 	}

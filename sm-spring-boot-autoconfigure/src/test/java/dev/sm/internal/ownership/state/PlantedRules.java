@@ -319,16 +319,6 @@ final class PlantedRules {
 		};
 	}
 
-	/** As versions were that have no chunks. */
-	static SafetyInvariants withoutChunks() {
-		return new SafetyInvariants() {
-			@Override
-			public boolean knowsChunks() {
-				return false;
-			}
-		};
-	}
-
 	static SafetyInvariants registrationOverwrites() {
 		return new SafetyInvariants() {
 			@Override

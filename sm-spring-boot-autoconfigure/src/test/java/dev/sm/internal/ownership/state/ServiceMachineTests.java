@@ -319,18 +319,6 @@ class ServiceMachineTests {
 	}
 
 	@Test
-	void shardsThatFitIntoNoDocumentAreReported() {
-		this.cluster = new ScriptedCluster(settings(8000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE),
-				PlantedRules::withoutChunks);
-		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		this.cluster.pass(Duration.ofSeconds(3));
-		assertThat(p1.heldShards()).hasSizeBetween(5000, 7999);
-		assertThat(p1.machine().describe().shards()).filteredOn((shard) -> shard.state() == ShardState.UNPLACED)
-			.isNotEmpty()
-			.anyMatch((shard) -> shard.reason().contains("is full"));
-	}
-
-	@Test
 	void instancesThatStartTogetherShareManyShardsWithoutMoves() {
 		this.cluster = new ScriptedCluster(settings(8000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
