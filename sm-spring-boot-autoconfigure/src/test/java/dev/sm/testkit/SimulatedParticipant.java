@@ -58,7 +58,7 @@ public final class SimulatedParticipant {
 		this.process = new Process(cluster.site(), name);
 		this.service = this.process
 			.add(new OwnershipStateMachine(settings, cluster.settings(), true, this.process::clock), new Calls());
-		this.service.deliver(new ServiceEvent.Look());
+		this.service.deliver(new ServiceEvent.WatchAll());
 		if (beans != null) {
 			beans.belongTo(this);
 		}

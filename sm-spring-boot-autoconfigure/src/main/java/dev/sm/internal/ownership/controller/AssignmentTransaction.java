@@ -86,7 +86,7 @@ public final class AssignmentTransaction {
 	 * Assigns a shard to a registered participant, and removes all other entries of the
 	 * shard.
 	 */
-	boolean give(String shard, String participant, String incarnation) {
+	boolean give(String shard, String participant, String sessionId) {
 		Set<String> touched = new HashSet<>();
 		for (String other : this.state.index().participants(shard)) {
 			Item item = this.state.item(other, shard);
@@ -103,7 +103,7 @@ public final class AssignmentTransaction {
 		long state = stateEpoch(shard);
 		touched.forEach((other) -> draft(other).remove(shard));
 		AssignmentDocumentBuilder target = draft(participant);
-		target.address(incarnation);
+		target.address(sessionId);
 		target.put(shard, new Item(Mark.OWN, ++this.epoch, null, state));
 		if (overruled) {
 			this.moves.add(shard);
@@ -112,21 +112,21 @@ public final class AssignmentTransaction {
 	}
 
 	/** Orders a participant to prepare a shard. */
-	boolean prepare(String shard, String participant, String incarnation) {
-		return put(shard, participant, incarnation, new Item(Mark.PREPARE, 0));
+	boolean prepare(String shard, String participant, String sessionId) {
+		return put(shard, participant, sessionId, new Item(Mark.PREPARE, 0));
 	}
 
 	/** Orders a participant to keep a copy of a shard. */
-	boolean standBy(String shard, String participant, String incarnation) {
-		return put(shard, participant, incarnation, new Item(Mark.STANDBY, 0));
+	boolean standBy(String shard, String participant, String sessionId) {
+		return put(shard, participant, sessionId, new Item(Mark.STANDBY, 0));
 	}
 
-	private boolean put(String shard, String participant, String incarnation, Item item) {
+	private boolean put(String shard, String participant, String sessionId, Item item) {
 		if (!fits(shard, Set.of(participant), null, 0)) {
 			return false;
 		}
 		AssignmentDocumentBuilder target = draft(participant);
-		target.address(incarnation);
+		target.address(sessionId);
 		target.put(shard, item);
 		return true;
 	}
@@ -151,7 +151,7 @@ public final class AssignmentTransaction {
 	 * Orders an owner to drop a shard and hand it to another participant, whose document
 	 * must not have changed. The entry stays until the owner has dropped it.
 	 */
-	boolean take(String shard, String participant, String nextOwner, String incarnation) {
+	boolean take(String shard, String participant, String nextOwner, String sessionId) {
 		Item item = this.state.item(participant, shard);
 		if (item == null || !fits(shard, Set.of(participant), nextOwner, 0)) {
 			return false;
@@ -159,7 +159,7 @@ public final class AssignmentTransaction {
 		this.read.add(nextOwner);
 		AssignmentDocumentBuilder draft = draft(participant);
 		Item taken = new Item(Mark.DROP, item.epoch(),
-				new NextOwner(nextOwner, incarnation, this.rules.reserved(this.epoch + 1)), 0);
+				new NextOwner(nextOwner, sessionId, this.rules.reserved(this.epoch + 1)), 0);
 		if (!draft.hasRoomFor(shard, taken)) {
 			draft.set(shard, this.rules.taken(item));
 			return true;
@@ -278,7 +278,7 @@ public final class AssignmentTransaction {
 		this.rules.compareDocument(transaction, keys.assignment(participant), draft.revision());
 		this.rules.compareRegistration(transaction, keys.participant(participant),
 				this.state.registrationRevision(participant));
-		if (draft.isEmpty() && this.state.incarnation(participant) == null) {
+		if (draft.isEmpty() && this.state.sessionId(participant) == null) {
 			transaction.delete(keys.assignment(participant));
 		}
 		else {

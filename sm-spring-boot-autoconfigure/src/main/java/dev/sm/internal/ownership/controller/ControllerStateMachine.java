@@ -122,13 +122,13 @@ public final class ControllerStateMachine {
 				service.maxMovesInFlight());
 	}
 
-	public void begin(SessionValidity incarnation, long wallMillis, long now) {
-		this.session = incarnation.id();
-		this.election.begin(incarnation.id());
+	public void begin(SessionValidity session, long wallMillis, long now) {
+		this.session = session.id();
+		this.election.begin(session.id());
 		this.wallMillis = wallMillis;
 		this.wallAt = now;
-		long ttl = incarnation.ttl().toNanos();
-		this.storeLoss.begin(ttl, incarnation.afterLoss());
+		long ttl = session.ttl().toNanos();
+		this.storeLoss.begin(ttl, session.afterLoss());
 		this.overwritten.begin(ttl * 5 / 2);
 	}
 

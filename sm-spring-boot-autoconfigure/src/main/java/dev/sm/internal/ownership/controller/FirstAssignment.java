@@ -68,7 +68,7 @@ final class FirstAssignment {
 			.entrySet()
 			.stream()
 			.anyMatch((document) -> !document.getValue().value().entries().isEmpty()
-					&& document.getValue().value().incarnation().equals(this.state.incarnation(document.getKey())));
+					&& document.getValue().value().sessionId().equals(this.state.sessionId(document.getKey())));
 	}
 
 	void wake(NextDeadline wakeUp) {

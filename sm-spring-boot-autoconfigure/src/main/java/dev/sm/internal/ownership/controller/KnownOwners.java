@@ -55,7 +55,7 @@ public final class KnownOwners {
 	private void touchPrepared(Set<String> touched, Map<String, Participant> participants) {
 		Set<String> taking = new HashSet<>();
 		participants.forEach((id, participant) -> {
-			if (!participant.draining() && this.state.incarnation(id) != null) {
+			if (!participant.draining() && this.state.sessionId(id) != null) {
 				taking.add(id);
 			}
 		});

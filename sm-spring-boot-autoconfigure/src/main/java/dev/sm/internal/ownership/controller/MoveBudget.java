@@ -85,7 +85,7 @@ final class MoveBudget {
 	/** Whether a participant's document is meant for its registered session. */
 	private boolean isAddressed(String participant) {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
-		return document != null && document.value().incarnation().equals(this.state.incarnation(participant));
+		return document != null && document.value().sessionId().equals(this.state.sessionId(participant));
 	}
 
 }

@@ -66,7 +66,7 @@ final class OrphanedRegistrations {
 	}
 
 	private boolean isOverwritten(String id) {
-		return Registration.UNKNOWN.equals(this.state.incarnation(id));
+		return Registration.UNKNOWN.equals(this.state.sessionId(id));
 	}
 
 	private boolean hasSession(String id) {

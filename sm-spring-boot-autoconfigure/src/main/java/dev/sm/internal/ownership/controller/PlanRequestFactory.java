@@ -246,7 +246,7 @@ final class PlanRequestFactory {
 	private Map<String, Map<String, String>> failures() {
 		Map<String, Map<String, String>> failures = new HashMap<>();
 		this.state.statuses().forEach((id, status) -> {
-			if (status.value().incarnation().equals(this.state.incarnation(id))) {
+			if (status.value().sessionId().equals(this.state.sessionId(id))) {
 				status.value()
 					.quarantined()
 					.forEach((shard, reason) -> failures.computeIfAbsent(shard, (any) -> new TreeMap<>())

@@ -62,8 +62,8 @@ final class Preparations {
 	private boolean isRunningOutOfTime(String owner, long now) {
 		Versioned<Registration> registration = this.state.registrations().get(owner);
 		return registration != null && registration.value().draining() && registration.value().stateSource() != null
-				&& now - this.shutdowns.computeIfAbsent(registration.value().incarnation(),
-						(any) -> now) >= this.timeout / 2;
+				&& now - this.shutdowns.computeIfAbsent(registration.value().sessionId(), (any) -> now) >= this.timeout
+						/ 2;
 	}
 
 	/** Parks a handoff if it is blocked, and returns whether it is. */
@@ -81,7 +81,7 @@ final class Preparations {
 
 	private @Nullable Boolean reported(String shard, String target) {
 		Versioned<StatusDocument> status = this.state.statuses().get(target);
-		return (status != null && status.value().incarnation().equals(this.state.incarnation(target)))
+		return (status != null && status.value().sessionId().equals(this.state.sessionId(target)))
 				? status.value().prepared().get(shard) : null;
 	}
 
@@ -99,7 +99,7 @@ final class Preparations {
 		this.since.keySet().retainAll(shards);
 		this.parked.retainAll(shards);
 		this.shutdowns.keySet()
-			.retainAll(this.state.registrations().keySet().stream().map(this.state::incarnation).toList());
+			.retainAll(this.state.registrations().keySet().stream().map(this.state::sessionId).toList());
 	}
 
 	void wake(NextDeadline wakeUp, long now) {

@@ -137,7 +137,7 @@ final class RebalanceExecutor {
 
 	private void consider(String shard, Set<String> awaited) {
 		String target = this.targets.get(shard);
-		boolean waits = target != null && awaited.contains(target) && this.state.incarnation(target) == null;
+		boolean waits = target != null && awaited.contains(target) && this.state.sessionId(target) == null;
 		boolean open = !this.state.frozen().contains(shard) && !waits && !settled(shard);
 		boolean move = open && target != null && isOwnedByAnother(shard, target);
 		put(this.planned, shard, move);
@@ -182,7 +182,7 @@ final class RebalanceExecutor {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(target);
 		Item item = this.state.item(target, shard);
 		return this.standbys.settled(shard, target) && document != null && item != null && item.mark() == Mark.OWN
-				&& document.value().incarnation().equals(this.state.incarnation(target));
+				&& document.value().sessionId().equals(this.state.sessionId(target));
 	}
 
 	/** Adds all steps that are possible now. */
@@ -253,38 +253,38 @@ final class RebalanceExecutor {
 	private void reconsider(String shard, String owner, @Nullable NextOwner nextOwner, @Nullable String target,
 			AssignmentTransaction change) {
 		if (nextOwner != null && !(nextOwner.participant().equals(target)
-				&& nextOwner.incarnation().equals(this.state.incarnation(nextOwner.participant())))) {
+				&& nextOwner.sessionId().equals(this.state.sessionId(nextOwner.participant())))) {
 			change.take(shard, owner);
 		}
 	}
 
 	private void settle(String shard, @Nullable String target, Set<String> in, AssignmentTransaction change) {
-		String incarnation = (target != null) ? this.state.incarnation(target) : null;
+		String sessionId = (target != null) ? this.state.sessionId(target) : null;
 		if (target == null) {
 			change.forget(shard, new HashSet<>(in), null);
 		}
-		else if (incarnation != null && fits(shard, target, change)) {
-			change.give(shard, target, incarnation);
+		else if (sessionId != null && fits(shard, target, change)) {
+			change.give(shard, target, sessionId);
 		}
 	}
 
 	private void move(String shard, String owner, @Nullable String target, AssignmentTransaction change, long now) {
-		String incarnation = (target != null) ? this.state.incarnation(target) : null;
+		String sessionId = (target != null) ? this.state.sessionId(target) : null;
 		if (target == null) {
 			change.take(shard, owner);
 		}
-		else if (incarnation != null && fits(shard, target, change)) {
+		else if (sessionId != null && fits(shard, target, change)) {
 			Item item = this.state.item(target, shard);
-			if (item != null && item.prepares() && incarnation.equals(addressee(target))) {
+			if (item != null && item.prepares() && sessionId.equals(addressee(target))) {
 				boolean counted = item.mark() == Mark.PREPARE && !this.preparations.isParked(shard);
-				proceed(shard, owner, new NextOwner(target, incarnation, 0), counted, change, now);
+				proceed(shard, owner, new NextOwner(target, sessionId, 0), counted, change, now);
 			}
 			else {
 				this.preparations.remove(shard);
 				boolean direct = item == null && this.rules.skipsEmptyPrepare(this.targets.size())
 						&& !this.preparations.areNeededBy(target);
-				if (this.budget.hasRoom() && (direct ? change.take(shard, owner, target, incarnation)
-						: change.prepare(shard, target, incarnation))) {
+				if (this.budget.hasRoom() && (direct ? change.take(shard, owner, target, sessionId)
+						: change.prepare(shard, target, sessionId))) {
 					this.budget.use(1);
 				}
 			}
@@ -301,7 +301,7 @@ final class RebalanceExecutor {
 		boolean blocked = this.preparations.parkIfBlocked(shard, target);
 		if ((counted || this.budget.hasRoom())
 				&& (this.preparations.mayProceed(shard, owner, target, now) || !this.rules.waitsForPrepare())
-				&& change.take(shard, owner, target, next.incarnation())) {
+				&& change.take(shard, owner, target, next.sessionId())) {
 			this.preparations.remove(shard);
 			this.budget.use(counted ? 0 : 1);
 		}
@@ -326,7 +326,7 @@ final class RebalanceExecutor {
 
 	private @Nullable String addressee(String participant) {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
-		return (document != null) ? document.value().incarnation() : null;
+		return (document != null) ? document.value().sessionId() : null;
 	}
 
 	private boolean released(String participant, String shard) {
@@ -334,7 +334,7 @@ final class RebalanceExecutor {
 		if (document == null) {
 			return true;
 		}
-		String registered = this.state.incarnation(participant);
+		String registered = this.state.sessionId(participant);
 		if (this.rules.gone(document.value(), registered)) {
 			return true;
 		}
@@ -353,7 +353,7 @@ final class RebalanceExecutor {
 		}
 		Versioned<StatusDocument> status = this.state.statuses().get(participant);
 		return status != null && status.value().held().isEmpty()
-				&& status.value().incarnation().equals(this.state.incarnation(participant))
+				&& status.value().sessionId().equals(this.state.sessionId(participant))
 				&& this.rules.reflects(status.value(), document);
 	}
 
@@ -370,7 +370,7 @@ final class RebalanceExecutor {
 			}
 		}
 		for (Map.Entry<String, Versioned<AssignmentDocument>> entry : this.state.assignments().entrySet()) {
-			if (!entry.getValue().value().readable() && this.state.incarnation(entry.getKey()) != null
+			if (!entry.getValue().value().readable() && this.state.sessionId(entry.getKey()) != null
 					&& !released(entry.getKey(), shard)) {
 				return true;
 			}

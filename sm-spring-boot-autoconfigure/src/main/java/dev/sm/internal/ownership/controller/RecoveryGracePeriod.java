@@ -31,10 +31,10 @@ final class RecoveryGracePeriod {
 	 */
 	Set<String> at(long now) {
 		Set<String> awaited = new TreeSet<>();
-		this.since.keySet().removeIf((id) -> this.state.incarnation(id) != null);
+		this.since.keySet().removeIf((id) -> this.state.sessionId(id) != null);
 		if (this.grace > 0) {
 			this.state.assignments().forEach((id, document) -> {
-				if (this.state.incarnation(id) == null && !this.state.drains().contains(id)
+				if (this.state.sessionId(id) == null && !this.state.drains().contains(id)
 						&& !document.value().entries().isEmpty()
 						&& now - this.since.computeIfAbsent(id, (any) -> now) - this.grace < 0) {
 					awaited.add(id);

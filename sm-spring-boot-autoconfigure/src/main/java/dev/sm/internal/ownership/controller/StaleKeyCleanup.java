@@ -66,7 +66,7 @@ final class StaleKeyCleanup {
 			.entrySet()
 			.stream()
 			.anyMatch((status) -> status.getValue().value().quarantined().containsKey(shard)
-					&& status.getValue().value().incarnation().equals(this.state.incarnation(status.getKey())));
+					&& status.getValue().value().sessionId().equals(this.state.sessionId(status.getKey())));
 	}
 
 	/** Callback that adds conditions to a transaction. */

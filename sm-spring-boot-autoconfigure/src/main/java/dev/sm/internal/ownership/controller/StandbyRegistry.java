@@ -45,7 +45,7 @@ public final class StandbyRegistry {
 		}
 		int missing = 0;
 		for (String standby : this.wanted.getOrDefault(shard, List.of())) {
-			missing += (!standby.equals(owner) && this.state.incarnation(standby) != null) ? 1 : 0;
+			missing += (!standby.equals(owner) && this.state.sessionId(standby) != null) ? 1 : 0;
 		}
 		return there == missing;
 	}
@@ -63,12 +63,12 @@ public final class StandbyRegistry {
 	 */
 	void add(String shard, String owner, AssignmentTransaction change, Predicate<String> writable) {
 		for (String standby : this.wanted.getOrDefault(shard, List.of())) {
-			String incarnation = this.state.incarnation(standby);
+			String sessionId = this.state.sessionId(standby);
 			Item item = this.state.item(standby, shard);
 			boolean free = item == null || !item.owns();
-			if (incarnation != null && free && !standby.equals(owner) && !stays(shard, standby)
-					&& writable.test(standby) && change.hasRoomFor(shard, standby)) {
-				change.standBy(shard, standby, incarnation);
+			if (sessionId != null && free && !standby.equals(owner) && !stays(shard, standby) && writable.test(standby)
+					&& change.hasRoomFor(shard, standby)) {
+				change.standBy(shard, standby, sessionId);
 			}
 		}
 	}
@@ -78,14 +78,14 @@ public final class StandbyRegistry {
 		Item item = state.item(participant, shard);
 		Versioned<AssignmentDocument> document = state.assignments().get(participant);
 		return item != null && item.mark() == Mark.STANDBY && document != null
-				&& document.value().incarnation().equals(state.incarnation(participant));
+				&& document.value().sessionId().equals(state.sessionId(participant));
 	}
 
 	/** Whether a participant has a copy that is ready to be read. */
 	public static boolean isReady(ServiceDocuments state, String shard, String participant) {
 		@Nullable Versioned<StatusDocument> status = state.statuses().get(participant);
 		return isStandby(state, shard, participant) && status != null
-				&& status.value().incarnation().equals(state.incarnation(participant))
+				&& status.value().sessionId().equals(state.sessionId(participant))
 				&& Boolean.TRUE.equals(status.value().prepared().get(shard));
 	}
 

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Document {@code assignments/{id}}: the shards that one session of a participant is
  * assigned.
  *
- * @param incarnation the session that it is meant for
+ * @param sessionId the session that it is meant for
  * @param entries the orders for the participant, by shard
  * @param readable whether it could be read; if not, it has no entries, but its
  * participant may hold anything
  */
-public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boolean readable) {
+public record AssignmentDocument(String sessionId, ShardMap<Item> entries, boolean readable) {
 
 	private static final String STANDBY = "standby";
 
@@ -31,8 +31,8 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 	/** An empty document's entries. */
 	public static final ShardMap<Item> NOTHING = ShardMap.empty(AssignmentDocument::bytes);
 
-	AssignmentDocument(String incarnation, Map<String, Item> entries) {
-		this(incarnation, NOTHING.withAll(entries), true);
+	AssignmentDocument(String sessionId, Map<String, Item> entries) {
+		this(sessionId, NOTHING.withAll(entries), true);
 	}
 
 	public static AssignmentDocument unreadable() {
@@ -48,13 +48,13 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 		NextOwner nextOwner = item.nextOwner();
 		if (nextOwner != null) {
 			return bytes(shardId) + TabSeparatedFormat.bytes(nextOwner.participant())
-					+ TabSeparatedFormat.bytes(nextOwner.incarnation());
+					+ TabSeparatedFormat.bytes(nextOwner.sessionId());
 		}
 		return (item.stateEpoch() != 0) ? bytes(shardId) : TabSeparatedFormat.bytes(shardId) + BYTES_OF_EPOCH;
 	}
 
 	String encode() {
-		StringBuilder text = new StringBuilder(firstLine(this.incarnation));
+		StringBuilder text = new StringBuilder(firstLine(this.sessionId));
 		lines(this.entries, "").forEach((line) -> text.append('\n').append(line));
 		return text.toString();
 	}
@@ -73,8 +73,8 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 			.toList();
 	}
 
-	static String firstLine(String incarnation) {
-		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, incarnation);
+	static String firstLine(String sessionId) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, sessionId);
 	}
 
 	public static AssignmentDocument decode(String text) {
@@ -93,7 +93,7 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 		for (AssignmentDocument part : parts) {
 			entries = entries.withAll(part.entries);
 		}
-		return new AssignmentDocument(head.incarnation, entries, true);
+		return new AssignmentDocument(head.sessionId, entries, true);
 	}
 
 	/** Order for a participant's shard. */
@@ -150,7 +150,7 @@ public record AssignmentDocument(String incarnation, ShardMap<Item> entries, boo
 			}
 			if (this.nextOwner != null) {
 				return TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.nextOwner.participant(),
-						this.nextOwner.incarnation(), this.nextOwner.epoch());
+						this.nextOwner.sessionId(), this.nextOwner.epoch());
 			}
 			return (this.stateEpoch != 0)
 					? TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.stateEpoch)

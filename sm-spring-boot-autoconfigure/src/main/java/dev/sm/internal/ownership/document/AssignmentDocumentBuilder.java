@@ -28,7 +28,7 @@ public final class AssignmentDocumentBuilder {
 
 	private ShardMap<Item> entries;
 
-	private String incarnation;
+	private String sessionId;
 
 	private boolean changed;
 
@@ -43,7 +43,7 @@ public final class AssignmentDocumentBuilder {
 	public AssignmentDocumentBuilder(@Nullable Versioned<AssignmentDocument> document, StoredChunks stored,
 			int maxBytes) {
 		this.revision = (document != null) ? document.revision() : 0;
-		this.incarnation = (document != null) ? document.value().incarnation() : "";
+		this.sessionId = (document != null) ? document.value().sessionId() : "";
 		this.entries = (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
 		this.stored = stored;
 		this.maxBytes = maxBytes;
@@ -71,9 +71,9 @@ public final class AssignmentDocumentBuilder {
 	 * Addresses the document to a session. This removes the entries of an earlier
 	 * session: that session has ended, and no other may treat them as its own.
 	 */
-	public void address(String incarnation) {
-		if (!incarnation.equals(this.incarnation)) {
-			this.incarnation = incarnation;
+	public void address(String sessionId) {
+		if (!sessionId.equals(this.sessionId)) {
+			this.sessionId = sessionId;
 			this.entries = AssignmentDocument.NOTHING;
 			this.chunks = null;
 			this.changed = true;
@@ -162,13 +162,13 @@ public final class AssignmentDocumentBuilder {
 	public void write(Transaction.Builder transaction, String key) {
 		ShardChunks chunks = this.chunks;
 		if (chunks == null) {
-			transaction.put(key, new AssignmentDocument(this.incarnation, this.entries, true).encode());
+			transaction.put(key, new AssignmentDocument(this.sessionId, this.entries, true).encode());
 			return;
 		}
 		Map<String, @Nullable String> texts = new HashMap<>();
 		chunks.names().forEach((name) -> texts.put(name, null));
 		chunks.changed().forEach((name) -> texts.put(name, AssignmentDocument.chunk(this.entries, name)));
-		this.stored.write(transaction, key, AssignmentDocument.firstLine(this.incarnation), texts, null);
+		this.stored.write(transaction, key, AssignmentDocument.firstLine(this.sessionId), texts, null);
 	}
 
 }

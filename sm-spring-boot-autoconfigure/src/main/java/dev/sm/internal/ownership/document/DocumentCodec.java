@@ -44,8 +44,8 @@ public final class DocumentCodec {
 		}
 	}
 
-	public static String controller(String incarnation, String participantId) {
-		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, incarnation, participantId);
+	public static String controller(String sessionId, String participantId) {
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, sessionId, participantId);
 	}
 
 	public static String readController(String text) {

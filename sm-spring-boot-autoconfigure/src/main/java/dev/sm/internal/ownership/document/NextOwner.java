@@ -6,6 +6,6 @@ package dev.sm.internal.ownership.document;
  *
  * @param epoch the epoch of its ownership, already reserved
  */
-public record NextOwner(String participant, String incarnation, long epoch) {
+public record NextOwner(String participant, String sessionId, long epoch) {
 
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param count {@code null} if the registration cannot be read
  */
-public record Registration(String incarnation, @Nullable String address, String zone, double weight,
+public record Registration(String sessionId, @Nullable String address, String zone, double weight,
 		@Nullable Integer maxShards, Set<String> tags, boolean draining, long seenEpoch, @Nullable Integer count,
 		HandoffSupport handoff) {
 
@@ -31,9 +31,9 @@ public record Registration(String incarnation, @Nullable String address, String 
 	/** The session of a registration that a foreign client has overwritten. */
 	public static final String UNKNOWN = "";
 
-	public static Registration of(OwnershipSettings settings, String incarnation, boolean draining, long seenEpoch,
+	public static Registration of(OwnershipSettings settings, String sessionId, boolean draining, long seenEpoch,
 			int count, HandoffSupport handoff) {
-		return new Registration(incarnation, (settings.address() != null) ? settings.address().toString() : null,
+		return new Registration(sessionId, (settings.address() != null) ? settings.address().toString() : null,
 				settings.zone(), settings.weight(), settings.maxShards(), settings.tags(), draining, seenEpoch, count,
 				handoff);
 	}
@@ -42,8 +42,8 @@ public record Registration(String incarnation, @Nullable String address, String 
 	 * Creates a registration for one that cannot be read: the participant is alive, but
 	 * gets no shards.
 	 */
-	public static Registration unreadable(String incarnation) {
-		return new Registration(incarnation, null, "", 0, null, Set.of(), true, 0, null, HandoffSupport.DEFAULT);
+	public static Registration unreadable(String sessionId) {
+		return new Registration(sessionId, null, "", 0, null, Set.of(), true, 0, null, HandoffSupport.DEFAULT);
 	}
 
 	public Participant participant(String id, boolean drained) {
@@ -57,7 +57,7 @@ public record Registration(String incarnation, @Nullable String address, String 
 
 	public String encode() {
 		List<Object> fields = new ArrayList<>(
-				List.of(TabSeparatedFormat.VERSION, this.incarnation, TabSeparatedFormat.optional(this.address),
+				List.of(TabSeparatedFormat.VERSION, this.sessionId, TabSeparatedFormat.optional(this.address),
 						this.zone, this.weight, TabSeparatedFormat.optional(this.maxShards), this.draining));
 		fields.addAll(this.tags);
 		return TabSeparatedFormat.line(fields.toArray()) + "\n" + TabSeparatedFormat.line(SEEN_EPOCH, this.seenEpoch)

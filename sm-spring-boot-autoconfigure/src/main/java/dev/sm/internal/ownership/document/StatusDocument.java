@@ -19,7 +19,7 @@ import dev.sm.shard.ShardLoad;
  * @param quarantined the shards whose handler failed here and that should go to another
  * participant, with the reason
  */
-public record StatusDocument(String incarnation, long docRevision, ShardMap<Held> held, ShardMap<Boolean> prepared,
+public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> held, ShardMap<Boolean> prepared,
 		ShardMap<String> quarantined) {
 
 	/** The number of bytes for a stage and an epoch. */
@@ -50,7 +50,7 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 	 * The first line of a status that reflects this revision of the assignment document.
 	 */
 	public String firstLine(long docRevision) {
-		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, this.incarnation, docRevision);
+		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, this.sessionId, docRevision);
 	}
 
 	/** The text of one chunk. */
@@ -135,7 +135,7 @@ public record StatusDocument(String incarnation, long docRevision, ShardMap<Held
 			prepared = prepared.withAll(part.prepared);
 			quarantined = quarantined.withAll(part.quarantined);
 		}
-		return new StatusDocument(head.incarnation, head.docRevision, held, prepared, quarantined);
+		return new StatusDocument(head.sessionId, head.docRevision, held, prepared, quarantined);
 	}
 
 	/** Stage of a held shard's handler. */

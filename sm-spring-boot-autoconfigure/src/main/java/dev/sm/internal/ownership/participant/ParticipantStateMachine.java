@@ -194,7 +194,7 @@ public final class ParticipantStateMachine {
 	 */
 	private ShardMap<AssignmentDocument.Item> kept(AssignmentDocument document) {
 		ShardMap<AssignmentDocument.Item> kept = AssignmentDocument.NOTHING;
-		if (this.service.ownership() == OwnershipMode.AFFINITY && document.incarnation().equals(this.earlier)) {
+		if (this.service.ownership() == OwnershipMode.AFFINITY && document.sessionId().equals(this.earlier)) {
 			for (Shard shard : this.localShards.owned().values()) {
 				AssignmentDocument.Item item = document.entries().get(shard.id());
 				if (item != null && item.epoch() == shard.epoch() && shard.held()) {
@@ -214,7 +214,7 @@ public final class ParticipantStateMachine {
 		long revision = (this.taken != null) ? this.taken.revision() : 0;
 		if (this.written != null && known != null
 				&& (known.value().docRevision() == revision || this.localShards.isBusyWithMany())
-				&& known.value().incarnation().equals(this.incarnation.id())
+				&& known.value().sessionId().equals(this.incarnation.id())
 				&& !this.written.outdated(this.localShards, now) && known.value().equals(this.written.status())
 				&& this.localShards.handoffStates().spent(this.localShards).isEmpty()) {
 			this.written = this.written.as(known.value());
@@ -261,7 +261,7 @@ public final class ParticipantStateMachine {
 
 	private @Nullable Versioned<AssignmentDocument> order(String incarnation) {
 		Versioned<AssignmentDocument> document = this.taken;
-		return (document != null && document.value().readable() && document.value().incarnation().equals(incarnation))
+		return (document != null && document.value().readable() && document.value().sessionId().equals(incarnation))
 				? document : null;
 	}
 

@@ -67,7 +67,7 @@ final class Registrar {
 	}
 
 	boolean registered(@Nullable SessionValidity incarnation) {
-		return incarnation != null && incarnation.id().equals(this.state.incarnation(this.settings.participantId()));
+		return incarnation != null && incarnation.id().equals(this.state.sessionId(this.settings.participantId()));
 	}
 
 	void advance(@Nullable SessionValidity incarnation, boolean draining, long now) {
@@ -79,10 +79,10 @@ final class Registrar {
 		if (registered(incarnation)) {
 			this.registered = incarnation.id();
 		}
-		boolean overwritten = present != null && present.value().incarnation().equals(Registration.UNKNOWN);
-		if (present != null && !present.value().incarnation().equals(incarnation.id()) && this.rules.waitsForOther()
+		boolean overwritten = present != null && present.value().sessionId().equals(Registration.UNKNOWN);
+		if (present != null && !present.value().sessionId().equals(incarnation.id()) && this.rules.waitsForOther()
 				&& !(overwritten && restores(incarnation.id(), now))) {
-			waitFor(present.value().incarnation(), now);
+			waitFor(present.value().sessionId(), now);
 			return;
 		}
 		this.other = null;
@@ -110,9 +110,9 @@ final class Registrar {
 
 	private void register(Registration wanted, @Nullable Versioned<Registration> present) {
 		String key = this.state.keys().participant(this.settings.participantId());
-		Transaction.Builder transaction = Transaction.builder().put(key, wanted.encode(), wanted.incarnation());
-		if (present != null && (present.value().incarnation().equals(wanted.incarnation())
-				|| present.value().incarnation().equals(Registration.UNKNOWN))) {
+		Transaction.Builder transaction = Transaction.builder().put(key, wanted.encode(), wanted.sessionId());
+		if (present != null && (present.value().sessionId().equals(wanted.sessionId())
+				|| present.value().sessionId().equals(Registration.UNKNOWN))) {
 			transaction.ifUnchanged(key, present.revision());
 		}
 		else {

@@ -132,7 +132,7 @@ final class StatusWrite {
 			AssignmentDocumentBuilder draft = known.computeIfAbsent(nextOwner.participant(), this.state::draft);
 			if (draft.hasRoomFor(shard) && fits(shard, draft)) {
 				this.nextOwners.put(nextOwner.participant(), draft);
-				draft.address(nextOwner.incarnation());
+				draft.address(nextOwner.sessionId());
 				draft.put(shard,
 						new Item(Mark.OWN, nextOwner.epoch(), null, this.states.containsKey(shard) ? item.epoch() : 0));
 				own().remove(shard);
@@ -160,7 +160,7 @@ final class StatusWrite {
 	private boolean takes(NextOwner nextOwner) {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(nextOwner.participant());
 		return !nextOwner.participant().equals(this.participant)
-				&& nextOwner.incarnation().equals(this.state.incarnation(nextOwner.participant()))
+				&& nextOwner.sessionId().equals(this.state.sessionId(nextOwner.participant()))
 				&& (document == null || document.value().readable());
 	}
 

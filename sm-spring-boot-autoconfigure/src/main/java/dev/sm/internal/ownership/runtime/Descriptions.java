@@ -78,7 +78,7 @@ final class Descriptions {
 	 */
 	private void forEachEntry(EntryVisitor visitor) {
 		this.state.assignments().forEach((participant, document) -> {
-			boolean alive = document.value().incarnation().equals(this.state.incarnation(participant));
+			boolean alive = document.value().sessionId().equals(this.state.sessionId(participant));
 			document.value().entries().forEach((shard, item) -> visitor.visit(participant, alive, shard, item));
 		});
 	}
@@ -199,8 +199,7 @@ final class Descriptions {
 	private @Nullable String failure(String shard) {
 		for (Map.Entry<String, Versioned<StatusDocument>> entry : this.state.statuses().entrySet()) {
 			String reason = entry.getValue().value().quarantined().get(shard);
-			if (reason != null
-					&& entry.getValue().value().incarnation().equals(this.state.incarnation(entry.getKey()))) {
+			if (reason != null && entry.getValue().value().sessionId().equals(this.state.sessionId(entry.getKey()))) {
 				return "quarantined on participant '" + entry.getKey() + "': " + reason;
 			}
 		}

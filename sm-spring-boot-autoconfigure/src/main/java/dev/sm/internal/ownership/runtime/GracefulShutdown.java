@@ -92,7 +92,7 @@ final class GracefulShutdown {
 	 */
 	private boolean owns() {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
-		return document != null && document.value().incarnation().equals(this.state.incarnation(this.id))
+		return document != null && document.value().sessionId().equals(this.state.sessionId(this.id))
 				&& document.value().entries().values().stream().anyMatch(AssignmentDocument.Item::owns);
 	}
 

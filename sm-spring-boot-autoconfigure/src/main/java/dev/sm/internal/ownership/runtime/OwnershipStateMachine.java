@@ -176,7 +176,7 @@ public final class OwnershipStateMachine {
 		else if (event instanceof ServiceEvent.LoadsMeasured measured && this.participant != null) {
 			this.participant.localShards().loads(measured.loads(), now);
 		}
-		else if (event instanceof ServiceEvent.Look) {
+		else if (event instanceof ServiceEvent.WatchAll) {
 			this.looking = true;
 		}
 		else if (event instanceof ServiceEvent.StopRequested stop) {
@@ -227,12 +227,12 @@ public final class OwnershipStateMachine {
 			this.cache.refresh();
 		}
 		this.lived = true;
-		this.incarnation = began.incarnation();
+		this.incarnation = began.session();
 		if (this.participant != null) {
-			this.participant.begin(began.incarnation());
+			this.participant.begin(began.session());
 		}
 		if (this.controller != null) {
-			this.controller.begin(began.incarnation(), began.wallMillis(), now);
+			this.controller.begin(began.session(), began.wallMillis(), now);
 		}
 	}
 

@@ -195,7 +195,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 		if (!this.looked) {
 			this.lookedAt = this.loop.now();
 			this.looked = true;
-			post(new ServiceEvent.Look());
+			post(new ServiceEvent.WatchAll());
 		}
 	}
 

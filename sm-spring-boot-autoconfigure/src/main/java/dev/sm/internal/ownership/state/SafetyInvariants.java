@@ -19,8 +19,8 @@ public class SafetyInvariants {
 	 * Whether a document is meant for this session, and not for an earlier one of the
 	 * same participant.
 	 */
-	public boolean addressed(AssignmentDocument document, @Nullable String incarnation) {
-		return document.incarnation().equals(incarnation);
+	public boolean addressed(AssignmentDocument document, @Nullable String sessionId) {
+		return document.sessionId().equals(sessionId);
 	}
 
 	/**
@@ -28,7 +28,7 @@ public class SafetyInvariants {
 	 * ended. If a foreign client has overwritten the registration, this is unknown.
 	 */
 	public boolean gone(AssignmentDocument document, @Nullable String registered) {
-		return document.readable() && !document.incarnation().equals(registered)
+		return document.readable() && !document.sessionId().equals(registered)
 				&& !Registration.UNKNOWN.equals(registered);
 	}
 
@@ -37,8 +37,8 @@ public class SafetyInvariants {
 			StatusDocument status) {
 		Item item = document.value().entries().get(shard);
 		boolean toDrop = (item != null) ? item.mark() == Mark.DROP : !document.value().readable();
-		String incarnation = document.value().readable() ? document.value().incarnation() : registered;
-		return toDrop && status.incarnation().equals(incarnation) && reflects(status, document)
+		String sessionId = document.value().readable() ? document.value().sessionId() : registered;
+		return toDrop && status.sessionId().equals(sessionId) && reflects(status, document)
 				&& !status.held().containsKey(shard);
 	}
 

@@ -20,9 +20,9 @@ public interface ServiceDocuments {
 	Map<String, Versioned<AssignmentDocument>> assignments();
 
 	/** The session that is registered for a participant, or {@code null}. */
-	default @Nullable String incarnation(String participant) {
+	default @Nullable String sessionId(String participant) {
 		Versioned<Registration> registration = registrations().get(participant);
-		return (registration != null) ? registration.value().incarnation() : null;
+		return (registration != null) ? registration.value().sessionId() : null;
 	}
 
 	/**

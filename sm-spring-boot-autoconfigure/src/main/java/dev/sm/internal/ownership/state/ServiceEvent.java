@@ -27,7 +27,7 @@ public sealed interface ServiceEvent {
 	 *
 	 * @param wallMillis the time of day, for the first epoch of a store that has none
 	 */
-	record SessionBegan(SessionValidity incarnation, long wallMillis) implements ServiceEvent {
+	record SessionBegan(SessionValidity session, long wallMillis) implements ServiceEvent {
 
 	}
 
@@ -117,7 +117,7 @@ public sealed interface ServiceEvent {
 	 * Request to follow the whole service from now on, and not only the shards of this
 	 * participant.
 	 */
-	record Look() implements ServiceEvent {
+	record WatchAll() implements ServiceEvent {
 
 	}
 

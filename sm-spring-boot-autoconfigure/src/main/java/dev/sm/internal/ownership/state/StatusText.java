@@ -137,7 +137,7 @@ public final class StatusText {
 	 * arrives late
 	 */
 	public void write(Transaction.Builder transaction, boolean once) {
-		String session = this.status.incarnation();
+		String session = this.status.sessionId();
 		if (once || !this.texts.isEmpty() || this.stored.isChunked()) {
 			// unwritten chunks are valid only if no other session has written the
 			// document

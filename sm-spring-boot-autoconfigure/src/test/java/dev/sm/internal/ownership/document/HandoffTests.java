@@ -40,7 +40,7 @@ class HandoffTests {
 			.filter((item) -> item.mark() == Mark.DROP)
 			.findFirst()
 			.orElseThrow();
-		assertThat(order.nextOwner()).isEqualTo(new NextOwner("p2", p2.incarnation().id(), (1000 << 10) + 3));
+		assertThat(order.nextOwner()).isEqualTo(new NextOwner("p2", p2.session().id(), (1000 << 10) + 3));
 	}
 
 	@Test

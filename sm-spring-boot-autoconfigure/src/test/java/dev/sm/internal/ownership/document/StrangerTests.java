@@ -57,8 +57,8 @@ class StrangerTests {
 	@Test
 	void participantRestoresItsRegistration() {
 		this.cluster.write("participants/p1", "garbage");
-		assertThat(Registration.decode(this.cluster.read("participants/p1")).incarnation())
-			.isEqualTo(this.p1.incarnation().id());
+		assertThat(Registration.decode(this.cluster.read("participants/p1")).sessionId())
+			.isEqualTo(this.p1.session().id());
 	}
 
 	@Test

@@ -127,7 +127,7 @@ public final class OwnershipSimulation {
 	}
 
 	private void changeController() {
-		witness().deliver(new ServiceEvent.Look());
+		witness().deliver(new ServiceEvent.WatchAll());
 		if (!runUntil(this.time.now() + SECOND)) {
 			return;
 		}

@@ -47,7 +47,7 @@ final class SimulatedInstance extends SimulatedProcess {
 		this.observer = !settings.participates();
 		this.tags = settings.tags();
 		if (world.time().chance(0.3)) {
-			deliver(new ServiceEvent.Look());
+			deliver(new ServiceEvent.WatchAll());
 		}
 		begin(session);
 	}

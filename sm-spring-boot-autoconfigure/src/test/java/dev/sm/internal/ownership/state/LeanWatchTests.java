@@ -73,7 +73,7 @@ class LeanWatchTests {
 	@Test
 	void whoAsksKnowsAllFromThenOn() {
 		List<ScriptedCluster.Member> members = join();
-		members.get(3).tell(new ServiceEvent.Look());
+		members.get(3).tell(new ServiceEvent.WatchAll());
 		this.cluster.run();
 		assertThat(members.get(3).machine().isFullySynced()).isTrue();
 		assertThat(members.get(3).machine().assignment().owners()).hasSize(4 * PARTICIPANTS);

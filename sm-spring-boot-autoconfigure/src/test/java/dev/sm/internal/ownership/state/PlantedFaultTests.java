@@ -73,7 +73,7 @@ class PlantedFaultTests {
 	}
 
 	static Stream<Arguments> isCaught() {
-		return Stream.of(rules("document without incarnation", PlantedRules::documentsWithoutIncarnation, "O1|O2"),
+		return Stream.of(rules("document without session", PlantedRules::documentsWithoutSession, "O1|O2"),
 				rules("status without docRevision", PlantedRules::statusWithoutDocRevision, "O1"),
 				rules("give before the drop is acknowledged", PlantedRules::giveBeforeDrop, "O1"),
 				rules("entry deleted instead of drop", PlantedRules::entryDeleted, "O1"),

@@ -15,10 +15,10 @@ final class PlantedRules {
 	private PlantedRules() {
 	}
 
-	static SafetyInvariants documentsWithoutIncarnation() {
+	static SafetyInvariants documentsWithoutSession() {
 		return new SafetyInvariants() {
 			@Override
-			public boolean addressed(AssignmentDocument document, @Nullable String incarnation) {
+			public boolean addressed(AssignmentDocument document, @Nullable String sessionId) {
 				return true;
 			}
 		};

@@ -79,7 +79,7 @@ public final class ScriptedCluster {
 		Member member = new Member(id, settings);
 		this.members.put(id, member);
 		if (looking) {
-			member.tell(new ServiceEvent.Look());
+			member.tell(new ServiceEvent.WatchAll());
 		}
 		member.tell(new ServiceEvent.Start());
 		member.openSession();
@@ -92,7 +92,7 @@ public final class ScriptedCluster {
 		Member member = new Member(id, this.settings);
 		this.members.put(id, member);
 		member.openSession();
-		String first = member.incarnation().id();
+		String first = member.session().id();
 		member.session.on(new SessionEvent.Lost(first), this.now);
 		member.tell(new ServiceEvent.SessionEnded(first, "lost"));
 		member.tell(new ServiceEvent.Start());
@@ -176,7 +176,7 @@ public final class ScriptedCluster {
 		for (Member member : this.members.values()) {
 			if (!member.cutOff) {
 				member.alive = false;
-				member.tell(new ServiceEvent.SessionEnded(member.incarnation().id(), "wiped"));
+				member.tell(new ServiceEvent.SessionEnded(member.session().id(), "wiped"));
 				List.copyOf(member.watches.keySet())
 					.forEach((watch) -> member.tell(new ServiceEvent.Gap(watch, "wiped")));
 				member.watches.clear();
@@ -278,14 +278,14 @@ public final class ScriptedCluster {
 			String id = "s" + ++ScriptedCluster.this.lastSession;
 			this.session.on(new SessionEvent.Opened(id, Duration.ofSeconds(2), now()), now());
 			this.alive = true;
-			tell(new ServiceEvent.SessionBegan(incarnation(), 1000));
+			tell(new ServiceEvent.SessionBegan(session(), 1000));
 		}
 
 		String id() {
 			return this.id;
 		}
 
-		public SessionValidity incarnation() {
+		public SessionValidity session() {
 			return this.session.incarnation().orElseThrow();
 		}
 
@@ -296,7 +296,7 @@ public final class ScriptedCluster {
 		/** Stands for a renewal that is answered at once. */
 		private void keepAlive() {
 			if (this.alive && !this.cutOff) {
-				this.session.on(new SessionEvent.Renewed(incarnation().id(), now()), now());
+				this.session.on(new SessionEvent.Renewed(session().id(), now()), now());
 			}
 			else if (this.alive) {
 				for (SessionAction action : this.session.on(new SessionEvent.Tick(), now())) {
@@ -361,7 +361,7 @@ public final class ScriptedCluster {
 		/** The process is gone; its session lives on in the store. */
 		public String crash() {
 			ScriptedCluster.this.members.remove(this.id);
-			return incarnation().id();
+			return session().id();
 		}
 
 		public void stop(Duration budget) {

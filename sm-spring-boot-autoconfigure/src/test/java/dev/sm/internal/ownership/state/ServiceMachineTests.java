@@ -145,7 +145,7 @@ class ServiceMachineTests {
 		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		String session = p1.incarnation().id();
+		String session = p1.session().id();
 		p1.cutOff(true);
 		this.cluster.pass(Duration.ofSeconds(3));
 		this.cluster.endSession(session);
@@ -161,7 +161,7 @@ class ServiceMachineTests {
 		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		String session = p1.incarnation().id();
+		String session = p1.session().id();
 		p1.cutOff(true);
 		this.cluster.pass(Duration.ofSeconds(3));
 		this.cluster.endSession(session);
@@ -232,9 +232,9 @@ class ServiceMachineTests {
 	@Test
 	void stoppingParticipantDoesNotWarnOfItsSessionsEnd() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		SessionValidity incarnation = p1.incarnation();
+		SessionValidity session = p1.session();
 		p1.stop(Duration.ofSeconds(10));
-		p1.tell(new ServiceEvent.SessionEnded(incarnation.id(), "this instance stops"));
+		p1.tell(new ServiceEvent.SessionEnded(session.id(), "this instance stops"));
 		this.cluster.run();
 		assertThat(p1.said()).noneMatch((said) -> said instanceof ServiceAction.Notify notify && notify.warning());
 	}
