@@ -36,6 +36,7 @@ final class Directory {
 		}
 	}
 
+	@SuppressWarnings("ReferenceEquality") // equals would compare every shard
 	boolean isOf(ServiceDescription description) {
 		return this.description == description;
 	}

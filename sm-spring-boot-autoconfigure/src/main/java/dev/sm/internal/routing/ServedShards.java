@@ -34,8 +34,7 @@ public final class ServedShards implements ShardCallInterceptor {
 	 * @param changes notified when a shard is served or no longer served, and when its
 	 * last request ends
 	 * @param clock the monotonic time in nanoseconds
-	 * @param drainTimeout the drain timeout: how long a drop waits for requests in
-	 * flight, in nanoseconds
+	 * @param drainTimeout how long a drop waits for requests in flight, in nanoseconds
 	 */
 	public ServedShards(RoutingChanges changes, LongSupplier clock, long drainTimeout) {
 		this.changes = changes;
@@ -73,12 +72,12 @@ public final class ServedShards implements ShardCallInterceptor {
 
 	/**
 	 * Starts a request, if this instance serves the shard.
-	 * @return the request, to be closed at its end, or {@code null} if this instance does
-	 * not serve the shard
+	 * @return the permit, to be closed when the request ends, or {@code null} if this
+	 * instance does not serve the shard
 	 */
-	public @Nullable Visit enter(String service, String shardId) {
+	public @Nullable RequestPermit enter(String service, String shardId) {
 		Served served = this.served.get(new Id(service, shardId));
-		return (served != null && served.enter()) ? new Visit(served, this.changes) : null;
+		return (served != null && served.enter()) ? new RequestPermit(served, this.changes) : null;
 	}
 
 	private void added(Shard shard) {
@@ -95,8 +94,8 @@ public final class ServedShards implements ShardCallInterceptor {
 		this.changes.changed();
 		this.leaving.forEach((listener) -> listener.accept(leaving.shard));
 		long deadline = this.clock.getAsLong() + this.drainTimeout;
-		for (long version = this.changes.version(); leaving.isVisited(); version = this.changes.version()) {
-			if (!shard.held() || !leaving.isVisited()
+		for (long version = this.changes.version(); leaving.hasRequestsInFlight(); version = this.changes.version()) {
+			if (!shard.held() || !leaving.hasRequestsInFlight()
 					|| !this.changes.awaitAfter(version, deadline - this.clock.getAsLong())) {
 				return;
 			}
@@ -117,7 +116,7 @@ public final class ServedShards implements ShardCallInterceptor {
 
 		private final Shard shard;
 
-		private int visits;
+		private int inFlight;
 
 		private boolean leaving;
 
@@ -129,7 +128,7 @@ public final class ServedShards implements ShardCallInterceptor {
 			if (this.leaving || !this.shard.held()) {
 				return false;
 			}
-			this.visits++;
+			this.inFlight++;
 			return true;
 		}
 
@@ -137,40 +136,42 @@ public final class ServedShards implements ShardCallInterceptor {
 			this.leaving = true;
 		}
 
-		private synchronized boolean isVisited() {
-			return this.visits > 0;
+		private synchronized boolean hasRequestsInFlight() {
+			return this.inFlight > 0;
 		}
 
 		private synchronized boolean exit() {
-			this.visits--;
-			return this.leaving && this.visits == 0;
+			this.inFlight--;
+			return this.leaving && this.inFlight == 0;
 		}
 
 	}
 
-	/** Request in flight for a shard. Thread-safe. */
-	public static final class Visit implements AutoCloseable {
+	/**
+	 * Permit of one request, which delays the drop of its shard until it is closed.
+	 * Thread-safe.
+	 */
+	public static final class RequestPermit implements AutoCloseable {
 
 		private final Served served;
 
 		private final RoutingChanges changes;
 
-		private boolean over;
+		private boolean closed;
 
-		private Visit(Served served, RoutingChanges changes) {
+		private RequestPermit(Served served, RoutingChanges changes) {
 			this.served = served;
 			this.changes = changes;
 		}
 
-		/** Returns the shard of the request. */
 		public Shard shard() {
 			return this.served.shard;
 		}
 
 		@Override
 		public synchronized void close() {
-			if (!this.over) {
-				this.over = true;
+			if (!this.closed) {
+				this.closed = true;
 				if (this.served.exit()) {
 					this.changes.changed();
 				}

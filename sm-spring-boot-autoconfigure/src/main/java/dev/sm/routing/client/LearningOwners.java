@@ -30,7 +30,7 @@ final class LearningOwners implements Owners {
 	 * How long an instance that is shutting down is tried last: until it should have
 	 * restarted.
 	 */
-	private static final long AWAY = Duration.ofSeconds(30).toNanos();
+	private static final Duration RESTART_TIME = Duration.ofSeconds(30);
 
 	private static final int MAX_KNOWN = 100_000;
 
@@ -64,25 +64,25 @@ final class LearningOwners implements Owners {
 		if (owner != null && owner.address() != null) {
 			targets.add(owner.address());
 		}
-		targets.addAll(inTurn());
+		targets.addAll(roundRobin());
 		return new ArrayList<>(targets).subList(0, Math.min(targets.size(), MAX_TARGETS));
 	}
 
 	/** Returns all seeds, with those that are shutting down last. */
-	private List<URI> inTurn() {
-		List<URI> inTurn = new ArrayList<>(this.seeds);
-		Collections.rotate(inTurn, -Math.floorMod(this.turn.getAndIncrement(), this.seeds.size()));
+	private List<URI> roundRobin() {
+		List<URI> ordered = new ArrayList<>(this.seeds);
+		Collections.rotate(ordered, -Math.floorMod(this.turn.getAndIncrement(), this.seeds.size()));
 		if (!this.leaving.isEmpty()) {
 			long now = System.nanoTime();
-			this.leaving.values().removeIf((since) -> now - since - AWAY >= 0);
-			inTurn.sort(Comparator.comparing(this.leaving::containsKey));
+			this.leaving.values().removeIf((since) -> now - since - RESTART_TIME.toNanos() >= 0);
+			ordered.sort(Comparator.comparing(this.leaving::containsKey));
 		}
-		return inTurn;
+		return ordered;
 	}
 
 	@Override
 	public void learn(ShardOwner owner, int shards) {
-		if (owner.address() == null || this.known.size() >= MAX_KNOWN && !this.known.containsKey(owner.shardId())) {
+		if (owner.address() == null || (this.known.size() >= MAX_KNOWN && !this.known.containsKey(owner.shardId()))) {
 			return;
 		}
 		this.known.merge(owner.shardId(), owner, (before, now) -> (now.epoch() >= before.epoch()) ? now : before);

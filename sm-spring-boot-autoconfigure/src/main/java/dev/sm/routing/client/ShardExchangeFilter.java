@@ -77,16 +77,17 @@ public final class ShardExchangeFilter implements ExchangeFilterFunction {
 			.build();
 		return observed(next.exchange(directed), request.method().name(), target)
 			.doOnNext((response) -> OwnerHeaders.learn(response.headers().asHttpHeaders(), target, this.owners))
-			.map((response) -> new Answer(response, null))
-			.onErrorResume(ShardExchangeFilter::isFailure, (ex) -> Mono.just(new Answer(null, ex)))
-			.flatMap((answer) -> {
-				if (answer.error() != null) {
+			.map((response) -> new Attempt(response, null))
+			.onErrorResume(ShardExchangeFilter::isFailure, (ex) -> Mono.just(new Attempt(null, ex)))
+			.flatMap((attempt) -> {
+				if (attempt.error() != null) {
 					this.owners.failed(target);
-					return (others.isEmpty() || !isHarmless(answer.error(), request)) ? Mono.error(answer.error())
+					return (others.isEmpty() || !isRetryable(attempt.error(), request)) ? Mono.error(attempt.error())
 							: send(request, next, others);
 				}
-				boolean again = standby && !others.isEmpty() && answer.status() == UNAVAILABLE;
-				return again ? answer.release().then(send(request, next, others)) : Mono.justOrEmpty(answer.response());
+				boolean again = standby && !others.isEmpty() && attempt.status() == UNAVAILABLE;
+				return again ? attempt.release().then(send(request, next, others))
+						: Mono.justOrEmpty(attempt.response());
 			});
 	}
 
@@ -103,13 +104,13 @@ public final class ShardExchangeFilter implements ExchangeFilterFunction {
 		return ex instanceof WebClientRequestException || ex instanceof IOException;
 	}
 
-	private static boolean isHarmless(Throwable ex, ClientRequest request) {
+	private static boolean isRetryable(Throwable ex, ClientRequest request) {
 		return ex instanceof ConnectException || ex.getCause() instanceof ConnectException
 				|| ShardRequest.isRepeatable(request.method(), request.headers());
 	}
 
 	/** Response of an instance, or the reason for its failure. */
-	private record Answer(@Nullable ClientResponse response, @Nullable Throwable error) {
+	private record Attempt(@Nullable ClientResponse response, @Nullable Throwable error) {
 
 		int status() {
 			return (this.response != null) ? this.response.statusCode().value() : 0;

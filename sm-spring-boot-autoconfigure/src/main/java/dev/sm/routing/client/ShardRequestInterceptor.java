@@ -81,10 +81,10 @@ public final class ShardRequestInterceptor implements ClientHttpRequestIntercept
 				response.close();
 			}
 			catch (IOException ex) {
-				boolean harmless = ex instanceof ConnectException
+				boolean retryable = ex instanceof ConnectException
 						|| ShardRequest.isRepeatable(request.getMethod(), request.getHeaders());
 				this.owners.failed(target);
-				if (!harmless || !targets.hasNext()) {
+				if (!retryable || !targets.hasNext()) {
 					throw ex;
 				}
 			}

@@ -24,9 +24,9 @@ public @interface ShardKey {
 	/**
 	 * The location of the key: {@code path:NAME}, {@code header:NAME}, {@code
 	 * param:NAME}, {@code cookie:NAME}, {@code path}, {@code path:NUMBER}, or
-	 * <code>#{...}</code>, a SpEL expression over a
-	 * {@link dev.sm.internal.routing.key.RequestView} which may refer to beans. Omit it
-	 * on a parameter.
+	 * <code>#{...}</code>, a SpEL expression that may refer to beans and call
+	 * {@code method()}, {@code path()}, {@code header(name)}, {@code param(name)},
+	 * {@code cookie(name)} and {@code variable(name)}. Omit it on a parameter.
 	 * @return the location of the key
 	 */
 	String value() default "";

@@ -31,9 +31,9 @@ class ServedShardsTests {
 	void aShardIsServedFromTheTimeWhenItIsAdded() throws Exception {
 		assertThat(this.served.enter("orders", "7")).isNull();
 		this.followed.add(this.shard, null);
-		ServedShards.Visit visit = this.served.enter("orders", "7");
-		assertThat(visit).isNotNull();
-		assertThat(visit.shard()).isSameAs(this.shard);
+		ServedShards.RequestPermit permit = this.served.enter("orders", "7");
+		assertThat(permit).isNotNull();
+		assertThat(permit.shard()).isSameAs(this.shard);
 		assertThat(this.served.enter("bills", "7")).isNull();
 	}
 
@@ -54,14 +54,14 @@ class ServedShardsTests {
 	@Test
 	void aDropWaitsForRequestsUnderWayAndLetsNoneIn() throws Exception {
 		this.followed.add(this.shard, null);
-		ServedShards.Visit visit = this.served.enter("orders", "7");
+		ServedShards.RequestPermit permit = this.served.enter("orders", "7");
 		long version = this.changes.version();
 		CompletableFuture<Void> dropped = drop();
 		assertThat(this.changes.awaitAfter(version, TimeUnit.SECONDS.toNanos(10))).isTrue();
 		assertThat(this.served.enter("orders", "7")).isNull();
 		assertThat(this.handler.drops).isZero();
-		visit.close();
-		visit.close();
+		permit.close();
+		permit.close();
 		dropped.get(10, TimeUnit.SECONDS);
 		assertThat(this.handler.drops).isEqualTo(1);
 	}

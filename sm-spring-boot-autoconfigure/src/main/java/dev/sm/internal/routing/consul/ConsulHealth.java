@@ -15,7 +15,7 @@ import org.springframework.cloud.consul.model.http.health.HealthService;
 public final class ConsulHealth implements InstanceHealth {
 
 	@Override
-	public boolean isWell(ServiceInstance instance) {
+	public boolean isHealthy(ServiceInstance instance) {
 		if (!(instance instanceof ConsulServiceInstance known)) {
 			return true;
 		}

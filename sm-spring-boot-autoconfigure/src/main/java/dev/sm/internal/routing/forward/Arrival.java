@@ -8,29 +8,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class Arrival {
 
-	private final ForwardingInfo hop;
+	private final ForwardingInfo forwarding;
 
-	private final Runnable toldAccepted;
+	private final Runnable onAccept;
 
 	private final AtomicBoolean accepted = new AtomicBoolean();
 
 	/**
 	 * Creates an arrival.
-	 * @param toldAccepted tells the other instance that this one has accepted the request
+	 * @param onAccept tells the other instance that this one has accepted the request
 	 */
-	public Arrival(ForwardingInfo hop, Runnable toldAccepted) {
-		this.hop = hop;
-		this.toldAccepted = toldAccepted;
+	public Arrival(ForwardingInfo forwarding, Runnable onAccept) {
+		this.forwarding = forwarding;
+		this.onAccept = onAccept;
 	}
 
-	ForwardingInfo hop() {
-		return this.hop;
+	ForwardingInfo forwarding() {
+		return this.forwarding;
 	}
 
 	/** Accepts the request, from which on nobody else executes it. */
 	public void accept() {
 		if (this.accepted.compareAndSet(false, true)) {
-			this.toldAccepted.run();
+			this.onAccept.run();
 		}
 	}
 

@@ -28,9 +28,9 @@ public record ClientView(String scheme, String server, int port, String address,
 		List<String> certificates, String added, String connection) {
 
 	/** The part of {@link ForwardingInfo#MARGIN} that certificates may use. */
-	private static final int MAX_CERTIFICATES = 5000;
+	private static final int MAX_CERTIFICATES_LENGTH = 5000;
 
-	private static final int LAST = 8;
+	private static final int CERTIFICATES_FIELD = 8;
 
 	/**
 	 * Encodes the client's own certificate, and as many of its issuers as fit.
@@ -45,7 +45,7 @@ public record ClientView(String scheme, String server, int port, String address,
 			try {
 				String text = Base64.getEncoder().encodeToString(certificate.getEncoded());
 				length += text.length();
-				if (!encoded.isEmpty() && length > MAX_CERTIFICATES) {
+				if (!encoded.isEmpty() && length > MAX_CERTIFICATES_LENGTH) {
 					break;
 				}
 				encoded.add(text);
@@ -88,7 +88,7 @@ public record ClientView(String scheme, String server, int port, String address,
 
 	static ClientView parse(String text) {
 		String[] fields = text.split("\n", -1);
-		String certificates = fields[LAST];
+		String certificates = fields[CERTIFICATES_FIELD];
 		return new ClientView(fields[0], fields[1], Integer.parseInt(fields[2]), fields[3], fields[4],
 				Integer.parseInt(fields[5]), certificates.isEmpty() ? List.of() : List.of(certificates.split(",")),
 				fields[6], fields[7]);

@@ -48,9 +48,9 @@ final class Exchange
 
 	private volatile ProxiedRequest.@Nullable Sink responseBody;
 
-	private volatile boolean begun;
+	private volatile boolean accepted;
 
-	private volatile boolean answered;
+	private volatile boolean responseStarted;
 
 	/**
 	 * Creates an attempt.
@@ -72,17 +72,17 @@ final class Exchange
 	}
 
 	/** Whether the owner has accepted the request, as far as is known. */
-	boolean isBegun() {
-		return this.begun;
+	boolean isAccepted() {
+		return this.accepted;
 	}
 
-	boolean isAnswered() {
-		return this.answered;
+	boolean isResponseStarted() {
+		return this.responseStarted;
 	}
 
 	/** Whether the response is an endless stream of events. */
 	boolean isEventStream() {
-		return this.answered && this.forwarded.isEventStream();
+		return this.responseStarted && this.forwarded.isEventStream();
 	}
 
 	/** Returns the number of bytes of the body that were sent. */
@@ -135,7 +135,7 @@ final class Exchange
 			connected.releaseAndDiscard();
 			return;
 		}
-		this.begun = this.entity == null;
+		this.accepted = this.entity == null;
 		connected.execute(this, null, HttpCoreContext.create());
 	}
 
@@ -172,7 +172,7 @@ final class Exchange
 			body.send();
 			return;
 		}
-		this.begun = true;
+		this.accepted = true;
 		body = this.forwarded.body(channel, (cause) -> abort(new BrokenRequestException(cause)));
 		this.requestBody = body;
 		body.start();
@@ -188,9 +188,9 @@ final class Exchange
 			throws HttpException, IOException {
 		check();
 		TlsMistakes.check(response);
-		this.begun = true;
-		this.responseBody = this.forwarded.answered(this, response, body);
-		this.answered = true;
+		this.accepted = true;
+		this.responseBody = this.forwarded.startResponse(this, response, body);
+		this.responseStarted = true;
 		if (body == null && finish(true)) {
 			this.forwarded.ended(this);
 		}

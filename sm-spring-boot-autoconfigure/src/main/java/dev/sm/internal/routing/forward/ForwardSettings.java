@@ -12,9 +12,9 @@ import java.time.Duration;
  * @param connectTimeout the timeout for connecting to the owner
  * @param maxHops the maximum number of times that a request is forwarded, 1 or more
  * @param handshakes the maximum number of threads that wait for the owners of WebSockets
- * @param tellOwner whether responses name the owner for clients that ask for it
+ * @param exposeOwner whether responses name the owner for clients that ask for it
  */
 public record ForwardSettings(boolean enabled, Duration ownerWait, Duration timeout, Duration connectTimeout,
-		int maxHops, int handshakes, boolean tellOwner) {
+		int maxHops, int handshakes, boolean exposeOwner) {
 
 }

@@ -23,14 +23,14 @@ import org.apache.hc.core5.http.message.BasicHttpRequest;
  */
 public final class ForwardedHeaders {
 
-	private static final Set<String> ONE_CONNECTION = Set.of("connection", "keep-alive", "proxy-connection",
+	private static final Set<String> HOP_BY_HOP = Set.of("connection", "keep-alive", "proxy-connection",
 			"transfer-encoding", "upgrade", "http2-settings", "expect", "content-length");
 
 	private ForwardedHeaders() {
 	}
 
-	static boolean isOfOneConnection(String name) {
-		return ONE_CONNECTION.contains(name);
+	static boolean isHopByHop(String name) {
+		return HOP_BY_HOP.contains(name);
 	}
 
 	/**
@@ -57,13 +57,12 @@ public final class ForwardedHeaders {
 	 * Creates the forwarded request.
 	 * @param more further headers, unless the client has sent them
 	 */
-	static HttpRequest request(ProxiedRequest request, ShardOwner owner, String mark, Map<String, String> more) {
+	static HttpRequest request(ProxiedRequest request, ShardOwner owner, String signature, Map<String, String> more) {
 		HttpRequest sent = new BasicHttpRequest(request.method(), host(owner), prefix(owner) + request.uri());
 		request.headers((name, value) -> {
 			// the owner would read the client's header instead of the one that this
 			// instance has signed
-			if (!ONE_CONNECTION.contains(name.toLowerCase(Locale.ROOT))
-					&& !name.equalsIgnoreCase(ForwardingInfo.HEADER)) {
+			if (!HOP_BY_HOP.contains(name.toLowerCase(Locale.ROOT)) && !name.equalsIgnoreCase(ForwardingInfo.HEADER)) {
 				sent.addHeader(name, value);
 			}
 		});
@@ -75,7 +74,7 @@ public final class ForwardedHeaders {
 				sent.addHeader(name, value);
 			}
 		});
-		sent.addHeader(ForwardingInfo.HEADER, mark);
+		sent.addHeader(ForwardingInfo.HEADER, signature);
 		return sent;
 	}
 
@@ -84,14 +83,14 @@ public final class ForwardedHeaders {
 	 * @param action called with the name and the value of each header
 	 * @return the length of its body, or -1 if it is unknown
 	 */
-	public static long answer(HttpResponse answer, BiConsumer<String, String> action) {
+	public static long copyResponse(HttpResponse ownerResponse, BiConsumer<String, String> action) {
 		long length = -1;
-		for (Header header : answer.getHeaders()) {
+		for (Header header : ownerResponse.getHeaders()) {
 			String name = header.getName().toLowerCase(Locale.ROOT);
 			if (name.equals("content-length")) {
 				length = Long.parseLong(header.getValue());
 			}
-			else if (!ONE_CONNECTION.contains(name) && !header.getName().equalsIgnoreCase(ShardHeaders.LEAVING)) {
+			else if (!HOP_BY_HOP.contains(name) && !header.getName().equalsIgnoreCase(ShardHeaders.LEAVING)) {
 				action.accept(header.getName(), header.getValue());
 			}
 		}

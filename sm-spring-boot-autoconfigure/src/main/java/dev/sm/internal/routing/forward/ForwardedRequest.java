@@ -35,11 +35,11 @@ final class ForwardedRequest {
 	private static final int GATEWAY_TIMEOUT = 504;
 
 	/** The delay before an owner that did not respond is tried again. */
-	private static final Duration RECONNECT = Duration.ofMillis(500);
+	private static final Duration RECONNECT_DELAY = Duration.ofMillis(500);
 
 	private final Forwarder forwarder;
 
-	private final ProxiedRequest inbound;
+	private final ProxiedRequest proxied;
 
 	private final TargetResolver.Target target;
 
@@ -55,17 +55,17 @@ final class ForwardedRequest {
 
 	private volatile boolean repeated;
 
-	private volatile boolean read;
+	private volatile boolean bodyConsumed;
 
 	/**
 	 * Creates a forwarded request.
-	 * @param inbound the original request, with the response for the client
+	 * @param proxied the original request, with the response for the client
 	 * @param body the body if it was read before or is empty
 	 */
-	ForwardedRequest(Forwarder forwarder, ProxiedRequest inbound, TargetResolver.Target target,
+	ForwardedRequest(Forwarder forwarder, ProxiedRequest proxied, TargetResolver.Target target,
 			byte @Nullable [] body) {
 		this.forwarder = forwarder;
-		this.inbound = inbound;
+		this.proxied = proxied;
 		this.target = target;
 		this.body = body;
 		this.deadline = System.nanoTime() + forwarder.settings().ownerWait().toNanos();
@@ -74,11 +74,11 @@ final class ForwardedRequest {
 	}
 
 	boolean isIdempotent() {
-		return IDEMPOTENT.contains(this.inbound.method());
+		return IDEMPOTENT.contains(this.proxied.method());
 	}
 
-	ProxiedRequest inbound() {
-		return this.inbound;
+	ProxiedRequest proxied() {
+		return this.proxied;
 	}
 
 	TargetResolver.Target target() {
@@ -98,15 +98,15 @@ final class ForwardedRequest {
 	void next() {
 		try {
 			long version = this.forwarder.changes().version();
-			ForwardingDecision step = this.forwarder.step(this.inbound, this.target, this.failed);
-			ShardOwner owner = step.target();
+			ForwardingDecision decision = this.forwarder.decide(this.proxied, this.target, this.failed);
+			ShardOwner owner = decision.target();
 			if (owner == null || !this.forwarder.send(this, owner)) {
-				await(version, step);
+				await(version, decision);
 			}
 		}
 		catch (RuntimeException ex) {
 			logger.warn("Could not forward a request for shard {}", this.target.shardId(), ex);
-			this.inbound.refuse(BAD_GATEWAY, "the request could not be forwarded");
+			this.proxied.refuse(BAD_GATEWAY, "the request could not be forwarded");
 		}
 	}
 
@@ -114,13 +114,13 @@ final class ForwardedRequest {
 	 * Waits for a change. An owner that did not respond may still be alive, so it is
 	 * tried again at intervals, whether or not something has changed.
 	 */
-	private void await(long version, ForwardingDecision step) {
+	private void await(long version, ForwardingDecision decision) {
 		long left = this.deadline - System.nanoTime();
 		if (left <= 0) {
-			this.inbound.refuse(step.refusal(), step.reason());
+			this.proxied.refuse(decision.refusal(), decision.reason());
 			return;
 		}
-		long pause = (this.failed != null) ? Math.min(left, RECONNECT.toNanos()) : left;
+		long pause = (this.failed != null) ? Math.min(left, RECONNECT_DELAY.toNanos()) : left;
 		this.forwarder.afterChange(version, pause, (change) -> {
 			if (!change) {
 				this.failed = null;
@@ -131,46 +131,46 @@ final class ForwardedRequest {
 
 	/** Called when the owner has accepted the request; its body is sent now. */
 	RequestBody body(DataStreamChannel channel, Consumer<Throwable> broken) throws IOException {
-		Arrival arrival = this.inbound.arrival();
+		Arrival arrival = this.proxied.arrival();
 		if (arrival != null) {
 			arrival.accept();
 		}
 		if (this.body != null) {
 			return new RequestBody(this.body, channel, broken);
 		}
-		this.read = true;
-		return new RequestBody(this.inbound.body(), channel, broken);
+		this.bodyConsumed = true;
+		return new RequestBody(this.proxied.body(), channel, broken);
 	}
 
 	/** Called when the owner's response starts. */
-	ProxiedRequest.@Nullable Sink answered(Exchange exchange, HttpResponse answer, @Nullable EntityDetails entity)
-			throws IOException {
-		return this.inbound.answer(answer, entity != null, exchange);
+	ProxiedRequest.@Nullable Sink startResponse(Exchange exchange, HttpResponse ownerResponse,
+			@Nullable EntityDetails entity) throws IOException {
+		return this.proxied.startResponse(ownerResponse, entity != null, exchange);
 	}
 
 	/** Called when the client has received the whole response. */
 	void ended(Exchange exchange) {
 		this.forwarder.ended(exchange, "answered");
-		this.inbound.complete();
+		this.proxied.complete();
 	}
 
 	/** Called when the client has disconnected. */
 	void clientLeft(Exchange exchange) {
 		this.forwarder.ended(exchange, "answered");
-		this.inbound.complete();
+		this.proxied.complete();
 	}
 
 	/** Called when an attempt has failed. */
 	void failed(Exchange exchange, Exception cause) {
-		ShardOwner owner = this.forwarder.ended(exchange, exchange.isBegun() ? "lost" : "not_sent");
-		if (this.inbound.isCommitted()) {
+		ShardOwner owner = this.forwarder.ended(exchange, exchange.isAccepted() ? "lost" : "not_sent");
+		if (this.proxied.isCommitted()) {
 			breakOff(cause);
 			return;
 		}
-		this.inbound.reset();
+		this.proxied.reset();
 		if (cause instanceof Exchange.BrokenRequestException) {
 			logger.debug("The body of a request was interrupted", cause);
-			this.inbound.refuse(BAD_REQUEST, "the body of the request was interrupted");
+			this.proxied.refuse(BAD_REQUEST, "the body of the request was interrupted");
 			return;
 		}
 		logger.debug("The owner of shard {} did not respond", this.target.shardId(), cause);
@@ -179,10 +179,10 @@ final class ForwardedRequest {
 		}
 		boolean idempotent = isIdempotent() || !this.target.route().idempotencyKey().isEmpty();
 		if (cause instanceof HttpException || cause instanceof ParseException) {
-			this.inbound.refuse(BAD_GATEWAY, (cause instanceof TlsMistakes.ExpectsTlsException)
+			this.proxied.refuse(BAD_GATEWAY, (cause instanceof TlsMistakes.ExpectsTlsException)
 					? String.valueOf(cause.getMessage()) : "the owner's response is not valid HTTP");
 		}
-		else if (!exchange.isBegun()) {
+		else if (!exchange.isAccepted()) {
 			// a pooled connection may just have been closed
 			boolean stale = exchange.isConnected() && !this.reconnected;
 			this.reconnected |= stale;
@@ -190,15 +190,15 @@ final class ForwardedRequest {
 			next();
 		}
 		else if (cause instanceof TimeoutException) {
-			this.inbound.refuse(GATEWAY_TIMEOUT,
+			this.proxied.refuse(GATEWAY_TIMEOUT,
 					"the owner did not respond within " + this.forwarder.settings().timeout().toMillis() + " ms");
 		}
-		else if (idempotent && !this.read && !this.repeated) {
+		else if (idempotent && !this.bodyConsumed && !this.repeated) {
 			this.repeated = true;
 			next();
 		}
 		else {
-			this.inbound.refuse(BAD_GATEWAY,
+			this.proxied.refuse(BAD_GATEWAY,
 					"the connection to the owner broke" + (idempotent ? "" : "; the request may have been executed"));
 		}
 	}
@@ -206,15 +206,15 @@ final class ForwardedRequest {
 	/** Aborts the response. Clients of an event stream reconnect when it ends. */
 	private void breakOff(Exception cause) {
 		if (isEventStream()) {
-			this.inbound.complete();
+			this.proxied.complete();
 		}
 		else {
-			this.inbound.breakOff(cause);
+			this.proxied.breakOff(cause);
 		}
 	}
 
 	boolean isEventStream() {
-		return this.inbound.isEventStream();
+		return this.proxied.isEventStream();
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.sm.internal.routing.forward;
 
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -17,11 +18,11 @@ public final class ForwardedSocket {
 
 	private static final Logger logger = LoggerFactory.getLogger(ForwardedSocket.class);
 
-	private static final long RECONNECT = TimeUnit.MILLISECONDS.toNanos(500);
+	private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
 	private final Forwarder forwarder;
 
-	private final ProxiedRequest inbound;
+	private final ProxiedRequest proxied;
 
 	private final TargetResolver.Target target;
 
@@ -29,9 +30,9 @@ public final class ForwardedSocket {
 
 	private volatile boolean over;
 
-	public ForwardedSocket(Forwarder forwarder, ProxiedRequest inbound, TargetResolver.Target target) {
+	public ForwardedSocket(Forwarder forwarder, ProxiedRequest proxied, TargetResolver.Target target) {
 		this.forwarder = forwarder;
-		this.inbound = inbound;
+		this.proxied = proxied;
 		this.target = target;
 	}
 
@@ -39,16 +40,16 @@ public final class ForwardedSocket {
 	 * Waits for the owner's response to the handshake.
 	 * @return the handshake, or {@code null} if no owner responds
 	 */
-	public @Nullable SocketHandshake answer() {
+	public @Nullable SocketHandshake awaitHandshake() {
 		try {
-			if (!this.forwarder.services().isExpected(this.target) || !this.forwarder.mayWait()) {
+			if (!this.forwarder.targets().isExpected(this.target) || !this.forwarder.acquireHandshakeSlot()) {
 				return null;
 			}
 			try {
 				return await();
 			}
 			finally {
-				this.forwarder.waited();
+				this.forwarder.releaseHandshakeSlot();
 			}
 		}
 		catch (InterruptedException ex) {
@@ -58,7 +59,7 @@ public final class ForwardedSocket {
 	}
 
 	/** Returns the reason for the client if no owner responds. */
-	public String unanswered() {
+	public String failureReason() {
 		return "shard " + this.target.shardId() + " currently has no owner that responds";
 	}
 
@@ -66,18 +67,18 @@ public final class ForwardedSocket {
 		long deadline = System.nanoTime() + this.forwarder.settings().ownerWait().toNanos();
 		while (true) {
 			long version = this.forwarder.changes().version();
-			SocketHandshake answered = attempt();
+			SocketHandshake completed = attempt();
 			long left = deadline - System.nanoTime();
-			if (answered != null || left <= 0) {
-				return answered;
+			if (completed != null || left <= 0) {
+				return completed;
 			}
-			this.forwarder.changes().awaitAfter(version, Math.min(left, RECONNECT));
+			this.forwarder.changes().awaitAfter(version, Math.min(left, RETRY_INTERVAL.toNanos()));
 		}
 	}
 
 	private @Nullable SocketHandshake attempt() throws InterruptedException {
-		ShardOwner owner = this.forwarder.step(this.inbound, this.target, null).target();
-		SocketHandshake handshake = (owner != null) ? this.forwarder.shake(this.inbound, owner) : null;
+		ShardOwner owner = this.forwarder.decide(this.proxied, this.target, null).target();
+		SocketHandshake handshake = (owner != null) ? this.forwarder.openWebSocket(this.proxied, owner) : null;
 		if (owner == null || handshake == null) {
 			return null;
 		}
@@ -87,11 +88,11 @@ public final class ForwardedSocket {
 		}
 		long end = System.nanoTime() + this.forwarder.settings().timeout().toNanos();
 		try {
-			while (System.nanoTime() < end && this.forwarder.services()
+			while (System.nanoTime() < end && this.forwarder.targets()
 				.presence()
 				.apply(this.target.service(), owner.participantId()) != TargetResolver.Presence.GONE) {
 				try {
-					return handshake.answered().get(RECONNECT, TimeUnit.NANOSECONDS);
+					return handshake.response().get(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
 				}
 				catch (TimeoutException ex) {
 					// the owner may hang, and lose its session

@@ -41,31 +41,36 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * HTTP client that forwards requests to their owners. Thread-safe.
+ * <p>
+ * Each request is a {@link ForwardedRequest}, which asks this class where to go next and
+ * lets it send each attempt as an {@link Exchange}. The HTTP client has no timeouts of
+ * its own for these: one timer checks all exchanges, and aborts those whose owner is
+ * silent or has lost its session.
  */
 public final class Forwarder implements AutoCloseable {
 
-	private static final Duration LOOK = Duration.ofMillis(250);
+	private static final Duration STALL_CHECK_INTERVAL = Duration.ofMillis(250);
 
 	/** How long an owner is gone before its requests are aborted. */
-	private static final Duration GONE = Duration.ofSeconds(1);
+	private static final Duration LOST_OWNER_GRACE = Duration.ofSeconds(1);
 
 	/** The idle timeout of connections, shorter than that of Tomcat. */
-	private static final TimeValue IDLE = TimeValue.ofSeconds(10);
+	private static final TimeValue IDLE_TIMEOUT = TimeValue.ofSeconds(10);
 
 	private static final int MAX_CONNECTIONS = 65536;
 
-	private static final int BUFFER = 16384;
+	private static final int BUFFER_SIZE = 16384;
 
 	/** Many clients may reconnect at once, and each handshake takes some time. */
-	private static final long HANDSHAKE_TURN = 200;
+	private static final Duration HANDSHAKE_SLOT_TIMEOUT = Duration.ofMillis(200);
 
-	private final TargetResolver services;
+	private final TargetResolver targets;
 
 	private final ServedShards served;
 
 	private final RoutingChanges changes;
 
-	private final ForwardingSigner marks;
+	private final ForwardingSigner signer;
 
 	private final ForwardSettings settings;
 
@@ -81,7 +86,7 @@ public final class Forwarder implements AutoCloseable {
 
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Forwarder::thread);
 
-	private final AtomicBoolean looking = new AtomicBoolean();
+	private final AtomicBoolean stallCheckScheduled = new AtomicBoolean();
 
 	private final Set<SocketRelay> relays = ConcurrentHashMap.newKeySet();
 
@@ -93,12 +98,12 @@ public final class Forwarder implements AutoCloseable {
 	 * @param tls the TLS context for owners with an https address, or {@code null} for
 	 * the JVM's default
 	 */
-	public Forwarder(TargetResolver services, ServedShards served, RoutingChanges changes, ForwardingSigner marks,
+	public Forwarder(TargetResolver targets, ServedShards served, RoutingChanges changes, ForwardingSigner signer,
 			ForwardSettings settings, @Nullable SSLContext tls, ObservationRegistry observations) {
-		this.services = services;
+		this.targets = targets;
 		this.served = served;
 		this.changes = changes;
-		this.marks = marks;
+		this.signer = signer;
 		this.settings = settings;
 		this.handshakes = new Semaphore(settings.handshakes(), true);
 		this.observations = observations;
@@ -131,7 +136,7 @@ public final class Forwarder implements AutoCloseable {
 			// all headers come from the original request
 			.setHttpProcessor(HttpProcessorBuilder.create().build())
 			.setHttp1Config(
-					Http1Config.custom().setBufferSize(BUFFER).setWaitForContinueTimeout(Timeout.DISABLED).build())
+					Http1Config.custom().setBufferSize(BUFFER_SIZE).setWaitForContinueTimeout(Timeout.DISABLED).build())
 			.setCharCodingConfig(CharCodingConfig.custom().setCharset(StandardCharsets.ISO_8859_1).build())
 			.setPoolConcurrencyPolicy(PoolConcurrencyPolicy.LAX)
 			.setDefaultMaxPerRoute(MAX_CONNECTIONS)
@@ -139,9 +144,8 @@ public final class Forwarder implements AutoCloseable {
 			.create();
 	}
 
-	/** Returns the services that requests can belong to. */
-	public TargetResolver services() {
-		return this.services;
+	public TargetResolver targets() {
+		return this.targets;
 	}
 
 	private static Thread thread(Runnable task) {
@@ -176,30 +180,30 @@ public final class Forwarder implements AutoCloseable {
 
 	/** Whether this instance serves a shard now. */
 	public boolean isServedHere(TargetResolver.Target target) {
-		ServedShards.Visit visit = this.served.enter(target.service(), target.shardId());
-		if (visit != null) {
-			visit.close();
+		ServedShards.RequestPermit permit = this.served.enter(target.service(), target.shardId());
+		if (permit != null) {
+			permit.close();
 		}
-		return visit != null;
+		return permit != null;
 	}
 
 	/** Decides what to do next with a request that this instance could not serve. */
-	ForwardingDecision step(ProxiedRequest request, TargetResolver.Target target, @Nullable ShardOwner failed) {
+	ForwardingDecision decide(ProxiedRequest request, TargetResolver.Target target, @Nullable ShardOwner failed) {
 		Arrival arrival = request.arrival();
-		int count = (arrival != null) ? arrival.hop().count() : 0;
-		long epoch = (arrival != null) ? arrival.hop().epoch() : 0;
+		int count = (arrival != null) ? arrival.forwarding().count() : 0;
+		long epoch = (arrival != null) ? arrival.forwarding().epoch() : 0;
 		return ForwardingDecision.of(target.shardId(), target.owner(), isServedHere(target),
-				this.services.participantId(), count, epoch, this.settings.maxHops(), failed);
+				this.targets.participantId(), count, epoch, this.settings.maxHops(), failed);
 	}
 
 	/**
 	 * Signs a request for its owner. Returns {@code null} while no secret is available.
 	 */
-	private @Nullable String mark(ProxiedRequest request, ShardOwner owner) {
+	private @Nullable String sign(ProxiedRequest request, ShardOwner owner) {
 		Arrival arrival = request.arrival();
-		int count = (arrival != null) ? arrival.hop().count() : 0;
-		ForwardingInfo hop = new ForwardingInfo(count + 1, owner.epoch(), request.client());
-		return this.marks.write(hop,
+		int count = (arrival != null) ? arrival.forwarding().count() : 0;
+		ForwardingInfo forwarding = new ForwardingInfo(count + 1, owner.epoch(), request.client());
+		return this.signer.write(forwarding,
 				new ForwardingSigner.Bound(owner.participantId(), request.method(), request.uri()));
 	}
 
@@ -209,38 +213,38 @@ public final class Forwarder implements AutoCloseable {
 	 * @return the headers, empty unless the client asks for them and may know
 	 */
 	public Map<String, String> ownerHeaders(TargetResolver.Target target, @Nullable String client) {
-		return (client == null || !this.settings.tellOwner()) ? Map.of()
+		return (client == null || !this.settings.exposeOwner()) ? Map.of()
 				: target.owner()
 					.filter((owner) -> owner.address() != null)
-					.map((owner) -> ShardHeaders.owner(owner, this.services.count(target)))
+					.map((owner) -> ShardHeaders.owner(owner, this.targets.count(target)))
 					.orElse(Map.of());
 	}
 
 	/**
 	 * Forwards a request, as soon as its shard has an owner. Returns at once.
-	 * @param inbound the request, with the response for the client
+	 * @param proxied the request, with the response for the client
 	 * @param body the body if it was read before or is empty, otherwise {@code null}
 	 */
-	public void forward(ProxiedRequest inbound, TargetResolver.Target target, byte @Nullable [] body) {
-		new ForwardedRequest(this, inbound, target, body).next();
+	public void forward(ProxiedRequest proxied, TargetResolver.Target target, byte @Nullable [] body) {
+		new ForwardedRequest(this, proxied, target, body).next();
 	}
 
 	/** Sends a request to an owner. */
 	boolean send(ForwardedRequest forwarded, ShardOwner owner) {
-		String mark = mark(forwarded.inbound(), owner);
-		if (mark == null) {
+		String signature = sign(forwarded.proxied(), owner);
+		if (signature == null) {
 			return false;
 		}
 		HttpHost host = ForwardedHeaders.host(owner);
-		ForwardObservation observation = ForwardObservation.start(this.observations, forwarded.inbound().method(),
+		ForwardObservation observation = ForwardObservation.start(this.observations, forwarded.proxied().method(),
 				String.valueOf(owner.address()));
 		Map<String, String> added = new HashMap<>(observation.headers());
 		added.putAll(forwarded.added());
-		HttpRequest request = ForwardedHeaders.request(forwarded.inbound(), owner, mark, added);
+		HttpRequest request = ForwardedHeaders.request(forwarded.proxied(), owner, signature, added);
 		Exchange exchange = new Exchange(forwarded, request, entity(forwarded, request));
 		this.flights.put(exchange, new Flight(forwarded.target(), owner, observation));
 		exchange.connecting(http().connect(host, Timeout.DISABLED, null, exchange));
-		look();
+		scheduleStallCheck();
 		return true;
 	}
 
@@ -248,13 +252,13 @@ public final class Forwarder implements AutoCloseable {
 	 * Sends a WebSocket handshake to an owner. Returns {@code null} if that is currently
 	 * not possible.
 	 */
-	@Nullable SocketHandshake shake(ProxiedRequest request, ShardOwner owner) {
-		String mark = mark(request, owner);
-		if (mark == null) {
+	@Nullable SocketHandshake openWebSocket(ProxiedRequest request, ShardOwner owner) {
+		String signature = sign(request, owner);
+		if (signature == null) {
 			return null;
 		}
 		HttpHost host = ForwardedHeaders.host(owner);
-		HttpRequest sent = ForwardedHeaders.request(request, owner, mark, Map.of());
+		HttpRequest sent = ForwardedHeaders.request(request, owner, signature, Map.of());
 		sent.addHeader("Connection", "Upgrade");
 		sent.addHeader("Upgrade", "websocket");
 		SocketHandshake handshake = new SocketHandshake(sent, this.relays);
@@ -263,12 +267,15 @@ public final class Forwarder implements AutoCloseable {
 		return handshake;
 	}
 
-	/** Whether another thread may wait for a handshake. */
-	boolean mayWait() throws InterruptedException {
-		return this.handshakes.tryAcquire(HANDSHAKE_TURN, TimeUnit.MILLISECONDS);
+	/**
+	 * Limits the threads that wait for a handshake; {@code false} if none gets free in
+	 * time.
+	 */
+	boolean acquireHandshakeSlot() throws InterruptedException {
+		return this.handshakes.tryAcquire(HANDSHAKE_SLOT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
-	void waited() {
+	void releaseHandshakeSlot() {
 		this.handshakes.release();
 	}
 
@@ -281,7 +288,7 @@ public final class Forwarder implements AutoCloseable {
 		if (body != null && body.length == 0 && forwarded.isIdempotent()) {
 			return null;
 		}
-		long length = (body != null) ? body.length : forwarded.inbound().length();
+		long length = (body != null) ? body.length : forwarded.proxied().length();
 		request.addHeader("Expect", "100-continue");
 		if (length >= 0) {
 			request.addHeader("Content-Length", Long.toString(length));
@@ -306,15 +313,15 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	/** Checks the exchanges in progress at intervals, as long as there are any. */
-	private void look() {
-		if (!this.flights.isEmpty() && this.looking.compareAndSet(false, true)) {
+	private void scheduleStallCheck() {
+		if (!this.flights.isEmpty() && this.stallCheckScheduled.compareAndSet(false, true)) {
 			this.timer.schedule(() -> {
-				this.looking.set(false);
+				this.stallCheckScheduled.set(false);
 				long now = System.nanoTime();
 				this.flights.forEach((exchange, flight) -> flight.check(exchange, now));
-				http().closeIdle(IDLE);
-				look();
-			}, LOOK.toNanos(), TimeUnit.NANOSECONDS);
+				http().closeIdle(IDLE_TIMEOUT);
+				scheduleStallCheck();
+			}, STALL_CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
 		}
 	}
 
@@ -349,13 +356,13 @@ public final class Forwarder implements AutoCloseable {
 
 		private final long start = System.nanoTime();
 
-		private long progress = this.start;
+		private long lastProgressAt = this.start;
 
 		private long sent;
 
-		private long seen = this.start;
+		private long ownerSeenAt = this.start;
 
-		private boolean stops;
+		private boolean ownerStopsGracefully;
 
 		private Flight(TargetResolver.Target target, ShardOwner owner, ForwardObservation observation) {
 			this.target = target;
@@ -366,7 +373,7 @@ public final class Forwarder implements AutoCloseable {
 		private void check(Exchange exchange, long now) {
 			if (exchange.sent() != this.sent) {
 				this.sent = exchange.sent();
-				this.progress = now;
+				this.lastProgressAt = now;
 			}
 			ForwardSettings settings = Forwarder.this.settings;
 			if (isLost(exchange, now)) {
@@ -379,23 +386,24 @@ public final class Forwarder implements AutoCloseable {
 					&& (Forwarder.this.leaving || this.target.owner().filter(this::isLater).isPresent())) {
 				exchange.abort(new IOException("the shard has moved, or this instance stops"));
 			}
-			else if (!exchange.isAnswered() && now - this.progress > settings.timeout().toNanos()) {
+			else if (!exchange.isResponseStarted() && now - this.lastProgressAt > settings.timeout().toNanos()) {
 				exchange.abort(new TimeoutException());
 			}
 		}
 
 		/**
-		 * Whether the owner has lost its session. An owner that stops in order completes
-		 * its requests after it has closed its session.
+		 * Whether the owner has lost its session. An owner that stops gracefully
+		 * completes its requests after it has closed its session.
 		 */
 		private boolean isLost(Exchange exchange, long now) {
-			TargetResolver.Presence presence = Forwarder.this.services.presence()
+			TargetResolver.Presence presence = Forwarder.this.targets.presence()
 				.apply(this.target.service(), this.owner.participantId());
-			this.stops |= presence == TargetResolver.Presence.LEAVING;
+			this.ownerStopsGracefully |= presence == TargetResolver.Presence.LEAVING;
 			if (presence != TargetResolver.Presence.GONE) {
-				this.seen = now;
+				this.ownerSeenAt = now;
 			}
-			return !this.stops && now - this.seen > (exchange.isBegun() ? GONE.toNanos() : 0);
+			return !this.ownerStopsGracefully
+					&& now - this.ownerSeenAt > (exchange.isAccepted() ? LOST_OWNER_GRACE.toNanos() : 0);
 		}
 
 		private boolean isLater(ShardOwner known) {

@@ -15,12 +15,12 @@ public final class ForwardingHeaderReader {
 
 	private static final Logger logger = LoggerFactory.getLogger(ForwardingHeaderReader.class);
 
-	private final Supplier<ForwardingSigner> marks;
+	private final Supplier<ForwardingSigner> signer;
 
 	private final Supplier<String> participantId;
 
-	public ForwardingHeaderReader(Supplier<ForwardingSigner> marks, Supplier<String> participantId) {
-		this.marks = marks;
+	public ForwardingHeaderReader(Supplier<ForwardingSigner> signer, Supplier<String> participantId) {
+		this.signer = signer;
 		this.participantId = participantId;
 	}
 
@@ -32,29 +32,29 @@ public final class ForwardingHeaderReader {
 	 * @throws UnsureException if an instance may have sent the request, but this cannot
 	 * be verified: its address and certificate would be mistaken for the client's
 	 */
-	public @Nullable ForwardingInfo read(String mark, String method, String uri, BooleanSupplier certified)
-			throws UnsureException {
-		ForwardingSigner marks = this.marks.get();
-		ForwardingInfo hop;
+	public @Nullable ForwardingInfo read(String signature, String method, String uri, BooleanSupplier certified)
+			throws UnverifiableException {
+		ForwardingSigner signer = this.signer.get();
+		ForwardingInfo forwarding;
 		try {
-			hop = marks.read(mark, new ForwardingSigner.Bound(this.participantId.get(), method, uri));
+			forwarding = signer.read(signature, new ForwardingSigner.Bound(this.participantId.get(), method, uri));
 		}
-		catch (ForwardingSigner.StaleMarkException ex) {
+		catch (ForwardingSigner.StaleSignatureException ex) {
 			logger.warn("Rejected a request from another instance, because the clocks differ by more than a minute. "
 					+ "Synchronize them");
-			throw new UnsureException();
+			throw new UnverifiableException();
 		}
-		if (hop == null && (marks.isUnsure() || certified.getAsBoolean())) {
-			throw new UnsureException();
+		if (forwarding == null && (signer.lacksSecret() || certified.getAsBoolean())) {
+			throw new UnverifiableException();
 		}
-		return hop;
+		return forwarding;
 	}
 
 	/**
 	 * Thrown when a request may come from another instance, but this cannot be verified.
 	 */
 	@SuppressWarnings("serial")
-	public static final class UnsureException extends Exception {
+	public static final class UnverifiableException extends Exception {
 
 	}
 

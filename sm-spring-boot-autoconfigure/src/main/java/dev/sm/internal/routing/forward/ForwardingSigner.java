@@ -3,6 +3,7 @@ package dev.sm.internal.routing.forward;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -22,7 +23,7 @@ public final class ForwardingSigner {
 
 	private static final String ALGORITHM = "HmacSHA256";
 
-	private static final long MINUTE = 60_000;
+	private static final Duration VALIDITY = Duration.ofMinutes(1);
 
 	private final Supplier<List<String>> secrets;
 
@@ -40,14 +41,15 @@ public final class ForwardingSigner {
 	}
 
 	/** Signs a header. Returns {@code null} while no secret is available. */
-	@Nullable String write(ForwardingInfo hop, Bound bound) {
+	@Nullable String write(ForwardingInfo forwarding, Bound bound) {
 		List<String> secrets = this.secrets.get();
 		if (secrets.isEmpty()) {
 			return null;
 		}
-		String fields = this.clock.getAsLong() + "\n" + hop.count() + "\n" + hop.epoch() + "\n" + hop.client().text();
-		String said = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(fields));
-		return said + "." + code(secrets.get(0), said, bound);
+		String fields = this.clock.getAsLong() + "\n" + forwarding.count() + "\n" + forwarding.epoch() + "\n"
+				+ forwarding.client().text();
+		String payload = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(fields));
+		return payload + "." + code(secrets.get(0), payload, bound);
 	}
 
 	/**
@@ -57,18 +59,18 @@ public final class ForwardingSigner {
 	 * @throws StaleMarkException if an instance has signed it, but not within the last
 	 * minute
 	 */
-	@Nullable ForwardingInfo read(String mark, Bound bound) {
-		int dot = mark.lastIndexOf('.');
-		String said = mark.substring(0, Math.max(dot, 0));
-		byte[] code = bytes(mark.substring(dot + 1));
+	@Nullable ForwardingInfo read(String signature, Bound bound) {
+		int dot = signature.lastIndexOf('.');
+		String payload = signature.substring(0, Math.max(dot, 0));
+		byte[] code = bytes(signature.substring(dot + 1));
 		if (this.secrets.get()
 			.stream()
-			.noneMatch((secret) -> MessageDigest.isEqual(code, bytes(code(secret, said, bound))))) {
+			.noneMatch((secret) -> MessageDigest.isEqual(code, bytes(code(secret, payload, bound))))) {
 			return null;
 		}
-		String[] fields = new String(Base64.getUrlDecoder().decode(said), StandardCharsets.UTF_8).split("\n", 4);
-		if (Math.abs(this.clock.getAsLong() - Long.parseLong(fields[0])) > MINUTE) {
-			throw new StaleMarkException();
+		String[] fields = new String(Base64.getUrlDecoder().decode(payload), StandardCharsets.UTF_8).split("\n", 4);
+		if (Math.abs(this.clock.getAsLong() - Long.parseLong(fields[0])) > VALIDITY.toMillis()) {
+			throw new StaleSignatureException();
 		}
 		return new ForwardingInfo(Integer.parseInt(fields[1]), Long.parseLong(fields[2]), ClientView.parse(fields[3]));
 	}
@@ -77,15 +79,15 @@ public final class ForwardingSigner {
 	 * Whether a header may be valid although it cannot be verified, because no secret is
 	 * available.
 	 */
-	boolean isUnsure() {
+	boolean lacksSecret() {
 		return this.secrets.get().isEmpty();
 	}
 
-	private static String code(String secret, String said, Bound bound) {
+	private static String code(String secret, String payload, Bound bound) {
 		try {
 			Mac mac = Mac.getInstance(ALGORITHM);
 			mac.init(new SecretKeySpec(bytes(secret), ALGORITHM));
-			String signed = String.join("\n", said, bound.participantId(), bound.method(), bound.uri());
+			String signed = String.join("\n", payload, bound.participantId(), bound.method(), bound.uri());
 			return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(bytes(signed)));
 		}
 		catch (GeneralSecurityException ex) {
@@ -108,7 +110,7 @@ public final class ForwardingSigner {
 
 	/** Thrown when a signature is older than a minute, or from the future. */
 	@SuppressWarnings("serial")
-	static final class StaleMarkException extends RuntimeException {
+	static final class StaleSignatureException extends RuntimeException {
 
 	}
 

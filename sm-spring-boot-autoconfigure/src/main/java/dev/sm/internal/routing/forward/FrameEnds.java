@@ -6,12 +6,16 @@ package dev.sm.internal.routing.forward;
  */
 final class FrameEnds {
 
-	private static final int CLOSE = 8;
+	private static final int CLOSE_OPCODE = 8;
 
-	private static final int[] EXTENDED = { 2, 8 };
+	private static final int[] EXTENDED_LENGTH_BYTES = { 2, 8 };
 
+	/**
+	 * 0 between frames, 1 after the first byte, 2 in the extended length or the payload.
+	 */
 	private int header;
 
+	/** The bytes of the extended length that are still to come. */
 	private int extended;
 
 	private long left;
@@ -34,12 +38,12 @@ final class FrameEnds {
 
 	private void head(int next) {
 		if (this.header == 0) {
-			this.closed |= (next & 0xf) == CLOSE;
+			this.closed |= (next & 0xf) == CLOSE_OPCODE;
 			this.header = 1;
 		}
 		else if (this.header == 1) {
 			int length = next & 0x7f;
-			this.extended = (length < 126) ? 0 : EXTENDED[length - 126];
+			this.extended = (length < 126) ? 0 : EXTENDED_LENGTH_BYTES[length - 126];
 			this.left = (length < 126) ? length : 0;
 			this.header = (this.left > 0 || this.extended > 0) ? 2 : 0;
 		}

@@ -17,7 +17,6 @@ public final class OpenStreams implements Consumer<Shard> {
 
 	private final Map<Shard, Set<Runnable>> streams = new ConcurrentHashMap<>();
 
-	/** Adds a stream. */
 	public void add(Shard shard, Runnable end) {
 		this.streams.computeIfAbsent(shard, (key) -> ConcurrentHashMap.newKeySet()).add(end);
 	}
@@ -38,6 +37,7 @@ public final class OpenStreams implements Consumer<Shard> {
 	public void accept(Shard shard) {
 		Set<Runnable> open = this.streams.remove(shard);
 		if (open != null) {
+			// on other threads, so that a slow client does not delay the drop
 			open.forEach(CompletableFuture::runAsync);
 		}
 	}

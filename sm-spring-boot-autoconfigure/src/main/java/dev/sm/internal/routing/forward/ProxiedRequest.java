@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ProxiedRequest {
 
-	/** Returns the HTTP method. */
 	String method();
 
 	/** Returns the path and the query as the client sent them. */
@@ -52,7 +51,7 @@ public interface ProxiedRequest {
 	 * @return receives the body, or {@code null} if there is none
 	 * @throws IOException if the client has gone
 	 */
-	@Nullable Sink answer(HttpResponse answer, boolean body, Watcher watcher) throws IOException;
+	@Nullable Sink startResponse(HttpResponse ownerResponse, boolean body, Watcher watcher) throws IOException;
 
 	/** Whether the client may have received a part of the response. */
 	boolean isCommitted();

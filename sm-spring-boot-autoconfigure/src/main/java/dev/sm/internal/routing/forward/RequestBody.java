@@ -100,6 +100,7 @@ final class RequestBody {
 		}
 	}
 
+	@SuppressWarnings("NonAtomicVolatileUpdate") // send() lets in one thread at a time
 	private void sendAll() throws IOException {
 		while (!this.over) {
 			if (this.buffer.hasRemaining()) {

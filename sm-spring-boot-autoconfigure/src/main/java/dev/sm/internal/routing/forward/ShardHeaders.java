@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriUtils;
 
 /**
- * Utility for what an instance tells clients: reasons of rejections, and headers about
- * owners.
+ * Headers and error bodies that instances and their clients exchange.
  */
 public final class ShardHeaders {
 
@@ -60,7 +59,8 @@ public final class ShardHeaders {
 
 	private static String escaped(String text) {
 		StringBuilder escaped = new StringBuilder(text.length());
-		for (char ch : text.toCharArray()) {
+		for (int i = 0; i < text.length(); i++) {
+			char ch = text.charAt(i);
 			if (ch == '"' || ch == '\\') {
 				escaped.append('\\').append(ch);
 			}

@@ -30,13 +30,13 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 
 	private static final int SWITCHING_PROTOCOLS = 101;
 
-	private final CompletableFuture<SocketHandshake> answered = new CompletableFuture<>();
+	private final CompletableFuture<SocketHandshake> response = new CompletableFuture<>();
 
 	private final Set<SocketRelay> relays;
 
 	private final ByteBuffer request;
 
-	private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
+	private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
 	private volatile @Nullable IOSession session;
 
@@ -60,13 +60,13 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 	}
 
 	/** Returns a future that completes when the owner has responded. */
-	CompletableFuture<SocketHandshake> answered() {
-		return this.answered;
+	CompletableFuture<SocketHandshake> response() {
+		return this.response;
 	}
 
 	/** Returns the status of the owner's response. */
 	public int status() {
-		return Integer.parseInt(lines()[0].split(" ")[1]);
+		return Integer.parseInt(lines()[0].split(" ", 3)[1]);
 	}
 
 	private String[] lines() {
@@ -74,7 +74,7 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 	}
 
 	/** Whether the connection becomes a WebSocket. */
-	public boolean isAgreed() {
+	public boolean isUpgraded() {
 		return status() == SWITCHING_PROTOCOLS;
 	}
 
@@ -92,11 +92,10 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 	 * @param action called with the name and the value of each header
 	 */
 	public void headers(BiConsumer<String, String> action) {
-		boolean agreed = isAgreed();
+		boolean upgraded = isUpgraded();
 		for (String line : Arrays.asList(lines()).subList(1, lines().length)) {
 			String[] header = line.split(":", 2);
-			if (header.length == 2
-					&& (agreed || !ForwardedHeaders.isOfOneConnection(header[0].toLowerCase(Locale.ROOT)))) {
+			if (header.length == 2 && (upgraded || !ForwardedHeaders.isHopByHop(header[0].toLowerCase(Locale.ROOT)))) {
 				action.accept(header[0], header[1].strip());
 			}
 		}
@@ -139,12 +138,12 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 
 	@Override
 	public void failed(Exception cause) {
-		this.answered.completeExceptionally(cause);
+		this.response.completeExceptionally(cause);
 	}
 
 	@Override
 	public void cancelled() {
-		this.answered.cancel(false);
+		this.response.cancel(false);
 	}
 
 	@Override
@@ -169,17 +168,17 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 		}
 		byte[] bytes = new byte[((source != null) ? source : buffer.flip()).remaining()];
 		buffer.get(bytes);
-		this.answer.writeBytes(bytes);
-		String text = this.answer.toString(StandardCharsets.ISO_8859_1);
+		this.received.writeBytes(bytes);
+		String text = this.received.toString(StandardCharsets.ISO_8859_1);
 		int end = text.indexOf("\r\n\r\n");
 		if (end >= 0) {
 			// the following data belongs to the WebSocket
 			session.clearEvent(SelectionKey.OP_READ);
-			this.head = Arrays.copyOf(this.answer.toByteArray(), end + 4);
-			this.rest = Arrays.copyOfRange(this.answer.toByteArray(), end + 4, this.answer.size());
-			this.answered.complete(this);
+			this.head = Arrays.copyOf(this.received.toByteArray(), end + 4);
+			this.rest = Arrays.copyOfRange(this.received.toByteArray(), end + 4, this.received.size());
+			this.response.complete(this);
 		}
-		else if (this.answer.size() > MAX_HEAD) {
+		else if (this.received.size() > MAX_HEAD) {
 			disconnected(session);
 		}
 	}
@@ -191,12 +190,12 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 
 	@Override
 	public void exception(IOSession session, Exception cause) {
-		this.answered.completeExceptionally(cause);
+		this.response.completeExceptionally(cause);
 	}
 
 	@Override
 	public void disconnected(IOSession session) {
-		this.answered.completeExceptionally(new IOException("the owner did not respond"));
+		this.response.completeExceptionally(new IOException("the owner did not respond"));
 	}
 
 }

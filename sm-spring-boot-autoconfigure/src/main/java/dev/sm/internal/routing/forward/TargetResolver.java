@@ -10,7 +10,7 @@ import dev.sm.routing.ShardRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services that requests can belong to, with the owners of their shards.
+ * Resolver of the key of a request to its service, its shard and the owner.
  *
  * @param router the router of the application's own service
  * @param counts the configured number of fixed shards, by service

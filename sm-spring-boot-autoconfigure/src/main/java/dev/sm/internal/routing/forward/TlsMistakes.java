@@ -37,9 +37,10 @@ final class TlsMistakes {
 	}
 
 	/** Detects the plain-text response of a Tomcat connector that expects TLS. */
-	static void check(HttpResponse answer) throws ExpectsTlsException {
-		if (answer.getCode() == 400 && !answer.containsHeader("Date") && !answer.containsHeader("Content-Length")
-				&& !answer.containsHeader("Transfer-Encoding")) {
+	static void check(HttpResponse ownerResponse) throws ExpectsTlsException {
+		if (ownerResponse.getCode() == 400 && !ownerResponse.containsHeader("Date")
+				&& !ownerResponse.containsHeader("Content-Length")
+				&& !ownerResponse.containsHeader("Transfer-Encoding")) {
 			throw new ExpectsTlsException();
 		}
 	}

@@ -45,21 +45,24 @@ public interface RequestKey {
 		if (kind.equals("path") && colon < 0) {
 			return (request) -> PathSegment.decode(request.path());
 		}
-		if (!name.isEmpty()) {
-			switch (kind) {
-				case "path":
-					return name.matches("[1-9][0-9]?") ? new PathSegment(Integer.parseInt(name))
-							: (request) -> request.variable(name);
-				case "header":
-					return (request) -> request.header(name);
-				case "cookie":
-					return new Cookie(name);
-				case "param":
-					return (request) -> request.param(name);
-				default:
-			}
+		if (name.isEmpty()) {
+			throw invalid(text);
 		}
-		throw new IllegalArgumentException("'" + text + "' must be 'path', 'path:NUMBER', 'path:NAME', 'header:NAME', "
+		return switch (kind) {
+			case "path" -> name.matches("[1-9][0-9]?") ? new PathSegment(Integer.parseInt(name))
+					: (request) -> request.variable(name);
+			case "header" -> (request) -> request.header(name);
+			case "cookie" -> (request) -> {
+				String value = request.cookie(name);
+				return (value != null) ? PathSegment.decode(value) : null;
+			};
+			case "param" -> (request) -> request.param(name);
+			default -> throw invalid(text);
+		};
+	}
+
+	private static IllegalArgumentException invalid(String text) {
+		return new IllegalArgumentException("'" + text + "' must be 'path', 'path:NUMBER', 'path:NAME', 'header:NAME', "
 				+ "'param:NAME', 'cookie:NAME' or an expression in '#{...}'");
 	}
 

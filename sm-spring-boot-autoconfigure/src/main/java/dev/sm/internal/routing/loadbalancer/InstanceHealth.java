@@ -9,11 +9,6 @@ import org.springframework.cloud.client.ServiceInstance;
 @FunctionalInterface
 public interface InstanceHealth {
 
-	/**
-	 * Returns whether an instance can receive requests.
-	 * @param instance an instance that discovery has returned
-	 * @return {@code false} if discovery reports it as unhealthy
-	 */
-	boolean isWell(ServiceInstance instance);
+	boolean isHealthy(ServiceInstance instance);
 
 }

@@ -68,7 +68,7 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 		Mono<List<ServiceInstance>> list = (supplier != null) ? supplier.get(request).next() : Mono.empty();
 		return list.onErrorResume(this::discoveryFailed)
 			.defaultIfEmpty(List.of())
-			.map((known) -> this.last.take(known, this.clock.getAsLong()));
+			.map((known) -> this.last.update(known, this.clock.getAsLong()));
 	}
 
 	private Mono<List<ServiceInstance>> discoveryFailed(Throwable ex) {

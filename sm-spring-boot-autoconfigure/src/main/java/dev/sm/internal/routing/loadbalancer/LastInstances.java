@@ -28,29 +28,31 @@ final class LastInstances {
 	 * @param list the instances; empty if discovery returned none
 	 * @param now the monotonic time in nanoseconds
 	 */
-	Instances take(List<ServiceInstance> list, long now) {
+	Instances update(List<ServiceInstance> list, long now) {
 		Known before = this.known;
-		if (before != null && before.answer == list) {
+		// a caching supplier returns the same list until discovery runs again
+		if (before != null && before.discovered == list) {
 			this.known = new Known(list, before.list, before.instances, now);
 			return before.instances;
 		}
 		// equal instances may differ in their health
-		return take(list, list.stream().filter(this.health::isWell).toList(), before, now);
+		return update(list, list.stream().filter(this.health::isHealthy).toList(), before, now);
 	}
 
-	private Instances take(List<ServiceInstance> answer, List<ServiceInstance> list, @Nullable Known before, long now) {
+	private Instances update(List<ServiceInstance> discovered, List<ServiceInstance> list, @Nullable Known before,
+			long now) {
 		if (list.isEmpty()) {
 			boolean kept = before != null && now - before.at - this.service.keepInstances().toNanos() < 0;
 			return (kept && before != null) ? before.instances : Instances.of(List.of(), this.service, null);
 		}
 		Instances instances = (before != null && before.list.equals(list)) ? before.instances
 				: Instances.of(list, this.service, (before != null) ? before.instances : null);
-		this.known = new Known(answer, list, instances, now);
+		this.known = new Known(discovered, list, instances, now);
 		return instances;
 	}
 
 	/** Last result of discovery, with the instances in use. */
-	private record Known(List<ServiceInstance> answer, List<ServiceInstance> list, Instances instances, long at) {
+	private record Known(List<ServiceInstance> discovered, List<ServiceInstance> list, Instances instances, long at) {
 
 	}
 

@@ -15,10 +15,10 @@ import org.springframework.http.server.reactive.ServerHttpRequest;
  * View of a received request, as Spring WebFlux presents it to a controller method.
  * Repeated values are joined with commas, and parameters do not include those of a form.
  *
- * @param sent the original path, before a filter has changed it
+ * @param originalPath the original path, before a filter has changed it
  * @param variables the variables of the matching pattern
  */
-record ExchangeView(ServerHttpRequest request, String sent, Map<String, ?> variables) implements RequestView {
+record ExchangeView(ServerHttpRequest request, String originalPath, Map<String, ?> variables) implements RequestView {
 
 	@Override
 	public String method() {
@@ -27,7 +27,7 @@ record ExchangeView(ServerHttpRequest request, String sent, Map<String, ?> varia
 
 	@Override
 	public String path() {
-		return this.sent.replaceAll(";[^/]*", "");
+		return this.originalPath.replaceAll(";[^/]*", "");
 	}
 
 	@Override

@@ -76,21 +76,21 @@ public final class ForwardingHandler implements HttpHandler {
 
 	@Override
 	public Mono<Void> handle(ServerHttpRequest request, ServerHttpResponse response) {
-		String mark = request.getHeaders().getFirst(ForwardingInfo.HEADER);
-		if (mark == null) {
+		String signature = request.getHeaders().getFirst(ForwardingInfo.HEADER);
+		if (signature == null) {
 			return routeClient(request, response);
 		}
 		try {
-			ForwardingInfo hop = this.reader.read(mark, request.getMethod().name(), ReactiveProxiedRequest.uri(request),
-					() -> isCertified(request.getSslInfo()));
-			if (hop == null) {
+			ForwardingInfo forwarding = this.reader.read(signature, request.getMethod().name(),
+					ReactiveProxiedRequest.uri(request), () -> isCertified(request.getSslInfo()));
+			if (forwarding == null) {
 				return routeClient(request.mutate().headers((headers) -> headers.remove(ForwardingInfo.HEADER)).build(),
 						response);
 			}
-			Arrival arrival = new Arrival(hop, () -> NettyExpectation.meet(request));
-			return new Call(new ReactiveOriginalClientRequest(request, hop.client()), response, arrival).route();
+			Arrival arrival = new Arrival(forwarding, () -> NettyExpectation.meet(request));
+			return new Call(new ReactiveOriginalClientRequest(request, forwarding.client()), response, arrival).route();
 		}
-		catch (ForwardingHeaderReader.UnsureException ex) {
+		catch (ForwardingHeaderReader.UnverifiableException ex) {
 			return ReactiveProxiedRequest.refuse(response, UNAVAILABLE,
 					"this instance cannot verify yet who sent the request");
 		}
@@ -118,18 +118,18 @@ public final class ForwardingHandler implements HttpHandler {
 
 		private final @Nullable Arrival arrival;
 
-		private final String sent;
+		private final String originalPath;
 
 		private Call(ServerHttpRequest request, ServerHttpResponse response, @Nullable Arrival arrival) {
 			this.request = request;
 			this.response = response;
 			this.arrival = arrival;
-			this.sent = request.getURI().getRawPath();
+			this.originalPath = request.getURI().getRawPath();
 		}
 
 		private Mono<Void> route() {
 			return ForwardingHandler.this.keys.get()
-				.find(this.request, this.response, this.sent)
+				.find(this.request, this.response, this.originalPath)
 				// an expression has refused the request, and does so again before a
 				// controller handles it
 				.onErrorComplete()
@@ -141,17 +141,17 @@ public final class ForwardingHandler implements HttpHandler {
 			if (found.isEmpty()) {
 				return serve(null, Mono::empty);
 			}
-			TargetResolver services = ForwardingHandler.this.forwarder.get().services();
-			TargetResolver.Target target = services.target(found.get());
-			ServedShards.Visit visit = ForwardingHandler.this.served.enter(target.service(), target.shardId());
-			if (visit != null) {
-				return serve(target, visit);
+			TargetResolver targets = ForwardingHandler.this.forwarder.get().targets();
+			TargetResolver.Target target = targets.target(found.get());
+			ServedShards.RequestPermit permit = ForwardingHandler.this.served.enter(target.service(), target.shardId());
+			if (permit != null) {
+				return serve(target, permit);
 			}
-			return services.isStandby(target, this.request.getHeaders().getFirst(ShardHeaders.READ))
-					? serve(target, () -> again(target)) : forward(target);
+			return targets.isStandby(target, this.request.getHeaders().getFirst(ShardHeaders.READ))
+					? serve(target, () -> forwardAfterLoss(target)) : forward(target);
 		}
 
-		private Mono<Void> serve(TargetResolver.Target target, ServedShards.Visit visit) {
+		private Mono<Void> serve(TargetResolver.Target target, ServedShards.RequestPermit permit) {
 			Sinks.Empty<Void> left = Sinks.empty();
 			Runnable leave = () -> {
 				if (MediaType.TEXT_EVENT_STREAM.isCompatibleWith(this.response.getHeaders().getContentType())) {
@@ -161,13 +161,13 @@ public final class ForwardingHandler implements HttpHandler {
 					NettySockets.leave(this.request);
 				}
 			};
-			ForwardingHandler.this.streams.add(visit.shard(), leave);
+			ForwardingHandler.this.streams.add(permit.shard(), leave);
 			addOwnerHeaders(target);
 			return serve(target, () -> {
-				visit.close();
-				return again(target);
+				permit.close();
+				return forwardAfterLoss(target);
 			}).takeUntilOther(left.asMono()).doFinally((signal) -> {
-				Runnable remove = () -> ForwardingHandler.this.streams.remove(visit.shard(), leave);
+				Runnable remove = () -> ForwardingHandler.this.streams.remove(permit.shard(), leave);
 				// a WebSocket lasts longer than its request
 				if (!NettySockets.whenClosed(this.request, remove)) {
 					remove.run();
@@ -175,16 +175,17 @@ public final class ForwardingHandler implements HttpHandler {
 				else if (!ForwardingHandler.this.forwarder.get().isServedHere(target)) {
 					leave.run();
 				}
-				visit.close();
+				permit.close();
 			});
 		}
 
-		private Mono<Void> serve(TargetResolver.@Nullable Target target, Supplier<Mono<Void>> again) {
+		private Mono<Void> serve(TargetResolver.@Nullable Target target, Supplier<Mono<Void>> forwardAfterLoss) {
 			if (this.arrival != null) {
 				this.arrival.accept();
 			}
 			return Mono.defer(() -> ForwardingHandler.this.next.handle(this.request, this.response))
-				.contextWrite((context) -> context.put(LocalRequest.class, new LocalRequest(this.sent, target, again)));
+				.contextWrite((context) -> context.put(LocalRequest.class,
+						new LocalRequest(this.originalPath, target, forwardAfterLoss)));
 		}
 
 		private void addOwnerHeaders(TargetResolver.Target target) {
@@ -201,10 +202,10 @@ public final class ForwardingHandler implements HttpHandler {
 						"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled");
 			}
 			ForwardingHandler.this.beforeForward.accept(this.request, this.response);
-			ReactiveProxiedRequest inbound = new ReactiveProxiedRequest(this.request, this.response, this.arrival);
+			ReactiveProxiedRequest proxied = new ReactiveProxiedRequest(this.request, this.response, this.arrival);
 			if (NettySockets.isRequested(this.request)) {
 				return NettySockets.areSupported(this.request)
-						? NettySockets.forward(new ForwardedSocket(forwarder, inbound, target), this.request,
+						? NettySockets.forward(new ForwardedSocket(forwarder, proxied, target), this.request,
 								this.response)
 						: ReactiveProxiedRequest.refuse(this.response, ShardHeaders.MISDIRECTED,
 								"shard " + target.shardId()
@@ -212,15 +213,15 @@ public final class ForwardingHandler implements HttpHandler {
 			}
 			byte[] body = ReactiveProxiedRequest.hasBody(this.request) ? null : new byte[0];
 			// a new connection may look up the owner's address, which blocks
-			Schedulers.boundedElastic().schedule(() -> forwarder.forward(inbound, target, body));
-			return inbound.result();
+			Schedulers.boundedElastic().schedule(() -> forwarder.forward(proxied, target, body));
+			return proxied.result();
 		}
 
 		/**
 		 * Forwards a request that a method has rejected because its shard was lost; the
 		 * next owner can serve it.
 		 */
-		private Mono<Void> again(TargetResolver.Target target) {
+		private Mono<Void> forwardAfterLoss(TargetResolver.Target target) {
 			return (ReactiveProxiedRequest.hasBody(this.request)
 					|| ForwardingHandler.this.forwarder.get().isServedHere(target))
 							? ReactiveProxiedRequest.refuse(this.response, UNAVAILABLE,

@@ -11,9 +11,10 @@ import reactor.core.publisher.Mono;
  *
  * @param target the shard that it is served for, or {@code null} if it had no key when it
  * arrived
- * @param again sends the request to the next owner, because this instance has lost the
- * shard before it did anything
+ * @param forwardAfterLoss sends the request to the next owner, because this instance has
+ * lost the shard before it did anything
  */
-record LocalRequest(String sent, TargetResolver.@Nullable Target target, Supplier<Mono<Void>> again) {
+record LocalRequest(String originalPath, TargetResolver.@Nullable Target target,
+		Supplier<Mono<Void>> forwardAfterLoss) {
 
 }

@@ -46,17 +46,17 @@ final class NettySockets {
 	 * Forwards a WebSocket to its owner. The result never completes after the upgrade.
 	 */
 	static Mono<Void> forward(ForwardedSocket socket, ServerHttpRequest request, ServerHttpResponse response) {
-		return Mono.fromCallable(socket::answer)
+		return Mono.fromCallable(socket::awaitHandshake)
 			.subscribeOn(Schedulers.boundedElastic())
 			.singleOptional()
-			.flatMap((handshake) -> handshake.map((answered) -> answer(answered, request, response))
-				.orElseGet(() -> ReactiveProxiedRequest.refuse(response, UNAVAILABLE, socket.unanswered())))
+			.flatMap((handshake) -> handshake.map((completed) -> respond(completed, request, response))
+				.orElseGet(() -> ReactiveProxiedRequest.refuse(response, UNAVAILABLE, socket.failureReason())))
 			.doOnCancel(socket::close);
 	}
 
-	private static Mono<Void> answer(SocketHandshake handshake, ServerHttpRequest request,
+	private static Mono<Void> respond(SocketHandshake handshake, ServerHttpRequest request,
 			ServerHttpResponse response) {
-		if (handshake.isAgreed()) {
+		if (handshake.isUpgraded()) {
 			return Netty.join(handshake, request);
 		}
 		handshake.close();

@@ -25,7 +25,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 
 	private final Supplier<ReactiveKeyFinder> keys;
 
-	private final Supplier<TargetResolver> services;
+	private final Supplier<TargetResolver> targets;
 
 	private final ServedShards served;
 
@@ -33,13 +33,13 @@ public final class OwnerFilter implements WebFilter, Ordered {
 
 	/**
 	 * Creates the filter.
-	 * @param services supplies the owners, for requests with a key
+	 * @param targets supplies the owners, for requests with a key
 	 * @param served the shards that this instance serves
 	 */
-	public OwnerFilter(Supplier<ReactiveKeyFinder> keys, Supplier<TargetResolver> services, ServedShards served,
+	public OwnerFilter(Supplier<ReactiveKeyFinder> keys, Supplier<TargetResolver> targets, ServedShards served,
 			Consumer<ServerWebExchange> before) {
 		this.keys = keys;
-		this.services = services;
+		this.targets = targets;
 		this.served = served;
 		this.before = before;
 	}
@@ -59,8 +59,8 @@ public final class OwnerFilter implements WebFilter, Ordered {
 			}
 			this.before.accept(exchange);
 			return this.keys.get()
-				.find(exchange.getRequest(), exchange.getResponse(), local.get().sent())
-				.map((found) -> this.services.get().target(found))
+				.find(exchange.getRequest(), exchange.getResponse(), local.get().originalPath())
+				.map((found) -> this.targets.get().target(found))
 				.singleOptional()
 				.flatMap((target) -> serve(exchange, chain, local.get(), target));
 		});
@@ -75,10 +75,10 @@ public final class OwnerFilter implements WebFilter, Ordered {
 		if (known != null && known.isSame(target.get())) {
 			return chain.filter(exchange)
 				.onErrorResume(ShardNotHeldException.class,
-						(ex) -> exchange.getResponse().isCommitted() ? Mono.error(ex) : local.again().get());
+						(ex) -> exchange.getResponse().isCommitted() ? Mono.error(ex) : local.forwardAfterLoss().get());
 		}
-		ServedShards.Visit visit = this.served.enter(target.get().service(), target.get().shardId());
-		return (visit != null) ? chain.filter(exchange).doFinally((signal) -> visit.close()) : ReactiveProxiedRequest
+		ServedShards.RequestPermit permit = this.served.enter(target.get().service(), target.get().shardId());
+		return (permit != null) ? chain.filter(exchange).doFinally((signal) -> permit.close()) : ReactiveProxiedRequest
 			.refuse(exchange.getResponse(), ShardHeaders.MISDIRECTED, "shard " + target.get().shardId()
 					+ " is owned by another instance; "
 					+ "to be forwarded, a request must have its key when it arrives: in its path, query or headers");

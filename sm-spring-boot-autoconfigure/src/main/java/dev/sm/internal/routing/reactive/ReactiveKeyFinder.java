@@ -1,5 +1,6 @@
 package dev.sm.internal.routing.reactive;
 
+import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +15,14 @@ import reactor.core.publisher.Mono;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatusCode;
 import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.reactive.HandlerMapping;
+import org.springframework.web.reactive.result.method.RequestMappingInfo;
 import org.springframework.web.reactive.result.method.RequestMappingInfoHandlerMapping;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.adapter.DefaultServerWebExchange;
@@ -61,14 +64,14 @@ public final class ReactiveKeyFinder {
 
 	/**
 	 * Finds the key of a request.
-	 * @param sent the original path, before a filter has changed it
+	 * @param originalPath the original path, before a filter has changed it
 	 * @return the key and its route; empty if any instance may serve the request
 	 */
-	Mono<KeyRoute.Found> find(ServerHttpRequest request, ServerHttpResponse response, String sent) {
+	Mono<KeyRoute.Found> find(ServerHttpRequest request, ServerHttpResponse response, String originalPath) {
 		if (this.mappings.isEmpty() && this.configured.isEmpty()) {
 			return Mono.empty();
 		}
-		ServerWebExchange exchange = new DefaultServerWebExchange(request, new Unanswered(response),
+		ServerWebExchange exchange = new DefaultServerWebExchange(request, new DiscardingResponse(response),
 				(any) -> Mono.empty(), this.codecs, new AcceptHeaderLocaleContextResolver());
 		return Flux.fromIterable(this.mappings)
 			.concatMap((mapping) -> mapping.getHandler(exchange))
@@ -76,31 +79,31 @@ public final class ReactiveKeyFinder {
 			// Spring WebFlux responds with the reason
 			.onErrorComplete()
 			.singleOptional()
-			.flatMap((handler) -> Mono.justOrEmpty(find(exchange, handler.orElse(null), sent)));
+			.flatMap((handler) -> Mono.justOrEmpty(find(exchange, handler.orElse(null), originalPath)));
 	}
 
-	private KeyRoute.@Nullable Found find(ServerWebExchange exchange, @Nullable Object handler, String sent) {
+	private KeyRoute.@Nullable Found find(ServerWebExchange exchange, @Nullable Object handler, String originalPath) {
 		ServerHttpRequest request = exchange.getRequest();
 		KeyRoute route = (handler instanceof HandlerMethod method) ? this.annotated.of(method) : null;
 		if (route != null) {
-			return route.find(new ExchangeView(request, sent,
+			return route.find(new ExchangeView(request, originalPath,
 					exchange.getAttributeOrDefault(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE, Map.of())));
 		}
 		for (PathRoute path : this.configured) {
 			Map<String, String> variables = path.match(request.getPath().pathWithinApplication());
 			if (variables != null) {
-				return path.route().find(new ExchangeView(request, sent, variables));
+				return path.route().find(new ExchangeView(request, originalPath, variables));
 			}
 		}
 		return null;
 	}
 
-	/** Response that ignores what a mapping answers while it is only asked. */
-	private static final class Unanswered extends ServerHttpResponseDecorator {
+	/** Response that ignores what a mapping writes during the lookup. */
+	private static final class DiscardingResponse extends ServerHttpResponseDecorator {
 
 		private final HttpHeaders headers = new HttpHeaders();
 
-		private Unanswered(ServerHttpResponse response) {
+		private DiscardingResponse(ServerHttpResponse response) {
 			super(response);
 		}
 
@@ -110,13 +113,46 @@ public final class ReactiveKeyFinder {
 		}
 
 		@Override
-		public boolean setStatusCode(org.springframework.http.@Nullable HttpStatusCode status) {
+		public boolean setStatusCode(@Nullable HttpStatusCode status) {
 			return false;
 		}
 
 		@Override
 		public Mono<Void> setComplete() {
 			return Mono.empty();
+		}
+
+	}
+
+	/**
+	 * Copy of a handler mapping that finds methods without their controllers.
+	 */
+	private static final class MethodLookup extends RequestMappingInfoHandlerMapping {
+
+		MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context) {
+			setApplicationContext(context);
+			original.getHandlerMethods()
+				.forEach((mapping, method) -> registerMapping(mapping, method.getBean(), method.getMethod()));
+		}
+
+		@Override
+		public Mono<Object> getHandler(ServerWebExchange exchange) {
+			try {
+				return Mono.justOrEmpty(lookupHandlerMethod(exchange));
+			}
+			catch (Exception ex) {
+				return Mono.error(ex);
+			}
+		}
+
+		@Override
+		protected boolean isHandler(Class<?> beanType) {
+			return false;
+		}
+
+		@Override
+		protected @Nullable RequestMappingInfo getMappingForMethod(Method method, Class<?> handlerType) {
+			return null;
 		}
 
 	}

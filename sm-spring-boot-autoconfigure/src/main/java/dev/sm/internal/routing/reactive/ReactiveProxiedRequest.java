@@ -33,7 +33,7 @@ import org.springframework.http.server.reactive.SslInfo;
 final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sink {
 
 	/** The start of a response that is held, so that its request can be repeated. */
-	private static final int BUFFER = 8192;
+	private static final int MAX_HELD_BYTES = 8192;
 
 	private final ServerHttpRequest request;
 
@@ -50,11 +50,11 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	private int held;
 
-	private volatile @Nullable HttpResponse answer;
+	private volatile @Nullable HttpResponse ownerResponse;
 
 	private volatile @Nullable Watcher watcher;
 
-	private volatile boolean left;
+	private volatile boolean clientLeft;
 
 	ReactiveProxiedRequest(ServerHttpRequest request, ServerHttpResponse response, @Nullable Arrival arrival) {
 		this.request = request;
@@ -77,7 +77,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	/** Returns the response, which ends when the client has received it. */
 	Mono<Void> result() {
 		return this.result.asMono().flatMap(Function.identity()).doOnCancel(() -> {
-			this.left = true;
+			this.clientLeft = true;
 			refused(new IOException("the client has gone"));
 		});
 	}
@@ -134,13 +134,13 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	}
 
 	@Override
-	public @Nullable Sink answer(HttpResponse answer, boolean body, Watcher watcher) throws IOException {
-		this.answer = answer;
+	public @Nullable Sink startResponse(HttpResponse ownerResponse, boolean body, Watcher watcher) throws IOException {
+		this.ownerResponse = ownerResponse;
 		this.watcher = watcher;
-		if (this.left) {
+		if (this.clientLeft) {
 			throw new IOException("the client has gone");
 		}
-		if (body && !answer.containsHeader(HttpHeaders.CONTENT_LENGTH)) {
+		if (body && !ownerResponse.containsHeader(HttpHeaders.CONTENT_LENGTH)) {
 			// the start of a stream may be all for some time
 			commit(this::stream);
 		}
@@ -148,27 +148,27 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	}
 
 	private void commit(Function<HttpResponse, Mono<Void>> how) {
-		HttpResponse answer = this.answer;
-		if (answer != null && this.committed.compareAndSet(false, true)) {
+		HttpResponse ownerResponse = this.ownerResponse;
+		if (ownerResponse != null && this.committed.compareAndSet(false, true)) {
 			this.result.tryEmitValue(Mono.defer(() -> {
-				this.response.setStatusCode(HttpStatusCode.valueOf(answer.getCode()));
+				this.response.setStatusCode(HttpStatusCode.valueOf(ownerResponse.getCode()));
 				HttpHeaders headers = new HttpHeaders();
-				long length = ForwardedHeaders.answer(answer, headers::add);
+				long length = ForwardedHeaders.copyResponse(ownerResponse, headers::add);
 				if (length >= 0) {
 					headers.setContentLength(length);
 				}
 				headers.forEach(this.response.getHeaders()::put);
-				return how.apply(answer);
+				return how.apply(ownerResponse);
 			}));
 		}
 	}
 
-	private Mono<Void> stream(HttpResponse answer) {
+	private Mono<Void> stream(HttpResponse ownerResponse) {
 		// the first, empty group sends the headers
 		return watched(this.response.writeAndFlushWith(buffers().map(Mono::just).startWith(Mono.<DataBuffer>empty())));
 	}
 
-	private Mono<Void> write(HttpResponse answer) {
+	private Mono<Void> write(HttpResponse ownerResponse) {
 		return watched(this.response.writeWith(buffers()));
 	}
 
@@ -195,7 +195,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	public synchronized void add(byte[] chunk) {
 		this.chunks.tryEmitNext(chunk);
 		this.held += chunk.length;
-		if (this.held >= BUFFER) {
+		if (this.held >= MAX_HELD_BYTES) {
 			commit(this::write);
 		}
 	}
@@ -208,20 +208,20 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	@Override
 	public boolean isCommitted() {
-		return this.committed.get() || this.left;
+		return this.committed.get() || this.clientLeft;
 	}
 
 	@Override
 	public boolean isEventStream() {
-		HttpResponse answer = this.answer;
-		return answer != null && answer.containsHeader(HttpHeaders.CONTENT_TYPE)
-				&& String.valueOf(answer.getFirstHeader(HttpHeaders.CONTENT_TYPE).getValue())
+		HttpResponse ownerResponse = this.ownerResponse;
+		return ownerResponse != null && ownerResponse.containsHeader(HttpHeaders.CONTENT_TYPE)
+				&& String.valueOf(ownerResponse.getFirstHeader(HttpHeaders.CONTENT_TYPE).getValue())
 					.startsWith(MediaType.TEXT_EVENT_STREAM_VALUE);
 	}
 
 	@Override
 	public synchronized void reset() {
-		this.answer = null;
+		this.ownerResponse = null;
 		this.chunks = Sinks.many().unicast().onBackpressureBuffer();
 		this.held = 0;
 	}
@@ -251,7 +251,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	/** Ends a response without a body, and a stream at the place that it has reached. */
 	@Override
 	public synchronized void complete() {
-		commit((answer) -> this.response.setComplete());
+		commit((ownerResponse) -> this.response.setComplete());
 		this.chunks.tryEmitComplete();
 	}
 

@@ -44,7 +44,7 @@ public final class ForwardingFilter implements Filter {
 	 */
 	static final String LOST = ForwardingFilter.class.getName() + ".LOST";
 
-	/** An eighth of the memory. */
+	/** Forms may use an eighth of the heap. */
 	private final HeldForms forms = new HeldForms(Runtime.getRuntime().maxMemory() / 8);
 
 	private final Supplier<KeyFinder> keys;
@@ -94,16 +94,16 @@ public final class ForwardingFilter implements Filter {
 			chain.doFilter(request, response);
 			return;
 		}
-		String mark = request.getHeader(ForwardingInfo.HEADER);
-		if (mark == null) {
+		String signature = request.getHeader(ForwardingInfo.HEADER);
+		if (signature == null) {
 			route(request, response, chain);
 			return;
 		}
 		try {
-			ForwardingInfo hop = ServletProxiedRequest.hop(this.reader, request, mark);
-			route((hop != null) ? new OriginalClientRequest(request, hop) : request, response, chain);
+			ForwardingInfo forwarding = ServletProxiedRequest.verify(this.reader, request, signature);
+			route((forwarding != null) ? new OriginalClientRequest(request, forwarding) : request, response, chain);
 		}
-		catch (ForwardingHeaderReader.UnsureException ex) {
+		catch (ForwardingHeaderReader.UnverifiableException ex) {
 			response.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
 		}
 	}
@@ -122,19 +122,19 @@ public final class ForwardingFilter implements Filter {
 			return;
 		}
 		byte[] form = lookup.form();
-		request.setAttribute(ServletView.SENT, request.getRequestURI());
+		request.setAttribute(ServletView.ORIGINAL_PATH, request.getRequestURI());
 		HttpServletRequest replayed = (form != null) ? new FormRequest(request, form) : request;
 		if (found == null) {
 			accept(arrival);
 			chain.doFilter(replayed, response);
 			return;
 		}
-		TargetResolver.Target target = this.forwarder.get().services().target(found);
+		TargetResolver.Target target = this.forwarder.get().targets().target(found);
 		if (!serve(replayed, response, chain, target, arrival)) {
 			forward(request, response, target, form);
 		}
 		else if (request.getAttribute(LOST) != null && !response.isCommitted()) {
-			again(request, response, target, form);
+			forwardAfterLoss(request, response, target, form);
 		}
 	}
 
@@ -147,27 +147,27 @@ public final class ForwardingFilter implements Filter {
 	/** Serves a request on this instance, if it may. */
 	private boolean serve(HttpServletRequest request, HttpServletResponse response, FilterChain chain,
 			TargetResolver.Target target, @Nullable Arrival arrival) throws IOException, ServletException {
-		ServedShards.Visit visit = this.served.enter(target.service(), target.shardId());
-		if (visit == null && !this.forwarder.get().services().isStandby(target, request.getHeader(ShardHeaders.READ))) {
+		ServedShards.RequestPermit permit = this.served.enter(target.service(), target.shardId());
+		if (permit == null && !this.forwarder.get().targets().isStandby(target, request.getHeader(ShardHeaders.READ))) {
 			return false;
 		}
 		accept(arrival);
 		request.setAttribute(TARGET, target);
-		if (visit == null) {
+		if (permit == null) {
 			chain.doFilter(request, response);
 			return true;
 		}
 		addOwnerHeaders(request, response, target);
 		boolean upgrades = request.getHeader("Upgrade") != null;
 		try {
-			chain.doFilter(upgrades ? new SocketRequest(request, visit.shard(), this.streams) : request, response);
+			chain.doFilter(upgrades ? new SocketRequest(request, permit.shard(), this.streams) : request, response);
 		}
 		finally {
 			if (request.isAsyncStarted()) {
-				request.getAsyncContext().addListener(new Stay(visit, this.streams, request, response));
+				request.getAsyncContext().addListener(new AsyncPermitHolder(permit, this.streams, request, response));
 			}
 			else {
-				visit.close();
+				permit.close();
 			}
 		}
 		return true;
@@ -209,14 +209,14 @@ public final class ForwardingFilter implements Filter {
 
 	private static void openSocket(ForwardedSocket socket, HttpServletRequest request, HttpServletResponse response)
 			throws IOException, ServletException {
-		SocketHandshake handshake = socket.answer();
+		SocketHandshake handshake = socket.awaitHandshake();
 		if (handshake == null) {
-			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, socket.unanswered());
+			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, socket.failureReason());
 			return;
 		}
 		response.setStatus(handshake.status());
 		handshake.headers(response::addHeader);
-		if (handshake.isAgreed()) {
+		if (handshake.isUpgraded()) {
 			request.upgrade(SocketTunnel.class).join(handshake);
 		}
 		else {
@@ -228,8 +228,8 @@ public final class ForwardingFilter implements Filter {
 	 * Forwards a request that a method has rejected because its shard was lost; the next
 	 * owner can serve it.
 	 */
-	private void again(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target,
-			byte @Nullable [] form) throws IOException, ServletException {
+	private void forwardAfterLoss(HttpServletRequest request, HttpServletResponse response,
+			TargetResolver.Target target, byte @Nullable [] form) throws IOException, ServletException {
 		response.reset();
 		boolean bodyIsGone = form == null && ServletProxiedRequest.hasBody(request);
 		if (bodyIsGone || this.forwarder.get().isServedHere(target)) {
@@ -241,9 +241,9 @@ public final class ForwardingFilter implements Filter {
 	}
 
 	/** Asynchronous request that keeps its shard until it completes. */
-	private static final class Stay implements AsyncListener, Runnable {
+	private static final class AsyncPermitHolder implements AsyncListener, Runnable {
 
-		private final ServedShards.Visit visit;
+		private final ServedShards.RequestPermit permit;
 
 		private final OpenStreams streams;
 
@@ -251,13 +251,13 @@ public final class ForwardingFilter implements Filter {
 
 		private final HttpServletResponse response;
 
-		private Stay(ServedShards.Visit visit, OpenStreams streams, HttpServletRequest request,
+		private AsyncPermitHolder(ServedShards.RequestPermit permit, OpenStreams streams, HttpServletRequest request,
 				HttpServletResponse response) {
-			this.visit = visit;
+			this.permit = permit;
 			this.streams = streams;
 			this.request = request;
 			this.response = response;
-			streams.add(visit.shard(), this);
+			streams.add(permit.shard(), this);
 		}
 
 		/** Called when its shard leaves. */
@@ -270,8 +270,8 @@ public final class ForwardingFilter implements Filter {
 
 		@Override
 		public void onComplete(AsyncEvent event) {
-			this.streams.remove(this.visit.shard(), this);
-			this.visit.close();
+			this.streams.remove(this.permit.shard(), this);
+			this.permit.close();
 		}
 
 		@Override

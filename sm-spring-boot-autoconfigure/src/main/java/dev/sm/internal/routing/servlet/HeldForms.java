@@ -12,21 +12,17 @@ import jakarta.servlet.AsyncListener;
  */
 final class HeldForms {
 
-	private final long max;
+	private final long maxBytes;
 
 	private final AtomicLong held = new AtomicLong();
 
-	/**
-	 * Creates it.
-	 * @param max how many bytes all forms may have
-	 */
-	HeldForms(long max) {
-		this.max = max;
+	HeldForms(long maxBytes) {
+		this.maxBytes = maxBytes;
 	}
 
 	/** Takes a form, if there is room. */
 	boolean take(int bytes) {
-		boolean fits = this.held.addAndGet(bytes) <= this.max;
+		boolean fits = this.held.addAndGet(bytes) <= this.maxBytes;
 		if (!fits) {
 			this.held.addAndGet(-bytes);
 		}

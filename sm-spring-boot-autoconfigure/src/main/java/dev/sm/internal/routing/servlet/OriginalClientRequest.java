@@ -28,9 +28,9 @@ final class OriginalClientRequest extends HttpServletRequestWrapper {
 
 	private @Nullable Object certificates;
 
-	OriginalClientRequest(HttpServletRequest request, ForwardingInfo hop) throws ServletException {
+	OriginalClientRequest(HttpServletRequest request, ForwardingInfo forwarding) throws ServletException {
 		super(request);
-		this.client = hop.client();
+		this.client = forwarding.client();
 		this.hidden.add(ForwardingInfo.HEADER);
 		request.setAttribute(ServletProxiedRequest.FORWARDED, true);
 		this.hidden.addAll(StringUtils.commaDelimitedListToSet(this.client.added()));
@@ -40,7 +40,7 @@ final class OriginalClientRequest extends HttpServletRequestWrapper {
 		catch (GeneralSecurityException ex) {
 			throw new ServletException(ex);
 		}
-		request.setAttribute(ServletProxiedRequest.ARRIVAL, new Arrival(hop, () -> {
+		request.setAttribute(ServletProxiedRequest.ARRIVAL, new Arrival(forwarding, () -> {
 			// the container sends the expected response when the body is read
 		}));
 	}

@@ -60,20 +60,20 @@ public final class OriginalClientValve extends ValveBase {
 			getNext().invoke(request, response);
 			return;
 		}
-		String mark = request.getHeader(ForwardingInfo.HEADER);
-		ForwardingInfo hop = null;
-		if (mark != null) {
+		String signature = request.getHeader(ForwardingInfo.HEADER);
+		ForwardingInfo forwarding = null;
+		if (signature != null) {
 			request.getCoyoteRequest().getMimeHeaders().removeHeader(ForwardingInfo.HEADER);
 			try {
-				hop = ServletProxiedRequest.hop(this.reader, request, mark);
+				forwarding = ServletProxiedRequest.verify(this.reader, request, signature);
 			}
-			catch (ForwardingHeaderReader.UnsureException ex) {
+			catch (ForwardingHeaderReader.UnverifiableException ex) {
 				response.sendError(503);
 				return;
 			}
 		}
-		if (hop != null) {
-			restore(request, response, hop);
+		if (forwarding != null) {
+			restore(request, response, forwarding);
 			checkSession(request);
 		}
 		else if (length(request) > this.limit) {
@@ -92,8 +92,8 @@ public final class OriginalClientValve extends ValveBase {
 		}
 	}
 
-	private static void restore(Request request, Response response, ForwardingInfo hop) throws ServletException {
-		ClientView client = hop.client();
+	private static void restore(Request request, Response response, ForwardingInfo forwarding) throws ServletException {
+		ClientView client = forwarding.client();
 		org.apache.coyote.Request coyote = request.getCoyoteRequest();
 		coyote.scheme().setString(client.scheme());
 		coyote.serverName().setString(client.server());
@@ -117,7 +117,7 @@ public final class OriginalClientValve extends ValveBase {
 		// Tomcat would accept each request immediately
 		boolean expects = coyote.hasExpectation();
 		coyote.setExpectation(false);
-		request.setAttribute(ServletProxiedRequest.ARRIVAL, new Arrival(hop, () -> {
+		request.setAttribute(ServletProxiedRequest.ARRIVAL, new Arrival(forwarding, () -> {
 			coyote.setExpectation(expects);
 			response.getCoyoteResponse().action(ActionCode.ACK, ContinueResponseTiming.ALWAYS);
 		}));

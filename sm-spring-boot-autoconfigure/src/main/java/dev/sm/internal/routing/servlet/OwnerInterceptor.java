@@ -29,22 +29,22 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnerInterceptor.class);
 
-	private static final String VISIT = OwnerInterceptor.class.getName() + ".VISIT";
+	private static final String PERMIT = OwnerInterceptor.class.getName() + ".PERMIT";
 
 	private final Supplier<KeyFinder> keys;
 
-	private final Supplier<TargetResolver> services;
+	private final Supplier<TargetResolver> targets;
 
 	private final ServedShards served;
 
 	/**
 	 * Creates the interceptor.
-	 * @param services supplies the owners, for requests with a key
+	 * @param targets supplies the owners, for requests with a key
 	 * @param served the shards that this instance serves
 	 */
-	public OwnerInterceptor(Supplier<KeyFinder> keys, Supplier<TargetResolver> services, ServedShards served) {
+	public OwnerInterceptor(Supplier<KeyFinder> keys, Supplier<TargetResolver> targets, ServedShards served) {
 		this.keys = keys;
-		this.services = services;
+		this.targets = targets;
 		this.served = served;
 	}
 
@@ -56,27 +56,27 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 		if (found == null) {
 			return true;
 		}
-		TargetResolver.Target target = this.services.get().target(found);
+		TargetResolver.Target target = this.targets.get().target(found);
 		if (request.getAttribute(ForwardingFilter.TARGET) instanceof TargetResolver.Target known
 				&& known.isSame(target)) {
 			return true;
 		}
-		ServedShards.Visit visit = this.served.enter(target.service(), target.shardId());
-		if (visit == null) {
+		ServedShards.RequestPermit permit = this.served.enter(target.service(), target.shardId());
+		if (permit == null) {
 			Refusal.send(response, ShardHeaders.MISDIRECTED, "shard " + target.shardId()
 					+ " is owned by another instance; "
 					+ "to be forwarded, a request must have its key when it arrives: in its path, query, headers or form");
 			return false;
 		}
-		request.setAttribute(VISIT, visit);
+		request.setAttribute(PERMIT, permit);
 		return true;
 	}
 
 	@Override
 	public void afterCompletion(HttpServletRequest request, HttpServletResponse response, Object handler,
 			@Nullable Exception ex) {
-		if (request.getAttribute(VISIT) instanceof ServedShards.Visit visit) {
-			visit.close();
+		if (request.getAttribute(PERMIT) instanceof ServedShards.RequestPermit permit) {
+			permit.close();
 		}
 	}
 
@@ -97,7 +97,7 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 			return new ModelAndView();
 		}
 		catch (IOException failure) {
-			logger.debug("A request could not be answered", failure);
+			logger.debug("Could not send the response", failure);
 			return null;
 		}
 	}

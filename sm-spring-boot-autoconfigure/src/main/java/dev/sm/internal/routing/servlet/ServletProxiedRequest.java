@@ -75,9 +75,10 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	}
 
 	/** Verifies the forwarding header of a request. */
-	static @Nullable ForwardingInfo hop(ForwardingHeaderReader reader, HttpServletRequest request, String mark)
-			throws ForwardingHeaderReader.UnsureException {
-		return reader.read(mark, request.getMethod(), uri(request), () -> request.getAttribute(CERTIFICATES) != null);
+	static @Nullable ForwardingInfo verify(ForwardingHeaderReader reader, HttpServletRequest request, String signature)
+			throws ForwardingHeaderReader.UnverifiableException {
+		return reader.read(signature, request.getMethod(), uri(request),
+				() -> request.getAttribute(CERTIFICATES) != null);
 	}
 
 	/** Whether a request has a body that the client is still sending. */
@@ -128,9 +129,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	}
 
 	@Override
-	public @Nullable Sink answer(HttpResponse answer, boolean body, Watcher watcher) throws IOException {
-		this.response.setStatus(answer.getCode());
-		long length = ForwardedHeaders.answer(answer, this.response::addHeader);
+	public @Nullable Sink startResponse(HttpResponse ownerResponse, boolean body, Watcher watcher) throws IOException {
+		this.response.setStatus(ownerResponse.getCode());
+		long length = ForwardedHeaders.copyResponse(ownerResponse, this.response::addHeader);
 		if (length >= 0) {
 			this.response.setContentLengthLong(length);
 		}

@@ -23,7 +23,7 @@ import org.springframework.web.util.WebUtils;
 record ServletView(HttpServletRequest request, Map<String, ?> variables) implements RequestView {
 
 	/** Attribute with the original path, before a filter has changed it. */
-	static final String SENT = ServletView.class.getName() + ".SENT";
+	static final String ORIGINAL_PATH = ServletView.class.getName() + ".ORIGINAL_PATH";
 
 	/** Returns a view with the variables of the controller method's pattern. */
 	@SuppressWarnings("unchecked")
@@ -39,7 +39,7 @@ record ServletView(HttpServletRequest request, Map<String, ?> variables) impleme
 
 	@Override
 	public String path() {
-		Object sent = this.request.getAttribute(SENT);
+		Object sent = this.request.getAttribute(ORIGINAL_PATH);
 		String path = (sent != null) ? sent.toString() : this.request.getRequestURI();
 		return UrlPathHelper.defaultInstance.removeSemicolonContent(path);
 	}

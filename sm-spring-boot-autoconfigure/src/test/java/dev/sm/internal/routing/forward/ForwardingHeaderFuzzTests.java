@@ -24,7 +24,7 @@ public class ForwardingHeaderFuzzTests {
 			List.of(), "", "");
 
 	@TestFactory
-	Stream<DynamicTest> marks() {
+	Stream<DynamicTest> signer() {
 		return Fuzzing.tests(targets());
 	}
 
@@ -33,11 +33,11 @@ public class ForwardingHeaderFuzzTests {
 	 * @return the targets
 	 */
 	public static List<FuzzTarget> targets() {
-		ForwardingSigner marks = new ForwardingSigner(() -> List.of("a secret of participants"), () -> 0);
-		String mark = String.valueOf(marks.write(new ForwardingInfo(2, 41, CLIENT), BOUND));
+		ForwardingSigner signer = new ForwardingSigner(() -> List.of("a secret of participants"), () -> 0);
+		String mark = String.valueOf(signer.write(new ForwardingInfo(2, 41, CLIENT), BOUND));
 		return List.of(FuzzTarget.text("hop", Set.of(), (text) -> {
 			if (!text.equals(mark)) {
-				assertThat(marks.read(text, BOUND)).isNull();
+				assertThat(signer.read(text, BOUND)).isNull();
 			}
 		}, mark, "1.1.x", "..", "-1.-1."),
 				FuzzTarget.text("where a key is", Set.of(IllegalArgumentException.class), RequestKey::parse, "path",

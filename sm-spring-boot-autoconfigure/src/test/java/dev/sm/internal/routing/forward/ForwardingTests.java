@@ -141,14 +141,14 @@ class ForwardingTests {
 	}
 
 	@Test
-	void aHopMarkFromOutsideIsIgnored() throws Exception {
+	void aForwardingHeaderFromAClientIsIgnored() throws Exception {
 		for (String mark : List.of("99.9223372036854775807.AAAA", "1.1", "x", ".".repeat(500))) {
 			assertThat(send(request(wrong("1"), "/shard/1").header("Sm-Hop", mark)).body()).isEqualTo(owner("1"));
 		}
 	}
 
 	@Test
-	void aClientThatAsksIsToldTheOwner() throws Exception {
+	void aClientThatAsksLearnsTheOwner() throws Exception {
 		HttpResponse<String> asked = send(request(wrong("1"), "/shard/1").header("Sm-Client", "1"));
 		assertThat(asked.headers().firstValue("Sm-Owner")).contains(instance(owner("1")).url());
 		assertThat(asked.headers().firstValue("Sm-Shards")).contains("8");

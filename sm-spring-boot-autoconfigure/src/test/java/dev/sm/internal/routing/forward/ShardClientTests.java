@@ -56,7 +56,7 @@ class ShardClientTests {
 	}
 
 	@Test
-	void participantsAskTheOwnerWithoutAHop() {
+	void participantsCallTheOwnerDirectly() {
 		RestClient rest = rest(this.first.bean(ShardRequestInterceptor.class));
 		WebClient web = web(this.first.bean(ShardExchangeFilter.class));
 		Paths paths = HttpServiceProxyFactory.builderFor(RestClientAdapter.create(rest))
