@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * calculate the 64-bit FNV-1a in 32 bits, and keep 15 bits of a CRC-32.
  *
  * @param name the name in specs
- * @param function the function
  * @param values the number of its values, which start at 0
  */
 record CompatibleHash(String name, KeyHash function, long values) {
@@ -68,7 +67,6 @@ record CompatibleHash(String name, KeyHash function, long values) {
 
 	/**
 	 * Returns the hash function that a spec names.
-	 * @param spec the spec
 	 * @param hashes the functions that the algorithm accepts
 	 * @param standard the default function
 	 * @throws IllegalArgumentException if the algorithm does not accept the function

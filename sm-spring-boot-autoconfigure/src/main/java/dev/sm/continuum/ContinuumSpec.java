@@ -108,7 +108,8 @@ public record ContinuumSpec(String algorithm, Map<String, Integer> nodes, @Nulla
 	static String printable(String text) {
 		String start = (text.length() > MAX_NAME) ? text.substring(0, MAX_NAME) + "..." : text;
 		StringBuilder printable = new StringBuilder(start.length());
-		for (char c : start.toCharArray()) {
+		for (int i = 0; i < start.length(); i++) {
+			char c = start.charAt(i);
 			if (Character.isISOControl(c) || Character.isSurrogate(c)) {
 				printable.append(String.format("\\u%04x", (int) c));
 			}

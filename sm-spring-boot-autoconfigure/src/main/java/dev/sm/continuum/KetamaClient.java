@@ -6,7 +6,7 @@ import java.util.List;
  * Algorithm with the same placement as a given ketama client. It only loads the
  * implementation on first use, because most applications use none of these.
  *
- * @param name the name of the algorithm
+ * 
  */
 record KetamaClient(String name) implements ContinuumAlgorithm {
 

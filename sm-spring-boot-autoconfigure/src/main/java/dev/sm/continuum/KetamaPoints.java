@@ -35,7 +35,7 @@ enum KetamaPoints {
 
 		@Override
 		boolean byKeyHash(RingNodes nodes, CompatibleHash hash) {
-			return even(nodes) && hash != CompatibleHash.MD5;
+			return even(nodes) && !hash.equals(CompatibleHash.MD5);
 		}
 
 		private boolean even(RingNodes nodes) {

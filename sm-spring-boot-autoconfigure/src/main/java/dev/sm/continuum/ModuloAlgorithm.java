@@ -97,7 +97,7 @@ final class ModuloAlgorithm implements ContinuumAlgorithm {
 
 		@Override
 		boolean tally(Continuum to, MoveTally tally) {
-			if (!(to instanceof ModuloContinuum other) || this.hash != other.hash) {
+			if (!(to instanceof ModuloContinuum other) || !this.hash.name().equals(other.hash.name())) {
 				return false;
 			}
 			long remainders = (long) this.owners.length / gcd(this.owners.length, other.owners.length)

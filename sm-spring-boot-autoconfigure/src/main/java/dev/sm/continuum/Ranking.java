@@ -8,8 +8,7 @@ import java.util.PriorityQueue;
  * each further one would hold it if those before it were removed. The cost is
  * proportional to the number of nodes.
  *
- * @param nodes the nodes
- * @param slot the slot
+ * 
  */
 record Ranking(WeightedNodes nodes, int slot) {
 

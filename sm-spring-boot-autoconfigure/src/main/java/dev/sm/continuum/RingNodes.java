@@ -7,8 +7,6 @@ import java.util.Map;
 /**
  * Nodes of a spec with a weight above 0, in an order that is relevant if points coincide.
  *
- * @param names their names
- * @param weights their weights
  * @param total the sum of the weights
  */
 record RingNodes(String[] names, int[] weights, long total) {

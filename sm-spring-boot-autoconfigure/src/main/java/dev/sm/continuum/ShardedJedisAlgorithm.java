@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -87,7 +88,7 @@ final class ShardedJedisAlgorithm implements ContinuumAlgorithm {
 
 		private final int[] owners;
 
-		private SignedRing(ContinuumSpec spec, CompatibleHash hash, String[] names, TreeMap<Long, Integer> ring) {
+		private SignedRing(ContinuumSpec spec, CompatibleHash hash, String[] names, SortedMap<Long, Integer> ring) {
 			super(spec, hash.function(), names);
 			this.function = hash.name();
 			this.points = ring.keySet().stream().mapToLong(Long::longValue).toArray();

@@ -9,7 +9,6 @@ import com.dynatrace.hash4j.hashing.Hashing;
  * Nodes with a weight above 0, sorted by name, with the parameters of their draws.
  * Immutable.
  *
- * @param names their names
  * @param seeds a hash of each name
  * @param paces the inverse of each weight, by which a time of rate 1 is multiplied
  * @param weight the sum of the weights

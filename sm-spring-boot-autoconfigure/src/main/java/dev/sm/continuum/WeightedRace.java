@@ -41,7 +41,7 @@ final class WeightedRace {
 
 	/**
 	 * Prepares the draws for a block. Call this before all other methods for the block.
-	 * @param block the number of the block
+	 *
 	 */
 	void prepare(int block) {
 		for (int node = 0; node < this.permutations.length; node++) {
@@ -53,7 +53,6 @@ final class WeightedRace {
 
 	/**
 	 * Runs the race for a block.
-	 * @param block the number of the block
 	 * @return the winning claim to each of its slots, valid until the next call
 	 */
 	long[] winners(int block) {

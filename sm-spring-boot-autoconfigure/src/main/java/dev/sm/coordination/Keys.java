@@ -106,16 +106,13 @@ public final class Keys {
 
 	// half a pair has no UTF-8: it would come back from a store as another character
 	private static boolean isWellFormed(String text) {
-		for (int i = 0; i < text.length(); i++) {
-			char ch = text.charAt(i);
-			if (!Character.isSurrogate(ch)) {
-				continue;
-			}
-			if (Character.isLowSurrogate(ch) || i + 1 == text.length()
-					|| !Character.isLowSurrogate(text.charAt(i + 1))) {
+		int i = 0;
+		while (i < text.length()) {
+			int codePoint = text.codePointAt(i);
+			if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
 				return false;
 			}
-			i++;
+			i += Character.charCount(codePoint);
 		}
 		return true;
 	}

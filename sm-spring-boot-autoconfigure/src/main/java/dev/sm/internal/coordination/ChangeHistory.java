@@ -1,9 +1,10 @@
 package dev.sm.internal.coordination;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.LinkedList;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
@@ -55,15 +56,16 @@ public final class ChangeHistory {
 		if (revision < this.floor) {
 			return null;
 		}
-		LinkedList<Change> later = new LinkedList<>();
+		List<Change> later = new ArrayList<>();
 		Iterator<Change> backwards = this.changes.descendingIterator();
 		while (backwards.hasNext()) {
 			Change change = backwards.next();
 			if (change.revision() <= revision) {
 				break;
 			}
-			later.addFirst(change);
+			later.add(change);
 		}
+		Collections.reverse(later);
 		return later;
 	}
 

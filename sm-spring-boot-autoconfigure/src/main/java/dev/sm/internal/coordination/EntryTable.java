@@ -53,26 +53,16 @@ public final class EntryTable {
 		return this.revision;
 	}
 
-	/**
-	 * Returns the size of the table.
-	 * @return the number of characters in all keys and values
-	 */
+	/** Returns the number of characters in all keys and values. */
 	public long characters() {
 		return this.characters;
 	}
 
-	/**
-	 * Returns an entry.
-	 * @return the entry, or {@code null} if the key is absent
-	 */
 	public @Nullable Entry get(String key) {
 		return this.entries.get(key);
 	}
 
-	/**
-	 * Returns all entries.
-	 * @return the entries in the order of their keys
-	 */
+	/** Returns all entries in the order of their keys. */
 	public Collection<Entry> all() {
 		return Collections.unmodifiableCollection(this.entries.values());
 	}
@@ -96,7 +86,7 @@ public final class EntryTable {
 
 	/**
 	 * Whether all compares of a transaction hold.
-	 * @return whether it may be applied
+	 *
 	 */
 	public boolean allows(Transaction transaction) {
 		return transaction.compares().stream().allMatch((compare) -> {

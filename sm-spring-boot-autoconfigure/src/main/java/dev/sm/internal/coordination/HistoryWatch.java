@@ -107,7 +107,6 @@ public final class HistoryWatch implements Watch {
 		return this.position;
 	}
 
-	/** Whether the watch has ended. */
 	public boolean isClosed() {
 		return this.closed;
 	}

@@ -16,7 +16,7 @@ interface ConsulCalls {
 	 * @param repeatable whether it may be sent again when its outcome is unknown
 	 * @throws dev.sm.coordination.CoordinationException if there is none in time
 	 */
-	ConsulAnswer ask(String name, boolean repeatable, Function<ConsulApi, ResponseEntity<byte[]>> request);
+	ConsulResponse ask(String name, boolean repeatable, Function<ConsulApi, ResponseEntity<byte[]>> request);
 
 	/**
 	 * Waits briefly before a retry.
@@ -25,6 +25,6 @@ interface ConsulCalls {
 	boolean pause();
 
 	/** Creates the exception for an error response. */
-	RuntimeException refused(String name, ConsulAnswer answer);
+	RuntimeException refused(String name, ConsulResponse response);
 
 }

@@ -43,14 +43,14 @@ final class ConsulCommit {
 			if (operations.isEmpty()) {
 				return new CommitResult(true, new ConsulReads(this.calls).revision("/sm"));
 			}
-			ConsulAnswer answer = send(operations);
-			if (answer.isOk()) {
-				return new CommitResult(true, revision(ConsulJson.outcome(answer)));
+			ConsulResponse response = send(operations);
+			if (response.isOk()) {
+				return new CommitResult(true, revision(ConsulJson.outcome(response)));
 			}
-			if (!answer.isConflict()) {
-				throw refused(answer);
+			if (!response.isConflict()) {
+				throw refused(response);
 			}
-			if (isCompareRefused(operations, ConsulJson.outcome(answer).failures())) {
+			if (isCompareRefused(operations, ConsulJson.outcome(response).failures())) {
 				return new CommitResult(false, new ConsulReads(this.calls).revision(operations.get(0).key()));
 			}
 		}
@@ -60,7 +60,7 @@ final class ConsulCommit {
 		List<ConsulOp> operations = new ConsulPlan(this.transaction, this.flags.getAsLong(), this.rebound, this.present)
 			.operations();
 		if (operations.size() > ConsulPlan.MAX_OPERATIONS && this.present == null) {
-			this.present = look();
+			this.present = readKeys();
 			return plan();
 		}
 		if (operations.size() > ConsulPlan.MAX_OPERATIONS) {
@@ -71,7 +71,7 @@ final class ConsulCommit {
 		return operations;
 	}
 
-	private Map<String, ConsulOp.Present> look() {
+	private Map<String, ConsulOp.Present> readKeys() {
 		Map<String, ConsulOp.Present> seen = new HashMap<>();
 		for (Operation operation : this.transaction.operations()) {
 			if (operation instanceof Operation.Put put && put.sessionId() == null) {
@@ -84,19 +84,19 @@ final class ConsulCommit {
 		return seen;
 	}
 
-	private ConsulAnswer send(List<ConsulOp> operations) {
+	private ConsulResponse send(List<ConsulOp> operations) {
 		byte[] body = ConsulJson.write(operations.stream().map((operation) -> Map.of("KV", operation.body())).toList());
 		// a transaction that only compares can be repeated
 		boolean repeatable = this.transaction.operations().isEmpty();
 		return this.calls.ask("commit", repeatable, (api) -> api.transact(body));
 	}
 
-	private RuntimeException refused(ConsulAnswer answer) {
-		if (answer.status() == 413) {
+	private RuntimeException refused(ConsulResponse response) {
+		if (response.status() == 413) {
 			return new CoordinationException("The transaction is too large for Consul: set 'limits.txn_max_req_len' of"
-					+ " its agents to at least 2097152 (" + answer.text() + ")");
+					+ " its agents to at least 2097152 (" + response.text() + ")");
 		}
-		return this.calls.refused("commit", answer);
+		return this.calls.refused("commit", response);
 	}
 
 	private long revision(ConsulJson.Outcome outcome) {
@@ -110,21 +110,21 @@ final class ConsulCommit {
 	 */
 	private boolean isCompareRefused(List<ConsulOp> operations, List<ConsulJson.Failure> failures) {
 		boolean compareFailed = false;
-		boolean looked = false;
+		boolean guardFailed = false;
 		for (ConsulJson.Failure failure : failures) {
 			ConsulOp operation = operation(operations, failure);
-			if (failure.says("ermission denied") || failure.says("ACL not found")) {
+			if (failure.mentions("ermission denied") || failure.mentions("ACL not found")) {
 				throw new CoordinationException("Consul denied 'commit' for the configured token: " + failure.reason());
 			}
 			compareFailed |= operation.role() == ConsulOp.Role.COMPARE;
-			looked |= operation.role() == ConsulOp.Role.GUARD;
+			guardFailed |= operation.role() == ConsulOp.Role.GUARD;
 		}
 		if (compareFailed) {
 			return true;
 		}
 		failures.forEach((failure) -> checkLock(operation(operations, failure), failure));
-		if (looked) {
-			this.present = look();
+		if (guardFailed) {
+			this.present = readKeys();
 			if (!this.calls.pause()) {
 				throw new CoordinationException("Consul rejected 'commit': the keys keep changing");
 			}
@@ -143,10 +143,10 @@ final class ConsulCommit {
 		if (operation.role() == ConsulOp.Role.GUARD) {
 			return;
 		}
-		if (operation.role() == ConsulOp.Role.LOCK && failure.says("session")) {
+		if (operation.role() == ConsulOp.Role.LOCK && failure.mentions("session")) {
 			throw new SessionLostException(String.valueOf(operation.body().get("Session")));
 		}
-		boolean held = operation.role() == ConsulOp.Role.LOCK && failure.says("lock is already held");
+		boolean held = operation.role() == ConsulOp.Role.LOCK && failure.mentions("lock is already held");
 		if (!held || !this.rebound.add(operation.key())) {
 			throw new CoordinationException("Consul refused 'commit': " + failure.reason());
 		}

@@ -36,33 +36,33 @@ public final class ConsulCoordinationStore implements CoordinationStore {
 
 	private final Settings settings;
 
-	private final ConsulDriver driver;
+	private final ConsulConnection connection;
 
 	private final ConsulBases bases = new ConsulBases();
 
 	/** Opens the store, without waiting for a connection. */
 	public ConsulCoordinationStore(Settings settings) {
 		this.settings = settings;
-		this.driver = new ConsulDriver(settings);
+		this.connection = new ConsulConnection(settings);
 	}
 
 	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
-		return this.driver.submit((calls) -> new ConsulSessions(this.driver).open(calls, ttl));
+		return this.connection.submit((calls) -> new ConsulSessions(this.connection).open(calls, ttl));
 	}
 
 	@Override
 	@SuppressWarnings("NullAway") // does not follow @Nullable type arguments
 	public CompletionStage<@Nullable Entry> get(String key) {
 		Keys.check(key);
-		return this.driver.submit((calls) -> new ConsulReads(calls).get(key));
+		return this.connection.submit((calls) -> new ConsulReads(calls).get(key));
 	}
 
 	@Override
 	public CompletionStage<Snapshot> list(String prefix) {
 		Keys.check(prefix);
-		return this.driver.submit((calls) -> {
+		return this.connection.submit((calls) -> {
 			Snapshot snapshot = new ConsulReads(calls).list(prefix);
 			this.bases.remember(prefix, snapshot);
 			return snapshot;
@@ -77,20 +77,21 @@ public final class ConsulCoordinationStore implements CoordinationStore {
 				return CompletableFuture.failedStage(new SessionLostException(put.sessionId()));
 			}
 		}
-		return this.driver.submit((calls) -> new ConsulCommit(calls, transaction, this.driver::nextFlag).apply());
+		return this.connection
+			.submit((calls) -> new ConsulCommit(calls, transaction, this.connection::nextFlag).apply());
 	}
 
 	@Override
 	public Watch watch(String prefix, long afterRevision, WatchListener listener) {
 		ConsulView view = new ConsulView(Keys.check(prefix), afterRevision, this.bases.take(prefix, afterRevision));
-		ConsulWatch watch = new ConsulWatch(this.driver, view, listener);
+		ConsulWatch watch = new ConsulWatch(this.connection, view, listener);
 		watch.start();
 		return watch;
 	}
 
 	@Override
 	public void close() {
-		this.driver.close();
+		this.connection.close();
 	}
 
 	@Override

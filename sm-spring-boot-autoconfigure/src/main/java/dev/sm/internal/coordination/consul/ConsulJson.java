@@ -33,12 +33,12 @@ final class ConsulJson {
 	 * Reads a list of keys.
 	 * @return the entries in the natural order of their keys, without foreign ones
 	 */
-	static List<Entry> entries(ConsulAnswer answer, String prefix) {
-		if (answer.isAbsent()) {
+	static List<Entry> entries(ConsulResponse response, String prefix) {
+		if (response.isAbsent()) {
 			return List.of();
 		}
 		List<Entry> entries = new ArrayList<>();
-		for (ConsulEntry found : read(answer, ConsulEntry[].class)) {
+		for (ConsulEntry found : read(response, ConsulEntry[].class)) {
 			Entry entry = entry(found);
 			if (entry != null && Keys.covers(prefix, entry.key())) {
 				entries.add(entry);
@@ -62,14 +62,14 @@ final class ConsulJson {
 		}
 	}
 
-	static Outcome outcome(ConsulAnswer answer) {
-		return read(answer, Outcome.class);
+	static Outcome outcome(ConsulResponse response) {
+		return read(response, Outcome.class);
 	}
 
-	static String sessionId(ConsulAnswer answer) {
-		String id = read(answer, Created.class).id();
+	static String sessionId(ConsulResponse response) {
+		String id = read(response, Created.class).id();
 		if (id == null || id.isEmpty()) {
-			throw new CoordinationException("Consul opened a session without an id: " + answer.text());
+			throw new CoordinationException("Consul opened a session without an id: " + response.text());
 		}
 		return id;
 	}
@@ -78,15 +78,15 @@ final class ConsulJson {
 		return MAPPER.writeValueAsBytes(value);
 	}
 
-	private static <T> T read(ConsulAnswer answer, Class<T> type) {
+	private static <T> T read(ConsulResponse response, Class<T> type) {
 		try {
-			T value = MAPPER.readValue(answer.body(), type);
+			T value = MAPPER.readValue(response.body(), type);
 			if (value != null) {
 				return value;
 			}
 		}
 		catch (JacksonException ex) {
-			throw new CoordinationException("Consul returned an unreadable response: " + answer.text(), ex);
+			throw new CoordinationException("Consul returned an unreadable response: " + response.text(), ex);
 		}
 		throw new CoordinationException("Consul returned an empty response");
 	}
@@ -136,7 +136,7 @@ final class ConsulJson {
 	/** Error of one operation of a transaction. */
 	record Failure(@JsonProperty("OpIndex") int operation, @JsonProperty("What") @Nullable String reason) {
 
-		boolean says(String part) {
+		boolean mentions(String part) {
 			return this.reason != null && this.reason.contains(part);
 		}
 

@@ -12,7 +12,7 @@ import java.util.HexFormat;
 final class ConsulKeys {
 
 	/** A segment that no key has. */
-	private static final String NOBODYS = "/,";
+	private static final String UNUSED_SEGMENT = "/,";
 
 	private static final HexFormat HEX = HexFormat.of();
 
@@ -68,7 +68,7 @@ final class ConsulKeys {
 	 * of the whole store and needs no other permission.
 	 */
 	static String absentBelow(String key) {
-		return encode(key) + NOBODYS;
+		return encode(key) + UNUSED_SEGMENT;
 	}
 
 }

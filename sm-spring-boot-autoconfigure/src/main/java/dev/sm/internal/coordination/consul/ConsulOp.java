@@ -65,16 +65,16 @@ record ConsulOp(String key, Role role, Map<String, Object> body) {
 		return new ConsulOp(key, Role.WRITE, body("delete", key));
 	}
 
-	private static Map<String, Object> written(String verb, String key, String value, long flag) {
-		Map<String, Object> body = body(verb, key);
+	private static Map<String, Object> written(String operation, String key, String value, long flag) {
+		Map<String, Object> body = body(operation, key);
 		body.put("Value", Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8)));
 		body.put("Flags", flag);
 		return body;
 	}
 
-	private static Map<String, Object> body(String verb, String key) {
+	private static Map<String, Object> body(String operation, String key) {
 		Map<String, Object> body = new LinkedHashMap<>();
-		body.put("Verb", verb);
+		body.put("Verb", operation);
 		body.put("Key", ConsulKeys.encode(key));
 		return body;
 	}

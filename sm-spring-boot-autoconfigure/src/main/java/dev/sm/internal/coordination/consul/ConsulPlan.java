@@ -54,15 +54,15 @@ final class ConsulPlan {
 			this.operations.add((compare.revision() == 0) ? ConsulOp.absent(compare.key())
 					: ConsulOp.unchanged(compare.key(), ConsulOp.Role.COMPARE, compare.revision()));
 		}
-		boolean tells = this.transaction.operations().stream().anyMatch(Operation.Put.class::isInstance);
+		boolean returnsIndex = this.transaction.operations().stream().anyMatch(Operation.Put.class::isInstance);
 		for (Operation operation : this.transaction.operations()) {
 			if (operation instanceof Operation.Put put) {
 				put(put);
 			}
 			else {
-				if (!tells) {
+				if (!returnsIndex) {
 					this.operations.add(ConsulOp.set(operation.key(), "", this.flag));
-					tells = true;
+					returnsIndex = true;
 				}
 				this.operations.add(ConsulOp.delete(operation.key()));
 			}

@@ -18,11 +18,11 @@ final class ConsulReads {
 	}
 
 	@Nullable Entry get(String key) {
-		ConsulAnswer answer = this.calls.ask("get", true, (api) -> api.get(ConsulKeys.encode(key)));
-		if (!answer.isOk() && !answer.isAbsent()) {
-			throw this.calls.refused("get", answer);
+		ConsulResponse response = this.calls.ask("get", true, (api) -> api.get(ConsulKeys.encode(key)));
+		if (!response.isOk() && !response.isAbsent()) {
+			throw this.calls.refused("get", response);
 		}
-		List<Entry> found = ConsulJson.entries(answer, key);
+		List<Entry> found = ConsulJson.entries(response, key);
 		return found.isEmpty() ? null : found.get(0);
 	}
 
@@ -33,11 +33,11 @@ final class ConsulReads {
 	 */
 	Snapshot list(String prefix) {
 		long revision = revision(prefix);
-		ConsulAnswer answer = this.calls.ask("list", true, (api) -> api.list(ConsulKeys.encode(prefix)));
-		if (!answer.isOk() && !answer.isAbsent()) {
-			throw this.calls.refused("list", answer);
+		ConsulResponse response = this.calls.ask("list", true, (api) -> api.list(ConsulKeys.encode(prefix)));
+		if (!response.isOk() && !response.isAbsent()) {
+			throw this.calls.refused("list", response);
 		}
-		return new Snapshot(Math.max(revision, answer.index()), ConsulJson.entries(answer, prefix));
+		return new Snapshot(Math.max(revision, response.index()), ConsulJson.entries(response, prefix));
 	}
 
 	/**
@@ -45,11 +45,11 @@ final class ConsulReads {
 	 * @param key a key that may be read
 	 */
 	long revision(String key) {
-		ConsulAnswer answer = this.calls.ask("read revision", true, (api) -> api.get(ConsulKeys.absentBelow(key)));
-		if (!answer.isAbsent()) {
-			throw this.calls.refused("read revision", answer);
+		ConsulResponse response = this.calls.ask("read revision", true, (api) -> api.get(ConsulKeys.absentBelow(key)));
+		if (!response.isAbsent()) {
+			throw this.calls.refused("read revision", response);
 		}
-		return Math.max(1, answer.index());
+		return Math.max(1, response.index());
 	}
 
 }

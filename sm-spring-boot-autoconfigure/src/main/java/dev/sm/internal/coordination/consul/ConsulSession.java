@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param check the check, or {@code null} for none
  */
-record ConsulSession(ConsulDriver driver, String id, @Nullable String check, Duration ttl) implements Session {
+record ConsulSession(ConsulConnection connection, String id, @Nullable String check, Duration ttl) implements Session {
 
 	@Override
 	public CompletionStage<Void> renew() {
-		return this.driver.submit((calls) -> new ConsulSessions(this.driver).renew(calls, this));
+		return this.connection.submit((calls) -> new ConsulSessions(this.connection).renew(calls, this));
 	}
 
 	@Override
 	public CompletionStage<Void> close() {
-		return this.driver.submit((calls) -> new ConsulSessions(this.driver).close(calls, this));
+		return this.connection.submit((calls) -> new ConsulSessions(this.connection).close(calls, this));
 	}
 
 	@Override

@@ -34,10 +34,10 @@ final class ConsulSessions {
 
 	private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}");
 
-	private final ConsulDriver driver;
+	private final ConsulConnection connection;
 
-	ConsulSessions(ConsulDriver driver) {
-		this.driver = driver;
+	ConsulSessions(ConsulConnection connection) {
+		this.connection = connection;
 	}
 
 	static boolean isId(String sessionId) {
@@ -49,29 +49,29 @@ final class ConsulSessions {
 		String check = register(calls, ttl);
 		try {
 			String id = create(calls, own, check);
-			return new ConsulSession(this.driver, id, check, (check != null) ? ttl : own);
+			return new ConsulSession(this.connection, id, check, (check != null) ? ttl : own);
 		}
 		catch (RuntimeException ex) {
 			if (check != null) {
-				this.driver.submit((later) -> deregister(later, check));
+				this.connection.submit((later) -> deregister(later, check));
 			}
 			throw ex;
 		}
 	}
 
 	private @Nullable String register(ConsulCalls calls, Duration ttl) {
-		String id = SERVICE + "-" + this.driver.newId();
+		String id = SERVICE + "-" + this.connection.newId();
 		byte[] service = ConsulJson
 			.write(Map.of("ID", id, "Name", SERVICE, "Check", Map.of("CheckID", id, "Name", "session of an instance",
 					"TTL", millis(ttl.plus(SLACK)), "Status", "passing", "DeregisterCriticalServiceAfter", "1m")));
-		ConsulAnswer answer = calls.ask("register check", true, (api) -> api.registerService(service));
-		if (answer.isDenied()) {
+		ConsulResponse response = calls.ask("register check", true, (api) -> api.registerService(service));
+		if (response.isDenied()) {
 			logger.warn("The Consul token lacks 'service:write' for '{}'. Without this, failover takes up to {} after"
 					+ " an instance's last renewal", SERVICE, MIN_TTL.multipliedBy(2));
 			return null;
 		}
-		if (!answer.isOk()) {
-			throw calls.refused("register check", answer);
+		if (!response.isOk()) {
+			throw calls.refused("register check", response);
 		}
 		return id;
 	}
@@ -79,19 +79,17 @@ final class ConsulSessions {
 	private String create(ConsulCalls calls, Duration ttl, @Nullable String check) {
 		byte[] session = ConsulJson.write(Map.of("Name", SERVICE, "TTL", millis(ttl), "Behavior", "delete", "LockDelay",
 				"0s", "NodeChecks", (check != null) ? List.of(check) : List.of()));
-		ConsulAnswer answer;
+		ConsulResponse response;
 		do {
-			// not repeatable: if the response is lost, a second session would exist
-			// besides
-			// this one
-			answer = calls.ask("open session", false, (api) -> api.createSession(session));
+			// not repeatable: a lost response would leave a second session behind
+			response = calls.ask("open session", false, (api) -> api.createSession(session));
 		}
 		// the agent informs the servers about the check after its response
-		while (!answer.isOk() && answer.says("Missing check") && calls.pause());
-		if (!answer.isOk()) {
-			throw calls.refused("open session", answer);
+		while (!response.isOk() && response.mentions("Missing check") && calls.pause());
+		if (!response.isOk()) {
+			throw calls.refused("open session", response);
 		}
-		return ConsulJson.sessionId(answer);
+		return ConsulJson.sessionId(response);
 	}
 
 	private static String millis(Duration duration) {
@@ -110,28 +108,28 @@ final class ConsulSessions {
 			destroy(calls, session.id());
 			throw lost(session);
 		}
-		ConsulAnswer answer = calls.ask("renew", true, (api) -> api.renewSession(session.id()));
-		if (answer.isUnknown()) {
+		ConsulResponse response = calls.ask("renew", true, (api) -> api.renewSession(session.id()));
+		if (response.isUnknown()) {
 			throw lost(session);
 		}
-		if (!answer.isOk()) {
-			throw calls.refused("renew", answer);
+		if (!response.isOk()) {
+			throw calls.refused("renew", response);
 		}
 		return null;
 	}
 
 	private boolean pass(ConsulCalls calls, String check) {
-		ConsulAnswer answer = calls.ask("renew", true, (api) -> api.pass(check));
-		if (!answer.isOk() && !answer.isUnknown()) {
-			throw calls.refused("renew", answer);
+		ConsulResponse response = calls.ask("renew", true, (api) -> api.pass(check));
+		if (!response.isOk() && !response.isUnknown()) {
+			throw calls.refused("renew", response);
 		}
-		return answer.isOk();
+		return response.isOk();
 	}
 
 	private SessionLostException lost(ConsulSession session) {
 		String check = session.check();
 		if (check != null) {
-			this.driver.submit((later) -> deregister(later, check));
+			this.connection.submit((later) -> deregister(later, check));
 		}
 		return new SessionLostException(session.id());
 	}
@@ -146,9 +144,9 @@ final class ConsulSessions {
 	}
 
 	private void destroy(ConsulCalls calls, String sessionId) {
-		ConsulAnswer answer = calls.ask("close session", true, (api) -> api.destroySession(sessionId));
-		if (!answer.isOk() && !answer.isUnknown()) {
-			throw calls.refused("close session", answer);
+		ConsulResponse response = calls.ask("close session", true, (api) -> api.destroySession(sessionId));
+		if (!response.isOk() && !response.isUnknown()) {
+			throw calls.refused("close session", response);
 		}
 	}
 
@@ -157,9 +155,9 @@ final class ConsulSessions {
 	 */
 	@SuppressWarnings("NullAway") // the only value of Void
 	private Void deregister(ConsulCalls calls, String check) {
-		ConsulAnswer answer = calls.ask("deregister check", false, (api) -> api.deregisterService(check));
-		if (!answer.isOk()) {
-			logger.debug("Could not deregister service '{}' in Consul: {}", check, answer.text());
+		ConsulResponse response = calls.ask("deregister check", false, (api) -> api.deregisterService(check));
+		if (!response.isOk()) {
+			logger.debug("Could not deregister service '{}' in Consul: {}", check, response.text());
 		}
 		return null;
 	}

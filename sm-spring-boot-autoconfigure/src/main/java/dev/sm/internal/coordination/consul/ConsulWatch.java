@@ -1,5 +1,6 @@
 package dev.sm.internal.coordination.consul;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -19,9 +20,9 @@ final class ConsulWatch implements Watch, Runnable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ConsulWatch.class);
 
-	private static final long RETRY_MILLIS = 250;
+	private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-	private final ConsulDriver driver;
+	private final ConsulConnection connection;
 
 	private final ConsulView view;
 
@@ -46,27 +47,27 @@ final class ConsulWatch implements Watch, Runnable {
 
 	private volatile boolean closed;
 
-	ConsulWatch(ConsulDriver driver, ConsulView view, WatchListener listener) {
-		this.driver = driver;
+	ConsulWatch(ConsulConnection connection, ConsulView view, WatchListener listener) {
+		this.connection = connection;
 		this.view = view;
 		this.encoded = ConsulKeys.encode(view.prefix());
 		this.listener = listener;
 	}
 
 	void start() {
-		if (this.driver.isClosed()) {
+		if (this.connection.isClosed()) {
 			return;
 		}
 		this.beginning = this.view.isKnown() ? null : begin();
-		this.driver.start(this);
+		this.connection.start(this);
 	}
 
 	private @Nullable String begin() {
 		try {
-			ConsulCalls calls = this.driver.calls();
+			ConsulCalls calls = this.connection.calls();
 			long revision = new ConsulReads(calls).revision(this.view.prefix());
-			ConsulAnswer answer = calls.ask("watch", true, (api) -> api.list(this.encoded));
-			return this.view.begin(entries(calls, answer), answer.index(), revision);
+			ConsulResponse response = calls.ask("watch", true, (api) -> api.list(this.encoded));
+			return this.view.begin(entries(calls, response), response.index(), revision);
 		}
 		catch (CoordinationException ex) {
 			return "the beginning could not be read: " + ex.getMessage();
@@ -84,18 +85,18 @@ final class ConsulWatch implements Watch, Runnable {
 			}
 		}
 		finally {
-			this.driver.forget(this);
+			this.connection.forget(this);
 		}
 	}
 
 	private void poll() {
 		try {
-			ConsulCalls calls = this.driver.waits();
-			ConsulAnswer answer = await(calls);
-			if (answer != null && !this.closed) {
+			ConsulCalls calls = this.connection.waits();
+			ConsulResponse response = await(calls);
+			if (response != null && !this.closed) {
 				// also if it goes back: later changes were not reported yet
-				this.index = Math.max(1, answer.index());
-				tell(this.view.take(entries(calls, answer), answer.index()));
+				this.index = Math.max(1, response.index());
+				deliver(this.view.take(entries(calls, response), response.index()));
 			}
 		}
 		catch (RuntimeException ex) {
@@ -108,7 +109,7 @@ final class ConsulWatch implements Watch, Runnable {
 		}
 	}
 
-	private @Nullable ConsulAnswer await(ConsulCalls calls) {
+	private @Nullable ConsulResponse await(ConsulCalls calls) {
 		synchronized (this.monitor) {
 			this.waiting = Thread.currentThread();
 			if (this.askAgain) {
@@ -118,8 +119,10 @@ final class ConsulWatch implements Watch, Runnable {
 		}
 		try {
 			long after = this.index;
-			return calls.ask("watch", false, (api) -> (after > 0)
-					? api.await(this.encoded, after, ConsulDriver.WAIT.toSeconds() + "s") : api.list(this.encoded));
+			return calls.ask("watch", false,
+					(api) -> (after > 0)
+							? api.await(this.encoded, after, ConsulConnection.BLOCKING_QUERY_WAIT.toSeconds() + "s")
+							: api.list(this.encoded));
 		}
 		catch (CoordinationException ex) {
 			synchronized (this.monitor) {
@@ -138,18 +141,18 @@ final class ConsulWatch implements Watch, Runnable {
 		}
 	}
 
-	private List<Entry> entries(ConsulCalls calls, ConsulAnswer answer) {
-		if (!answer.isOk() && !answer.isAbsent()) {
-			if (answer.isDenied() && !this.denied) {
+	private List<Entry> entries(ConsulCalls calls, ConsulResponse response) {
+		if (!response.isOk() && !response.isAbsent()) {
+			if (response.isDenied() && !this.denied) {
 				this.denied = true;
-				logger.warn("The Consul token may not watch '{}': {}", this.view.prefix(), answer.text());
+				logger.warn("The Consul token may not watch '{}': {}", this.view.prefix(), response.text());
 			}
-			throw calls.refused("watch", answer);
+			throw calls.refused("watch", response);
 		}
-		return ConsulJson.entries(answer, this.view.prefix());
+		return ConsulJson.entries(response, this.view.prefix());
 	}
 
-	private void tell(ConsulView.Step step) {
+	private void deliver(ConsulView.Step step) {
 		if (step.gap() != null) {
 			gap(step.gap());
 		}
@@ -182,8 +185,8 @@ final class ConsulWatch implements Watch, Runnable {
 	 */
 	private void rest() {
 		synchronized (this.monitor) {
-			long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
-			for (long left = RETRY_MILLIS; left > 0
+			long end = System.nanoTime() + RETRY_DELAY.toNanos();
+			for (long left = RETRY_DELAY.toMillis(); left > 0
 					&& !this.closed; left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())) {
 				try {
 					this.monitor.wait(left);
@@ -209,7 +212,7 @@ final class ConsulWatch implements Watch, Runnable {
 	@Override
 	public void close() {
 		this.closed = true;
-		this.driver.forget(this);
+		this.connection.forget(this);
 		synchronized (this.monitor) {
 			this.monitor.notifyAll();
 			if (this.waiting != null) {

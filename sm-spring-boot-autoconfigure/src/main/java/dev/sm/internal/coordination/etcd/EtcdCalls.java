@@ -32,30 +32,30 @@ final class EtcdCalls implements ClientInterceptor {
 		return new SimpleForwardingClientCall<>(next.newCall(method, limited)) {
 			@Override
 			public void start(Listener<A> listener, Metadata headers) {
-				super.start(new Answer<>(listener), headers);
+				super.start(new ResponseListener<>(listener), headers);
 			}
 		};
 	}
 
 	/** Listener that forwards etcd's responses. */
-	private static final class Answer<A> extends SimpleForwardingClientCallListener<A> {
+	private static final class ResponseListener<A> extends SimpleForwardingClientCallListener<A> {
 
-		private boolean answered;
+		private boolean responded;
 
-		private Answer(ClientCall.Listener<A> listener) {
+		private ResponseListener(ClientCall.Listener<A> listener) {
 			super(listener);
 		}
 
 		@Override
 		public void onMessage(A message) {
-			this.answered = true;
+			this.responded = true;
 			super.onMessage(message);
 		}
 
 		@Override
 		public void onClose(Status status, Metadata trailers) {
-			// the client would wait forever for the answer
-			Status outcome = (status.isOk() && !this.answered)
+			// the client would wait forever for the response
+			Status outcome = (status.isOk() && !this.responded)
 					? Status.UNAVAILABLE.withDescription("the call ended without a response") : status;
 			super.onClose(outcome.isOk() ? outcome : Status.UNKNOWN.withCause(outcome.asRuntimeException()), trailers);
 		}

@@ -46,9 +46,7 @@ final class EtcdClients {
 			.keepaliveTimeout(settings.requestTimeout())
 			.keepaliveWithoutCalls(false)
 			.interceptor(new EtcdCalls())
-			// the sending thread is never blocked: another thread would only send the
-			// request
-			// later
+			// the sending thread is never blocked: another one would only add a delay
 			.executorService(MoreExecutors.newDirectExecutorService());
 		if (settings.username() != null && settings.password() != null && !anonymous) {
 			builder.user(bytes(settings.username())).password(bytes(settings.password()));

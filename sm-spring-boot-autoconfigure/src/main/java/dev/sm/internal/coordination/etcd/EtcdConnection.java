@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver of the jetcd client, which adds a timeout to every request and replaces a client
- * whose server does not respond. By default, jetcd keeps a dead connection for 10 s and
- * more, and waits up to two minutes before it looks for another server. Thread-safe, and
- * never blocks.
+ * Wrapper of the jetcd client, which adds a timeout to every request and replaces a
+ * client whose server does not respond. By default, jetcd keeps a dead connection for 10
+ * s and more, and waits up to two minutes before it looks for another server.
+ * Thread-safe, and never blocks.
  */
 final class EtcdConnection {
 
@@ -32,7 +32,7 @@ final class EtcdConnection {
 
 	private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-	private static final Duration QUIET = Duration.ofSeconds(5);
+	private static final Duration WARN_AFTER = Duration.ofSeconds(5);
 
 	private final EtcdCoordinationStore.Settings settings;
 
@@ -54,9 +54,9 @@ final class EtcdConnection {
 	 * Until when a missing response is not logged: the first requests during a busy start
 	 * are slow.
 	 */
-	private volatile @Nullable Deadline quiet;
+	private volatile @Nullable Deadline warnAt;
 
-	private volatile boolean silent;
+	private volatile boolean warned;
 
 	private volatile boolean closed;
 
@@ -83,10 +83,11 @@ final class EtcdConnection {
 		return Deadline.after(this.settings.requestTimeout().toNanos(), TimeUnit.NANOSECONDS);
 	}
 
+	@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 	<T> CompletableFuture<T> send(EtcdRequest<T> request) {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		this.pending.add(result);
-		result.whenComplete((answer, failure) -> this.pending.remove(result));
+		result.whenComplete((response, failure) -> this.pending.remove(result));
 		attempt(request, deadline(), result);
 		return result;
 	}
@@ -96,16 +97,16 @@ final class EtcdConnection {
 			result.completeExceptionally(closedException());
 			return;
 		}
-		Client asked = this.client;
+		Client used = this.client;
 		Context.current().withValue(EtcdCalls.DEADLINE, deadline).run(() -> {
 			try {
-				request.call().apply(asked).whenComplete((answer, failure) -> {
+				request.call().apply(used).whenComplete((response, failure) -> {
 					if (failure == null) {
-						answered();
-						result.complete(answer);
+						responded();
+						result.complete(response);
 					}
 					else {
-						failed(request, deadline, result, asked, EtcdFailure.of(failure));
+						failed(request, deadline, result, used, EtcdFailure.of(failure));
 					}
 				});
 			}
@@ -113,27 +114,27 @@ final class EtcdConnection {
 				result.completeExceptionally(ex);
 			}
 			catch (RuntimeException ex) {
-				failed(request, deadline, result, asked, EtcdFailure.of(ex));
+				failed(request, deadline, result, used, EtcdFailure.of(ex));
 			}
 		});
 	}
 
-	private void answered() {
-		this.quiet = null;
-		if (this.silent) {
-			this.silent = false;
+	private void responded() {
+		this.warnAt = null;
+		if (this.warned) {
+			this.warned = false;
 			logger.info("Connected to etcd at {} again", this.settings.endpoints());
 		}
 	}
 
-	private <T> void failed(EtcdRequest<T> request, Deadline deadline, CompletableFuture<T> result, Client asked,
+	private <T> void failed(EtcdRequest<T> request, Deadline deadline, CompletableFuture<T> result, Client used,
 			EtcdFailure failure) {
 		boolean otherLogin = needsOtherLogin(failure);
 		if (otherLogin) {
-			replace(asked);
+			replace(used);
 		}
 		else if (failure.isTimeout()) {
-			leave(asked, failure);
+			replaceIfUnresponsive(used, failure);
 		}
 		boolean again = otherLogin || (request.repeatable() && failure.isUnavailable());
 		if (!again || deadline.timeRemaining(TimeUnit.NANOSECONDS) < 2 * RETRY_DELAY.toNanos()
@@ -158,8 +159,8 @@ final class EtcdConnection {
 	}
 
 	/** Replaces a client whose server does not respond, unless it is still new. */
-	void leave(Client unanswered, EtcdFailure failure) {
-		if (this.client != unanswered || this.closed) {
+	void replaceIfUnresponsive(Client unresponsive, EtcdFailure failure) {
+		if (this.client != unresponsive || this.closed) {
 			return;
 		}
 		synchronized (this) {
@@ -168,32 +169,32 @@ final class EtcdConnection {
 			}
 		}
 		warnIfSilent(failure);
-		replace(unanswered);
+		replace(unresponsive);
 	}
 
 	private void warnIfSilent(EtcdFailure failure) {
-		Deadline quiet = this.quiet;
-		if (quiet == null) {
-			this.quiet = Deadline.after(QUIET.toNanos(), TimeUnit.NANOSECONDS);
+		Deadline warnAt = this.warnAt;
+		if (warnAt == null) {
+			this.warnAt = Deadline.after(WARN_AFTER.toNanos(), TimeUnit.NANOSECONDS);
 		}
-		else if (quiet.isExpired() && !this.silent) {
-			this.silent = true;
+		else if (warnAt.isExpired() && !this.warned) {
+			this.warned = true;
 			logger.warn("etcd at {} does not respond. Retrying ({})", this.settings.endpoints(), failure);
 		}
 	}
 
 	/** Replaces a client. Its running requests may still finish. */
-	private void replace(Client left) {
+	private void replace(Client old) {
 		synchronized (this) {
-			if (this.closed || this.client != left) {
+			if (this.closed || this.client != old) {
 				return;
 			}
 			this.client = EtcdClients.open(this.settings, this.anonymous);
 			this.replaceAfter = deadline();
 		}
 		this.watches.forEach(EtcdWatch::restart);
-		if (!later(this.settings.requestTimeout(), left::close)) {
-			left.close();
+		if (!later(this.settings.requestTimeout(), old::close)) {
+			old.close();
 		}
 	}
 
@@ -252,7 +253,7 @@ final class EtcdConnection {
 		}
 		this.watches.forEach(EtcdWatch::close);
 		this.client.close();
-		// not at once: a client that was left must still be closed
+		// not at once: a replaced client must still be closed
 		this.timer.shutdown();
 		this.pending.forEach((result) -> result.completeExceptionally(closedException()));
 	}

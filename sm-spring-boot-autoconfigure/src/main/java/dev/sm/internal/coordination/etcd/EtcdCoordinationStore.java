@@ -42,12 +42,12 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 
 	private final Settings settings;
 
-	private final EtcdConnection driver;
+	private final EtcdConnection connection;
 
 	/** Opens the store, without waiting for a connection. */
 	public EtcdCoordinationStore(Settings settings) {
 		this.settings = settings;
-		this.driver = new EtcdConnection(settings);
+		this.connection = new EtcdConnection(settings);
 	}
 
 	@Override
@@ -55,7 +55,7 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 		long seconds = Session.checkTtl(ttl).plusNanos(999_999_999).toSeconds();
 		// not repeatable: if the response is lost, a second lease would exist besides
 		// this
-		return this.driver
+		return this.connection
 			.send(new EtcdRequest<>("open session", false, null, (client) -> client.getLeaseClient().grant(seconds)))
 			.thenApply((granted) -> session(granted.getID(), granted.getTTL(), seconds));
 	}
@@ -69,14 +69,14 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 			throw new CoordinationException("etcd granted a lease that cannot be used: id " + id + " for " + granted
 					+ " s (asked for " + asked + " s)");
 		}
-		return new EtcdSession(this.driver, id, Duration.ofSeconds(granted));
+		return new EtcdSession(this.connection, id, Duration.ofSeconds(granted));
 	}
 
 	@Override
 	@SuppressWarnings("NullAway") // does not follow @Nullable type arguments
 	public CompletionStage<@Nullable Entry> get(String key) {
 		ByteSequence bytes = EtcdMessages.bytes(Keys.check(key));
-		return this.driver.send(new EtcdRequest<>("get", true, null, (client) -> client.getKVClient().get(bytes)))
+		return this.connection.send(new EtcdRequest<>("get", true, null, (client) -> client.getKVClient().get(bytes)))
 			.thenApply((found) -> found.getKvs().isEmpty() ? null : EtcdMessages.entry(found.getKvs().get(0)));
 	}
 
@@ -91,7 +91,7 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 			.withRevision(revision)
 			.withLimit(PAGE_SIZE)
 			.build();
-		return this.driver
+		return this.connection
 			.send(new EtcdRequest<>("list", true, null, (client) -> client.getKVClient().get(from, option)))
 			.thenCompose((page) -> {
 				long at = (revision != 0) ? revision : page.getHeader().getRevision();
@@ -119,7 +119,7 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 
 	@Override
 	public CompletionStage<CommitResult> commit(Transaction transaction) {
-		return this.driver
+		return this.connection
 			.send(new EtcdRequest<>("commit", false, sessionOf(transaction),
 					(client) -> EtcdMessages.fill(client.getKVClient().txn(), transaction).commit()))
 			.thenApply((done) -> new CommitResult(done.isSucceeded(), done.getHeader().getRevision()));
@@ -136,14 +136,14 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 
 	@Override
 	public Watch watch(String prefix, long afterRevision, WatchListener listener) {
-		EtcdWatch watch = new EtcdWatch(this.driver, prefix, afterRevision, listener);
+		EtcdWatch watch = new EtcdWatch(this.connection, prefix, afterRevision, listener);
 		watch.start();
 		return watch;
 	}
 
 	@Override
 	public void close() {
-		this.driver.close();
+		this.connection.close();
 	}
 
 	@Override

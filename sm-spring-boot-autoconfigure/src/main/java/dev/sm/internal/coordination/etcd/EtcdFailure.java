@@ -13,22 +13,22 @@ import io.grpc.StatusRuntimeException;
 record EtcdFailure(Status status) {
 
 	static final EtcdFailure SILENT_WATCH = new EtcdFailure(
-			Status.DEADLINE_EXCEEDED.withDescription("no sign of life on a watch"));
+			Status.DEADLINE_EXCEEDED.withDescription("no progress notification on a watch"));
 
 	static EtcdFailure of(Throwable failure) {
 		Status status = Status.UNKNOWN.withCause(failure);
 		for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-			if (cause instanceof StatusRuntimeException told) {
-				status = told.getStatus();
+			if (cause instanceof StatusRuntimeException reported) {
+				status = reported.getStatus();
 			}
-			else if (cause instanceof EtcdException told) {
-				status = Status.UNKNOWN.withDescription(told.getMessage()).withCause(told.getCause());
+			else if (cause instanceof EtcdException reported) {
+				status = Status.UNKNOWN.withDescription(reported.getMessage()).withCause(reported.getCause());
 			}
 		}
 		return new EtcdFailure(status);
 	}
 
-	private boolean says(String text) {
+	private boolean mentions(String text) {
 		String description = this.status.getDescription();
 		return description != null && description.contains(text);
 	}
@@ -42,7 +42,7 @@ record EtcdFailure(Status status) {
 	}
 
 	boolean isLeaseNotFound() {
-		return says("lease not found");
+		return mentions("lease not found");
 	}
 
 	/**
@@ -51,23 +51,24 @@ record EtcdFailure(Status status) {
 	 * @return whether a new token is needed
 	 */
 	boolean isTokenRefused() {
-		return says("invalid auth token") || says("revision of auth store is old") || says("user name is empty");
+		return mentions("invalid auth token") || mentions("revision of auth store is old")
+				|| mentions("user name is empty");
 	}
 
 	boolean isAuthenticationDisabled() {
-		return says("authentication is not enabled");
+		return mentions("authentication is not enabled");
 	}
 
 	boolean isLoginRefused() {
-		return says("invalid user ID or password");
+		return mentions("invalid user ID or password");
 	}
 
 	boolean isAccessRefused() {
-		return isLoginRefused() || says("permission denied") || says("user name is empty");
+		return isLoginRefused() || mentions("permission denied") || mentions("user name is empty");
 	}
 
 	boolean isMessageTooLarge() {
-		return this.status.getCode() == Code.RESOURCE_EXHAUSTED && says("exceeds maximum size");
+		return this.status.getCode() == Code.RESOURCE_EXHAUSTED && mentions("exceeds maximum size");
 	}
 
 	/**

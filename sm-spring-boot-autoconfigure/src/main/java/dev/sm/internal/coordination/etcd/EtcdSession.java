@@ -13,7 +13,7 @@ import dev.sm.coordination.SessionLostException;
  *
  * @param ttl the TTL that etcd has granted
  */
-record EtcdSession(EtcdConnection driver, long leaseId, Duration ttl) implements Session {
+record EtcdSession(EtcdConnection connection, long leaseId, Duration ttl) implements Session {
 
 	@Override
 	public String id() {
@@ -40,7 +40,7 @@ record EtcdSession(EtcdConnection driver, long leaseId, Duration ttl) implements
 	@Override
 	@SuppressWarnings("NullAway") // the only value of Void
 	public CompletionStage<Void> renew() {
-		return this.driver
+		return this.connection
 			.send(new EtcdRequest<>("renew", true, id(),
 					(client) -> client.getLeaseClient().keepAliveOnce(this.leaseId)))
 			.thenApply((alive) -> null);
@@ -50,7 +50,7 @@ record EtcdSession(EtcdConnection driver, long leaseId, Duration ttl) implements
 	@SuppressWarnings("NullAway") // the only value of Void
 	public CompletionStage<Void> close() {
 		CompletableFuture<Void> result = new CompletableFuture<>();
-		this.driver
+		this.connection
 			.send(new EtcdRequest<>("close", true, id(), (client) -> client.getLeaseClient().revoke(this.leaseId)))
 			.whenComplete((revoked, failure) -> {
 				if (failure == null || failure instanceof SessionLostException) {

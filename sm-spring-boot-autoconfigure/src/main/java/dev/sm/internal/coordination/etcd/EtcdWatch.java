@@ -33,7 +33,7 @@ final class EtcdWatch implements Watch {
 
 	private final SynchronizationContext serial;
 
-	private final EtcdConnection driver;
+	private final EtcdConnection connection;
 
 	private final String prefix;
 
@@ -47,8 +47,8 @@ final class EtcdWatch implements Watch {
 
 	private volatile boolean closed;
 
-	EtcdWatch(EtcdConnection driver, String prefix, long afterRevision, WatchListener listener) {
-		this.driver = driver;
+	EtcdWatch(EtcdConnection connection, String prefix, long afterRevision, WatchListener listener) {
+		this.connection = connection;
 		this.prefix = Keys.check(prefix);
 		this.position = afterRevision;
 		this.listener = listener;
@@ -57,16 +57,16 @@ final class EtcdWatch implements Watch {
 	}
 
 	void start() {
-		this.driver.register(this);
+		this.connection.register(this);
 		// not here: the calling thread must not call the listener
-		this.driver.later(Duration.ZERO, () -> this.serial.execute(this::connect));
+		this.connection.later(Duration.ZERO, () -> this.serial.execute(this::connect));
 	}
 
 	private void connect() {
 		if (this.closed) {
 			return;
 		}
-		Client client = this.driver.client();
+		Client client = this.connection.client();
 		EtcdWatchStream next = new EtcdWatchStream(this, client);
 		this.stream = next;
 		next.begin(EtcdMessages.bytes(this.prefix),
@@ -86,9 +86,9 @@ final class EtcdWatch implements Watch {
 
 	/** Starts a new stream on the current client. */
 	void restart() {
-		EtcdWatchStream left = this.stream;
-		if (left != null) {
-			run(left, () -> leave(left, Duration.ZERO));
+		EtcdWatchStream old = this.stream;
+		if (old != null) {
+			run(old, () -> reconnect(old, Duration.ZERO));
 		}
 	}
 
@@ -99,8 +99,8 @@ final class EtcdWatch implements Watch {
 	void probe() {
 		EtcdWatchStream present = this.stream;
 		if (present != null && !present.probe()) {
-			this.driver.leave(present.client(), EtcdFailure.SILENT_WATCH);
-			run(present, () -> leave(present, Duration.ZERO));
+			this.connection.replaceIfUnresponsive(present.client(), EtcdFailure.SILENT_WATCH);
+			run(present, () -> reconnect(present, Duration.ZERO));
 		}
 	}
 
@@ -113,13 +113,13 @@ final class EtcdWatch implements Watch {
 		});
 	}
 
-	private void leave(EtcdWatchStream left, Duration delay) {
+	private void reconnect(EtcdWatchStream old, Duration delay) {
 		this.stream = null;
-		left.end();
-		this.driver.later(delay, () -> this.serial.execute(this::connect));
+		old.end();
+		this.connection.later(delay, () -> this.serial.execute(this::connect));
 	}
 
-	void answered(EtcdWatchStream source, WatchResponse response) {
+	void onResponse(EtcdWatchStream source, WatchResponse response) {
 		if (response.isCreatedNotify()) {
 			this.refused = false;
 			if (response.getHeader().getRevision() < this.position) {
@@ -150,15 +150,15 @@ final class EtcdWatch implements Watch {
 	 * store was cleared or restored: only a linearizable read can decide this.
 	 */
 	private void checkRevision(EtcdWatchStream source) {
-		this.driver
+		this.connection
 			.send(new EtcdRequest<>("watch", true, null,
 					(client) -> client.getKVClient().get(EtcdMessages.bytes(this.prefix))))
-			.whenComplete((answer, failure) -> run(source, () -> {
+			.whenComplete((response, failure) -> run(source, () -> {
 				if (failure != null) {
-					leave(source, RETRY_DELAY);
+					reconnect(source, RETRY_DELAY);
 				}
-				else if (answer.getHeader().getRevision() < this.position) {
-					gap("the store is at revision " + answer.getHeader().getRevision() + ", before " + this.position
+				else if (response.getHeader().getRevision() < this.position) {
+					gap("the store is at revision " + response.getHeader().getRevision() + ", before " + this.position
 							+ " that was seen: it was restored or wiped");
 				}
 			}));
@@ -175,7 +175,7 @@ final class EtcdWatch implements Watch {
 		}
 		else {
 			report(failure);
-			leave(source, RETRY_DELAY);
+			reconnect(source, RETRY_DELAY);
 		}
 	}
 
@@ -203,7 +203,7 @@ final class EtcdWatch implements Watch {
 	@Override
 	public void close() {
 		this.closed = true;
-		this.driver.forget(this);
+		this.connection.forget(this);
 		EtcdWatchStream last = this.stream;
 		if (last != null) {
 			last.end();

@@ -21,7 +21,7 @@ final class EtcdWatchStream implements Watch.Listener {
 
 	private volatile boolean ended;
 
-	private volatile boolean heard = true;
+	private volatile boolean responded = true;
 
 	EtcdWatchStream(EtcdWatch watch, Client client) {
 		this.watch = watch;
@@ -58,8 +58,8 @@ final class EtcdWatchStream implements Watch.Listener {
 	 * @return whether there was one since the last call
 	 */
 	boolean probe() {
-		boolean alive = this.heard;
-		this.heard = false;
+		boolean alive = this.responded;
+		this.responded = false;
 		Watcher begun = this.watcher;
 		if (alive && begun != null) {
 			begun.requestProgress();
@@ -69,8 +69,8 @@ final class EtcdWatchStream implements Watch.Listener {
 
 	@Override
 	public void onNext(WatchResponse response) {
-		this.heard = true;
-		this.watch.run(this, () -> this.watch.answered(this, response));
+		this.responded = true;
+		this.watch.run(this, () -> this.watch.onResponse(this, response));
 	}
 
 	@Override

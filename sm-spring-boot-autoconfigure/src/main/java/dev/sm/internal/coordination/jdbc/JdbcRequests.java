@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
@@ -34,6 +35,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  * database.
  */
 final class JdbcRequests implements AutoCloseable {
+
+	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*\\n");
 
 	private final JdbcCoordinationStore.Settings settings;
 
@@ -140,9 +143,9 @@ final class JdbcRequests implements AutoCloseable {
 	}
 
 	private Tables find() {
-		ConnectionCallback<List<String>> look = (connection) -> List
+		ConnectionCallback<List<String>> metadata = (connection) -> List
 			.of(connection.getMetaData().getDatabaseProductName(), connection.getMetaData().getURL());
-		List<String> database = Objects.requireNonNull(this.jdbc.execute(look));
+		List<String> database = Objects.requireNonNull(this.jdbc.execute(metadata));
 		Tables found = new Tables(this.jdbc, Database.of(database.get(0)), this.settings.tablePrefix());
 		Boolean create = this.settings.initializeSchema();
 		if (((create != null) ? create : isEmbedded(database.get(1))) && !exist(found)) {
@@ -172,9 +175,7 @@ final class JdbcRequests implements AutoCloseable {
 		try {
 			String script = new ClassPathResource(tables.database().schema(), JdbcRequests.class.getClassLoader())
 				.getContentAsString(StandardCharsets.UTF_8);
-			for (String statement : Tables.named(script, tables.prefix()).split(";\\s*\\n")) {
-				this.jdbc.execute(statement);
-			}
+			STATEMENT_END.splitAsStream(Tables.named(script, tables.prefix())).forEach(this.jdbc::execute);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

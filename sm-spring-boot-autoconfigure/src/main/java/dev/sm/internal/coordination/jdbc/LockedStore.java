@@ -95,7 +95,7 @@ final class LockedStore {
 		}
 		this.tables
 			.query("select entry_key, revision, case when entry_value is null then 0 else 1 end as present from SM_KEY"
-					+ " where entry_key in (" + marks(keys.size()) + ")", (row) -> {
+					+ " where entry_key in (" + placeholders(keys.size()) + ")", (row) -> {
 						this.rows.put(JdbcBackend.text(row.getBytes("entry_key")),
 								new Row(row.getLong("revision"), row.getInt("present") == 1));
 					}, keys.stream().map(JdbcBackend::bytes).toArray());
@@ -146,7 +146,7 @@ final class LockedStore {
 		}
 		if (!bound.isEmpty()) {
 			this.tables
-				.query("select id from SM_SESSION where id in (" + marks(bound.size()) + ")",
+				.query("select id from SM_SESSION where id in (" + placeholders(bound.size()) + ")",
 						(row, number) -> row.getString("id"), bound.toArray())
 				.forEach(bound::remove);
 		}
@@ -155,7 +155,7 @@ final class LockedStore {
 		}
 	}
 
-	private static String marks(int count) {
+	private static String placeholders(int count) {
 		return String.join(", ", Collections.nCopies(count, "?"));
 	}
 

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
@@ -22,9 +23,9 @@ final class PostgreSqlListener implements Runnable {
 
 	private static final Logger logger = LoggerFactory.getLogger(PostgreSqlListener.class);
 
-	private static final int CHECK_MILLIS = 20_000;
+	private static final Duration CONNECTION_CHECK_INTERVAL = Duration.ofSeconds(20);
 
-	private static final long RETRY_MILLIS = 1_000;
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
 	private final DataSource dataSource;
 
@@ -38,9 +39,9 @@ final class PostgreSqlListener implements Runnable {
 	}
 
 	static PostgreSqlListener start(DataSource dataSource, Runnable changed) {
-		PostgreSqlListener driver = new PostgreSqlListener(dataSource, changed);
-		DaemonThreads.create("sm-store-listen", driver).start();
-		return driver;
+		PostgreSqlListener listener = new PostgreSqlListener(dataSource, changed);
+		DaemonThreads.create("sm-store-listen", listener).start();
+		return listener;
 	}
 
 	@Override
@@ -67,7 +68,7 @@ final class PostgreSqlListener implements Runnable {
 			statement.execute("listen sm_store");
 			this.changed.run();
 			while (!this.closed) {
-				if (postgreSql.getNotifications(CHECK_MILLIS).length > 0) {
+				if (postgreSql.getNotifications((int) CONNECTION_CHECK_INTERVAL.toMillis()).length > 0) {
 					this.changed.run();
 				}
 				else {
@@ -90,7 +91,7 @@ final class PostgreSqlListener implements Runnable {
 
 	private boolean pause() {
 		try {
-			TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+			TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
 			return true;
 		}
 		catch (InterruptedException ex) {

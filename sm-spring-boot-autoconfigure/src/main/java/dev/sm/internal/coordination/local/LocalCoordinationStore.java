@@ -1,6 +1,7 @@
 package dev.sm.internal.coordination.local;
 
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -27,13 +28,13 @@ public final class LocalCoordinationStore implements CoordinationStore {
 
 	private final String name;
 
-	private final SharedLocalStore driver;
+	private final SharedLocalStore shared;
 
 	private boolean closed;
 
 	private LocalCoordinationStore(String name) {
 		this.name = name;
-		this.driver = SharedLocalStore.acquire(name);
+		this.shared = SharedLocalStore.acquire(name);
 	}
 
 	/** Opens a view of the store with a name, which is created if there is none. */
@@ -45,7 +46,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
 		return call((state, now) -> {
-			String id = this.driver.newSessionId();
+			String id = UUID.randomUUID().toString();
 			state.openSession(id, ttl.toNanos(), now);
 			return new View(this, id, ttl);
 		});
@@ -70,9 +71,9 @@ public final class LocalCoordinationStore implements CoordinationStore {
 
 	@Override
 	public synchronized Watch watch(String prefix, long afterRevision, WatchListener listener) {
-		HistoryWatch watch = new HistoryWatch(this.driver, prefix, afterRevision, listener);
+		HistoryWatch watch = new HistoryWatch(this.shared, prefix, afterRevision, listener);
 		if (!this.closed) {
-			this.driver.watch(this, watch);
+			this.shared.watch(this, watch);
 		}
 		return watch;
 	}
@@ -81,7 +82,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 	public synchronized void close() {
 		if (!this.closed) {
 			this.closed = true;
-			this.driver.release(this);
+			this.shared.release(this);
 		}
 	}
 
@@ -91,7 +92,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 				.failedStage(new CoordinationException("the local store '" + this.name + "' is closed"));
 		}
 		try {
-			return CompletableFuture.completedStage(this.driver.locked(action));
+			return CompletableFuture.completedStage(this.shared.locked(action));
 		}
 		catch (CoordinationException ex) {
 			return CompletableFuture.failedStage(ex);

@@ -10,12 +10,12 @@ import java.util.function.LongSupplier;
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Operation;
-import dev.sm.coordination.SessionLease;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.EntryTable;
+import dev.sm.internal.coordination.SessionLease;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver of one {@link LocalState}, which has its lock, clock and threads, and is shared
- * by name. It exists while a view of it is open or a session has not expired yet.
- * Thread-safe; no callback ever runs under the lock.
+ * One {@link LocalState} with its lock, clock and threads, shared by name. It exists
+ * while a view of it is open or a session has not expired yet. Thread-safe; no callback
+ * ever runs under the lock.
  */
 final class SharedLocalStore implements HistoryWatch.Source {
 
@@ -69,9 +68,9 @@ final class SharedLocalStore implements HistoryWatch.Source {
 
 	static SharedLocalStore acquire(String name) {
 		synchronized (STORES) {
-			SharedLocalStore driver = STORES.computeIfAbsent(name, SharedLocalStore::new);
-			driver.views++;
-			return driver;
+			SharedLocalStore shared = STORES.computeIfAbsent(name, SharedLocalStore::new);
+			shared.views++;
+			return shared;
 		}
 	}
 
@@ -122,10 +121,6 @@ final class SharedLocalStore implements HistoryWatch.Source {
 			}
 			this.lock.unlock();
 		}
-	}
-
-	String newSessionId() {
-		return UUID.randomUUID().toString();
 	}
 
 	void watch(Object view, HistoryWatch watch) {

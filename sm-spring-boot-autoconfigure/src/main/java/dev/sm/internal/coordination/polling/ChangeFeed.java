@@ -50,6 +50,7 @@ final class ChangeFeed implements HistoryWatch.Source {
 	/**
 	 * Reads new changes and wakes the watches.
 	 * @param read reads the changes after a revision
+	 * @return whether there were changes
 	 */
 	boolean poll(LongFunction<Changes> read) {
 		List<HistoryWatch> joined = new ArrayList<>();

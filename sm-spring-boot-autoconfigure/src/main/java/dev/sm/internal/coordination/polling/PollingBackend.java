@@ -28,7 +28,7 @@ public interface PollingBackend extends AutoCloseable {
 	 */
 	void openSession(String id, Duration ttl, Deadline deadline);
 
-	/** Counts a renewal. */
+	/** Counts a renewal, and returns {@code false} if the session no longer exists. */
 	boolean renewSession(String id, Deadline deadline);
 
 	/** Removes a session and the keys that are bound to it, if it exists. */
@@ -41,7 +41,6 @@ public interface PollingBackend extends AutoCloseable {
 	 */
 	void expireSession(SessionState seen, Deadline deadline);
 
-	/** Reads all sessions. */
 	List<SessionState> sessions(Deadline deadline);
 
 	/**

@@ -1,6 +1,7 @@
 package dev.sm.internal.coordination.polling;
 
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.coordination.CommitResult;
@@ -27,7 +28,7 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 
 	private final PollingBackend backend;
 
-	private final StorePoller driver;
+	private final StorePoller poller;
 
 	/**
 	 * Opens the store, without waiting for a connection.
@@ -39,16 +40,16 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 	protected PollingCoordinationStore(String name, PollingBackend backend, Duration requestTimeout,
 			@Nullable Duration pollInterval) {
 		this.backend = backend;
-		this.driver = new StorePoller(name, backend, requestTimeout, pollInterval);
+		this.poller = new StorePoller(name, backend, requestTimeout, pollInterval);
 	}
 
 	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
-		return this.driver.request("open session", (deadline) -> {
-			String id = this.driver.newSessionId();
+		return this.poller.request("open session", (deadline) -> {
+			String id = UUID.randomUUID().toString();
 			this.backend.openSession(id, ttl, deadline);
-			this.driver.wake();
+			this.poller.wake();
 			return new PolledSession(this, id, ttl);
 		});
 	}
@@ -57,37 +58,37 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 	@SuppressWarnings("NullAway") // does not follow @Nullable type arguments
 	public CompletionStage<@Nullable Entry> get(String key) {
 		Keys.check(key);
-		return this.driver.request("get", (deadline) -> this.backend.get(key, deadline));
+		return this.poller.request("get", (deadline) -> this.backend.get(key, deadline));
 	}
 
 	@Override
 	public CompletionStage<Snapshot> list(String prefix) {
 		Keys.check(prefix);
-		return this.driver.request("list", (deadline) -> this.backend.list(prefix, deadline));
+		return this.poller.request("list", (deadline) -> this.backend.list(prefix, deadline));
 	}
 
 	@Override
 	public CompletionStage<CommitResult> commit(Transaction transaction) {
-		return this.driver.request("commit", (deadline) -> {
+		return this.poller.request("commit", (deadline) -> {
 			CommitResult result = this.backend.commit(transaction, deadline);
-			this.driver.wake();
+			this.poller.wake();
 			return result;
 		});
 	}
 
 	@Override
 	public Watch watch(String prefix, long afterRevision, WatchListener listener) {
-		return this.driver.watch(prefix, afterRevision, listener);
+		return this.poller.watch(prefix, afterRevision, listener);
 	}
 
 	@Override
 	public void close() {
-		this.driver.close();
+		this.poller.close();
 	}
 
 	@Override
 	public String toString() {
-		return this.driver.toString();
+		return this.poller.toString();
 	}
 
 	/** View of a session for the instance that opened it. */
@@ -96,7 +97,7 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 		@Override
 		@SuppressWarnings("NullAway") // the only value of Void
 		public CompletionStage<Void> renew() {
-			return this.store.driver.renewal((deadline) -> {
+			return this.store.poller.renewal((deadline) -> {
 				if (!this.store.backend.renewSession(this.id, deadline)) {
 					throw new SessionLostException(this.id);
 				}
@@ -107,9 +108,9 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 		@Override
 		@SuppressWarnings("NullAway") // the only value of Void
 		public CompletionStage<Void> close() {
-			return this.store.driver.request("close session", (deadline) -> {
+			return this.store.poller.request("close session", (deadline) -> {
 				this.store.backend.closeSession(this.id, deadline);
-				this.store.driver.wake();
+				this.store.poller.wake();
 				return null;
 			});
 		}

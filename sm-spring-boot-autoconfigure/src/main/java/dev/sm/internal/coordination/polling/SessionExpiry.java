@@ -17,16 +17,15 @@ import dev.sm.internal.coordination.polling.PollingBackend.SessionState;
 final class SessionExpiry {
 
 	/** The minimum interval at which all instances together read the sessions. */
-	private static final long READ_INTERVAL = Duration.ofMillis(100).toNanos();
+	private static final Duration READ_INTERVAL = Duration.ofMillis(100);
 
 	/** How long a removal may take before it is retried. */
-	private static final long RETRY = Duration.ofSeconds(1).toNanos();
+	private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(1);
 
 	private Map<String, Sighting> sightings = Map.of();
 
 	private long readAt;
 
-	/** Starts to watch sessions. */
 	SessionExpiry(long now) {
 		this.readAt = now;
 	}
@@ -54,7 +53,7 @@ final class SessionExpiry {
 				return sighting;
 			}
 			overdue.add(sighting.session);
-			return new Sighting(sighting.session, now + RETRY);
+			return new Sighting(sighting.session, now + REMOVAL_TIMEOUT.toNanos());
 		});
 		return overdue;
 	}
@@ -64,7 +63,7 @@ final class SessionExpiry {
 	 * first instance that sees a renewal counts, and each reads at another time.
 	 */
 	long nextRead() {
-		long interval = READ_INTERVAL * Math.max(2, this.sightings.size());
+		long interval = READ_INTERVAL.toNanos() * Math.max(2, this.sightings.size());
 		for (Sighting sighting : this.sightings.values()) {
 			interval = Math.min(interval, sighting.session.ttl().toNanos() / 4);
 			interval = Math.min(interval, Math.max(0, sighting.end - this.readAt));

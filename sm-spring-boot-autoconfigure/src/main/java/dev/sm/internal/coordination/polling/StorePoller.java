@@ -2,7 +2,6 @@ package dev.sm.internal.coordination.polling;
 
 import java.time.Duration;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -26,38 +25,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver of a polled store, which has its threads and clock. Renewals have a thread of
- * their own, so that no other request can delay them. Thread-safe.
+ * Runs the requests and the polling loop of a store. Renewals have a thread of their own,
+ * so that no other request can delay them. Thread-safe.
  */
 final class StorePoller {
 
 	/** The maximum number of concurrent requests, besides a renewal and a poll. */
-	private static final int REQUESTS = 2;
+	private static final int MAX_CONCURRENT_REQUESTS = 2;
 
 	private static final Logger logger = LoggerFactory.getLogger(StorePoller.class);
 
-	private static final long RETRY = TimeUnit.MILLISECONDS.toNanos(50);
+	private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
 	/** The poll interval per instance that shares the store. */
-	private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(10);
+	private static final Duration POLL_INTERVAL_PER_INSTANCE = Duration.ofMillis(10);
 
-	private static final long MIN_POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
+	private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(100);
 
-	private static final long MAX_POLL_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+	private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(1);
 
 	/** The poll interval while the server sends notifications. */
-	private static final long NOTIFIED_POLL_INTERVAL = TimeUnit.SECONDS.toNanos(5);
+	private static final Duration NOTIFIED_POLL_INTERVAL = Duration.ofSeconds(5);
 
 	/**
 	 * How long polls are more frequent after a change, because changes often come in
 	 * series.
 	 */
-	private static final long BUSY = TimeUnit.SECONDS.toNanos(1);
+	private static final Duration BUSY_PERIOD = Duration.ofSeconds(1);
 
 	private static final int BUSY_FACTOR = 5;
 
-	/** How long reads must fail before a warning: 2 s. Most succeed when repeated. */
-	private static final long WARN_AFTER = TimeUnit.SECONDS.toNanos(2);
+	/** How long reads must fail before a warning. Most succeed when repeated. */
+	private static final Duration WARN_AFTER = Duration.ofSeconds(2);
 
 	private final String name;
 
@@ -85,7 +84,7 @@ final class StorePoller {
 	private final AtomicBoolean notified = new AtomicBoolean();
 
 	/** Read and written by the poll only. */
-	private long changedAt = System.nanoTime() - BUSY;
+	private long changedAt = System.nanoTime() - BUSY_PERIOD.toNanos();
 
 	private volatile boolean closed;
 
@@ -94,8 +93,8 @@ final class StorePoller {
 		this.backend = backend;
 		this.timeout = timeout;
 		this.pollInterval = pollInterval;
-		this.requests = lane(REQUESTS, "sm-store-request");
-		this.renewals = lane(1, "sm-store-renewal");
+		this.requests = newExecutor(MAX_CONCURRENT_REQUESTS, "sm-store-request");
+		this.renewals = newExecutor(1, "sm-store-renewal");
 		this.threads = Executors.newCachedThreadPool(DaemonThreads.named("sm-store-watch"));
 		this.feed = new ChangeFeed(name, this::deliver);
 		this.threads.execute(this::poll);
@@ -105,15 +104,11 @@ final class StorePoller {
 		});
 	}
 
-	private static ThreadPoolExecutor lane(int size, String name) {
-		ThreadPoolExecutor lane = new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(),
-				DaemonThreads.named(name));
-		lane.allowCoreThreadTimeOut(true);
-		return lane;
-	}
-
-	String newSessionId() {
-		return UUID.randomUUID().toString();
+	private static ThreadPoolExecutor newExecutor(int size, String name) {
+		ThreadPoolExecutor executor = new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES,
+				new LinkedBlockingQueue<>(), DaemonThreads.named(name));
+		executor.allowCoreThreadTimeOut(true);
+		return executor;
 	}
 
 	<T> CompletableFuture<T> request(String what, Request<T> request) {
@@ -124,13 +119,14 @@ final class StorePoller {
 		return submit(this.renewals, "renew", request);
 	}
 
-	private <T> CompletableFuture<T> submit(ThreadPoolExecutor lane, String what, Request<T> request) {
+	@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+	private <T> CompletableFuture<T> submit(ThreadPoolExecutor executor, String what, Request<T> request) {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		this.pending.add(result);
 		result.whenComplete((value, error) -> this.pending.remove(result));
 		RequestDeadline deadline = new RequestDeadline();
 		try {
-			lane.execute(() -> run(request, deadline, result));
+			executor.execute(() -> run(request, deadline, result));
 			CompletableFuture.delayedExecutor(this.timeout.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
 				.execute(() -> result.completeExceptionally(new CoordinationException(
 						this.name + " did not respond to '" + what + "' within " + this.timeout.toMillis() + " ms")));
@@ -177,7 +173,7 @@ final class StorePoller {
 	}
 
 	private void poll() {
-		long interval = MIN_POLL_INTERVAL;
+		long interval = MIN_POLL_INTERVAL.toNanos();
 		long pollAt = System.nanoTime();
 		boolean woken = false;
 		boolean reached = true;
@@ -195,17 +191,17 @@ final class StorePoller {
 				reached = true;
 				warned = false;
 				long now = System.nanoTime();
-				woken = rest(Math.min(this.expiry.nextRead() - now, pollAt - now));
+				woken = awaitWakeUp(Math.min(this.expiry.nextRead() - now, pollAt - now));
 			}
 			catch (RuntimeException ex) {
 				failingSince = reached ? System.nanoTime() : failingSince;
 				reached = false;
-				if (!warned && !this.closed && System.nanoTime() - failingSince >= WARN_AFTER) {
+				if (!warned && !this.closed && System.nanoTime() - failingSince >= WARN_AFTER.toNanos()) {
 					logger.warn("Cannot read {}. Failed instances are not detected until this works: {}", this.name,
 							ex.getMessage());
 					warned = true;
 				}
-				woken = rest(MIN_POLL_INTERVAL);
+				woken = awaitWakeUp(MIN_POLL_INTERVAL.toNanos());
 			}
 		}
 	}
@@ -220,12 +216,14 @@ final class StorePoller {
 		if (changed) {
 			this.changedAt = System.nanoTime();
 		}
-		if (notified || (before == NOTIFIED_POLL_INTERVAL && !changed)) {
-			return NOTIFIED_POLL_INTERVAL;
+		// a change without a notification shows that notifications do not arrive
+		if (notified || (before == NOTIFIED_POLL_INTERVAL.toNanos() && !changed)) {
+			return NOTIFIED_POLL_INTERVAL.toNanos();
 		}
-		long interval = (this.pollInterval != null) ? this.pollInterval.toNanos()
-				: Math.min(Math.max(POLL_INTERVAL * this.expiry.size(), MIN_POLL_INTERVAL), MAX_POLL_INTERVAL);
-		return (System.nanoTime() - this.changedAt < BUSY) ? interval / BUSY_FACTOR : interval;
+		long interval = (this.pollInterval != null) ? this.pollInterval.toNanos() : Math.min(
+				Math.max(POLL_INTERVAL_PER_INSTANCE.toNanos() * this.expiry.size(), MIN_POLL_INTERVAL.toNanos()),
+				MAX_POLL_INTERVAL.toNanos());
+		return (System.nanoTime() - this.changedAt < BUSY_PERIOD.toNanos()) ? interval / BUSY_FACTOR : interval;
 	}
 
 	private void readSessions() {
@@ -239,8 +237,8 @@ final class StorePoller {
 		}
 	}
 
-	/** Whether something has woken the poll. */
-	private boolean rest(long nanos) {
+	/** Waits for the next poll, and returns whether something has woken it early. */
+	private boolean awaitWakeUp(long nanos) {
 		try {
 			boolean woken = this.wakeUps.tryAcquire(nanos, TimeUnit.NANOSECONDS);
 			this.wakeUps.drainPermits();
@@ -291,11 +289,11 @@ final class StorePoller {
 
 		@Override
 		public boolean pause() {
-			if (StorePoller.this.closed || left().toNanos() <= 2 * RETRY) {
+			if (StorePoller.this.closed || left().toNanos() <= 2 * RETRY_DELAY.toNanos()) {
 				return false;
 			}
 			try {
-				TimeUnit.NANOSECONDS.sleep(RETRY);
+				TimeUnit.NANOSECONDS.sleep(RETRY_DELAY.toNanos());
 				return !StorePoller.this.closed;
 			}
 			catch (InterruptedException ex) {

@@ -31,6 +31,10 @@ final class Codec {
 
 	private static final int TICK = 5;
 
+	/** The kinds of results by their stored number. Only append to it. */
+	private static final List<CommandResult.Kind> KINDS = List.of(CommandResult.Kind.APPLIED,
+			CommandResult.Kind.NOT_APPLIED, CommandResult.Kind.SESSION_LOST, CommandResult.Kind.REFUSED);
+
 	private Codec() {
 	}
 
@@ -139,7 +143,7 @@ final class Codec {
 	}
 
 	static void write(Encoder out, CommandResult outcome) throws IOException {
-		out.number(outcome.kind().ordinal()).number(outcome.revision()).text(outcome.text());
+		out.number(KINDS.indexOf(outcome.kind())).number(outcome.revision()).text(outcome.text());
 	}
 
 	static CommandResult outcome(byte[] bytes) throws IOException {
@@ -149,7 +153,7 @@ final class Codec {
 	}
 
 	static CommandResult readOutcome(Decoder in) throws IOException {
-		CommandResult.Kind kind = CommandResult.Kind.values()[in.count(CommandResult.Kind.values().length - 1)];
+		CommandResult.Kind kind = KINDS.get(in.count(KINDS.size() - 1));
 		return new CommandResult(kind, in.number(), in.text());
 	}
 

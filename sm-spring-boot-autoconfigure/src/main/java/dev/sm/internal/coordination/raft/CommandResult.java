@@ -20,7 +20,7 @@ record CommandResult(Kind kind, long revision, String text) {
 		return new CommandResult(Kind.REFUSED, revision, reason);
 	}
 
-	/** Kind of a result; the encoding uses the order. */
+	/** Kind of a result. */
 	enum Kind {
 
 		/** The command took effect. */

@@ -28,15 +28,15 @@ final class Formation {
 
 	/**
 	 * Decides.
-	 * @param answers the responses of the members, by id
+	 * @param statuses the responses of the members, by id
 	 */
-	static Decision decide(MemberAddress self, List<MemberAddress> configured, Map<String, Answer> answers) {
+	static Decision decide(MemberAddress self, List<MemberAddress> configured, Map<String, MemberStatus> statuses) {
 		UUID founded = groupOf(configured);
 		Set<UUID> running = new HashSet<>();
 		Set<UUID> beginning = new HashSet<>();
-		answers.values().forEach((answer) -> {
-			if (answer.group() != null) {
-				(answer.hasLog() ? running : beginning).add(answer.group());
+		statuses.values().forEach((status) -> {
+			if (status.group() != null) {
+				(status.hasLog() ? running : beginning).add(status.group());
 			}
 		});
 		if (running.size() > 1) {
@@ -53,7 +53,7 @@ final class Formation {
 			return Decision.waitFor("members are configured with other 'peers' than this one");
 		}
 		long empty = 1 + configured.stream()
-			.filter((member) -> !member.id().equals(self.id()) && answers.containsKey(member.id()))
+			.filter((member) -> !member.id().equals(self.id()) && statuses.containsKey(member.id()))
 			.count();
 		int majority = configured.size() / 2 + 1;
 		return (empty >= majority) ? new Decision(Action.FOUND, founded, "")
@@ -86,7 +86,7 @@ final class Formation {
 	 * @param group its group, or {@code null} if it has none
 	 * @param hasLog whether the group has ever had a leader, as far as it knows
 	 */
-	record Answer(@Nullable UUID group, boolean hasLog) {
+	record MemberStatus(@Nullable UUID group, boolean hasLog) {
 
 	}
 

@@ -50,7 +50,7 @@ final class GroupCalls implements Closeable {
 		this.callIds = callIds;
 	}
 
-	void know(Collection<RaftPeer> peers) {
+	void addPeers(Collection<RaftPeer> peers) {
 		this.rpc.addRaftPeers(peers);
 	}
 
@@ -58,16 +58,16 @@ final class GroupCalls implements Closeable {
 	 * Asks a member for its group.
 	 * @return its response; {@code null} if it does not respond
 	 */
-	Formation.@Nullable Answer ask(RaftPeer member) {
+	Formation.@Nullable MemberStatus ask(RaftPeer member) {
 		RaftPeerId id = member.getId();
 		try {
 			GroupListReply groups = (GroupListReply) send(
 					new GroupListRequest(this.clientId, id, ANY, this.callIds.incrementAndGet()));
 			if (groups.getGroupIds().isEmpty()) {
-				return new Formation.Answer(null, false);
+				return new Formation.MemberStatus(null, false);
 			}
 			RaftGroupId group = groups.getGroupIds().get(0);
-			return new Formation.Answer(group.getUuid(), hasLog(info(id, group)));
+			return new Formation.MemberStatus(group.getUuid(), hasLog(info(id, group)));
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.debug("Raft member {} does not respond", member, ex);

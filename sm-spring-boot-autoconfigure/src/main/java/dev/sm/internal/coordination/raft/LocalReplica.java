@@ -60,7 +60,7 @@ final class LocalReplica implements HistoryWatch.Source {
 			this.bytesSinceSnapshot += bytes;
 			reached = applied(index);
 		}
-		tell(reached, changed);
+		notifyWaiters(reached, changed);
 		return outcome;
 	}
 
@@ -75,7 +75,7 @@ final class LocalReplica implements HistoryWatch.Source {
 			this.bytesSinceSnapshot = 0;
 			reached = applied(index);
 		}
-		tell(reached, true);
+		notifyWaiters(reached, true);
 	}
 
 	private List<CompletableFuture<Void>> applied(long index) {
@@ -88,7 +88,7 @@ final class LocalReplica implements HistoryWatch.Source {
 	}
 
 	@SuppressWarnings("NullAway") // the only value of Void
-	private void tell(List<CompletableFuture<Void>> reached, boolean changed) {
+	private void notifyWaiters(List<CompletableFuture<Void>> reached, boolean changed) {
 		reached.forEach((future) -> future.complete(null));
 		if (changed) {
 			this.watches.forEach(HistoryWatch::signal);

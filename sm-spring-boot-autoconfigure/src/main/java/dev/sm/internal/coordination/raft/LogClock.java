@@ -29,6 +29,7 @@ final class LogClock {
 	 * Adds the time between the last entry and this one.
 	 * @param stamp the leader's clock in this term, in nanoseconds, or {@code null} if
 	 * the entry has none
+	 * @return whether a new term has begun
 	 */
 	boolean pass(long term, @Nullable Long stamp) {
 		boolean changed = term != this.term;
@@ -59,7 +60,7 @@ final class LogClock {
 	/**
 	 * Whether a leader must write an entry to advance the time.
 	 * @param deadline a time of the log at which an event is due
-	 * @return whether it must
+	 * 
 	 */
 	boolean isDue(long term, long stamp, long deadline) {
 		long passed = sinceLast(stamp);

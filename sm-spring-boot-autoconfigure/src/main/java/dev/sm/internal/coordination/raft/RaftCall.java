@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftCall {
 
-	private static final Duration PAUSE = Duration.ofMillis(25);
+	private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
-	private static final Duration CHECK = Duration.ofMillis(100);
+	private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(100);
 
-	private final RaftRequestExecutor driver;
+	private final RaftRequestExecutor executor;
 
 	private final String name;
 
@@ -36,16 +36,16 @@ final class RaftCall {
 
 	private volatile String problem = "it was not sent yet";
 
-	RaftCall(RaftRequestExecutor driver, String name, byte[] message) {
-		this.driver = driver;
+	RaftCall(RaftRequestExecutor executor, String name, byte[] message) {
+		this.executor = executor;
 		this.name = name;
 		this.message = message;
-		this.deadline = driver.nanoTime() + driver.requestTimeout().toNanos();
+		this.deadline = System.nanoTime() + executor.requestTimeout().toNanos();
 	}
 
 	CompletableFuture<CommandResult> start() {
-		if (!this.driver.later(this.driver.requestTimeout(), this::expire)) {
-			this.result.completeExceptionally(this.driver.closedException());
+		if (!this.executor.later(this.executor.requestTimeout(), this::expire)) {
+			this.result.completeExceptionally(this.executor.closedException());
 			return this.result;
 		}
 		attempt();
@@ -53,30 +53,30 @@ final class RaftCall {
 	}
 
 	private void expire() {
-		this.result.completeExceptionally(new CoordinationException(this.driver + " did not respond to '" + this.name
-				+ "' within " + this.driver.requestTimeout() + ": " + this.problem));
+		this.result.completeExceptionally(new CoordinationException(this.executor + " did not respond to '" + this.name
+				+ "' within " + this.executor.requestTimeout() + ": " + this.problem));
 	}
 
 	/** Fails the request if it is not complete. */
 	void abandon() {
-		this.result.completeExceptionally(this.driver.closedException());
+		this.result.completeExceptionally(this.executor.closedException());
 	}
 
 	private synchronized void attempt() {
-		if (this.result.isDone() || this.driver.nanoTime() - this.deadline >= 0) {
+		if (this.result.isDone() || System.nanoTime() - this.deadline >= 0) {
 			return;
 		}
-		String obstacle = this.driver.obstacle();
-		RaftPeerId leader = (obstacle == null) ? this.driver.leader() : null;
+		String unavailableReason = this.executor.unavailableReason();
+		RaftPeerId leader = (unavailableReason == null) ? this.executor.leader() : null;
 		if (leader == null) {
-			retry(this.attempts, (obstacle != null) ? obstacle : "the group currently has no leader");
+			retry(this.attempts, (unavailableReason != null) ? unavailableReason : "the group currently has no leader");
 			return;
 		}
 		this.attempts++;
 		int attempt = this.attempts;
-		this.driver.submit(leader, this.message, this.deadline)
-			.whenComplete((reply, failure) -> answered(attempt, leader, reply, failure));
-		this.driver.later(CHECK, () -> watchLeader(attempt, leader));
+		this.executor.submit(leader, this.message, this.deadline)
+			.whenComplete((reply, failure) -> onReply(attempt, leader, reply, failure));
+		this.executor.later(LEADER_CHECK_INTERVAL, () -> watchLeader(attempt, leader));
 	}
 
 	/**
@@ -87,26 +87,25 @@ final class RaftCall {
 		if (attempt != this.attempts || this.result.isDone()) {
 			return;
 		}
-		RaftPeerId present = this.driver.leader();
+		RaftPeerId present = this.executor.leader();
 		if (present != null && !present.equals(leader)) {
 			attempt();
 			return;
 		}
 		this.problem = "'" + leader + "' has not responded";
-		this.driver.later(CHECK, () -> watchLeader(attempt, leader));
+		this.executor.later(LEADER_CHECK_INTERVAL, () -> watchLeader(attempt, leader));
 	}
 
 	private synchronized void retry(int attempt, String problem) {
 		if (attempt == this.attempts && !this.result.isDone()) {
 			this.problem = problem;
-			if (!this.driver.later(PAUSE, this::attempt)) {
+			if (!this.executor.later(RETRY_DELAY, this::attempt)) {
 				abandon();
 			}
 		}
 	}
 
-	private void answered(int attempt, RaftPeerId leader, @Nullable RaftClientReply reply,
-			@Nullable Throwable failure) {
+	private void onReply(int attempt, RaftPeerId leader, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
 		Throwable problem = (failure != null) ? Futures.unwrap(failure) : null;
 		if (reply != null && reply.isSuccess()) {
 			succeed(reply);
@@ -117,7 +116,7 @@ final class RaftCall {
 		}
 		if (problem instanceof StateMachineException refusal) {
 			this.result.completeExceptionally(
-					new CoordinationException(this.driver + " refused '" + this.name + "': " + explain(refusal)));
+					new CoordinationException(this.executor + " refused '" + this.name + "': " + explain(refusal)));
 			return;
 		}
 		retry(attempt, "'" + leader + "' returned: " + explain(problem));

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftCoordinationStore implements CoordinationStore {
 
-	private final RaftRequestExecutor driver;
+	private final RaftRequestExecutor executor;
 
 	private volatile boolean closed;
 
@@ -53,19 +54,19 @@ public final class RaftCoordinationStore implements CoordinationStore {
 		this(RaftRequestExecutor.open(settings));
 	}
 
-	private RaftCoordinationStore(RaftRequestExecutor driver) {
-		this.driver = driver;
+	private RaftCoordinationStore(RaftRequestExecutor executor) {
+		this.executor = executor;
 	}
 
 	/** Opens another view of this member, which runs until all are closed. */
 	RaftCoordinationStore share() {
-		return new RaftCoordinationStore(this.driver.retain());
+		return new RaftCoordinationStore(this.executor.retain());
 	}
 
 	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
-		String id = this.driver.newSessionId();
+		String id = UUID.randomUUID().toString();
 		return Futures.map(write("open session", new Command.Open(id, ttl.toNanos())), (outcome) -> session(id, ttl));
 	}
 
@@ -108,22 +109,22 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	 */
 	public Snapshot listStale(String prefix) {
 		Keys.check(prefix);
-		return this.driver.replica().read((state) -> state.list(prefix));
+		return this.executor.replica().read((state) -> state.list(prefix));
 	}
 
 	@Override
 	public CompletionStage<CommitResult> commit(Transaction transaction) {
 		if (this.closed) {
-			return CompletableFuture.failedStage(this.driver.closedException());
+			return CompletableFuture.failedStage(this.executor.closedException());
 		}
-		return Futures.map(this.driver.commit(transaction),
+		return Futures.map(this.executor.commit(transaction),
 				(outcome) -> new CommitResult(accepted(outcome).kind() == CommandResult.Kind.APPLIED,
 						outcome.revision()));
 	}
 
 	@Override
 	public Watch watch(String prefix, long afterRevision, WatchListener listener) {
-		return this.driver.watch(this, prefix, afterRevision, listener, this.closed);
+		return this.executor.watch(this, prefix, afterRevision, listener, this.closed);
 	}
 
 	/**
@@ -132,7 +133,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	 * @param member the new member, as {@code host:port} or {@code id@host:port}
 	 */
 	public CompletionStage<Void> add(String member) {
-		return this.driver.group().add(MemberAddress.of("member", member));
+		return this.executor.group().add(MemberAddress.of("member", member));
 	}
 
 	/**
@@ -141,11 +142,11 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	 * @return completes when it can no longer vote
 	 */
 	public CompletionStage<Void> remove(String id) {
-		return this.driver.group().remove(id);
+		return this.executor.group().remove(id);
 	}
 
 	public String memberId() {
-		return this.driver.self().id();
+		return this.executor.self().id();
 	}
 
 	/**
@@ -154,7 +155,7 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	 * member belongs to a group
 	 */
 	public List<String> members() {
-		return this.driver.members();
+		return this.executor.members();
 	}
 
 	/**
@@ -162,23 +163,23 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	 * @return its id, or {@code null}
 	 */
 	public @Nullable String leader() {
-		var leader = this.driver.leader();
+		var leader = this.executor.leader();
 		return (leader != null) ? leader.toString() : null;
 	}
 
-	@Nullable String obstacle() {
-		return this.driver.obstacle();
+	@Nullable String unavailableReason() {
+		return this.executor.unavailableReason();
 	}
 
 	void snapshot() throws IOException {
-		this.driver.group().snapshot();
+		this.executor.group().snapshot();
 	}
 
 	CompletionStage<CommandResult> write(String name, Command command) {
 		if (this.closed) {
-			return CompletableFuture.failedStage(this.driver.closedException());
+			return CompletableFuture.failedStage(this.executor.closedException());
 		}
-		return Futures.map(this.driver.write(name, command), this::accepted);
+		return Futures.map(this.executor.write(name, command), this::accepted);
 	}
 
 	private CommandResult accepted(CommandResult outcome) {
@@ -186,16 +187,17 @@ public final class RaftCoordinationStore implements CoordinationStore {
 			throw new SessionLostException(outcome.text());
 		}
 		if (outcome.kind() == CommandResult.Kind.REFUSED) {
-			throw new CoordinationException(this.driver + " refused a request: " + outcome.text());
+			throw new CoordinationException(this.executor + " refused a request: " + outcome.text());
 		}
 		return outcome;
 	}
 
 	private <T extends @Nullable Object> CompletionStage<T> read(Function<RaftState, T> reader) {
 		if (this.closed) {
-			return CompletableFuture.failedStage(this.driver.closedException());
+			return CompletableFuture.failedStage(this.executor.closedException());
 		}
-		return Futures.map(this.driver.read(reader), (value) -> value);
+		// unwraps the exception of a failure
+		return Futures.map(this.executor.read(reader), (value) -> value);
 	}
 
 	@Override
@@ -206,12 +208,12 @@ public final class RaftCoordinationStore implements CoordinationStore {
 			}
 			this.closed = true;
 		}
-		this.driver.release(this);
+		this.executor.release(this);
 	}
 
 	@Override
 	public String toString() {
-		return this.driver.toString();
+		return this.executor.toString();
 	}
 
 	/** Thrown when the data directory or the address of a member cannot be used. */
@@ -278,6 +280,30 @@ public final class RaftCoordinationStore implements CoordinationStore {
 
 		List<MemberAddress> members() {
 			return MemberAddress.all("peers", this.peers);
+		}
+
+	}
+
+	/**
+	 * Handle of a session for its holder.
+	 */
+	private record RaftSessionHandle(RaftCoordinationStore store, String id, Duration ttl) implements Session {
+
+		@Override
+		@SuppressWarnings("NullAway") // the only value of Void
+		public CompletionStage<Void> renew() {
+			return Futures.map(this.store.write("renew", new Command.Renew(this.id)), (outcome) -> null);
+		}
+
+		@Override
+		@SuppressWarnings("NullAway") // the only value of Void
+		public CompletionStage<Void> close() {
+			return Futures.map(this.store.write("close", new Command.Close(this.id)), (outcome) -> null);
+		}
+
+		@Override
+		public String toString() {
+			return "session '" + this.id + "'";
 		}
 
 	}

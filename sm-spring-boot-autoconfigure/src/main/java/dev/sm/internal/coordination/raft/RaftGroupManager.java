@@ -35,17 +35,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver of the Ratis server: it founds or joins the group, restarts a failed server, and
- * takes snapshots. One thread runs all blocking operations. Thread-safe.
+ * Manager of the Ratis server: it founds or joins the group, restarts a failed server,
+ * and takes snapshots. One thread runs all blocking operations. Thread-safe.
  */
 final class RaftGroupManager {
 
 	private static final Logger logger = LoggerFactory.getLogger(RaftGroupManager.class);
 
-	private static final Duration ROUND = Duration.ofMillis(200);
+	private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(200);
 
 	/** The size of the log after which a snapshot is taken. */
 	private static final long BYTES_PER_SNAPSHOT = 64L * 1024 * 1024;
+
+	private static final Duration GROUP_CALL_TIMEOUT = Duration.ofSeconds(5);
+
+	/** The delay between attempts to restart the server, or to join the group. */
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+	/** How long a listed member waits for a leader before it asks to be added. */
+	private static final Duration ELECTION_GRACE = Duration.ofSeconds(10);
 
 	private final RaftCoordinationStore.Settings settings;
 
@@ -87,16 +95,16 @@ final class RaftGroupManager {
 
 	/** Locks the data directory, binds the address, and starts. */
 	void start() {
-		keepTheProcess();
+		disableRatisExit();
 		this.directory = DataDirectory.open(this.settings.dataDir(), this.self, this.settings.members());
 		checkAddress();
 		this.requests = new RaftRequests(
 				RatisSettings.rpc(this.settings, this.clientId, this.settings.requestTimeout()), this.clientId,
 				this.callIds);
-		this.groupCalls = new GroupCalls(RatisSettings.rpc(this.settings, this.clientId, Duration.ofSeconds(5)),
+		this.groupCalls = new GroupCalls(RatisSettings.rpc(this.settings, this.clientId, GROUP_CALL_TIMEOUT),
 				this.clientId, this.callIds);
-		know(this.settings.members().stream().map(MemberAddress::peer).toList());
-		know(List.of(this.self.peer()));
+		addPeers(this.settings.members().stream().map(MemberAddress::peer).toList());
+		addPeers(List.of(this.self.peer()));
 		try {
 			openServer();
 		}
@@ -104,14 +112,14 @@ final class RaftGroupManager {
 			throw new RaftCoordinationStore.RefusedException(
 					"raft member " + this.self + " could not be started: " + RaftCall.explain(ex), ex);
 		}
-		this.worker.scheduleWithFixedDelay(this::round, 0, ROUND.toMillis(), TimeUnit.MILLISECONDS);
+		this.worker.scheduleWithFixedDelay(this::maintain, 0, MAINTENANCE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	/**
 	 * Prevents Ratis from ending the process when an address is in use or any thread of
 	 * the application throws. As a standalone server, it does that.
 	 */
-	private static void keepTheProcess() {
+	private static void disableRatisExit() {
 		Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
 		ExitUtils.disableSystemExit();
 		// the call above has installed a handler that ends the process
@@ -133,7 +141,7 @@ final class RaftGroupManager {
 		}
 	}
 
-	private void round() {
+	private void maintain() {
 		try {
 			if (this.server.hasFailed()) {
 				reopen();
@@ -160,7 +168,7 @@ final class RaftGroupManager {
 		if (now - this.reopenAt < 0) {
 			return;
 		}
-		this.reopenAt = now + Duration.ofSeconds(2).toNanos();
+		this.reopenAt = now + RETRY_DELAY.toNanos();
 		this.server.close();
 		if (this.closed) {
 			return;
@@ -190,26 +198,26 @@ final class RaftGroupManager {
 	}
 
 	private void form() throws IOException {
-		Map<String, Formation.Answer> answers = new HashMap<>();
+		Map<String, Formation.MemberStatus> statuses = new HashMap<>();
 		for (MemberAddress other : this.settings.members()) {
 			if (!other.id().equals(this.self.id())) {
-				Formation.Answer answer = groupCalls().ask(other.peer());
-				if (answer != null) {
-					answers.put(other.id(), answer);
+				Formation.MemberStatus status = groupCalls().ask(other.peer());
+				if (status != null) {
+					statuses.put(other.id(), status);
 				}
 			}
 		}
-		Formation.Decision decision = Formation.decide(this.self, this.settings.members(), answers);
+		Formation.Decision decision = Formation.decide(this.self, this.settings.members(), statuses);
 		switch (decision.action()) {
 			case WAIT -> this.formation = decision.reason();
 			case FOUND -> begin(new DataDirectory.Membership(decision.requiredGroup(), true, this.settings.members()));
 			case JOIN -> {
 				RaftGroupId id = RaftGroupId.valueOf(decision.requiredGroup());
 				List<MemberAddress> members = groupCalls().remove(id, known(), this.self.id());
-				know(members.stream().map(MemberAddress::peer).toList());
+				addPeers(members.stream().map(MemberAddress::peer).toList());
 				begin(new DataDirectory.Membership(decision.requiredGroup(), false, members));
 			}
-			default -> throw new IllegalStateException("unknown action " + decision.action());
+
 		}
 	}
 
@@ -249,11 +257,11 @@ final class RaftGroupManager {
 		long now = System.nanoTime();
 		if (this.askAt == 0) {
 			// a founder need not ask, and no member may ask during an election
-			this.askAt = now + (listed ? Duration.ofSeconds(10).toNanos() : 0);
+			this.askAt = now + (listed ? ELECTION_GRACE.toNanos() : 0);
 		}
 		if (now - this.askAt >= 0) {
-			this.askAt = now + Duration.ofSeconds(2).toNanos();
-			know(directory().peers().stream().map(MemberAddress::peer).toList());
+			this.askAt = now + RETRY_DELAY.toNanos();
+			addPeers(directory().peers().stream().map(MemberAddress::peer).toList());
 			groupCalls().add(id, known(), this.self);
 		}
 	}
@@ -266,7 +274,7 @@ final class RaftGroupManager {
 
 	CompletableFuture<Void> add(MemberAddress added) {
 		return change((id) -> {
-			know(List.of(added.peer()));
+			addPeers(List.of(added.peer()));
 			groupCalls().add(id, known(), added);
 		});
 	}
@@ -330,7 +338,7 @@ final class RaftGroupManager {
 		return this.server.division();
 	}
 
-	@Nullable String obstacle() {
+	@Nullable String unavailableReason() {
 		String broken = this.server.failure();
 		if (broken != null) {
 			return broken;
@@ -344,8 +352,8 @@ final class RaftGroupManager {
 				: List.of();
 	}
 
-	private void know(Collection<RaftPeer> peers) {
-		groupCalls().know(peers);
+	private void addPeers(Collection<RaftPeer> peers) {
+		groupCalls().addPeers(peers);
 	}
 
 	private List<RaftPeer> known() {

@@ -36,15 +36,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver of one member, which has its clock and threads. It sends requests to the leader,
- * and advances the time for sessions while this member is the leader. Thread-safe, and
- * never blocks its callers except on close.
+ * Sends the requests of one member to the leader, and advances the time for sessions
+ * while this member is the leader. Thread-safe, and never blocks its callers except on
+ * close.
  */
 final class RaftRequestExecutor {
 
 	private static final Logger logger = LoggerFactory.getLogger(RaftRequestExecutor.class);
 
-	private static final Duration TICK = Duration.ofMillis(40);
+	private static final Duration TICK_INTERVAL = Duration.ofMillis(40);
 
 	private static final int THREADS = 64;
 
@@ -92,14 +92,15 @@ final class RaftRequestExecutor {
 	}
 
 	static RaftRequestExecutor open(RaftCoordinationStore.Settings settings) {
-		RaftRequestExecutor driver = new RaftRequestExecutor(settings);
+		RaftRequestExecutor executor = new RaftRequestExecutor(settings);
 		try {
-			driver.group.start();
-			driver.timer.scheduleWithFixedDelay(driver::tick, TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
-			return driver;
+			executor.group.start();
+			executor.timer.scheduleWithFixedDelay(executor::tick, TICK_INTERVAL.toMillis(), TICK_INTERVAL.toMillis(),
+					TimeUnit.MILLISECONDS);
+			return executor;
 		}
 		catch (RuntimeException | Error ex) {
-			driver.close();
+			executor.close();
 			throw ex;
 		}
 	}
@@ -123,7 +124,7 @@ final class RaftRequestExecutor {
 				return;
 			}
 			long term = info.getCurrentTerm();
-			long now = nanoTime();
+			long now = System.nanoTime();
 			if (this.replica.read((state) -> state.isDue(term, now))) {
 				this.ticking = true;
 				submit(this.self.peer().getId(), Codec.encode(new Command.Tick()), now + requestTimeout().toNanos())
@@ -178,10 +179,10 @@ final class RaftRequestExecutor {
 				readAt(index, reader, result);
 			}
 		});
-		// after that of the entry, which has more details
-		boolean waits = result.isDone() || later(requestTimeout(), () -> result
-			.completeExceptionally(new CoordinationException(
-					this + " did not respond to 'read' within " + requestTimeout() + ": " + this.barrier.obstacle())));
+		// scheduled after the timeout of the barrier's entry, which has more details
+		boolean waits = result.isDone() || later(requestTimeout(),
+				() -> result.completeExceptionally(new CoordinationException(this + " did not respond to 'read' within "
+						+ requestTimeout() + ": " + this.barrier.unavailableReason())));
 		if (!waits) {
 			result.completeExceptionally(closedException());
 		}
@@ -217,7 +218,7 @@ final class RaftRequestExecutor {
 			CompletableFuture<RaftClientReply> reply = new CompletableFuture<>();
 			this.senders.execute(() -> {
 				try {
-					if (deadline - nanoTime() > 0) {
+					if (deadline - System.nanoTime() > 0) {
 						reply.complete(this.group.send(target, type, content));
 					}
 				}
@@ -236,8 +237,8 @@ final class RaftRequestExecutor {
 	 * Returns why this member currently cannot serve requests.
 	 * @return the reason, or {@code null}
 	 */
-	@Nullable String obstacle() {
-		return this.group.obstacle();
+	@Nullable String unavailableReason() {
+		return this.group.unavailableReason();
 	}
 
 	@Nullable RaftPeerId leader() {
@@ -290,14 +291,6 @@ final class RaftRequestExecutor {
 		catch (RejectedExecutionException ex) {
 			return false;
 		}
-	}
-
-	long nanoTime() {
-		return System.nanoTime();
-	}
-
-	String newSessionId() {
-		return UUID.randomUUID().toString();
 	}
 
 	Duration requestTimeout() {

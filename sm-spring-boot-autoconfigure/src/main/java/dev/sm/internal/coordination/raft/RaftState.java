@@ -7,11 +7,11 @@ import java.util.TreeMap;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Operation;
-import dev.sm.coordination.SessionLease;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.EntryTable;
+import dev.sm.internal.coordination.SessionLease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,7 +178,7 @@ final class RaftState {
 	/**
 	 * Whether a leader must write an entry to advance the time, because a session is due,
 	 * or there was no entry in this leader's term or for long.
-	 * @return whether it must
+	 * 
 	 */
 	boolean isDue(long term, long stamp) {
 		return !this.sessions.isEmpty() && this.clock.isDue(term, stamp, nextDeadline());

@@ -77,8 +77,7 @@ final class RatisSettings {
 
 	private static void log(RaftProperties properties) {
 		// entries that are not in the log yet must not count as written: a heartbeat
-		// could have
-		// entries of an earlier leader applied that are about to be taken back
+		// could apply entries of an earlier leader that are about to be removed
 		RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
 		RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
 		RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, ENTRIES_PER_SNAPSHOT);

@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadBarrier {
 
-	private final Supplier<CompletableFuture<CommandResult>> decide;
+	private final Supplier<CompletableFuture<CommandResult>> commitEntry;
 
 	private @Nullable CompletableFuture<Long> next;
 
-	private boolean underWay;
+	private boolean inFlight;
 
-	private volatile String obstacle = "an earlier read got no response";
+	private volatile String unavailableReason = "an earlier read got no response";
 
 	/**
 	 * Creates a barrier.
-	 * @param decide commits an entry and returns its log index
+	 * @param commitEntry commits an entry and returns its log index
 	 */
-	ReadBarrier(Supplier<CompletableFuture<CommandResult>> decide) {
-		this.decide = decide;
+	ReadBarrier(Supplier<CompletableFuture<CommandResult>> commitEntry) {
+		this.commitEntry = commitEntry;
 	}
 
 	/**
@@ -43,10 +43,10 @@ final class ReadBarrier {
 				this.next = new CompletableFuture<>();
 			}
 			passing = this.next;
-			if (this.underWay) {
+			if (this.inFlight) {
 				return passing;
 			}
-			this.underWay = true;
+			this.inFlight = true;
 		}
 		begin();
 		return passing;
@@ -57,12 +57,12 @@ final class ReadBarrier {
 		synchronized (this) {
 			passing = this.next;
 			this.next = null;
-			this.underWay = (passing != null);
+			this.inFlight = (passing != null);
 		}
 		if (passing != null) {
-			this.decide.get().whenComplete((outcome, failure) -> {
+			this.commitEntry.get().whenComplete((outcome, failure) -> {
 				if (failure != null) {
-					this.obstacle = RaftCall.explain(failure);
+					this.unavailableReason = RaftCall.explain(failure);
 					passing.completeExceptionally(failure);
 				}
 				else {
@@ -74,8 +74,8 @@ final class ReadBarrier {
 	}
 
 	/** Why the last attempt failed. */
-	String obstacle() {
-		return this.obstacle;
+	String unavailableReason() {
+		return this.unavailableReason;
 	}
 
 }

@@ -19,7 +19,7 @@ final class RecentCommits {
 	 * The time after which a silent sender is removed, far longer than any request may
 	 * take.
 	 */
-	private static final long SILENCE_NANOS = Duration.ofMinutes(10).toNanos();
+	private static final Duration CLIENT_EXPIRY = Duration.ofMinutes(10);
 
 	private final TreeMap<Long, Client> clients = new TreeMap<>();
 
@@ -41,7 +41,7 @@ final class RecentCommits {
 	void remember(Command.Commit commit, CommandResult outcome, long now) {
 		Client client = this.clients.get(commit.client());
 		if (client == null) {
-			this.clients.values().removeIf((other) -> now - other.lastSeen > SILENCE_NANOS);
+			this.clients.values().removeIf((other) -> now - other.lastSeen > CLIENT_EXPIRY.toNanos());
 			client = new Client();
 			this.clients.put(commit.client(), client);
 		}

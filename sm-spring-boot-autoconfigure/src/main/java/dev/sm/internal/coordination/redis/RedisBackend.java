@@ -70,8 +70,8 @@ final class RedisBackend implements PollingBackend {
 			throw new CoordinationException("the request to the coordination Redis timed out before it was sent");
 		}
 		try {
-			List<String> answer = this.redis.execute(this.script, KEYS, (Object[]) arguments);
-			return (answer != null) ? answer : List.of();
+			List<String> response = this.redis.execute(this.script, KEYS, (Object[]) arguments);
+			return (response != null) ? response : List.of();
 		}
 		catch (DataAccessException ex) {
 			throw new CoordinationException("the coordination Redis failed: " + ex.getMostSpecificCause().getMessage(),
@@ -101,30 +101,30 @@ final class RedisBackend implements PollingBackend {
 
 	@Override
 	public List<SessionState> sessions(Deadline deadline) {
-		List<String> answer = repeat(deadline, "sessions");
+		List<String> response = repeat(deadline, "sessions");
 		List<SessionState> sessions = new ArrayList<>();
-		for (int i = 1; i < answer.size(); i += 3) {
-			sessions.add(new SessionState(answer.get(i), Duration.ofMillis(Long.parseLong(answer.get(i + 1))),
-					Long.parseLong(answer.get(i + 2)), answer.get(0)));
+		for (int i = 1; i < response.size(); i += 3) {
+			sessions.add(new SessionState(response.get(i), Duration.ofMillis(Long.parseLong(response.get(i + 1))),
+					Long.parseLong(response.get(i + 2)), response.get(0)));
 		}
 		return sessions;
 	}
 
 	@Override
 	public @Nullable Entry get(String key, Deadline deadline) {
-		List<String> answer = repeat(deadline, "get", key);
-		return answer.isEmpty() ? null : entry(answer);
+		List<String> response = repeat(deadline, "get", key);
+		return response.isEmpty() ? null : entry(response);
 	}
 
 	@Override
 	public Snapshot list(String prefix, Deadline deadline) {
-		List<String> answer = repeat(deadline, "list", prefix);
+		List<String> response = repeat(deadline, "list", prefix);
 		List<Entry> entries = new ArrayList<>();
-		for (int i = 1; i < answer.size(); i += 4) {
-			entries.add(entry(answer.subList(i, i + 4)));
+		for (int i = 1; i < response.size(); i += 4) {
+			entries.add(entry(response.subList(i, i + 4)));
 		}
 		entries.sort(Comparator.comparing(Entry::key));
-		return new Snapshot(Long.parseLong(answer.get(0)), entries);
+		return new Snapshot(Long.parseLong(response.get(0)), entries);
 	}
 
 	@Override
@@ -142,30 +142,30 @@ final class RedisBackend implements PollingBackend {
 				arguments.addAll(List.of(operation.key(), "delete", "", ""));
 			}
 		}
-		List<String> answer = ask(deadline, arguments.toArray(String[]::new));
-		if (answer.get(0).equals("lost")) {
-			throw new SessionLostException(answer.get(1));
+		List<String> response = ask(deadline, arguments.toArray(String[]::new));
+		if (response.get(0).equals("lost")) {
+			throw new SessionLostException(response.get(1));
 		}
-		return new CommitResult(answer.get(0).equals("applied"), Long.parseLong(answer.get(1)));
+		return new CommitResult(response.get(0).equals("applied"), Long.parseLong(response.get(1)));
 	}
 
 	@Override
 	public Changes changesAfter(long revision, Deadline deadline) {
-		List<String> answer = repeat(deadline, "changes", Long.toString(revision));
+		List<String> response = repeat(deadline, "changes", Long.toString(revision));
 		TreeMap<Long, List<WatchEvent>> events = new TreeMap<>();
 		boolean removed = false;
-		for (int i = 2; i < answer.size(); i += 4) {
-			if (answer.get(i).isEmpty()) {
+		for (int i = 2; i < response.size(); i += 4) {
+			if (response.get(i).isEmpty()) {
 				removed = true;
 				i++;
 			}
-			if (i < answer.size()) {
-				Entry entry = entry(answer.subList(i, i + 4));
+			if (i < response.size()) {
+				Entry entry = entry(response.subList(i, i + 4));
 				events.computeIfAbsent(entry.revision(), (at) -> new ArrayList<>())
 					.add(new WatchEvent(entry.key(), entry.revision(), removed ? null : entry));
 			}
 		}
-		return new Changes(Long.parseLong(answer.get(0)), Long.parseLong(answer.get(1)),
+		return new Changes(Long.parseLong(response.get(0)), Long.parseLong(response.get(1)),
 				events.entrySet().stream().map((change) -> new Change(change.getKey(), change.getValue())).toList());
 	}
 

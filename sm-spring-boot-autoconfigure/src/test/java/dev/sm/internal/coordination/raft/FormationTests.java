@@ -18,11 +18,11 @@ class FormationTests {
 
 	private static final UUID FOUNDED = Formation.groupOf(THREE);
 
-	private static final Formation.Answer EMPTY = new Formation.Answer(null, false);
+	private static final Formation.MemberStatus EMPTY = new Formation.MemberStatus(null, false);
 
-	private static final Formation.Answer BEGINNING = new Formation.Answer(FOUNDED, false);
+	private static final Formation.MemberStatus BEGINNING = new Formation.MemberStatus(FOUNDED, false);
 
-	private static final Formation.Answer RUNNING = new Formation.Answer(FOUNDED, true);
+	private static final Formation.MemberStatus RUNNING = new Formation.MemberStatus(FOUNDED, true);
 
 	@Test
 	void whoIsAloneFoundsAtOnce() {
@@ -46,16 +46,16 @@ class FormationTests {
 	@Test
 	void strangerNeverFounds() {
 		MemberAddress stranger = MemberAddress.of("address", "d:1");
-		Map<String, Formation.Answer> empty = Map.of("a_1", EMPTY, "b_1", EMPTY, "c_1", EMPTY);
+		Map<String, Formation.MemberStatus> empty = Map.of("a_1", EMPTY, "b_1", EMPTY, "c_1", EMPTY);
 		assertThat(Formation.decide(stranger, THREE, empty).action()).isEqualTo(Formation.Action.WAIT);
 		assertThat(Formation.decide(stranger, THREE, Map.of("a_1", RUNNING)).action()).isEqualTo(Formation.Action.JOIN);
 	}
 
 	@Test
 	void differentGroupsAndDifferentPeersAreWaitedOut() {
-		Formation.Answer other = new Formation.Answer(new UUID(0, 7), true);
+		Formation.MemberStatus other = new Formation.MemberStatus(new UUID(0, 7), true);
 		assertThat(Formation.decide(A, THREE, Map.of("b_1", RUNNING, "c_1", other)).reason()).contains("different");
-		Formation.Answer differently = new Formation.Answer(new UUID(0, 7), false);
+		Formation.MemberStatus differently = new Formation.MemberStatus(new UUID(0, 7), false);
 		assertThat(Formation.decide(A, THREE, Map.of("b_1", differently)).reason()).contains("'peers'");
 	}
 
@@ -79,7 +79,7 @@ class FormationTests {
 				continue;
 			}
 			for (int reached = 0; reached < 16; reached++) {
-				Map<String, Formation.Answer> answers = new HashMap<>();
+				Map<String, Formation.MemberStatus> answers = new HashMap<>();
 				for (int i = 0; i < 4; i++) {
 					if ((reached & (1 << i)) != 0) {
 						answers.put(others.get(i), ((lost & (1 << i)) != 0) ? EMPTY : RUNNING);
@@ -90,7 +90,7 @@ class FormationTests {
 		}
 	}
 
-	private static Formation.Action decide(Map<String, Formation.Answer> answers) {
+	private static Formation.Action decide(Map<String, Formation.MemberStatus> answers) {
 		return Formation.decide(A, new ArrayList<>(THREE), answers).action();
 	}
 

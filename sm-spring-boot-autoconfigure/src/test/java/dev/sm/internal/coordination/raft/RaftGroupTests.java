@@ -170,7 +170,7 @@ class RaftGroupTests {
 		patiently().until(() -> answers(2));
 		assertThat(hasSnapshot(2)).isTrue();
 		assertThat(get(2, "/bound").sessionId()).isEqualTo(session.id());
-		assertThat(this.members.get(2).obstacle()).isNull();
+		assertThat(this.members.get(2).unavailableReason()).isNull();
 	}
 
 	private boolean hasSnapshot(int member) throws IOException {

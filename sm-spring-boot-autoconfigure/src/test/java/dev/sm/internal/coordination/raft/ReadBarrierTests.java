@@ -42,7 +42,7 @@ class ReadBarrierTests {
 		CompletableFuture<Long> second = this.barrier.pass();
 		this.decisions.get(0).completeExceptionally(new IllegalStateException("no majority"));
 		assertThat(first).isCompletedExceptionally();
-		assertThat(this.barrier.obstacle()).isEqualTo("no majority");
+		assertThat(this.barrier.unavailableReason()).isEqualTo("no majority");
 		this.decisions.get(1).complete(CommandResult.of(true, 9));
 		assertThat(second).isCompletedWithValue(9L);
 		CompletableFuture<Long> later = this.barrier.pass();

@@ -17,11 +17,11 @@ import org.springframework.web.client.RestClientException;
  * Sender that blocks the calling thread until the agent responds, or an interrupt ends
  * the request.
  */
-final class ConsulCallsDriver implements ConsulCalls {
+final class BlockingConsulCalls implements ConsulCalls {
 
-	private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
+	private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-	private final ConsulDriver driver;
+	private final ConsulConnection connection;
 
 	private final ConsulApi api;
 
@@ -31,33 +31,33 @@ final class ConsulCallsDriver implements ConsulCalls {
 
 	private String lastFailure = "";
 
-	ConsulCallsDriver(ConsulDriver driver, ConsulApi api, Duration timeout) {
-		this.driver = driver;
+	BlockingConsulCalls(ConsulConnection connection, ConsulApi api, Duration timeout) {
+		this.connection = connection;
 		this.api = api;
 		this.timeout = timeout;
 	}
 
 	@Override
-	public ConsulAnswer ask(String name, boolean repeatable, Function<ConsulApi, ResponseEntity<byte[]>> request) {
+	public ConsulResponse ask(String name, boolean repeatable, Function<ConsulApi, ResponseEntity<byte[]>> request) {
 		while (true) {
-			if (this.driver.isClosed()) {
-				throw this.driver.closedException();
+			if (this.connection.isClosed()) {
+				throw this.connection.closedException();
 			}
 			if (left() <= 0) {
-				throw new CoordinationException("Consul at " + this.driver.name() + " did not respond to '" + name
+				throw new CoordinationException("Consul at " + this.connection.name() + " did not respond to '" + name
 						+ "' within " + this.timeout + this.lastFailure);
 			}
 			try {
-				ConsulAnswer answer = ConsulAnswer.of(request.apply(this.api));
-				if (!repeatable || !answer.isPassing() || !pause()) {
-					return answer;
+				ConsulResponse response = ConsulResponse.of(request.apply(this.api));
+				if (!repeatable || !response.isTransient() || !pause()) {
+					return response;
 				}
 			}
 			catch (RestClientException ex) {
 				failed(name, repeatable, ex);
 			}
 			catch (RejectedExecutionException ex) {
-				throw this.driver.closedException();
+				throw this.connection.closedException();
 			}
 		}
 	}
@@ -67,13 +67,13 @@ final class ConsulCallsDriver implements ConsulCalls {
 				? failure.getCause() : failure;
 		boolean late = cause instanceof HttpTimeoutException || left() <= 0;
 		if (late) {
-			this.driver.silent();
+			this.connection.silent();
 		}
 		this.lastFailure = ": " + explain(cause);
 		boolean again = repeatable || cause instanceof ConnectException;
 		if (late || !again || Thread.currentThread().isInterrupted() || !pause()) {
 			String what = late ? "did not respond to '" + name + "' within " + this.timeout : "failed '" + name + "'";
-			throw new CoordinationException("Consul at " + this.driver.name() + " " + what + ": " + explain(cause),
+			throw new CoordinationException("Consul at " + this.connection.name() + " " + what + ": " + explain(cause),
 					failure);
 		}
 	}
@@ -87,12 +87,12 @@ final class ConsulCallsDriver implements ConsulCalls {
 
 	@Override
 	public boolean pause() {
-		if (left() <= 2 * PAUSE) {
+		if (left() <= 2 * RETRY_DELAY.toNanos()) {
 			return false;
 		}
 		try {
-			TimeUnit.NANOSECONDS.sleep(PAUSE);
-			return !this.driver.isClosed();
+			TimeUnit.NANOSECONDS.sleep(RETRY_DELAY.toNanos());
+			return !this.connection.isClosed();
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -105,11 +105,11 @@ final class ConsulCallsDriver implements ConsulCalls {
 	}
 
 	@Override
-	public RuntimeException refused(String name, ConsulAnswer answer) {
-		String what = answer.isDenied() ? "denied '" + name + "' to the token that is configured"
+	public RuntimeException refused(String name, ConsulResponse response) {
+		String what = response.isDenied() ? "denied '" + name + "' to the token that is configured"
 				: "refused '" + name + "'";
-		return new CoordinationException("Consul at " + this.driver.name() + " " + what + ": " + answer.status()
-				+ (answer.text().isEmpty() ? "" : " " + answer.text()));
+		return new CoordinationException("Consul at " + this.connection.name() + " " + what + ": " + response.status()
+				+ (response.text().isEmpty() ? "" : " " + response.text()));
 	}
 
 }

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Garbage where an answer of Consul should be.
  */
-public class ConsulAnswerFuzzTests {
+public class ConsulResponseFuzzTests {
 
 	private static final Set<Class<? extends Throwable>> REFUSED = Set.of(CoordinationException.class);
 
@@ -33,23 +33,25 @@ public class ConsulAnswerFuzzTests {
 	 * @return the targets
 	 */
 	public static List<FuzzTarget> targets() {
-		return List.of(answer("keys of Consul", (answer) -> ConsulJson.entries(answer, "/sm"), "[" + ENTRY + "]",
-				"[" + ENTRY + ",null,{}]", "[]", "null"), answer("transaction of Consul", (answer) -> {
-					ConsulJson.Outcome outcome = ConsulJson.outcome(answer);
+		return List.of(response("keys of Consul", (response) -> ConsulJson.entries(response, "/sm"), "[" + ENTRY + "]",
+				"[" + ENTRY + ",null,{}]", "[]", "null"), response("transaction of Consul", (response) -> {
+					ConsulJson.Outcome outcome = ConsulJson.outcome(response);
 					outcome.revision();
-					outcome.failures().forEach((failure) -> failure.says("x"));
+					outcome.failures().forEach((failure) -> failure.mentions("x"));
 				}, "{\"Results\":[{\"KV\":" + ENTRY + "}],\"Errors\":null}",
 						"{\"Results\":null,\"Errors\":[{\"OpIndex\":0,\"What\":\"lock is already held\"}]}",
 						"{\"Results\":[null],\"Errors\":[null]}"),
-				answer("session of Consul", ConsulJson::sessionId, "{\"ID\":\"d0a9b9c1-0000-4000-8000-000000000000\"}"),
+				response("session of Consul", ConsulJson::sessionId,
+						"{\"ID\":\"d0a9b9c1-0000-4000-8000-000000000000\"}"),
 				FuzzTarget.text("key of Consul", Set.of(IllegalArgumentException.class), (text) -> {
 					String key = ConsulKeys.decode(text);
 					assertThat(ConsulKeys.decode(ConsulKeys.encode(key))).isEqualTo(key);
 				}, "sm/a,2eb", "sm/,c3,a9"));
 	}
 
-	private static FuzzTarget answer(String name, java.util.function.Consumer<ConsulAnswer> reader, String... corpus) {
-		return FuzzTarget.bytes(name, REFUSED, (bytes) -> reader.accept(new ConsulAnswer(200, 5, bytes)),
+	private static FuzzTarget response(String name, java.util.function.Consumer<ConsulResponse> reader,
+			String... corpus) {
+		return FuzzTarget.bytes(name, REFUSED, (bytes) -> reader.accept(new ConsulResponse(200, 5, bytes)),
 				Stream.of(corpus).map((text) -> text.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new));
 	}
 

@@ -23,13 +23,13 @@ import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 import org.springframework.web.util.DefaultUriBuilderFactory;
 
 /**
- * Driver of the Consul store, which has its threads and connections. Each request uses a
- * thread while it waits for the response; each watch has one until it ends. Thread-safe.
+ * Threads and HTTP clients of the Consul store. Each request uses a thread while it waits
+ * for the response; each watch has one until it ends. Thread-safe.
  */
-final class ConsulDriver {
+final class ConsulConnection {
 
 	/** The maximum time that the agent delays the response to a watch. */
-	static final Duration WAIT = Duration.ofSeconds(20);
+	static final Duration BLOCKING_QUERY_WAIT = Duration.ofSeconds(20);
 
 	private final ConsulCoordinationStore.Settings settings;
 
@@ -47,7 +47,7 @@ final class ConsulDriver {
 
 	private volatile boolean closed;
 
-	ConsulDriver(ConsulCoordinationStore.Settings settings) {
+	ConsulConnection(ConsulCoordinationStore.Settings settings) {
 		this.settings = settings;
 		this.threads = Executors.newCachedThreadPool(DaemonThreads.named("sm-consul"));
 		this.io = Executors.newCachedThreadPool(DaemonThreads.named("sm-consul-io"));
@@ -63,7 +63,8 @@ final class ConsulDriver {
 		HttpClient client = http.build();
 		this.requests = api(client, settings.requestTimeout());
 		// Consul adds up to a sixteenth, so that not all clients ask at once
-		this.waits = api(client, WAIT.plus(WAIT.dividedBy(16)).plus(settings.requestTimeout()));
+		this.waits = api(client,
+				BLOCKING_QUERY_WAIT.plus(BLOCKING_QUERY_WAIT.dividedBy(16)).plus(settings.requestTimeout()));
 	}
 
 	private ConsulApi api(HttpClient client, Duration timeout) {
@@ -90,7 +91,7 @@ final class ConsulDriver {
 	 */
 	<T> CompletableFuture<T> submit(Task<T> task) {
 		CompletableFuture<T> result = new CompletableFuture<>();
-		ConsulCallsDriver calls = new ConsulCallsDriver(this, this.requests, this.settings.requestTimeout());
+		BlockingConsulCalls calls = new BlockingConsulCalls(this, this.requests, this.settings.requestTimeout());
 		try {
 			this.threads.execute(() -> run(task, calls, result));
 		}
@@ -100,7 +101,7 @@ final class ConsulDriver {
 		return result;
 	}
 
-	private <T> void run(Task<T> task, ConsulCallsDriver calls, CompletableFuture<T> result) {
+	private <T> void run(Task<T> task, BlockingConsulCalls calls, CompletableFuture<T> result) {
 		try {
 			result.complete(task.run(calls));
 		}
@@ -132,12 +133,12 @@ final class ConsulDriver {
 		this.watches.forEach(ConsulWatch::askAgain);
 	}
 
-	ConsulCallsDriver calls() {
-		return new ConsulCallsDriver(this, this.requests, this.settings.requestTimeout());
+	BlockingConsulCalls calls() {
+		return new BlockingConsulCalls(this, this.requests, this.settings.requestTimeout());
 	}
 
-	ConsulCallsDriver waits() {
-		return new ConsulCallsDriver(this, this.waits, WAIT);
+	BlockingConsulCalls waits() {
+		return new BlockingConsulCalls(this, this.waits, BLOCKING_QUERY_WAIT);
 	}
 
 	/**
@@ -167,7 +168,7 @@ final class ConsulDriver {
 	void close() {
 		this.closed = true;
 		this.watches.forEach(ConsulWatch::close);
-		// interrupts what waits for an answer, which fails its stage
+		// interrupts what waits for a response, which fails its stage
 		this.threads.shutdownNow();
 		this.io.shutdown();
 	}

@@ -12,13 +12,13 @@ import org.springframework.http.ResponseEntity;
  *
  * @param index the index in its header; 0 if there is none
  */
-record ConsulAnswer(int status, long index, byte[] body) {
+record ConsulResponse(int status, long index, byte[] body) {
 
 	private static final int MAX_TEXT = 300;
 
-	static ConsulAnswer of(ResponseEntity<byte[]> response) {
+	static ConsulResponse of(ResponseEntity<byte[]> response) {
 		byte[] body = response.getBody();
-		return new ConsulAnswer(response.getStatusCode().value(),
+		return new ConsulResponse(response.getStatusCode().value(),
 				index(response.getHeaders().getFirst("X-Consul-Index")), (body != null) ? body : new byte[0]);
 	}
 
@@ -47,7 +47,7 @@ record ConsulAnswer(int status, long index, byte[] body) {
 	 * Whether a retry may help, because there is no leader, the agent is overloaded, or a
 	 * proxy cannot reach it.
 	 */
-	boolean isPassing() {
+	boolean isTransient() {
 		return (this.status >= 500 || this.status == 429) && !isUnknown() && !isDenied();
 	}
 
@@ -56,15 +56,15 @@ record ConsulAnswer(int status, long index, byte[] body) {
 	 * 500.
 	 */
 	boolean isUnknown() {
-		return isAbsent() || (this.status >= 500
-				&& (says("Unknown session") || says("Unknown check") || says("does not have associated TTL")));
+		return isAbsent() || (this.status >= 500 && (mentions("Unknown session") || mentions("Unknown check")
+				|| mentions("does not have associated TTL")));
 	}
 
 	boolean isDenied() {
-		return this.status == 403 || (this.status >= 500 && says("Permission denied"));
+		return this.status == 403 || (this.status >= 500 && mentions("Permission denied"));
 	}
 
-	boolean says(String part) {
+	boolean mentions(String part) {
 		return text().toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
 	}
 

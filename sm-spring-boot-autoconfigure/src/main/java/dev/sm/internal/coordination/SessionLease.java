@@ -1,4 +1,4 @@
-package dev.sm.coordination;
+package dev.sm.internal.coordination;
 
 /**
  * Lease of a session in a store whose state is in this process.
