@@ -8,7 +8,6 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 
 import org.springframework.context.ApplicationContext;
@@ -39,8 +38,8 @@ final class DatabasePool implements DefaultPool {
 			return dataSource.isWrapperFor(HikariDataSource.class)
 					? Optional.of(dataSource.unwrap(HikariDataSource.class))
 						.filter((pool) -> pool.getJdbcUrl() != null)
-						.map((pool) -> DefaultPool.of(new NodeSettings("database", pool.getJdbcUrl(),
-								NodeSettings.DEFAULT_WEIGHT, null, null, pool.getUsername(), pool.getPassword(), null)))
+						.map((pool) -> PoolSettingsMapper.defaultPool("database", pool.getJdbcUrl(), pool.getUsername(),
+								pool.getPassword()))
 					: Optional.empty();
 		}
 		catch (SQLException ex) {

@@ -65,31 +65,35 @@ final class PoolSettingsMapper {
 	private PoolSettings map(String name, CacheProperties.Pool pool) {
 		Map<String, NodeConnectionDetails> details = this.connected.of(name, pool);
 		PoolPropertyChecks.checkUrls(name, pool.nodes(), details.keySet());
-		PoolSettings.Builder builder = PoolSettings.named(name)
-			.type(pool.type())
-			.algorithm(pool.continuum())
-			.hash(pool.hash())
-			.hashTag(pool.hashTag())
-			.keyPrefix(pool.keyPrefix())
-			.defaultTtl(pool.defaultTtl())
-			.timeout(pool.timeout())
-			.load(load(pool.load()))
-			.onChange(pool.onChange())
-			.migrationRate(pool.migration().rate())
-			.migrationFence(pool.migration().fence())
-			.health(health(pool.health()))
-			.replicas(replicas(pool))
-			.values(new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove())))
-			.failover(StringUtils.hasText(pool.failoverPool())
-					? new FailoverSettings(pool.failoverPool(), pool.failoverTtl()) : null)
-			.near(pool.nearCache().enabled()
-					? new NearSettings(pool.nearCache().maxEntries(), pool.nearCache().maxStaleness()) : null);
-		pool.nodes().forEach((id, node) -> builder.node(node(name, id, pool, node, details.get(id))));
+		List<NodeSettings> nodes = new ArrayList<>();
+		pool.nodes().forEach((id, node) -> nodes.add(node(name, id, pool, node, details.get(id))));
 		if (pool.nodes().isEmpty()) {
-			CacheProperties.Node node = new Binder().bindOrCreate("", Bindable.of(CacheProperties.Node.class));
-			details.forEach((id, detail) -> builder.node(node(name, id, pool, node, detail)));
+			details
+				.forEach((id, detail) -> nodes.add(node(name, id, pool, defaults(CacheProperties.Node.class), detail)));
 		}
-		return builder.build();
+		return settings(name, pool, nodes);
+	}
+
+	/** The default pool with one node, and with the defaults of all properties. */
+	static PoolSettings defaultPool(String node, String url, @Nullable String username, @Nullable String password) {
+		int weight = defaults(CacheProperties.Node.class).weight();
+		return settings(DefaultPool.NAME, defaults(CacheProperties.Pool.class),
+				List.of(new NodeSettings(node, url, weight, null, null, username, password, null, null, List.of())));
+	}
+
+	private static <T> T defaults(Class<T> type) {
+		return new Binder().bindOrCreate("", Bindable.of(type));
+	}
+
+	private static PoolSettings settings(String name, CacheProperties.Pool pool, List<NodeSettings> nodes) {
+		NearSettings near = pool.nearCache().enabled()
+				? new NearSettings(pool.nearCache().maxEntries(), pool.nearCache().maxStaleness()) : null;
+		FailoverSettings failover = StringUtils.hasText(pool.failoverPool())
+				? new FailoverSettings(pool.failoverPool(), pool.failoverTtl()) : null;
+		ValueSettings values = new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove()));
+		return new PoolSettings(name, pool.type(), pool.continuum(), pool.hash(), pool.hashTag(), pool.keyPrefix(),
+				pool.defaultTtl(), pool.timeout(), load(pool.load()), pool.onChange(), pool.migration().rate(),
+				pool.migration().fence(), health(pool.health()), replicas(pool), near, failover, values, nodes);
 	}
 
 	private static @Nullable Integer bytes(@Nullable DataSize size) {
@@ -107,10 +111,8 @@ final class PoolSettingsMapper {
 
 	private static ReplicaSettings replicas(CacheProperties.Pool pool) {
 		CacheProperties.Repair repair = pool.repair();
-		String budget = pool.read().hedgeBudget();
-		double part = (budget != null) ? Integer.parseInt(budget.substring(0, budget.length() - 1)) / 100.0
-				: ReplicaSettings.DEFAULT.hedgeBudget();
-		return new ReplicaSettings(pool.write(), part, pool.read().askOthers(), repair.ttl(), repair.warmUp(),
+		double budget = Integer.parseInt(pool.read().hedgeBudget().replace("%", "")) / 100.0;
+		return new ReplicaSettings(pool.write(), budget, pool.read().askOthers(), repair.ttl(), repair.warmUp(),
 				repair.maxMissed(), repair.directory());
 	}
 

@@ -1,9 +1,9 @@
 package dev.sm.autoconfigure;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 import dev.sm.autoconfigure.properties.CoordinationProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
@@ -16,21 +16,22 @@ import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.NodeDecorator;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.bootstrap.PoolComponents;
+import dev.sm.internal.cache.bootstrap.PoolCoordination;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.bootstrap.PoolsBuilder;
+import dev.sm.internal.cache.command.PlainCodec;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
+import io.etcd.jetcd.api.Event;
 
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
 import org.springframework.context.ApplicationContext;
-import org.springframework.core.env.Environment;
 
 /**
- * Factory of the pools. Configured pools are created at once, so that mistakes fail the
- * start. The default pool, and the beans that it needs, are created on first use.
+ * Factory of the pools, from the properties and the beans of the application.
  */
 final class PoolsFactory {
 
@@ -50,45 +51,41 @@ final class PoolsFactory {
 	}
 
 	Pools create() {
+		CoordinationProperties coordination = this.properties.coordination();
+		String participantId = Identity.participantId(this.properties.participant().id(),
+				this.context.getEnvironment());
+		return new Pools(settings(), new PoolCoordination(this.store, coordination.prefix(), this.shared,
+				coordination.startTimeout(), participantId, coordination.sessionTtl()), components());
+	}
+
+	private List<PoolSettings> settings() {
 		List<PoolSettings> configured = new PoolSettingsMapper(this.context.getBeanProvider(SslBundles.class),
 				NodeConnectionDetailsResolver.of(this.context, this.properties.cache()), this.shared)
 			.map();
 		if (!configured.isEmpty()) {
-			return builder(configured).build();
+			return configured;
+		}
+		Optional<PoolSettings> onServer = all(DefaultPool.class).stream()
+			.flatMap((pool) -> pool.settings().stream())
+			.findFirst();
+		if (onServer.isPresent()) {
+			return List.of(onServer.get());
 		}
 		// instances with a shared store would each have their own pool in memory
-		List<String> names = (!this.shared || serverPool().isPresent()) ? List.of(DefaultPool.NAME) : List.of();
-
-		Supplier<PoolsBuilder> builder = () -> builder(
-				names.isEmpty() ? List.of() : List.of(serverPool().orElseGet(DefaultPool::inMemory)));
-		return Pools.lazy(names, builder);
+		return this.shared ? List.of() : List.of(PoolSettingsMapper.defaultPool("memory", "memory:", null, null));
 	}
 
-	/** The default pool on a server that the application has anyway. */
-	private Optional<PoolSettings> serverPool() {
-		return all(DefaultPool.class).stream().flatMap((pool) -> pool.settings().stream()).findFirst();
-	}
-
-	private PoolsBuilder builder(List<PoolSettings> pools) {
-		CoordinationProperties coordination = this.properties.coordination();
-		Environment environment = this.context.getEnvironment();
-		return Pools.builder()
-			.pools(pools)
-
-			.nodeFactories(all(NodeFactory.class))
-			.nodeFactories(
-					List.of(new MemoryNodeFactory(), new MissingClientNodeFactory(this.context.getClassLoader())))
-			.algorithms(all(ContinuumAlgorithm.class))
-			.codec(this.context.getBeanProvider(CacheCodec.class).getIfAvailable())
-			.listener(listener(all(CacheListener.class)))
-			.near(this.context.getBeanProvider(NearCache.Factory.class).getIfAvailable())
-			.decorator(this.context.getBeanProvider(NodeDecorator.class).getIfAvailable(() -> NodeDecorator.NONE))
-			.coordinationStore(this.store, coordination.prefix(), coordination.startTimeout())
-			.sharedStore(this.shared)
-			.participant(Identity.participantId(this.properties.participant().id(), environment),
-					coordination.sessionTtl())
-			.zone(this.properties.participant().zone())
-			.loadExecutor(HandlerExecutors.create("sm-load-", Threading.VIRTUAL.isActive(environment)));
+	private PoolComponents components() {
+		List<NodeFactory> nodeFactories = new ArrayList<>(all(NodeFactory.class));
+		nodeFactories.add(new MemoryNodeFactory());
+		nodeFactories.add(new MissingClientNodeFactory(this.context.getClassLoader()));
+		return new PoolComponents(nodeFactories, all(ContinuumAlgorithm.class),
+				this.context.getBeanProvider(CacheCodec.class).getIfAvailable(PlainCodec::new),
+				listener(all(CacheListener.class)),
+				this.context.getBeanProvider(NearCache.Factory.class).getIfAvailable(),
+				this.context.getBeanProvider(NodeDecorator.class).getIfAvailable(() -> NodeDecorator.NONE),
+				HandlerExecutors.create("sm-load-", Threading.VIRTUAL.isActive(this.context.getEnvironment())),
+				this.properties.participant().zone(), System::nanoTime);
 	}
 
 	private <T> List<T> all(Class<T> type) {

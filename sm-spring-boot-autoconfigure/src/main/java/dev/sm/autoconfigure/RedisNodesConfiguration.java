@@ -3,7 +3,7 @@ package dev.sm.autoconfigure;
 import java.util.Optional;
 import java.util.Set;
 
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.storage.redis.ApplicationRedis;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeConfig;
@@ -44,8 +44,7 @@ class RedisNodesConfiguration {
 	@Order(0)
 	DefaultPool configuredRedis(ApplicationRedisFactory nodes, ConfigurableListableBeanFactory beans,
 			Environment environment) {
-		return () -> ApplicationRedis.isConfigured(beans, environment) ? nodes.settings().map(DefaultPool::of)
-				: Optional.empty();
+		return () -> ApplicationRedis.isConfigured(beans, environment) ? nodes.settings() : Optional.empty();
 	}
 
 	/** Node factory for the application's own Redis, with Boot's connection settings. */
@@ -62,11 +61,10 @@ class RedisNodesConfiguration {
 		/**
 		 * Empty if it is not clear which Redis to use, or sm does not support its client.
 		 */
-		Optional<NodeSettings> settings() {
+		Optional<PoolSettings> settings() {
 			RedisConnectionFactory redis = this.factory.getIfUnique();
 			return (redis != null && RedisNodeFactory.supports(redis))
-					? Optional.of(NodeSettings.of("redis", SCHEME + ":", NodeSettings.DEFAULT_WEIGHT))
-					: Optional.empty();
+					? Optional.of(PoolSettingsMapper.defaultPool("redis", SCHEME + ":", null, null)) : Optional.empty();
 		}
 
 		@Override

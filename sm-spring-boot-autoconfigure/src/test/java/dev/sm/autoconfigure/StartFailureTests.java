@@ -88,7 +88,7 @@ class StartFailureTests {
 	void failoverPoolIsNoPool(CapturedOutput output) {
 		assertThat(FailedStart.of(output, "--sm.cache.pools.p.nodes.n1.url=memory:",
 				"--sm.cache.pools.p.failover-pool=other"))
-			.contains("'failover-pool' must name a pool that is configured (was 'other')");
+			.contains("'sm.cache.pools.p.failover-pool' must be the name of another sharded pool", "(was 'other')");
 	}
 
 	@Test

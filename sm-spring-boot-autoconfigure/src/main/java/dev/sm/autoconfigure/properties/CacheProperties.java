@@ -181,11 +181,11 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * Reads of a replicated pool.
 	 *
 	 * @param hedgeBudget Maximum share of reads that are also sent to a second node
-	 * because the first is slow, in percent. 5% by default.
+	 * because the first is slow, in percent.
 	 * @param askOthers Whether to query the other nodes if a node does not have the
 	 * value.
 	 */
-	public record Read(@Nullable String hedgeBudget, @DefaultValue("true") boolean askOthers) {
+	public record Read(@DefaultValue("5%") String hedgeBudget, @DefaultValue("true") boolean askOthers) {
 
 	}
 

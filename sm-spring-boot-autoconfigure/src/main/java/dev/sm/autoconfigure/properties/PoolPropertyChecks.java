@@ -1,24 +1,36 @@
 package dev.sm.autoconfigure.properties;
 
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import dev.sm.internal.cache.LoadSettings;
-import dev.sm.internal.cache.NearSettings;
 import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings.MigrationFence;
+import dev.sm.internal.cache.PoolSettings.Type;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
-/** Range checks for the properties of pools. */
+/** Checks of the properties of pools: their ranges, and what cannot work together. */
 public final class PoolPropertyChecks {
 
 	public static final String PREFIX = "sm.cache.pools.";
 
 	private static final Pattern PERCENT = Pattern.compile("(100|\\d{1,2})%");
+
+	private static final Pattern HASH_TAG = Pattern.compile("(\\p{Graph}{2})?");
+
+	/**
+	 * Names become parts of store keys, of stored documents and of requests to the
+	 * endpoint.
+	 */
+	private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[^/=,\\p{Cntrl}]{1,200}");
+
+	private static final Duration MIN_STALENESS = Duration.ofMillis(10);
 
 	private PoolPropertyChecks() {
 	}
@@ -29,6 +41,7 @@ public final class PoolPropertyChecks {
 				"between 1 and 1000");
 		PropertyChecks.positive("sm.cache.jdbc.sweep-interval", cache.jdbc().sweepInterval());
 		cache.pools().forEach(PoolPropertyChecks::checkPool);
+		cache.pools().forEach((name, pool) -> checkFailover(name, pool, cache.pools()));
 		PropertyChecks.positive("sm.cache.spring.ttl", cache.spring().ttl());
 		cache.caches().forEach((name, settings) -> {
 			String key = "sm.cache.caches." + name;
@@ -39,20 +52,21 @@ public final class PoolPropertyChecks {
 	}
 
 	private static void checkPool(String name, CacheProperties.Pool pool) {
+		checkName(PREFIX + name, name);
 		String prefix = PREFIX + name + ".";
 		PropertyChecks.require(!pool.continuum().isBlank(), prefix + "continuum", pool.continuum(),
 				"the name of an algorithm, such as 'weighted'");
-		PropertyChecks.require(pool.hashTag() == null || pool.hashTag().isEmpty() || pool.hashTag().length() == 2,
-				prefix + "hash-tag", pool.hashTag(), "two characters, such as '{}', or empty for none");
+		PropertyChecks.require(pool.hashTag() == null || HASH_TAG.matcher(pool.hashTag()).matches(),
+				prefix + "hash-tag", pool.hashTag(), "two printable ASCII characters, such as '{}', or empty for none");
 		PropertyChecks.require(pool.keyPrefix().length() <= 256, prefix + "key-prefix",
 				pool.keyPrefix().length() + " characters", "at most 256 characters");
 		PropertyChecks.positive(prefix + "default-ttl", pool.defaultTtl());
 		PropertyChecks.positive(prefix + "timeout", pool.timeout());
 		checkLoad(prefix + "load.", pool.load());
 		PropertyChecks.positive(prefix + "near-cache.max-entries", pool.nearCache().maxEntries());
-		PropertyChecks.require(pool.nearCache().maxStaleness().compareTo(NearSettings.MIN_STALENESS) >= 0,
+		PropertyChecks.require(pool.nearCache().maxStaleness().compareTo(MIN_STALENESS) >= 0,
 				prefix + "near-cache.max-staleness", PropertyChecks.text(pool.nearCache().maxStaleness()),
-				NearSettings.MIN_STALENESS.toMillis() + "ms or more");
+				MIN_STALENESS.toMillis() + "ms or more");
 		PropertyChecks.positive(prefix + "migration.rate", pool.migration().rate());
 		PropertyChecks.positive(prefix + "failover-ttl", pool.failoverTtl());
 		checkSize(prefix + "values.max-size", pool.values().maxSize(), 1);
@@ -60,9 +74,46 @@ public final class PoolPropertyChecks {
 		checkHealth(prefix + "health.", pool.health());
 		checkRepair(prefix + "repair.", pool.repair());
 		String budget = pool.read().hedgeBudget();
-		PropertyChecks.require(budget == null || PERCENT.matcher(budget).matches(), prefix + "read.hedge-budget",
-				budget, "a percentage between 0% and 100%");
+		PropertyChecks.require(PERCENT.matcher(budget).matches(), prefix + "read.hedge-budget", budget,
+				"a percentage between 0% and 100%");
 		checkNodes(prefix + "nodes", pool.nodes());
+		if (pool.nearCache().enabled()) {
+			requireConnectionFence(prefix, pool, "near-cache.enabled");
+		}
+		if (pool.nodes().values().stream().anyMatch((node) -> !node.readFrom().isEmpty())) {
+			requireSharded(prefix, pool, "read-from");
+			PropertyChecks.require(!pool.nearCache().enabled(), prefix + "near-cache.enabled", true,
+					"false with 'read-from', because replicas invalidate values too late");
+		}
+	}
+
+	private static void checkFailover(String name, CacheProperties.Pool pool, Map<String, CacheProperties.Pool> all) {
+		if (!StringUtils.hasText(pool.failoverPool())) {
+			return;
+		}
+		String prefix = PREFIX + name + ".";
+		requireSharded(prefix, pool, "failover-pool");
+		requireConnectionFence(prefix, pool, "failover-pool");
+		CacheProperties.Pool target = all.get(pool.failoverPool());
+		PropertyChecks.require(
+				target != null && target.type() == Type.SHARDED && !StringUtils.hasText(target.failoverPool()),
+				prefix + "failover-pool", pool.failoverPool(),
+				"the name of another sharded pool that has no failover pool of its own");
+	}
+
+	private static void requireSharded(String prefix, CacheProperties.Pool pool, String feature) {
+		PropertyChecks.require(pool.type() == Type.SHARDED, prefix + "type", "replicated",
+				"'sharded' with '" + feature + "'");
+	}
+
+	private static void requireConnectionFence(String prefix, CacheProperties.Pool pool, String feature) {
+		PropertyChecks.require(pool.migration().fence() == MigrationFence.CONNECTION, prefix + "migration.fence",
+				"script", "'connection' with '" + feature + "', which does not support scripts");
+	}
+
+	private static void checkName(String key, String name) {
+		PropertyChecks.require(!name.isBlank() && NAME.matcher(name).matches(), key, name,
+				"named with 1 to 200 characters, none of them '/', '=', ',' or a control character");
 	}
 
 	private static void checkSize(String key, @Nullable DataSize size, int least) {
@@ -73,8 +124,8 @@ public final class PoolPropertyChecks {
 	private static void checkLoad(String prefix, CacheProperties.Load load) {
 		PropertyChecks.positive(prefix + "deadline", load.deadline());
 		PropertyChecks.require(!load.staleTtl().isNegative(), prefix + "stale-ttl", load.staleTtl(), "0s or more");
-		PropertyChecks.require(load.earlyRefresh() >= 0 && load.earlyRefresh() <= LoadSettings.MAX_EARLY_REFRESH,
-				prefix + "early-refresh", load.earlyRefresh(), "between 0 and 100");
+		PropertyChecks.require(load.earlyRefresh() >= 0 && load.earlyRefresh() <= 100, prefix + "early-refresh",
+				load.earlyRefresh(), "between 0 and 100");
 		PropertyChecks.positive(prefix + "negative-ttl", load.negativeTtl());
 	}
 
@@ -101,6 +152,7 @@ public final class PoolPropertyChecks {
 	 */
 	public static void checkUrls(String pool, Map<String, CacheProperties.Node> nodes, Set<String> connected) {
 		String key = PREFIX + pool + ".nodes";
+		connected.forEach((id) -> checkName(key + "." + id, id));
 		PropertyChecks.require(!nodes.isEmpty() || !connected.isEmpty(), key, null,
 				"a map with one node or more, each with its 'url'");
 		nodes.forEach((id, node) -> PropertyChecks.require(StringUtils.hasText(node.url()) || connected.contains(id),
@@ -108,7 +160,13 @@ public final class PoolPropertyChecks {
 	}
 
 	private static void checkNodes(String key, Map<String, CacheProperties.Node> nodes) {
-		nodes.forEach((id, node) -> checkNode(key + "." + id + ".", node));
+		Set<String> labels = new HashSet<>();
+		nodes.forEach((id, node) -> {
+			checkName(key + "." + id, id);
+			checkNode(key + "." + id + ".", node);
+			String label = (node.label() != null) ? node.label() : id;
+			PropertyChecks.require(labels.add(label), key + "." + id + ".label", label, "unique in its pool");
+		});
 		int total = nodes.values().stream().mapToInt(CacheProperties.Node::weight).sum();
 		if (total == 0 && !nodes.isEmpty()) {
 			throw new InvalidPropertyException(key,

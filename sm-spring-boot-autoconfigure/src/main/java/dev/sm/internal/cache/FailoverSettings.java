@@ -11,13 +11,4 @@ import java.time.Duration;
  */
 public record FailoverSettings(String pool, Duration ttl) {
 
-	public FailoverSettings {
-		if (pool.isBlank()) {
-			throw new IllegalArgumentException("'failover-pool' must name a pool (was empty)");
-		}
-		if (ttl.toMillis() < 1) {
-			throw new IllegalArgumentException("'failover-ttl' must be 1ms or more (was " + ttl + ")");
-		}
-	}
-
 }

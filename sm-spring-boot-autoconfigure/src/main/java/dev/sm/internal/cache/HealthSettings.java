@@ -15,22 +15,4 @@ import java.time.Duration;
  */
 public record HealthSettings(int failures, Duration probeInterval, Duration maxProbeInterval, int maxInFlight) {
 
-	/** The default settings. */
-	public static final HealthSettings DEFAULT = new HealthSettings(5, Duration.ofMillis(200), Duration.ofSeconds(5),
-			1024);
-
-	public HealthSettings {
-		check(failures >= 1, "failures", "1 or more", failures);
-		check(probeInterval.toMillis() >= 1, "probe-interval", "1ms or more", probeInterval);
-		check(maxProbeInterval.compareTo(probeInterval) >= 0, "max-probe-interval", "'probe-interval' or more",
-				maxProbeInterval);
-		check(maxInFlight >= 1, "max-in-flight", "1 or more", maxInFlight);
-	}
-
-	private static void check(boolean condition, String name, String wanted, Object value) {
-		if (!condition) {
-			throw new IllegalArgumentException("'health." + name + "' must be " + wanted + " (was " + value + ")");
-		}
-	}
-
 }

@@ -21,22 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record LoadSettings(Duration deadline, Duration staleTtl, double earlyRefresh, @Nullable Duration negativeTtl) {
 
-	/** The maximum of {@code earlyRefresh}. */
-	public static final double MAX_EARLY_REFRESH = 100;
-
-	/**
-	 * The default settings: a deadline of ten seconds, and all other features disabled.
-	 */
-	public static final LoadSettings DEFAULT = within(Duration.ofSeconds(10));
-
-	/**
-	 * Returns settings with a deadline, and all other features disabled.
-	 * @param deadline how long a load may take
-	 */
-	public static LoadSettings within(Duration deadline) {
-		return new LoadSettings(deadline, Duration.ZERO, 0, null);
-	}
-
 	/** Whether metadata is stored with loaded values. */
 	public boolean notes() {
 		return !this.staleTtl.isZero() || this.earlyRefresh > 0;

@@ -11,7 +11,4 @@ import java.time.Duration;
  */
 public record NearSettings(int maxEntries, Duration maxStaleness) {
 
-	/** The minimum of {@code maxStaleness}. */
-	public static final Duration MIN_STALENESS = Duration.ofMillis(10);
-
 }

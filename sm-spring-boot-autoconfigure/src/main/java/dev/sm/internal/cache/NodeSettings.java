@@ -1,7 +1,9 @@
 package dev.sm.internal.cache;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLContext;
 
@@ -35,65 +37,9 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	/** The maximum weight. */
 	public static final int MAX_WEIGHT = 1_000_000;
 
-	/** The default weight. */
-	public static final int DEFAULT_WEIGHT = 100;
+	private static final Pattern SCHEME = Pattern.compile("[a-z][a-z0-9+.-]*");
 
 	private static final String H2_MEMORY = "jdbc:h2:mem:";
-
-	/**
-	 * Creates the settings of a node without a zone.
-	 * @param id the node's id in its pool
-	 * @param label the name by which the continuum places it, or {@code null}
-	 * @param index its position, or {@code null}
-	 * @param username the user name, or {@code null}
-	 * @param password the password, or {@code null}
-	 * @param ssl supplies the TLS context, or {@code null}
-	 */
-	public NodeSettings(String id, String url, int weight, @Nullable String label, @Nullable Integer index,
-			@Nullable String username, @Nullable String password, @Nullable Supplier<SSLContext> ssl) {
-		this(id, url, weight, label, index, username, password, ssl, null, List.of());
-	}
-
-	/**
-	 * Returns the settings of a node without label, index and credentials.
-	 * @param id the node's id in its pool
-	 */
-	public static NodeSettings of(String id, String url, int weight) {
-		return new NodeSettings(id, url, weight, null, null, null, null, null);
-	}
-
-	/**
-	 * Returns these settings with another label.
-	 * @param label the name by which the continuum places the node
-	 */
-	public NodeSettings label(String label) {
-		return new NodeSettings(this.id, this.url, this.weight, label, this.index, this.username, this.password,
-				this.ssl, this.zone, this.readFrom);
-	}
-
-	/**
-	 * Returns these settings with another index.
-	 * @param index the node's position: 0 or more
-	 */
-	public NodeSettings index(int index) {
-		return new NodeSettings(this.id, this.url, this.weight, this.label, index, this.username, this.password,
-				this.ssl, this.zone, this.readFrom);
-	}
-
-	/**
-	 * Returns these settings with another zone.
-	 * @param zone the availability zone of the node, or {@code null}
-	 */
-	public NodeSettings zone(@Nullable String zone) {
-		return new NodeSettings(this.id, this.url, this.weight, this.label, this.index, this.username, this.password,
-				this.ssl, zone, this.readFrom);
-	}
-
-	/** Returns these settings with read replicas, which have the node's credentials. */
-	public NodeSettings readFrom(List<String> urls) {
-		return new NodeSettings(this.id, this.url, this.weight, this.label, this.index, this.username, this.password,
-				this.ssl, this.zone, urls);
-	}
 
 	/** Returns the settings of one of the read replicas. */
 	public NodeSettings copy(int number) {
@@ -122,11 +68,17 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	}
 
 	/**
-	 * Returns the scheme of the URL.
-	 * @return the part before the first colon, in lower case; empty if there is no colon
+	 * The part of the URL before the first colon, in lower case. Empty if that part may
+	 * be a user name, so that messages can show it.
 	 */
 	public String scheme() {
-		return NodeUrls.scheme(this.url);
+		int colon = this.url.indexOf(':');
+		if (colon < 0) {
+			return "";
+		}
+		String scheme = this.url.substring(0, colon).toLowerCase(Locale.ROOT);
+		boolean user = this.url.indexOf('@') > colon && !this.url.contains("//") && !"jdbc".equals(scheme);
+		return (user || !SCHEME.matcher(scheme).matches()) ? "" : scheme;
 	}
 
 	/**

@@ -23,32 +23,6 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaSettings(Write write, double hedgeBudget, boolean askOthers, Duration repairTtl, Duration warmUp,
 		int maxMissed, @Nullable Path directory) {
 
-	/** The default settings. */
-	public static final ReplicaSettings DEFAULT = new ReplicaSettings(Write.ALL, 0.05, true, Duration.ofMinutes(1),
-			Duration.ofSeconds(10), 100_000, null);
-
-	public ReplicaSettings {
-		check(hedgeBudget >= 0 && hedgeBudget <= 1, "read.hedge-budget", "between 0 and 1", hedgeBudget);
-		check(repairTtl.toMillis() >= 1, "read.repair-ttl", "1ms or more", repairTtl);
-		check(!warmUp.isNegative(), "repair.warm-up", "0s or more", warmUp);
-		check(maxMissed >= 1, "repair.max-missed", "1 or more", maxMissed);
-	}
-
-	/**
-	 * Returns these settings with another number of acknowledgements.
-	 * @param other the number of nodes that must acknowledge a write
-	 */
-	public ReplicaSettings write(Write other) {
-		return new ReplicaSettings(other, this.hedgeBudget, this.askOthers, this.repairTtl, this.warmUp, this.maxMissed,
-				this.directory);
-	}
-
-	private static void check(boolean condition, String name, String wanted, Object value) {
-		if (!condition) {
-			throw new IllegalArgumentException("'" + name + "' must be " + wanted + " (was " + value + ")");
-		}
-	}
-
 	/** Number of nodes that must acknowledge a write to a replicated pool. */
 	public enum Write {
 

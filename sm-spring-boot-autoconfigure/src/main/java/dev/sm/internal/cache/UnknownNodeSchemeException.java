@@ -17,8 +17,9 @@ public class UnknownNodeSchemeException extends InvalidPoolException {
 	private final List<String> known;
 
 	public UnknownNodeSchemeException(String pool, String node, String scheme, Collection<String> known) {
-		super(pool, "'url' of node '" + node + "' has the scheme '" + scheme + "'; it must be one of "
-				+ String.join(", ", new TreeSet<>(known)));
+		super(pool,
+				"'url' of node '" + node + "' has " + (scheme.isEmpty() ? "no scheme" : "the scheme '" + scheme + "'")
+						+ "; it must be one of " + String.join(", ", new TreeSet<>(known)));
 		this.node = node;
 		this.scheme = scheme;
 		this.known = List.copyOf(new TreeSet<>(known));

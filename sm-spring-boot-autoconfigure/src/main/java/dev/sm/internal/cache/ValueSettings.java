@@ -12,17 +12,4 @@ import org.jspecify.annotations.Nullable;
  */
 public record ValueSettings(@Nullable Integer maxBytes, @Nullable Integer compressAbove) {
 
-	/** The default settings. */
-	public static final ValueSettings DEFAULT = new ValueSettings(null, null);
-
-	public ValueSettings {
-		if (maxBytes != null && maxBytes < 1) {
-			throw new IllegalArgumentException("'values.max-size' must be 1B or more (was " + maxBytes + "B)");
-		}
-		if (compressAbove != null && compressAbove < 0) {
-			throw new IllegalArgumentException(
-					"'values.compress-above' must be 0B or more (was " + compressAbove + "B)");
-		}
-	}
-
 }

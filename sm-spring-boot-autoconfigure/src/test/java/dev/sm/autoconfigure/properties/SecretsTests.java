@@ -20,7 +20,7 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.fixture.consul.TestConsul;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.storage.NodeConfig;
@@ -214,7 +214,7 @@ class SecretsTests {
 	void nothingIsToldByWhatHoldsSecrets() {
 		String url = "redis://u:" + MARK + "@h";
 		assertThat(Stream
-			.of(new NodeConfig("n", url, MARK, MARK, Duration.ofSeconds(1), null), NodeSettings.of("n", url, 1),
+			.of(new NodeConfig("n", url, MARK, MARK, Duration.ofSeconds(1), null), NodeSettingsBuilder.of("n", url, 1),
 					new CoordinationProperties.Etcd(List.of(url), "u", MARK, new CoordinationProperties.Ssl(null)),
 					new CoordinationProperties.Http(true, MARK),
 					new CacheProperties.Node(url, 1, null, null, MARK, MARK, new CoordinationProperties.Ssl(null), null,

@@ -160,6 +160,33 @@ class SmPropertiesTests {
 	}
 
 	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			failover-pool      | failover-pool      | nobody     | timeout            | 1s
+			failover-pool      | failover-pool      | p          | timeout            | 1s
+			failover-pool      | failover-pool      | replicated | timeout            | 1s
+			type               | failover-pool      | spare      | type               | replicated
+			migration.fence    | failover-pool      | spare      | migration.fence    | script
+			migration.fence    | near-cache.enabled | true       | migration.fence    | script
+			type               | nodes.n1.read-from | memory:    | type               | replicated
+			near-cache.enabled | nodes.n1.read-from | memory:    | near-cache.enabled | true
+			nodes.n2.label     | nodes.n1.label     | n2         | nodes.n2.url       | memory:
+			nodes.a/b          | nodes[a/b].url     | memory:    | timeout            | 1s
+			""")
+	void refusesPoolsThatCannotWork(String refused, String key, String value, String otherKey, String otherValue) {
+		String pool = "sm.cache.pools.p.";
+		assertThatExceptionOfType(BindException.class)
+			.isThrownBy(() -> bind(pool + "nodes.n1.url", "memory:", pool + key, value, pool + otherKey, otherValue,
+					"sm.cache.pools.spare.nodes.s.url", "memory:", "sm.cache.pools.replicated.type", "replicated"))
+			.havingRootCause()
+			.withMessageStartingWith("'" + pool + refused + "' must be ");
+	}
+
+	@Test
+	void refusesALongKeyPrefix() {
+		refusesWhatIsOutOfRange("sm.cache.pools.p.key-prefix", "x".repeat(257));
+	}
+
+	@ParameterizedTest
 	@CsvSource({ "health.failures, 0", "health.probe-interval, 0s", "health.max-probe-interval, 1ms",
 			"health.max-in-flight, 0", "repair.ttl, 0s", "repair.warm-up, -1s", "repair.max-missed, 0",
 			"read.hedge-budget, 101%" })

@@ -10,7 +10,6 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.fixture.TcpProxyFixture;
-import dev.sm.internal.cache.PoolSettings.MigrationFence;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.near.CaffeineNearCaching;
 import dev.sm.internal.cache.node.RedisServers;
@@ -50,11 +49,11 @@ class NearCacheTests {
 		this.template = open(this.server.url(), (pool) -> pool.near(NEAR));
 	}
 
-	private static ShardedTemplate open(String url, UnaryOperator<PoolSettings.Builder> change) {
+	private static ShardedTemplate open(String url, UnaryOperator<PoolSettingsBuilder> change) {
 		return servers.open(List.of(url), (pool) -> change.apply(pool.timeout(Duration.ofSeconds(20))));
 	}
 
-	private static PoolSettings settings(String url, UnaryOperator<PoolSettings.Builder> change) {
+	private static PoolSettings settings(String url, UnaryOperator<PoolSettingsBuilder> change) {
 		return TestPools.settings(List.of(url), (pool) -> change.apply(pool.timeout(Duration.ofSeconds(20))));
 	}
 
@@ -242,9 +241,7 @@ class NearCacheTests {
 		assertThatExceptionOfType(InvalidPoolException.class).isThrownBy(
 				() -> TestPools.open(settings(this.server.url(), (pool) -> pool.near(NEAR)), new RedisNodeFactory()))
 			.withMessageContaining("caffeine");
-		assertThatExceptionOfType(InvalidPoolException.class)
-			.isThrownBy(() -> settings("redis://x", (pool) -> pool.near(NEAR).migrationFence(MigrationFence.SCRIPT)))
-			.withMessageContaining("migration.fence");
+
 	}
 
 	@Test

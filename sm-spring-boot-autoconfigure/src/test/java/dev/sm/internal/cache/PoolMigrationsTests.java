@@ -2,7 +2,6 @@ package dev.sm.internal.cache;
 
 import java.util.Map;
 
-import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
@@ -23,7 +22,7 @@ import static org.assertj.core.api.Assertions.offset;
 class PoolMigrationsTests {
 
 	private final Pools pools = TestPools
-		.open(TestPools.memory(3, (pool) -> pool.node(NodeSettings.of("n4", "memory:", 0))));
+		.open(TestPools.memory(3, (pool) -> pool.node(NodeSettingsBuilder.of("n4", "memory:", 0))));
 
 	private final PoolMigrations migrations = this.pools.migrations();
 
@@ -95,10 +94,7 @@ class PoolMigrationsTests {
 	}
 
 	@Test
-	void nothingBeginsEndsOrIsAborted() {
-		assertThatExceptionOfType(MigrationRefusedException.class)
-			.isThrownBy(() -> this.migrations.begin("p", Map.of("n1", 1), MigrationMode.ACTIVE))
-			.withMessageContaining("no coordination store");
+	void nothingEndsOrIsAbortedWhileThePoolIsStable() {
 		assertThatExceptionOfType(MigrationRefusedException.class).isThrownBy(() -> this.migrations.end("p"));
 		assertThatExceptionOfType(MigrationRefusedException.class).isThrownBy(() -> this.migrations.abort("p"));
 		assertThat(this.migrations.status("p").phase()).isEqualTo(MigrationPhase.STABLE);

@@ -103,13 +103,15 @@ class PoolRefreshTests {
 		assertRefused(pools, settings((pool) -> pool.timeout(Duration.ofSeconds(9)), 100, 100), "'timeout'");
 		assertRefused(pools, settings((pool) -> pool.algorithm("jump"), 100, 100), "'continuum'");
 		assertRefused(pools, without("n2", settings(100, 100)), "'n2' has a stored weight of 100");
-		assertRefused(pools, settings((pool) -> pool.node(NodeSettings.of("x", "gopher:", 1)), 100, 100), "gopher");
+		assertRefused(pools, settings((pool) -> pool.node(NodeSettingsBuilder.of("x", "gopher:", 1)), 100, 100),
+				"gopher");
 		PoolSettings elsewhere = settings(100, 100);
 		assertRefused(pools,
-				elsewhere.withNodes(List.of(elsewhere.nodes().get(0), NodeSettings.of("n2", "memory:other", 100))),
+				elsewhere.withNodes(
+						List.of(elsewhere.nodes().get(0), NodeSettingsBuilder.of("n2", "memory:other", 100).build())),
 				"another id");
 		assertThat(pools.refresh(List.of())).extractingByKey("p").extracting(Outcome::result).isEqualTo(Result.REFUSED);
-		PoolSettings other = PoolSettings.named("q").node(NodeSettings.of("n1", "memory:", 1)).build();
+		PoolSettings other = PoolSettingsBuilder.named("q").node(NodeSettingsBuilder.of("n1", "memory:", 1)).build();
 		assertThat(pools.refresh(List.of(settings(100, 100), other))).extractingByKey("q")
 			.extracting(Outcome::reason)
 			.asString()
@@ -160,10 +162,10 @@ class PoolRefreshTests {
 		return settings(UnaryOperator.identity(), weights);
 	}
 
-	private static PoolSettings settings(UnaryOperator<PoolSettings.Builder> change, int... weights) {
-		PoolSettings.Builder builder = PoolSettings.named("p").timeout(Duration.ofSeconds(20));
+	private static PoolSettings settings(UnaryOperator<PoolSettingsBuilder> change, int... weights) {
+		PoolSettingsBuilder builder = PoolSettingsBuilder.named("p").timeout(Duration.ofSeconds(20));
 		for (int i = 1; i <= weights.length; i++) {
-			builder.node(NodeSettings.of("n" + i, "memory:refresh" + i, weights[i - 1]).index(i));
+			builder.node(NodeSettingsBuilder.of("n" + i, "memory:refresh" + i, weights[i - 1]).index(i));
 		}
 		return change.apply(builder).build();
 	}

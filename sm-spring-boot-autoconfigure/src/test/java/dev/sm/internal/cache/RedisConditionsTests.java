@@ -58,7 +58,7 @@ class RedisConditionsTests {
 		return (condition == RedisCondition.CLUSTERDOWN) ? ofCluster : servers.get(0);
 	}
 
-	private static PoolSettings.Builder patient(PoolSettings.Builder pool) {
+	private static PoolSettingsBuilder patient(PoolSettingsBuilder pool) {
 		return pool.timeout(Duration.ofSeconds(30))
 			.health(new HealthSettings(5, Duration.ofMillis(20), Duration.ofMillis(100), 1024));
 	}

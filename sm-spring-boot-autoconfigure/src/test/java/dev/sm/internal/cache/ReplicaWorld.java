@@ -85,13 +85,13 @@ final class ReplicaWorld {
 		this.write = this.time.chance(0.3) ? Write.ALL : this.time.chance(0.75) ? Write.MAJORITY : Write.ASYNC;
 		this.victim = this.time.chance(0.4) ? this.time.below(NODES) : -1;
 		this.crowded = this.time.chance(0.3);
-		PoolSettings.Builder builder = PoolSettings.named("p")
+		PoolSettingsBuilder builder = PoolSettingsBuilder.named("p")
 			.type(PoolSettings.Type.REPLICATED)
 			.timeout(Duration.ofNanos(LossyNode.TIMEOUT))
 			.replicas(replicas())
 			.health(new HealthSettings(3, Duration.ofMillis(100), Duration.ofSeconds(1), this.crowded ? 16 : 1024));
 		for (int i = 1; i <= NODES; i++) {
-			builder.node(NodeSettings.of("n" + i, "memory:", 1));
+			builder.node(NodeSettingsBuilder.of("n" + i, "memory:", 1));
 			this.nodes.add(new LossyNode("n" + i, this.time, plant, this::copied));
 		}
 		this.settings = builder.build();
@@ -313,8 +313,8 @@ final class ReplicaWorld {
 			TimeoutDriver deadlines = new TimeoutDriver(in.time::now, this::later);
 			ReplicaFactory plan = new ReplicaFactory(in.settings, poolNodes, null,
 					(node) -> in.disks.computeIfAbsent(this.number + node.id(), (name) -> new Disk(in.plant)));
-			this.requests = new RequestFactory("p", new KeyEncoder(""), new ValueSerializer(new PlainCodec()),
-					() -> topology, null);
+			this.requests = new RequestFactory("p", new KeyEncoder(""),
+					new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), () -> topology, null);
 			this.runner = new CommandDispatcher("p", in.settings.timeout(), deadlines, CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, this::later, in.time::now), plan);
 			this.runner.replicas().start();

@@ -18,7 +18,6 @@ import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.continuum.ContinuumSpec;
-import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.cache.NodeSettings;
@@ -54,31 +53,21 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	private static final int ATTEMPTS = 5;
 
-	private final Map<String, Pool> pools;
+	private final MigrationPlanner planner;
 
-	private final PoolMigrationsView view;
-
-	private final CoordinationStore store;
-
-	private final String prefix;
+	private final PoolCoordination coordination;
 
 	private final MigrationDriver driver;
 
-	private final boolean sharedStore;
-
-	LivePoolMigrations(Map<String, Pool> pools, PoolMigrationsView view, CoordinationStore store, String prefix,
-			MigrationDriver driver, boolean sharedStore) {
-		this.pools = pools;
-		this.view = view;
-		this.store = store;
-		this.prefix = prefix;
+	LivePoolMigrations(MigrationPlanner planner, PoolCoordination coordination, MigrationDriver driver) {
+		this.planner = planner;
+		this.coordination = coordination;
 		this.driver = driver;
-		this.sharedStore = sharedStore;
 	}
 
 	@Override
 	public MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
-		return this.view.plan(pool, weights, continuum);
+		return this.planner.plan(pool, weights, continuum);
 	}
 
 	@Override
@@ -99,7 +88,7 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	private void begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum, MigrationMode mode,
 			boolean automatic) {
-		PoolSettings settings = this.view.known(pool).settings();
+		PoolSettings settings = this.planner.known(pool).settings();
 		change(pool, (phase) -> {
 			if (phase.step() != MigrationPhase.STABLE) {
 				throw refused("a migration of pool '" + pool + "' is already running (" + phase.step()
@@ -107,12 +96,12 @@ final class LivePoolMigrations implements PoolMigrations {
 			}
 			Layout source = (continuum != null) ? Layout.of(phase.to().apply(settings), phase.to().weights())
 					: phase.to();
-			Layout target = this.view.target(pool, source, weights, continuum);
+			Layout target = this.planner.target(pool, source, weights, continuum);
 			if (source.equals(target)) {
 				throw refused("pool '" + pool + "' already has these weights"
 						+ ((continuum != null) ? " and this continuum" : ""));
 			}
-			checkStore(this.view.known(pool));
+			checkStore(this.planner.known(pool));
 			checkNodes(pool, source.weights(), target.weights());
 			return phase.begin(source, target, mode, automatic, this.driver.timeOfDay());
 		});
@@ -120,7 +109,7 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	/** An instance that cannot read the phase looks for keys on their old nodes. */
 	private void checkStore(Pool pool) {
-		if (!this.sharedStore && !pool.settings().nodes().stream().allMatch(NodeSettings::isPrivate)) {
+		if (!this.coordination.shared() && !pool.settings().nodes().stream().allMatch(NodeSettings::isPrivate)) {
 			throw refused("pool '" + pool.name() + "' is on servers that other instances may use, and coordination is"
 					+ " 'local': they would not learn of the migration, nor would this instance after a restart."
 					+ " Set 'sm.coordination.type' to a store that instances share");
@@ -132,10 +121,7 @@ final class LivePoolMigrations implements PoolMigrations {
 	 * it.
 	 */
 	private void checkNodes(String pool, Map<String, Integer> from, Map<String, Integer> to) {
-		Pool known = this.pools.get(pool);
-		if (known == null) {
-			return;
-		}
+		Pool known = this.planner.known(pool);
 		for (PoolNode node : known.topology().nodes()) {
 			if (from.getOrDefault(node.id(), 0) > 0 || to.getOrDefault(node.id(), 0) > 0) {
 				checkNode(known, node);
@@ -215,33 +201,35 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	@Override
 	public MigrationStatus status(String pool) {
-		MigrationParticipant member = this.driver.member(this.view.known(pool).name());
+		MigrationParticipant member = this.driver.member(this.planner.known(pool).name());
 		if (member == null) {
-			return this.view.status(pool);
+			// a replicated pool never migrates
+			Map<String, Integer> weights = this.planner.known(pool).topology().weights();
+			return new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null);
 		}
 		MigrationParticipant.Known known = member.known();
 		Phase phase = known.phase();
-		Map<String, Integer> to = this.view.complete(pool, phase.to().weights());
+		Map<String, Integer> to = this.planner.complete(pool, phase.to().weights());
 		if (phase.step() == MigrationPhase.STABLE) {
 			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null);
 		}
 		Progress progress = (known.progress().m() == phase.migrationId()) ? known.progress()
 				: Progress.none(phase.migrationId());
-		Map<String, Integer> from = this.view.complete(pool, phase.from().weights());
+		Map<String, Integer> from = this.planner.complete(pool, phase.from().weights());
 		Long remaining = (phase.mode() == MigrationMode.PASSIVE) ? null : progress.remaining();
 		return new MigrationStatus(phase.step(), phase.mode(), from, to, progress.moved(), remaining,
-				this.view.share(pool, phase.from(), phase.to()),
+				this.planner.share(pool, phase.from(), phase.to()),
 				(phase.startedAt() > 0) ? Instant.ofEpochMilli(phase.startedAt()) : null);
 	}
 
 	private Progress progress(String pool) {
-		Entry entry = blocking().get(PoolNames.of(this.prefix, pool).progress());
+		Entry entry = blocking().get(PoolNames.of(this.coordination.prefix(), pool).progress());
 		return (entry != null) ? Progress.parse(entry.value()) : Progress.none(0);
 	}
 
 	/** Changes the phase, unless the function returns {@code null}. */
 	private void change(String pool, Function<Phase, @Nullable Phase> change) {
-		String key = PoolNames.of(this.prefix, this.view.known(pool).name()).phase();
+		String key = PoolNames.of(this.coordination.prefix(), this.planner.known(pool).name()).phase();
 		for (int i = 0; i < ATTEMPTS; i++) {
 			Entry entry = blocking().get(key);
 			if (entry == null) {
@@ -270,7 +258,7 @@ final class LivePoolMigrations implements PoolMigrations {
 	}
 
 	private BlockingStore blocking() {
-		return BlockingStore.of(this.store, STORE, (reason, cause) -> refused(reason));
+		return BlockingStore.of(this.coordination.store(), STORE, (reason, cause) -> refused(reason));
 	}
 
 	/** Returns the problems that block migrations or misplace keys, for operators. */

@@ -62,7 +62,7 @@ record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeight
 	}
 
 	/**
-	 * Checks the changes of a pool without a coordination store.
+	 * Checks the changes of a replicated pool.
 	 * @throws InvalidPoolException if more than credentials has changed
 	 */
 	static void refuseAllButCredentials(PoolSettings now, PoolSettings next) {
@@ -70,7 +70,7 @@ record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeight
 		Set<NodeSettings> before = now.nodes().stream().map(NodeCredentials::strip).collect(Collectors.toSet());
 		if (!before.equals(next.nodes().stream().map(NodeCredentials::strip).collect(Collectors.toSet()))) {
 			throw new InvalidPoolException(next.name(), "its nodes can only change their credentials at runtime,"
-					+ " because it has no coordination store. Restart the instances");
+					+ " because it is replicated. Restart the instances");
 		}
 	}
 

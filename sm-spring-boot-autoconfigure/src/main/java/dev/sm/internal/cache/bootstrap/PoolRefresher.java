@@ -31,12 +31,12 @@ final class PoolRefresher {
 
 	private final MigrationDriver driver;
 
-	private final PoolAssembler maker;
+	private final PoolFactory factory;
 
-	PoolRefresher(LivePoolMigrations migrations, MigrationDriver driver, PoolAssembler maker) {
+	PoolRefresher(LivePoolMigrations migrations, MigrationDriver driver, PoolFactory factory) {
 		this.migrations = migrations;
 		this.driver = driver;
-		this.maker = maker;
+		this.factory = factory;
 	}
 
 	Outcome apply(Pool pool, PoolSettings next) {
@@ -50,7 +50,7 @@ final class PoolRefresher {
 		try {
 			change = PoolChange.of(configured.settings(), next, member.known().phase());
 			NodeCredentials.apply(configured.settings(), next, configured.nodes());
-			added.addAll(this.maker.more(change, configured, this.driver.guardOf(pool.name())));
+			added.addAll(this.factory.addedNodes(change, configured, this.driver.guardOf(pool.name())));
 		}
 		catch (InvalidPoolException | InvalidNodeException ex) {
 			return refused(pool.name(), String.valueOf(ex.getMessage()));
@@ -61,8 +61,8 @@ final class PoolRefresher {
 		return decide(pool.name(), change);
 	}
 
-	/** Applies what may change in a pool without a coordination store. */
-	static Outcome applyCredentials(Pool pool, PoolSettings next) {
+	/** Applies what may change in a replicated pool. */
+	private static Outcome applyCredentials(Pool pool, PoolSettings next) {
 		try {
 			PoolChange.refuseAllButCredentials(pool.settings(), next);
 			NodeCredentials.apply(pool.settings(), next, pool.topology().nodes());

@@ -1,147 +1,137 @@
 package dev.sm.internal.cache.bootstrap;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
+import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.PoolSettings;
-import org.jspecify.annotations.Nullable;
+import dev.sm.internal.cache.migration.InitialWeights;
+import dev.sm.internal.cache.migration.MigrationDriver;
+import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.template.DefaultShardedTemplate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Container that creates and closes the pools of an application. Thread-safe.
+ * The pools of an application, with the threads and the session that they share.
+ * Thread-safe.
  */
 public final class Pools implements ShardedTemplates, AutoCloseable {
 
-	private final Set<String> names;
+	private static final Logger logger = LoggerFactory.getLogger(Pools.class);
 
-	private final Supplier<PoolsBuilder> builder;
+	private final Map<String, Pool> pools = new LinkedHashMap<>();
 
-	private final List<Runnable> waiting = new ArrayList<>();
+	private final Map<String, ShardedTemplate> templates = new LinkedHashMap<>();
 
-	private volatile @Nullable PoolRegistry made;
+	private final TimeoutDriver deadlines;
 
-	private boolean closed;
+	private final MigrationDriver driver;
 
-	Pools(Collection<String> names, Supplier<PoolsBuilder> builder) {
-		this.names = Collections.unmodifiableSet(new LinkedHashSet<>(names));
-		this.builder = builder;
-	}
+	private final LivePoolMigrations migrations;
 
-	/** Returns a new builder. */
-	public static PoolsBuilder builder() {
-		return new PoolsBuilder();
-	}
+	private final PoolRefresher refresher;
 
 	/**
-	 * Returns pools that are created on first use, so that they cost nothing before.
-	 * Errors in their settings also show only then.
-	 * @param builder supplies a builder with these pools; concurrent first uses may each
-	 * call it
+	 * Creates the pools. Waits for the store, but not for the nodes.
+	 * @throws InvalidPoolException if a pool cannot start with its settings
+	 * @throws dev.sm.coordination.CoordinationException if the store did not respond in
+	 * time
 	 */
-	public static Pools lazy(Collection<String> names, Supplier<PoolsBuilder> builder) {
-		return new Pools(names, builder);
-	}
-
-	/** Returns the pools, and creates them first if necessary. */
-	PoolRegistry made() {
-		PoolRegistry pools = this.made;
-		return (pools != null) ? pools : make(true);
-	}
-
-	PoolRegistry make(boolean lazy) {
-		// before the lock: it may wait for a thread that creates a bean and uses these
-		// pools
-		PoolsBuilder settings = this.builder.get();
-		List<Runnable> told;
-		PoolRegistry pools;
-		synchronized (this) {
-			if (this.made != null) {
-				return this.made;
-			}
-			if (this.closed) {
-				throw new IllegalStateException("the pools are closed");
-			}
-			pools = new PoolBootstrap(settings).pools(lazy);
-			this.made = pools;
-			told = List.copyOf(this.waiting);
-			this.waiting.clear();
+	public Pools(List<PoolSettings> settings, PoolCoordination coordination, PoolComponents components) {
+		this.deadlines = new TimeoutDriver(components.clock());
+		this.driver = new MigrationDriver(coordination.store(), coordination.participantId(),
+				coordination.sessionTtl());
+		PoolFactory factory = new PoolFactory(coordination, components, this.deadlines, this.driver);
+		try {
+			settings.forEach((pool) -> this.pools.put(pool.name(), factory.create(pool)));
 		}
-		told.forEach(Runnable::run);
-		return pools;
-	}
-
-	/**
-	 * Runs a task once the pools exist: at once if they do, otherwise on the thread that
-	 * creates them, before it continues.
-	 */
-	public void whenInitialized(Runnable task) {
-		synchronized (this) {
-			if (this.made == null) {
-				this.waiting.add(task);
-				return;
-			}
+		catch (RuntimeException ex) {
+			close();
+			throw ex;
 		}
-		task.run();
+		this.migrations = new LivePoolMigrations(new MigrationPlanner(this.pools, factory.topologies()), coordination,
+				this.driver);
+		this.refresher = new PoolRefresher(this.migrations, this.driver, factory);
+		// an application without pools needs no session for them
+		if (!this.pools.isEmpty()) {
+			this.driver.start();
+		}
+		for (Pool pool : this.pools.values()) {
+			this.templates.put(pool.name(), new DefaultShardedTemplate(pool));
+			pool.failoverPools(this.pools);
+			pool.warmUp();
+		}
+		settings.forEach(this::migrateToConfigured);
 	}
 
-	/**
-	 * Returns whether the pools have been created.
-	 * @return {@code false} until a pool is first used
-	 */
-	public boolean inUse() {
-		return this.made != null;
+	private void migrateToConfigured(PoolSettings pool) {
+		if (pool.onChange() != PoolSettings.OnChange.MIGRATE || pool.type() != PoolSettings.Type.SHARDED) {
+			return;
+		}
+		try {
+			this.migrations.beginAutomatically(pool.name(), InitialWeights.configured(pool));
+		}
+		catch (MigrationRefusedException ex) {
+			logger.info("Pool '{}' cannot migrate to its configured weights now: {}", pool.name(), ex.getMessage());
+		}
 	}
 
 	@Override
 	public Set<String> names() {
-		return this.names;
+		return Collections.unmodifiableSet(this.pools.keySet());
 	}
 
 	@Override
 	public ShardedTemplate get(String pool) {
-		if (!this.names.contains(pool)) {
+		ShardedTemplate template = this.templates.get(pool);
+		if (template == null) {
 			throw new IllegalArgumentException(
-					"there is no pool '" + pool + "'; there are " + String.join(", ", new TreeSet<>(this.names)));
+					"there is no pool '" + pool + "'; there are " + String.join(", ", new TreeSet<>(names())));
 		}
-		return made().template(pool);
+		return template;
 	}
 
-	/** Returns the migrations of these pools. */
 	public PoolMigrations migrations() {
-		PoolRegistry pools = this.made;
-		return (pools != null) ? pools.migrations() : new LazyPoolMigrations(this);
+		return this.migrations;
 	}
 
 	/** Applies reloaded settings, see {@link PoolRefresh}. */
-	public Map<String, PoolRefresh.Outcome> refresh(Collection<PoolSettings> settings) {
-		return made().refresh(settings);
+	public synchronized Map<String, PoolRefresh.Outcome> refresh(Collection<PoolSettings> settings) {
+		Map<String, PoolRefresh.Outcome> outcomes = new LinkedHashMap<>();
+		Set<String> gone = new TreeSet<>(names());
+		for (PoolSettings next : settings) {
+			Pool pool = this.pools.get(next.name());
+			gone.remove(next.name());
+			outcomes.put(next.name(), (pool != null) ? this.refresher.apply(pool, next)
+					: PoolRefresher.refused(next.name(), "it is new. Restart the instances to create it"));
+		}
+		gone.forEach((name) -> outcomes.put(name, PoolRefresher.refused(name,
+				"it was removed from the configuration. Restart the instances to remove it")));
+		return outcomes;
 	}
 
-	/**
-	 * Returns the problems of a pool's nodes.
-	 * @return the problems, for operators; empty if there are none
-	 */
+	/** Describes, for operators, the nodes that were used with another placement. */
 	public List<String> problems(String pool) {
-		return made().problems(pool);
+		return this.migrations.problems(pool);
 	}
 
 	/** Closes all nodes. Operations in flight fail, as do all later ones. */
 	@Override
-	public synchronized void close() {
-		this.closed = true;
-		if (this.made != null) {
-			this.made.close();
-		}
+	public void close() {
+		this.driver.close();
+		this.pools.values().forEach(Pool::close);
+		this.deadlines.close();
 	}
 
 }

@@ -101,6 +101,11 @@ public final class TopologyFactory {
 		if (tag == null || tag.isEmpty()) {
 			return this.algorithms.create(spec);
 		}
+		// checked here, because a migration to another continuum can bring another tag
+		if (settings.keyPrefix().chars().anyMatch((ch) -> tag.indexOf(ch) >= 0)) {
+			throw new IllegalArgumentException("'key-prefix' must have none of the characters '" + tag
+					+ "' of the hash tag, which would hide the keys' own tags (was '" + settings.keyPrefix() + "')");
+		}
 		boolean knowsTags = ContinuumAlgorithms.builtIn().names().contains(spec.algorithm());
 		return knowsTags ? this.algorithms.create(spec.hashTag(tag))
 				: new TaggedContinuum(this.algorithms.create(spec), tag);

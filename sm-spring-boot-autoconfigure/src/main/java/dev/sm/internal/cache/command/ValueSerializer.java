@@ -23,10 +23,6 @@ public final class ValueSerializer {
 
 	private final ValueSettings settings;
 
-	public ValueSerializer(CacheCodec codec) {
-		this(codec, ValueSettings.DEFAULT);
-	}
-
 	public ValueSerializer(CacheCodec codec, ValueSettings settings) {
 		this.codec = codec;
 		this.settings = settings;

@@ -146,14 +146,10 @@ public final class PoolNode {
 	/**
 	 * Connects the node and loads its client before the first operation. Does not block;
 	 * {@link #up()} shows the result.
-	 * @return completes when the node has answered or failed
 	 */
-	public CompletableFuture<Boolean> warmUp() {
+	public void warmUp() {
 		this.copies.forEach(PoolNode::warmUp);
-		return send(this.storage, new NodeCommand.Ping()).handle((answer, failure) -> {
-			up(Failures.answered(failure));
-			return true;
-		});
+		send(this.storage, new NodeCommand.Ping()).whenComplete((answer, failure) -> up(Failures.answered(failure)));
 	}
 
 	/** Removes a key from the near cache. */

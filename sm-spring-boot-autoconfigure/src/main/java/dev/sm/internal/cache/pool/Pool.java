@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.PoolDescription;
@@ -47,15 +46,16 @@ public final class Pool {
 
 	private volatile @Nullable ConfiguredNodes configured;
 
-	private volatile @Nullable NearCache near;
+	private final @Nullable NearCache near;
 
 	public Pool(PoolSettings settings, TopologyHistory topologies, CacheCodec codec, CommandDispatcher runner,
-			InFlightLoads loads, Executor loadExecutor) {
+			InFlightLoads loads, Executor loadExecutor, @Nullable NearCache near) {
 		this.settings = settings;
 		this.topologies = topologies;
 		this.runner = runner;
 		this.loads = loads;
 		this.loadExecutor = loadExecutor;
+		this.near = near;
 		this.keys = new KeyEncoder(settings.keyPrefix());
 		this.requests = new RequestFactory(settings.name(), this.keys, new ValueSerializer(codec, settings.values()),
 				this::topology, settings.defaultTtl());
@@ -81,10 +81,6 @@ public final class Pool {
 	/** Returns the near cache, or {@code null} if there is none. */
 	public @Nullable NearCache near() {
 		return this.near;
-	}
-
-	public void near(@Nullable NearCache caching) {
-		this.near = caching;
 	}
 
 	public void configured(ConfiguredNodes nodes) {
@@ -130,15 +126,9 @@ public final class Pool {
 		}
 	}
 
-	/**
-	 * Starts to connect every node, without waiting.
-	 * @return completes when all have answered or failed, or their time is over
-	 */
-	public CompletableFuture<Boolean> warmUp() {
-		return CompletableFuture
-			.allOf(topology().nodes().stream().map(PoolNode::warmUp).toArray(CompletableFuture<?>[]::new))
-			.thenApply((all) -> true)
-			.completeOnTimeout(false, this.settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
+	/** Starts to connect every node, without waiting. */
+	public void warmUp() {
+		topology().nodes().forEach(PoolNode::warmUp);
 	}
 
 	/** Describes the pool without a request to its nodes. */

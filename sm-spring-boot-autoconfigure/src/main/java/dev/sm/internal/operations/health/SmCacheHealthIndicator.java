@@ -34,10 +34,7 @@ public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
-		if (this.templates instanceof Pools pools && !pools.inUse()) {
-			builder.up();
-			return;
-		}
+
 		Map<String, CompletableFuture<PoolDescription>> probes = new LinkedHashMap<>();
 		for (String name : new TreeSet<>(this.templates.names())) {
 			probes.put(name, probe(this.templates.get(name)));

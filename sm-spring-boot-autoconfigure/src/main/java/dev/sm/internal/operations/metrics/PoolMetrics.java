@@ -10,7 +10,6 @@ import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.internal.cache.bootstrap.Pools;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -37,18 +36,8 @@ public class PoolMetrics implements MeterBinder {
 		this.migrations = migrations;
 	}
 
-	/** Unused pools have no metrics, because these would create the pools. */
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		if (this.templates instanceof Pools pools) {
-			pools.whenInitialized(() -> bindNodes(registry));
-		}
-		else {
-			bindNodes(registry);
-		}
-	}
-
-	private void bindNodes(MeterRegistry registry) {
 		for (String pool : this.templates.names()) {
 			ShardedTemplate template = this.templates.get(pool);
 			for (NodeInfo node : template.describe().nodes()) {

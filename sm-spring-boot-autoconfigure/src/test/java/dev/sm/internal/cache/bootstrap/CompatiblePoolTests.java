@@ -7,8 +7,9 @@ import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.MissingIndexException;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,12 +25,12 @@ class CompatiblePoolTests {
 
 	private final TopologyFactory factory = new TopologyFactory(new ContinuumAlgorithms(List.of()), List.of(), () -> 0);
 
-	private static PoolSettings.Builder pool(String algorithm) {
-		return PoolSettings.named("p").algorithm(algorithm);
+	private static PoolSettingsBuilder pool(String algorithm) {
+		return PoolSettingsBuilder.named("p").algorithm(algorithm);
 	}
 
-	private static NodeSettings node(String id) {
-		return NodeSettings.of(id, "memory:", 1);
+	private static NodeSettingsBuilder node(String id) {
+		return NodeSettingsBuilder.of(id, "memory:", 1);
 	}
 
 	@Test
@@ -63,9 +64,9 @@ class CompatiblePoolTests {
 
 	@Test
 	void elsewhereTheOrderOfConfigurationMeansNothing() {
-		PoolSettings.Builder one = pool("dynamic-sharding").node(node("1.1.1.1:9091").index(0))
+		PoolSettingsBuilder one = pool("dynamic-sharding").node(node("1.1.1.1:9091").index(0))
 			.node(node("11.1.1.1:9091").index(1));
-		PoolSettings.Builder other = pool("dynamic-sharding").node(node("11.1.1.1:9091").index(1))
+		PoolSettingsBuilder other = pool("dynamic-sharding").node(node("11.1.1.1:9091").index(1))
 			.node(node("1.1.1.1:9091").index(0));
 		Map<String, Integer> weights = Map.of("1.1.1.1:9091", 1, "11.1.1.1:9091", 1);
 		assertThat(this.factory.continuum(one.build(), weights).spec())

@@ -9,6 +9,7 @@ import java.util.Random;
 
 import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.ValueSettings;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.node.TestPools;
@@ -81,7 +82,7 @@ class CompressedValueTests {
 	@Test
 	void whoDoesNotCompressReadsWhatOthersDid() {
 		try (Pools with = open("one", new ValueSettings(null, 100));
-				Pools without = open("one", ValueSettings.DEFAULT)) {
+				Pools without = open("one", PoolSettingsBuilder.VALUES)) {
 			ShardedTemplate writer = with.get("p");
 			ShardedTemplate reader = without.get("p");
 			writer.set("k", LONG);

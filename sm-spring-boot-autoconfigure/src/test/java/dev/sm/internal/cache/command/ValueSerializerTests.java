@@ -8,6 +8,7 @@ import java.util.List;
 
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.json.JsonCacheCodec;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,9 +21,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class ValueSerializerTests {
 
-	private final ValueSerializer json = new ValueSerializer(new JsonCacheCodec(JsonMapper.builder().build()));
+	private final ValueSerializer json = new ValueSerializer(new JsonCacheCodec(JsonMapper.builder().build()),
+			PoolSettingsBuilder.VALUES);
 
-	private final ValueSerializer plain = new ValueSerializer(new PlainCodec());
+	private final ValueSerializer plain = new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES);
 
 	@Test
 	void wholeNumbersAreDigitsWhateverTheCodec() {
@@ -86,7 +88,7 @@ class ValueSerializerTests {
 				throw new IllegalStateException("bytes are " + text(bytes));
 			}
 
-		});
+		}, PoolSettingsBuilder.VALUES);
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> broken.encode("k", true))
 			.withMessageContainingAll("'k'", "IllegalStateException")
 			.satisfies((ex) -> assertThat(ex).hasMessageNotContaining("true"));

@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.internal.cache.LoadSettings;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.SimulatedTime;
 import dev.sm.internal.cache.command.PlainCodec;
 import dev.sm.internal.cache.command.Request;
@@ -78,12 +79,13 @@ final class LoadWorld {
 			.create(new NodeConfig("n1", "memory:", null, null, Duration.ofSeconds(1), null));
 		boolean again = this.time.chance(0.5);
 		this.settings = again ? new LoadSettings(DEADLINE, Duration.ofSeconds(20), this.time.below(3), null)
-				: LoadSettings.within(DEADLINE);
+				: PoolSettingsBuilder.loadWithin(DEADLINE);
 		Topology topology = new Topology(Continuum.of(ContinuumSpec.of("weighted").with("n1", 1)),
-				List.of(new PoolNode(NodeSettings.of("n1", "memory:", 1), 0, this.node, TestPools.patientHealth())),
+				List.of(new PoolNode(NodeSettingsBuilder.of("n1", "memory:", 1).build(), 0, this.node,
+						TestPools.patientHealth())),
 				Map.of("n1", 1));
-		this.requests = new RequestFactory("p", new KeyEncoder(""), new ValueSerializer(new PlainCodec()),
-				() -> topology, null);
+		this.requests = new RequestFactory("p", new KeyEncoder(""),
+				new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), () -> topology, null);
 	}
 
 	/** Lets callers come for a while, waits until all must have ended, and judges. */

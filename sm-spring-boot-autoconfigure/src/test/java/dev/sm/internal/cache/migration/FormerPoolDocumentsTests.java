@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,13 +38,13 @@ class FormerPoolDocumentsTests {
 
 	@Test
 	void placementIsWhatTheSameSettingsHave() {
-		PoolSettings same = PoolSettings.named("p")
+		PoolSettings same = PoolSettingsBuilder.named("p")
 			.algorithm("twemproxy-ketama")
 			.hash("fnv1a_64")
 			.hashTag("{}")
 			.keyPrefix("app:")
-			.node(NodeSettings.of("a", "memory:a", 1).label("alpha"))
-			.node(NodeSettings.of("b", "memory:b", 2).label("beta"))
+			.node(NodeSettingsBuilder.of("a", "memory:a", 1).label("alpha"))
+			.node(NodeSettingsBuilder.of("b", "memory:b", 2).label("beta"))
 			.build();
 		assertThat(PlacementDocument.format(same, List.of("a", "b"))).isEqualTo(this.former.get("placement"));
 	}

@@ -3,9 +3,10 @@ package dev.sm.internal.cache.migration;
 import java.util.Map;
 
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.PoolWeightsChangedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,10 +77,10 @@ class InitialWeightsTests {
 	}
 
 	private static PoolSettings settings(OnChange onChange) {
-		return PoolSettings.named("p")
+		return PoolSettingsBuilder.named("p")
 			.onChange(onChange)
-			.node(NodeSettings.of("n1", "memory:", 100))
-			.node(NodeSettings.of("n2", "memory:", 150))
+			.node(NodeSettingsBuilder.of("n1", "memory:", 100))
+			.node(NodeSettingsBuilder.of("n2", "memory:", 150))
 			.build();
 	}
 

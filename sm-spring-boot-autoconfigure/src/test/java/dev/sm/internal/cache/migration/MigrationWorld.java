@@ -24,11 +24,11 @@ import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.GatedStore;
 import dev.sm.internal.cache.History;
 import dev.sm.internal.cache.History.Verb;
-import dev.sm.internal.cache.LoadSettings;
 import dev.sm.internal.cache.NodeFaults;
 import dev.sm.internal.cache.NodeFaults.Fault;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.SimulatedCoordination;
 import dev.sm.internal.cache.SimulatedNode;
 import dev.sm.internal.cache.SimulatedTime;
@@ -119,10 +119,10 @@ final class MigrationWorld {
 		this.time = new SimulatedTime(seed, traced);
 		this.store = new SimulatedCoordination(this.time);
 		this.faults = new NodeFaults(fault, this.time, this::raised);
-		PoolSettings.Builder builder = PoolSettings.named("p");
+		PoolSettingsBuilder builder = PoolSettingsBuilder.named("p");
 		MemoryNodeFactory memory = new MemoryNodeFactory(() -> this.time.now() / MS);
 		for (int i = 1; i <= NODES; i++) {
-			builder.node(NodeSettings.of("n" + i, "memory:", 100).index(i));
+			builder.node(NodeSettingsBuilder.of("n" + i, "memory:", 100).index(i));
 			this.nodes.add(new SimulatedNode("n" + i, this.time,
 					memory.create(new NodeConfig("n" + i, "memory:", null, null, Duration.ofSeconds(1), null)),
 					this.faults));
@@ -452,7 +452,7 @@ final class MigrationWorld {
 			CommandDispatcher runner = new CommandDispatcher("p", Duration.ofSeconds(2), deadlines, CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, this::later, this.world.time::now), null);
 			this.pool = new Pool(this.world.settings, topologies, new PlainCodec(), runner,
-					new InFlightLoads("p", LoadSettings.DEFAULT, deadlines), Runnable::run);
+					new InFlightLoads("p", PoolSettingsBuilder.LOAD, deadlines), Runnable::run, null);
 			MigrationSupport tools = new MigrationSupport("p", new KeyMover("p", this.id),
 					new KeyspaceScan("p", new byte[0], 8, 0, this::later), null, (Executor) this::soon, this::later,
 					this.world.time::now);

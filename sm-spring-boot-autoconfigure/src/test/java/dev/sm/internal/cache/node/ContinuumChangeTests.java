@@ -19,8 +19,8 @@ import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
@@ -161,12 +161,12 @@ class ContinuumChangeTests {
 	}
 
 	private Pools open(String algorithm, String hash, String url) {
-		PoolSettings.Builder settings = PoolSettings.named("p")
+		PoolSettingsBuilder settings = PoolSettingsBuilder.named("p")
 			.algorithm(algorithm)
 			.hash(hash)
 			.timeout(Duration.ofSeconds(60));
 		for (int i = 0; i < 3; i++) {
-			settings.node(NodeSettings.of("n" + i, url + i, 100).label("10.0.0." + i + ":6379").index(i));
+			settings.node(NodeSettingsBuilder.of("n" + i, url + i, 100).label("10.0.0." + i + ":6379").index(i));
 		}
 		Pools pools = TestPools.builder(new RedisNodeFactory())
 			.pools(List.of(settings.build()))

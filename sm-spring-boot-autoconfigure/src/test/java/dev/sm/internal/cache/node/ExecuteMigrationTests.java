@@ -13,8 +13,8 @@ import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
@@ -78,9 +78,9 @@ class ExecuteMigrationTests {
 	}
 
 	private static Pools open(RedisServerFixture server, CoordinationStore store) {
-		PoolSettings.Builder settings = PoolSettings.named("p").timeout(Duration.ofSeconds(10));
+		PoolSettingsBuilder settings = PoolSettingsBuilder.named("p").timeout(Duration.ofSeconds(10));
 		for (int i = 1; i <= 4; i++) {
-			settings.node(NodeSettings.of("n" + i, server.url() + "/" + (i - 1), (i < 4) ? 100 : 0));
+			settings.node(NodeSettingsBuilder.of("n" + i, server.url() + "/" + (i - 1), (i < 4) ? 100 : 0));
 		}
 		return TestPools.builder(new RedisNodeFactory())
 			.pools(List.of(settings.build()))

@@ -15,9 +15,9 @@ import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.FailoverSettings;
 import dev.sm.internal.cache.HealthSettings;
-import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.bootstrap.Pools;
 import org.junit.jupiter.api.AfterEach;
@@ -214,22 +214,6 @@ class FailoverPoolTests {
 		}
 	}
 
-	@Test
-	void standInMustBeAnotherPoolThatCan() {
-		assertRefused(new FailoverSettings("nobody", TTL), "'failover-pool' must name a pool that is configured");
-		assertRefused(new FailoverSettings("p", TTL), "another pool than itself");
-		assertThatExceptionOfType(InvalidPoolException.class)
-			.isThrownBy(() -> TestPools.memory(1,
-					(pool) -> pool.failover(new FailoverSettings("spare", TTL)).type(PoolSettings.Type.REPLICATED)))
-			.withMessageContaining("'failover-pool' needs 'type' to be 'sharded'");
-	}
-
-	private static void assertRefused(FailoverSettings failover, String message) {
-		assertThatExceptionOfType(InvalidPoolException.class)
-			.isThrownBy(() -> TestPools.open(TestPools.memory(1, (pool) -> pool.failover(failover))))
-			.withMessageContaining(message);
-	}
-
 	private void leave(ShardedTemplate template, String key) {
 		this.nodes.down("n1");
 		for (int i = 0; i < 5; i++) {
@@ -247,9 +231,9 @@ class FailoverPoolTests {
 		return template.describe().nodes().get(0).state();
 	}
 
-	private Pools open(Duration ttl, UnaryOperator<PoolSettings.Builder> change) {
-		PoolSettings spare = PoolSettings.named("spare")
-			.node(NodeSettings.of("g1", ScriptedNodes.URL, 100))
+	private Pools open(Duration ttl, UnaryOperator<PoolSettingsBuilder> change) {
+		PoolSettings spare = PoolSettingsBuilder.named("spare")
+			.node(NodeSettingsBuilder.of("g1", ScriptedNodes.URL, 100))
 			.health(new HealthSettings(5, Duration.ofMillis(1), Duration.ofMillis(2), 100))
 			.build();
 		PoolSettings settings = TestPools.settings(List.of(ScriptedNodes.URL, ScriptedNodes.URL),

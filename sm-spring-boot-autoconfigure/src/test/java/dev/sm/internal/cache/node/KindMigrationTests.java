@@ -15,6 +15,7 @@ import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
@@ -93,11 +94,12 @@ class KindMigrationTests {
 	}
 
 	private static NodeSettings settings(NodeConfig node, int weight) {
-		return new NodeSettings(node.id(), node.url(), weight, null, null, node.username(), node.password(), null);
+		return new NodeSettings(node.id(), node.url(), weight, null, null, node.username(), node.password(), null, null,
+				List.of());
 	}
 
 	private static void thereAndBack(NodeConfig a, NodeConfig b) {
-		PoolSettings settings = PoolSettings.named("p")
+		PoolSettings settings = PoolSettingsBuilder.named("p")
 			.timeout(Duration.ofSeconds(60))
 			.node(settings(a, 100))
 			.node(settings(b, 0))

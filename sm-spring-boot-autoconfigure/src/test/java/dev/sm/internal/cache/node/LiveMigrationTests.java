@@ -23,8 +23,8 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.LoadSettings;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
@@ -272,11 +272,11 @@ class LiveMigrationTests {
 			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
 	}
 
-	private Pools open(String kind, UnaryOperator<PoolSettings.Builder> change) {
-		PoolSettings.Builder settings = PoolSettings.named("p").timeout(Duration.ofSeconds(60));
+	private Pools open(String kind, UnaryOperator<PoolSettingsBuilder> change) {
+		PoolSettingsBuilder settings = PoolSettingsBuilder.named("p").timeout(Duration.ofSeconds(60));
 		for (int i = 1; i <= 4; i++) {
 			boolean redis = kind.equals("redis") || (kind.equals("both") && i > 2);
-			settings.node(NodeSettings.of("n" + i, redis ? server.url() + "/" + (i - 1) : "memory:m" + kind + i,
+			settings.node(NodeSettingsBuilder.of("n" + i, redis ? server.url() + "/" + (i - 1) : "memory:m" + kind + i,
 					(i < 4) ? 100 : 0));
 		}
 		Pools pools = TestPools.builder(new RedisNodeFactory())

@@ -14,8 +14,8 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.MigrationFence;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
@@ -149,13 +149,13 @@ class MigrationRightsTests {
 	}
 
 	private Pools open(MigrationFence fence) {
-		PoolSettings.Builder settings = PoolSettings.named("p")
+		PoolSettingsBuilder settings = PoolSettingsBuilder.named("p")
 			.keyPrefix("app:")
 			.migrationFence(fence)
 			.timeout(Duration.ofSeconds(60));
 		for (int i = 1; i <= 3; i++) {
 			settings.node(new NodeSettings("n" + i, server.url() + "/" + i, (i < 3) ? 100 : 0, null, null, "app",
-					"secret", null));
+					"secret", null, null, List.of()));
 		}
 		Pools pools = TestPools.builder(new RedisNodeFactory())
 			.pools(List.of(settings.build()))

@@ -8,7 +8,7 @@ import java.util.Map;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.NearSettings;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.ReplicaSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.ReplicaSettings.Write;
 import dev.sm.internal.cache.TrackedNodes;
 import dev.sm.internal.cache.bootstrap.Pools;
@@ -46,7 +46,7 @@ class NearReplicasTests {
 							"tracked:" + hashCode() + "c"),
 					(pool) -> pool.type(PoolSettings.Type.REPLICATED)
 						.timeout(Duration.ofSeconds(20))
-						.replicas(ReplicaSettings.DEFAULT.write(Write.MAJORITY))
+						.replicas(PoolSettingsBuilder.replicasThatWrite(Write.MAJORITY))
 						.near(near ? new NearSettings(100, Duration.ofHours(1)) : null))))
 			.build();
 		this.opened.add(pools);

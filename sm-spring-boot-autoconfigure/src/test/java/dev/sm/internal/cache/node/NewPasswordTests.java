@@ -9,7 +9,9 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
@@ -56,11 +58,12 @@ class NewPasswordTests {
 	/** One node has its password in the URL, the other one beside it. */
 	private static PoolSettings settings(PoolSettings.Type type, RedisServerFixture server, String password) {
 		String host = "127.0.0.1:" + server.port();
-		return PoolSettings.named("p")
+		return PoolSettingsBuilder.named("p")
 			.type(type)
 			.timeout(Duration.ofSeconds(10))
-			.node(NodeSettings.of("n1", "redis://app:" + password + "@" + host + "/1", 100))
-			.node(new NodeSettings("n2", "redis://" + host + "/2", 100, null, null, "app", password, null))
+			.node(NodeSettingsBuilder.of("n1", "redis://app:" + password + "@" + host + "/1", 100))
+			.node(new NodeSettings("n2", "redis://" + host + "/2", 100, null, null, "app", password, null, null,
+					List.of()))
 			.build();
 	}
 

@@ -1,8 +1,6 @@
 package dev.sm.internal.cache.node;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import dev.sm.cache.Placement;
@@ -10,10 +8,11 @@ import dev.sm.cache.PoolDescription;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.InvalidAlgorithmException;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.LoadSettings;
 import dev.sm.internal.cache.MissingIndexException;
 import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.UnknownNodeSchemeException;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.storage.InvalidNodeException;
@@ -33,11 +32,11 @@ import static org.awaitility.Awaitility.await;
  */
 class PoolsTests {
 
-	private static final Duration TTL = Duration.ofSeconds(1);
-
 	@Test
 	void poolsAreFoundByName() {
-		PoolSettings other = PoolSettings.named("other").node(NodeSettings.of("n1", "memory:", 1)).build();
+		PoolSettings other = PoolSettingsBuilder.named("other")
+			.node(NodeSettingsBuilder.of("n1", "memory:", 1))
+			.build();
 		try (Pools pools = TestPools.builder().pools(List.of(TestPools.memory(1), other)).build()) {
 			assertThat(pools.names()).containsExactly("p", "other");
 			assertThat(pools.get("other").name()).isEqualTo("other");
@@ -97,9 +96,16 @@ class PoolsTests {
 	@ValueSource(strings = { "user:secret@host", "localhost", ":x", "1x:y" })
 	void urlWithoutSchemeIsRefusedWithoutTellingIt(String url) {
 		assertThatExceptionOfType(InvalidPoolException.class)
-			.isThrownBy(() -> TestPools.settings(List.of(url), (pool) -> pool))
-			.withMessageContaining("'n1'")
+			.isThrownBy(() -> TestPools.open(TestPools.settings(List.of(url), (pool) -> pool)))
+			.withMessageContaining("'n1' has no scheme")
 			.satisfies((ex) -> assertThat(ex.getMessage()).doesNotContain("secret", "user", "localhost"));
+	}
+
+	@Test
+	void keyPrefixMustNotHideTheHashTagsOfKeys() {
+		assertThatExceptionOfType(InvalidPoolException.class)
+			.isThrownBy(() -> TestPools.open(TestPools.memory(1, (pool) -> pool.keyPrefix("a{"))))
+			.withMessageContaining("hide the keys' own tags");
 	}
 
 	@Test
@@ -115,10 +121,10 @@ class PoolsTests {
 
 	@Test
 	void jumpNeedsAnIndexForEveryNode() {
-		PoolSettings settings = PoolSettings.named("p")
+		PoolSettings settings = PoolSettingsBuilder.named("p")
 			.algorithm("jump")
-			.node(NodeSettings.of("a", "memory:", 1).index(0))
-			.node(NodeSettings.of("b", "memory:", 1))
+			.node(NodeSettingsBuilder.of("a", "memory:", 1).index(0))
+			.node(NodeSettingsBuilder.of("b", "memory:", 1))
 			.build();
 		assertThatExceptionOfType(MissingIndexException.class).isThrownBy(() -> TestPools.open(settings))
 			.satisfies((ex) -> {
@@ -130,10 +136,10 @@ class PoolsTests {
 
 	@Test
 	void jumpNeedsDifferentIndexes() {
-		PoolSettings settings = PoolSettings.named("p")
+		PoolSettings settings = PoolSettingsBuilder.named("p")
 			.algorithm("jump")
-			.node(NodeSettings.of("a", "memory:", 1).index(1))
-			.node(NodeSettings.of("b", "memory:", 1).index(1))
+			.node(NodeSettingsBuilder.of("a", "memory:", 1).index(1))
+			.node(NodeSettingsBuilder.of("b", "memory:", 1).index(1))
 			.build();
 		assertThatExceptionOfType(InvalidPoolException.class).isThrownBy(() -> TestPools.open(settings))
 			.withMessageContainingAll("'a'", "'b'", "'index' 1");
@@ -141,10 +147,10 @@ class PoolsTests {
 
 	@Test
 	void jumpPlacesByIndexWhateverTheOrderOfTheNodes() {
-		NodeSettings first = NodeSettings.of("a", "memory:", 1).index(0);
-		NodeSettings second = NodeSettings.of("b", "memory:", 1).index(1);
-		PoolSettings there = PoolSettings.named("p").algorithm("jump").node(first).node(second).build();
-		PoolSettings back = PoolSettings.named("p").algorithm("jump").node(second).node(first).build();
+		NodeSettingsBuilder first = NodeSettingsBuilder.of("a", "memory:", 1).index(0);
+		NodeSettingsBuilder second = NodeSettingsBuilder.of("b", "memory:", 1).index(1);
+		PoolSettings there = PoolSettingsBuilder.named("p").algorithm("jump").node(first).node(second).build();
+		PoolSettings back = PoolSettingsBuilder.named("p").algorithm("jump").node(second).node(first).build();
 		try (Pools one = TestPools.open(there); Pools two = TestPools.open(back)) {
 			for (int i = 0; i < 100; i++) {
 				assertThat(one.get("p").nodeFor("k" + i)).isEqualTo(two.get("p").nodeFor("k" + i));
@@ -154,9 +160,9 @@ class PoolsTests {
 
 	@Test
 	void nodesArePlacedByTheirLabelsAndNamedByTheirIds() {
-		PoolSettings labelled = PoolSettings.named("p")
-			.node(NodeSettings.of("x", "memory:", 100).label("n1"))
-			.node(NodeSettings.of("y", "memory:", 100).label("n2"))
+		PoolSettings labelled = PoolSettingsBuilder.named("p")
+			.node(NodeSettingsBuilder.of("x", "memory:", 100).label("n1"))
+			.node(NodeSettingsBuilder.of("y", "memory:", 100).label("n2"))
 			.build();
 		try (Pools plain = TestPools.open(TestPools.memory(2)); Pools pools = TestPools.open(labelled)) {
 			for (int i = 0; i < 100; i++) {
@@ -169,10 +175,10 @@ class PoolsTests {
 
 	@Test
 	void keysAreSharedOutByWeight() {
-		PoolSettings settings = PoolSettings.named("p")
-			.node(NodeSettings.of("a", "memory:", 1))
-			.node(NodeSettings.of("b", "memory:", 3))
-			.node(NodeSettings.of("c", "memory:", 0))
+		PoolSettings settings = PoolSettingsBuilder.named("p")
+			.node(NodeSettingsBuilder.of("a", "memory:", 1))
+			.node(NodeSettingsBuilder.of("b", "memory:", 3))
+			.node(NodeSettingsBuilder.of("c", "memory:", 0))
 			.build();
 		try (Pools pools = TestPools.open(settings)) {
 			PoolDescription description = pools.get("p").describe();
@@ -197,13 +203,6 @@ class PoolsTests {
 	}
 
 	@Test
-	void onePoolPerName() {
-		assertThatExceptionOfType(InvalidPoolException.class)
-			.isThrownBy(() -> TestPools.builder().pools(List.of(TestPools.memory(1), TestPools.memory(2))).build())
-			.withMessageContaining("twice");
-	}
-
-	@Test
 	void nodesThatWereOpenedAreClosedIfAnotherCannotBe() {
 		ScriptedNodes nodes = new ScriptedNodes();
 		PoolSettings settings = TestPools.settings(List.of(ScriptedNodes.URL, "memory:?max-entries=x"), (pool) -> pool);
@@ -213,44 +212,10 @@ class PoolsTests {
 
 	@Test
 	void settingsTellNoSecret() {
-		NodeSettings node = new NodeSettings("n1", "redis://user:hidden@host", 100, null, null, "user", "hidden", null);
-		PoolSettings settings = PoolSettings.named("p").node(node).build();
+		NodeSettings node = new NodeSettings("n1", "redis://user:hidden@host", 100, null, null, "user", "hidden", null,
+				null, List.of());
+		PoolSettings settings = PoolSettingsBuilder.named("p").node(node).build();
 		assertThat(settings.toString()).contains("n1", "redis").doesNotContain("hidden", "user");
-	}
-
-	@Test
-	void settingsThatContradictThemselvesAreRefused() {
-		Map<String, Runnable> refused = Map.ofEntries(
-				Map.entry("'hash-tag'", () -> TestPools.memory(1, (pool) -> pool.hashTag("{"))),
-				Map.entry("hide the keys' own tags", () -> TestPools.memory(1, (pool) -> pool.keyPrefix("a{"))),
-				Map.entry("'key-prefix' must have at most",
-						() -> TestPools.memory(1, (pool) -> pool.keyPrefix("x".repeat(257)))),
-				Map.entry("'default-ttl'", () -> TestPools.memory(1, (pool) -> pool.defaultTtl(Duration.ZERO))),
-				Map.entry("'timeout'", () -> TestPools.memory(1, (pool) -> pool.timeout(Duration.ZERO))),
-				Map.entry("'load.deadline'", () -> TestPools.memory(1, (pool) -> pool.loadDeadline(Duration.ZERO))),
-				Map.entry("'load.stale-ttl'", () -> load(new LoadSettings(TTL, TTL.negated(), 0, null))),
-				Map.entry("'load.early-refresh'", () -> load(new LoadSettings(TTL, TTL, Double.NaN, null))),
-				Map.entry("'load.negative-ttl'", () -> load(new LoadSettings(TTL, TTL, 0, Duration.ZERO))),
-				Map.entry("at least one node", () -> TestPools.memory(0)),
-				Map.entry("configured twice",
-						() -> TestPools.memory(1, (pool) -> pool.node(NodeSettings.of("n1", "memory:", 1)))),
-				Map.entry("the label 'n1'",
-						() -> TestPools.memory(1, (pool) -> pool.node(NodeSettings.of("x", "memory:", 1).label("n1")))),
-				Map.entry("1000000",
-						() -> TestPools.memory(1, (pool) -> pool.node(NodeSettings.of("x", "memory:", 1_000_001)))),
-				Map.entry("weight above 0",
-						() -> PoolSettings.named("p").node(NodeSettings.of("x", "memory:", 0)).build()),
-				Map.entry("'index' of node 'x'",
-						() -> TestPools.memory(1, (pool) -> pool.node(NodeSettings.of("x", "memory:", 1).index(-1)))),
-				Map.entry("node id 'a/b'",
-						() -> TestPools.memory(1, (pool) -> pool.node(NodeSettings.of("a/b", "memory:", 1)))));
-		refused.forEach((message, call) -> assertThatExceptionOfType(InvalidPoolException.class).as(message)
-			.isThrownBy(call::run)
-			.withMessageContaining(message));
-	}
-
-	private static void load(LoadSettings settings) {
-		TestPools.memory(1, (pool) -> pool.load(settings));
 	}
 
 }

@@ -9,9 +9,9 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.NearSettings;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -118,18 +118,16 @@ class ReadFromTests {
 	}
 
 	@Test
-	void copiesAreForShardedPoolsWithoutNearCache() {
-		NodeSettings node = NodeSettings.of("n1", "memory:", 100).readFrom(List.of("memory:"));
-		assertRefused((pool) -> pool.type(PoolSettings.Type.REPLICATED).node(node), "'type' to be 'sharded'");
-		assertRefused((pool) -> pool.near(new NearSettings(10, Duration.ofSeconds(1))).node(node),
-				"'near-cache.enabled'");
-		assertRefused((pool) -> pool.node(node.readFrom(List.of("localhost"))), "'read-from' of node 'n1'");
+	void replicasNeedUrlsWithAKnownScheme() {
+		NodeSettingsBuilder node = NodeSettingsBuilder.of("n1", "memory:", 100).readFrom(List.of("memory:"));
+
+		assertRefused((pool) -> pool.node(node.readFrom(List.of("localhost"))), "node 'n1/read-from[0]' has no scheme");
 		assertRefused((pool) -> pool.node(node.readFrom(List.of("nosuch://a"))), "node 'n1/read-from[0]'");
 	}
 
-	private static void assertRefused(UnaryOperator<PoolSettings.Builder> change, String message) {
+	private static void assertRefused(UnaryOperator<PoolSettingsBuilder> change, String message) {
 		assertThatExceptionOfType(InvalidPoolException.class)
-			.isThrownBy(() -> TestPools.open(change.apply(PoolSettings.named("p")).build()))
+			.isThrownBy(() -> TestPools.open(change.apply(PoolSettingsBuilder.named("p")).build()))
 			.withMessageContaining(message);
 	}
 
@@ -144,10 +142,10 @@ class ReadFromTests {
 	}
 
 	private static Pools open() {
-		PoolSettings settings = PoolSettings.named("p")
+		PoolSettings settings = PoolSettingsBuilder.named("p")
 			.timeout(Duration.ofSeconds(1))
 			.health(new HealthSettings(5, Duration.ofMillis(50), Duration.ofMillis(200), 100))
-			.node(NodeSettings.of("n1", primary.url(), 100).readFrom(List.of(replica.url())))
+			.node(NodeSettingsBuilder.of("n1", primary.url(), 100).readFrom(List.of(replica.url())))
 			.build();
 		Pools pools = TestPools.open(settings, new RedisNodeFactory());
 		await().atMost(Duration.ofSeconds(30)).ignoreExceptionsInstanceOf(DataAccessException.class).until(() -> {

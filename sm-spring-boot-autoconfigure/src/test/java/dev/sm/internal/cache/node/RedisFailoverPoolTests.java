@@ -12,8 +12,8 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.FailoverSettings;
 import dev.sm.internal.cache.HealthSettings;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.RedisCondition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,9 +60,9 @@ class RedisFailoverPoolTests {
 								.failover(new FailoverSettings("spare", FAILOVER_TTL))
 								.health(new HealthSettings(FAILURES, Duration.ofMillis(50), Duration.ofMillis(200),
 										64))),
-					PoolSettings.named("spare")
+					PoolSettingsBuilder.named("spare")
 						.timeout(Duration.ofSeconds(20))
-						.node(NodeSettings.of("g1", this.spare.url(), 100))
+						.node(NodeSettingsBuilder.of("g1", this.spare.url(), 100))
 						.build()))
 			.build()).get("p");
 		await().ignoreExceptionsInstanceOf(DataAccessException.class).until(() -> {

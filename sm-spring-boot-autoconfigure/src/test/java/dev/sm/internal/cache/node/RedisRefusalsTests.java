@@ -14,8 +14,8 @@ import dev.sm.cache.PoolDescription;
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
-import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ReplicaSettings.Write;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +66,7 @@ class RedisRefusalsTests {
 	}
 
 	private void assertWritesAreRefused(String why) {
-		for (int i = 0; i < 2 * HealthSettings.DEFAULT.failures(); i++) {
+		for (int i = 0; i < 2 * PoolSettingsBuilder.HEALTH.failures(); i++) {
 			assertThatExceptionOfType(DataAccessResourceFailureException.class)
 				.isThrownBy(() -> this.template.set("k", "w"))
 				.withMessageContainingAll("set of key 'k' on node 'n1' of pool 'p'", why);

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.PoolsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.bootstrap.PoolsBuilder;
 import dev.sm.internal.cache.near.CaffeineNearCaching;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -51,12 +51,12 @@ public final class RedisServers implements BeforeAllCallback, BeforeEachCallback
 	}
 
 	/** Opens a pool {@code p} of all servers. */
-	ShardedTemplate open(UnaryOperator<PoolSettings.Builder> change) {
+	ShardedTemplate open(UnaryOperator<PoolSettingsBuilder> change) {
 		return open(urls(), change);
 	}
 
 	/** Opens a pool {@code p}. */
-	public ShardedTemplate open(List<String> urls, UnaryOperator<PoolSettings.Builder> change) {
+	public ShardedTemplate open(List<String> urls, UnaryOperator<PoolSettingsBuilder> change) {
 		return keep(builder().pools(List.of(TestPools.settings(urls, change))).build()).get("p");
 	}
 

@@ -11,8 +11,9 @@ import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.StaleEpochException;
 import dev.sm.internal.cache.HealthSettings;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ReplicaSettings.Write;
 import dev.sm.internal.cache.bootstrap.Pools;
@@ -78,13 +79,13 @@ class ReplicatedPoolFailuresTests {
 
 	@Test
 	void readsGoToTheZoneOfThisInstanceWhileItAnswers() {
-		PoolSettings.Builder settings = PoolSettings.named("p")
+		PoolSettingsBuilder settings = PoolSettingsBuilder.named("p")
 			.type(PoolSettings.Type.REPLICATED)
 			.timeout(Duration.ofSeconds(2))
 			.replicas(new ReplicaSettings(Write.ALL, 0, true, Duration.ofMinutes(1), Duration.ZERO, 100, null))
 			.health(new HealthSettings(3, Duration.ofDays(1), Duration.ofDays(1), 64));
 		for (String zone : List.of("a", "b", "c")) {
-			settings.node(NodeSettings.of(zone, ScriptedNodes.URL, 1).zone(zone));
+			settings.node(NodeSettingsBuilder.of(zone, ScriptedNodes.URL, 1).zone(zone));
 		}
 		Pools zoned = TestPools.builder(this.nodes).zone("b").pools(List.of(settings.build())).build();
 		this.opened.add(zoned);

@@ -17,8 +17,9 @@ import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
@@ -83,13 +84,13 @@ class ShardedKvUpgradeTests {
 	}
 
 	private static Pools pools(RedisServerFixture server, CoordinationStore store) {
-		PoolSettings settings = PoolSettings.named("p")
+		PoolSettings settings = PoolSettingsBuilder.named("p")
 			.algorithm("sharded-kv")
 			.timeout(Duration.ofSeconds(60))
-			.node(NodeSettings.of("one", server.url() + "/1", 100).index(0).label("localhost:1001"))
-			.node(NodeSettings.of("two", server.url() + "/2", 200).index(1).label("localhost:1002"))
-			.node(NodeSettings.of("three", server.url() + "/3", 400).index(2).label("localhost:1003"))
-			.node(NodeSettings.of("four", server.url() + "/4", 0).index(3).label("localhost:1004"))
+			.node(NodeSettingsBuilder.of("one", server.url() + "/1", 100).index(0).label("localhost:1001"))
+			.node(NodeSettingsBuilder.of("two", server.url() + "/2", 200).index(1).label("localhost:1002"))
+			.node(NodeSettingsBuilder.of("three", server.url() + "/3", 400).index(2).label("localhost:1003"))
+			.node(NodeSettingsBuilder.of("four", server.url() + "/4", 0).index(3).label("localhost:1004"))
 			.build();
 		return TestPools.builder(new RedisNodeFactory())
 			.pools(List.of(settings))

@@ -19,9 +19,10 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.PoolWeightsChangedException;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.migration.PhaseDocument;
@@ -113,10 +114,10 @@ class StoredWeightsTests {
 	}
 
 	private Pools open(int first, int second, OnChange onChange, Duration patience) {
-		PoolSettings settings = PoolSettings.named("p")
+		PoolSettings settings = PoolSettingsBuilder.named("p")
 			.onChange(onChange)
-			.node(NodeSettings.of("n1", "memory:", first))
-			.node(NodeSettings.of("n2", "memory:", second))
+			.node(NodeSettingsBuilder.of("n1", "memory:", first))
+			.node(NodeSettingsBuilder.of("n2", "memory:", second))
 			.build();
 		return TestPools.builder().pools(List.of(settings)).coordinationStore(this.store, "/sm", patience).build();
 	}

@@ -7,14 +7,12 @@ import java.util.function.UnaryOperator;
 
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.HealthSettings;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.PoolsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.bootstrap.PoolsBuilder;
-import dev.sm.internal.cache.json.JsonCacheCodec;
-import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Makes pools for tests.
@@ -25,15 +23,15 @@ public final class TestPools {
 	}
 
 	/** The settings of a pool {@code p} with one node per URL: n1, n2, ... */
-	public static PoolSettings settings(List<String> urls, UnaryOperator<PoolSettings.Builder> change) {
-		PoolSettings.Builder builder = PoolSettings.named("p");
+	public static PoolSettings settings(List<String> urls, UnaryOperator<PoolSettingsBuilder> change) {
+		PoolSettingsBuilder builder = PoolSettingsBuilder.named("p");
 		for (int i = 0; i < urls.size(); i++) {
-			builder.node(NodeSettings.of("n" + (i + 1), urls.get(i), 100).index(i));
+			builder.node(NodeSettingsBuilder.of("n" + (i + 1), urls.get(i), 100).index(i));
 		}
 		return change.apply(builder).build();
 	}
 
-	public static PoolSettings memory(int nodes, UnaryOperator<PoolSettings.Builder> change) {
+	public static PoolSettings memory(int nodes, UnaryOperator<PoolSettingsBuilder> change) {
 		return settings(Collections.nCopies(nodes, "memory:"), change);
 	}
 
@@ -42,10 +40,7 @@ public final class TestPools {
 	}
 
 	public static PoolsBuilder builder(NodeFactory... factories) {
-		return Pools.builder()
-			.nodeFactories(List.of(factories))
-			.nodeFactories(List.of(new MemoryNodeFactory()))
-			.codec(new JsonCacheCodec(JsonMapper.builder().build()));
+		return new PoolsBuilder().nodeFactories(List.of(factories));
 	}
 
 	public static Pools open(PoolSettings settings, NodeFactory... factories) {

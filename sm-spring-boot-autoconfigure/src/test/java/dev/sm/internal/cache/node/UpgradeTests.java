@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
-import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import io.lettuce.core.RedisClient;
@@ -62,13 +63,13 @@ class UpgradeTests {
 					   - 127.0.0.1:%d:2 beta
 					   - 127.0.0.1:%d:4 gamma
 					""".formatted(port, alpha.port(), beta.port(), gamma.port()));
-			PoolSettings settings = PoolSettings.named("p")
+			PoolSettings settings = PoolSettingsBuilder.named("p")
 				.algorithm("twemproxy-ketama")
 				.hash("fnv1a_64")
 				.hashTag("{}")
-				.node(NodeSettings.of("a", alpha.url(), 1).label("alpha"))
-				.node(NodeSettings.of("b", beta.url(), 2).label("beta"))
-				.node(NodeSettings.of("c", gamma.url(), 4).label("gamma"))
+				.node(NodeSettingsBuilder.of("a", alpha.url(), 1).label("alpha"))
+				.node(NodeSettingsBuilder.of("b", beta.url(), 2).label("beta"))
+				.node(NodeSettingsBuilder.of("c", gamma.url(), 4).label("gamma"))
 				.build();
 			try (Socket proxy = connect(port); Pools pools = TestPools.open(settings, new RedisNodeFactory())) {
 				for (int i = 0; i < KEYS; i++) {
@@ -103,12 +104,12 @@ class UpgradeTests {
 	void whatSpymemcachedsRuleHasPlacedIsRead() throws Exception {
 		List<String[]> rows = rows("/vectors/spymemcached/testLibKetamaCompatTwo.tsv");
 		try (RedisServerFixture server = RedisServerFixture.start()) {
-			PoolSettings.Builder settings = PoolSettings.named("p").algorithm("spymemcached-ketama");
+			PoolSettingsBuilder settings = PoolSettingsBuilder.named("p").algorithm("spymemcached-ketama");
 			Map<String, Integer> databases = new LinkedHashMap<>();
 			for (int i = 1; i <= 8; i++) {
 				String label = "10.0.1." + i + ":11211";
 				databases.put(label, i);
-				settings.node(NodeSettings.of("s" + i, server.url() + "/" + i, 1).label(label));
+				settings.node(NodeSettingsBuilder.of("s" + i, server.url() + "/" + i, 1).label(label));
 			}
 			RedisClient client = RedisClient.create(RedisURI.create(server.url()));
 			RedisCommands<String, String> redis = client.connect().sync();

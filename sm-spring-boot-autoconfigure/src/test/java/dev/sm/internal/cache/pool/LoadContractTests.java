@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import dev.sm.cache.CacheLoadException;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.LoadSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.node.TestPools;
 import dev.sm.storage.NodeFactory;
@@ -41,7 +42,7 @@ abstract class LoadContractTests {
 
 	private static final Duration SOON = Duration.ofMillis(400);
 
-	private static final LoadSettings PLAIN = LoadSettings.within(Duration.ofSeconds(20));
+	private static final LoadSettings PLAIN = PoolSettingsBuilder.loadWithin(Duration.ofSeconds(20));
 
 	private final ExecutorService executor = Executors.newCachedThreadPool();
 
@@ -119,7 +120,7 @@ abstract class LoadContractTests {
 
 	@Test
 	void loaderThatDiesIsReplacedAndItsLateValueIsNotWritten() throws Exception {
-		LoadSettings settings = LoadSettings.within(Duration.ofMillis(700));
+		LoadSettings settings = PoolSettingsBuilder.loadWithin(Duration.ofMillis(700));
 		ShardedTemplate dying = open(settings);
 		ShardedTemplate other = open(settings);
 		Future<String> late = this.executor
@@ -171,7 +172,7 @@ abstract class LoadContractTests {
 	@Test
 	void waiterGivesUpWhenTheDeadlineHasPassed() throws Exception {
 		ShardedTemplate slow = open(PLAIN);
-		ShardedTemplate hasty = open(LoadSettings.within(Duration.ofMillis(200)));
+		ShardedTemplate hasty = open(PoolSettingsBuilder.loadWithin(Duration.ofMillis(200)));
 		this.executor.submit(() -> slow.getOrLoad("k", String.class, TTL, blocking("late")));
 		this.loading.await();
 		assertThatExceptionOfType(QueryTimeoutException.class)

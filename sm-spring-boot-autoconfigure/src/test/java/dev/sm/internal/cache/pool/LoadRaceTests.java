@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.internal.cache.HealthSettings;
-import dev.sm.internal.cache.LoadSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.node.KnownFences;
 import dev.sm.internal.cache.node.NodeBulkhead;
 import dev.sm.internal.cache.node.TimeoutDriver;
@@ -30,7 +30,9 @@ class LoadRaceTests {
 
 	@BeforeAll
 	static void startItsThread() {
-		new InFlightLoads("p", LoadSettings.within(Duration.ofHours(1)), driver).begin(KEY, null).load().loaded(null);
+		new InFlightLoads("p", PoolSettingsBuilder.loadWithin(Duration.ofHours(1)), driver).begin(KEY, null)
+			.load()
+			.loaded(null);
 	}
 
 	@AfterAll
@@ -41,7 +43,7 @@ class LoadRaceTests {
 	@Test
 	void oneLoadsAtATimeAndEverybodyGetsSomething() {
 		Races.holds("single flight", () -> {
-			InFlightLoads loads = new InFlightLoads("p", LoadSettings.within(Duration.ofHours(1)), driver);
+			InFlightLoads loads = new InFlightLoads("p", PoolSettingsBuilder.loadWithin(Duration.ofHours(1)), driver);
 			AtomicInteger running = new AtomicInteger();
 			Runnable caller = () -> load(loads.begin(KEY, null), running);
 			Races.atOnce(caller, caller);
@@ -51,7 +53,7 @@ class LoadRaceTests {
 	@Test
 	void twoThatLookBeforeTheyBeginAreCaught() {
 		Races.breaks("single flight, looked up first", () -> {
-			InFlightLoads loads = new InFlightLoads("p", LoadSettings.within(Duration.ofHours(1)), driver);
+			InFlightLoads loads = new InFlightLoads("p", PoolSettingsBuilder.loadWithin(Duration.ofHours(1)), driver);
 			ConcurrentHashMap<InFlightLoads.Key, Load> known = new ConcurrentHashMap<>();
 			AtomicInteger running = new AtomicInteger();
 			Runnable caller = () -> {

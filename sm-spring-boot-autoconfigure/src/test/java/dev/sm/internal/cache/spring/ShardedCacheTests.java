@@ -16,8 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.PoolsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.cache.spring.ShardedCacheManager.Counted;
@@ -71,11 +72,10 @@ class ShardedCacheTests {
 
 	@BeforeEach
 	void open() {
-		this.pools = Pools.builder()
-			.nodeFactories(List.of(new MemoryNodeFactory()))
-			.pools(List.of(PoolSettings.named("p")
-				.node(NodeSettings.of("n1", "memory:", 1))
-				.node(NodeSettings.of("n2", "memory:", 1))
+		this.pools = new PoolsBuilder().nodeFactories(List.of(new MemoryNodeFactory()))
+			.pools(List.of(PoolSettingsBuilder.named("p")
+				.node(NodeSettingsBuilder.of("n1", "memory:", 1))
+				.node(NodeSettingsBuilder.of("n2", "memory:", 1))
 				.build()))
 			.build();
 		this.template = this.pools.get("p");

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.internal.cache.CacheListener;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.node.SwitchedNodes;
 import dev.sm.internal.ownership.RecordingShardManager;
@@ -22,7 +22,7 @@ class EndpointAccessTests {
 	void endpointsAreReadOnlyByDefault() {
 		RecordingShardManager orders = new RecordingShardManager("orders");
 		try (Pools pools = new SwitchedNodes().open(CacheListener.NONE,
-				PoolSettings.named("default").node(NodeSettings.of("n1", "switched:", 1)).build());
+				PoolSettingsBuilder.named("default").node(NodeSettingsBuilder.of("n1", "switched:", 1)).build());
 				EndpointServer server = new EndpointServer(List.of(new ShardsEndpoint(() -> Map.of("orders", orders)),
 						new MigrationEndpoint(pools::names, pools.migrations())))) {
 			assertThat(server.post("shards/orders", "{\"action\":\"remove\",\"shard\":\"1\"}").status()).isEqualTo(405);

@@ -5,8 +5,8 @@ import java.util.Map;
 
 import dev.sm.cache.MigrationPlan;
 import dev.sm.internal.cache.CacheListener;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.node.SwitchedNodes;
 import dev.sm.internal.operations.endpoint.EndpointServer.Answer;
@@ -34,9 +34,9 @@ class PoolEndpointsTests {
 	@BeforeAll
 	static void start() {
 		pools = nodes.open(CacheListener.NONE,
-				PoolSettings.named("default")
-					.node(NodeSettings.of("n1", "switched:", 100))
-					.node(NodeSettings.of("n2", "switched:", 300))
+				PoolSettingsBuilder.named("default")
+					.node(NodeSettingsBuilder.of("n1", "switched:", 100))
+					.node(NodeSettingsBuilder.of("n2", "switched:", 300))
 					.build());
 		server = new EndpointServer(
 				List.of(new ContinuumEndpoint(pools), new MigrationEndpoint(pools::names, pools.migrations())),

@@ -3,8 +3,8 @@ package dev.sm.internal.operations.health;
 import java.util.Map;
 
 import dev.sm.internal.cache.CacheListener;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.node.SwitchedNodes;
 import org.junit.jupiter.api.AfterEach;
@@ -23,9 +23,9 @@ class SmCacheHealthIndicatorTests {
 	private final SwitchedNodes nodes = new SwitchedNodes();
 
 	private final Pools pools = this.nodes.open(CacheListener.NONE,
-			PoolSettings.named("default")
-				.node(NodeSettings.of("n1", "switched:", 1))
-				.node(NodeSettings.of("spare", "switched:", 0))
+			PoolSettingsBuilder.named("default")
+				.node(NodeSettingsBuilder.of("n1", "switched:", 1))
+				.node(NodeSettingsBuilder.of("spare", "switched:", 0))
 				.build());
 
 	private final SmCacheHealthIndicator indicator = new SmCacheHealthIndicator(this.pools);

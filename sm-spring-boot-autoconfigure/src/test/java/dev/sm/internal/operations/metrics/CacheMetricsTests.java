@@ -1,7 +1,7 @@
 package dev.sm.internal.operations.metrics;
 
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.node.SwitchedNodes;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -25,7 +25,7 @@ class CacheMetricsTests {
 	private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
 	private final Pools pools = this.nodes.open(this.metrics,
-			PoolSettings.named("default").node(NodeSettings.of("n1", "switched:", 5)).build());
+			PoolSettingsBuilder.named("default").node(NodeSettingsBuilder.of("n1", "switched:", 5)).build());
 
 	@AfterEach
 	void close() {

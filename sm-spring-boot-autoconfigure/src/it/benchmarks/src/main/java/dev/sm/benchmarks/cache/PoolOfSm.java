@@ -1,34 +1,28 @@
 package dev.sm.benchmarks.cache;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.storage.redis.RedisNodeFactory;
 
 /**
  * A pool of sm.
  */
 final class PoolOfSm implements Contender {
 
-	private final Pools pools;
+	private final PoolApplication pools;
 
 	private final ShardedTemplate template;
 
 	PoolOfSm(List<Integer> ports) {
-		PoolSettings.Builder settings = PoolSettings.named("p");
+		Map<String, Object> properties = new HashMap<>();
 		for (int i = 0; i < ports.size(); i++) {
-			settings.node(NodeSettings.of("n" + (i + 1), "redis://127.0.0.1:" + ports.get(i), 100));
+			properties.put("sm.cache.pools.p.nodes.n" + (i + 1) + ".url", "redis://127.0.0.1:" + ports.get(i));
 		}
-		this.pools = Pools.builder()
-			.nodeFactories(List.of(new RedisNodeFactory()))
-			.pools(List.of(settings.build()))
-			.build();
+		this.pools = PoolApplication.start(properties);
 		this.template = this.pools.get("p");
 	}
 

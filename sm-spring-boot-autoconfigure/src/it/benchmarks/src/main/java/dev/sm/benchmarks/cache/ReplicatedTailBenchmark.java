@@ -5,11 +5,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,10 +19,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.ReplicaSettings;
-import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
@@ -67,13 +64,14 @@ public final class ReplicatedTailBenchmark {
 
 	private static void run(List<String> urls, double budget, int reads) {
 		LateNodes nodes = new LateNodes();
-		ReplicaSettings replicas = new ReplicaSettings(ReplicaSettings.Write.ALL, budget, true, Duration.ofMinutes(1),
-				Duration.ZERO, 1_000, null);
-		PoolSettings.Builder settings = PoolSettings.named("p").type(PoolSettings.Type.REPLICATED).replicas(replicas);
+		Map<String, Object> properties = new HashMap<>();
+		properties.put("sm.cache.pools.p.type", "replicated");
+		properties.put("sm.cache.pools.p.read.hedge-budget", Math.round(budget * 100) + "%");
+		properties.put("sm.cache.pools.p.repair.warm-up", "0s");
 		for (int i = 0; i < urls.size(); i++) {
-			settings.node(NodeSettings.of("n" + (i + 1), urls.get(i), 100));
+			properties.put("sm.cache.pools.p.nodes.n" + (i + 1) + ".url", urls.get(i));
 		}
-		try (Pools pools = Pools.builder().nodeFactories(List.of(nodes)).pools(List.of(settings.build())).build()) {
+		try (PoolApplication pools = PoolApplication.start(properties, nodes)) {
 			ShardedTemplate template = pools.get("p");
 			fill(template);
 			read(template, reads / 4);

@@ -12,23 +12,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Executors;
 
+import dev.sm.benchmarks.cache.PoolApplication;
 import dev.sm.benchmarks.migration.Operation.Verb;
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
-import dev.sm.internal.storage.redis.RedisNodeFactory;
 
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
@@ -55,7 +52,7 @@ final class Member {
 
 	private final Path directory;
 
-	private final Pools pools;
+	private final PoolApplication pools;
 
 	private final ShardedTemplate pool;
 
@@ -69,13 +66,19 @@ final class Member {
 	}
 
 	/** A pool whose first nodes have weights. */
-	static PoolSettings settings(String name, Map<String, String> nodes, int weighted, int rate) {
-		PoolSettings.Builder settings = PoolSettings.named(name)
-			.migrationRate((rate > 0) ? rate : null)
-			.loadDeadline(Duration.ofSeconds(3));
-		nodes.forEach((node, url) -> settings
-			.node(NodeSettings.of(node, url, (Integer.parseInt(node.substring(1)) <= weighted) ? 100 : 0)));
-		return settings.build();
+	static Map<String, Object> settings(String name, Map<String, String> nodes, int weighted, int rate) {
+		String pool = "sm.cache.pools[" + name + "].";
+		Map<String, Object> properties = new HashMap<>();
+		properties.put(pool + "load.deadline", "3s");
+		if (rate > 0) {
+			properties.put(pool + "migration.rate", rate);
+		}
+		nodes.forEach((node, url) -> {
+			properties.put(pool + "nodes." + node + ".url", url);
+			properties.put(pool + "nodes." + node + ".weight",
+					(Integer.parseInt(node.substring(1)) <= weighted) ? 100 : 0);
+		});
+		return properties;
 	}
 
 	static CoordinationStore store(String etcd) {
@@ -83,14 +86,12 @@ final class Member {
 				Duration.ofMillis(800)));
 	}
 
-	static Pools pools(String id, CoordinationStore store, PoolSettings settings) {
-		return Pools.builder()
-			.pools(List.of(settings))
-			.nodeFactories(List.of(new RedisNodeFactory()))
-			.coordinationStore(store, "/sm", Duration.ofSeconds(60))
-			.participant(id, Duration.ofSeconds(3))
-			.loadExecutor(Executors.newCachedThreadPool())
-			.build();
+	static PoolApplication pools(String id, CoordinationStore store, Map<String, Object> settings) {
+		Map<String, Object> properties = new HashMap<>(settings);
+		properties.put("sm.participant.id", id);
+		properties.put("sm.coordination.session-ttl", "3s");
+		properties.put("logging.level.dev.sm.internal.cache", "info");
+		return PoolApplication.start(properties, store);
 	}
 
 	/**

@@ -11,12 +11,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import dev.sm.benchmarks.cache.PoolApplication;
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.internal.cache.bootstrap.Pools;
 import io.lettuce.core.LettuceFutures;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
@@ -192,7 +192,7 @@ final class Rebalance {
 			nodes.put("n" + i, "redis://127.0.0.1:" + ports.get(i - 1));
 		}
 		try (var store = Member.store(etcd);
-				Pools pools = Member.pools("one", store, Member.settings(name, nodes, 3, rate))) {
+				PoolApplication pools = Member.pools("one", store, Member.settings(name, nodes, 3, rate))) {
 			ShardedTemplate pool = pools.get(name);
 			Member.fill(pool, "first", 10, VALUE);
 			for (int from = 0; from < keys; from += CHUNK) {
@@ -210,7 +210,7 @@ final class Rebalance {
 	}
 
 	/** The whole of it, until every instance uses the new places only. */
-	private static long migrate(Pools pools, String name, int weight) {
+	private static long migrate(PoolApplication pools, String name, int weight) {
 		long began = System.nanoTime();
 		StringBuilder steps = new StringBuilder();
 		pools.migrations().begin(name, Map.of("n1", 100, "n2", 100, "n3", 100, "n4", weight), MigrationMode.ACTIVE);
@@ -235,7 +235,7 @@ final class Rebalance {
 		return moved;
 	}
 
-	private static void end(Pools pools, String name) {
+	private static void end(PoolApplication pools, String name) {
 		try {
 			pools.migrations().end(name);
 		}

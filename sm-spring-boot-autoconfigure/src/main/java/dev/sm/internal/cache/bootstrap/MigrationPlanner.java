@@ -1,21 +1,19 @@
 package dev.sm.internal.cache.bootstrap;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
-import dev.sm.cache.MigrationStatus;
-import dev.sm.cache.PoolMigrations;
 import dev.sm.continuum.ContinuumDiff;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.internal.cache.InvalidPoolException;
@@ -24,16 +22,21 @@ import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.Layout;
 import dev.sm.internal.cache.migration.Phase;
+import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeSize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Read-only view of migrations, which only estimates what they would move. It is used by
- * pools without a coordination store.
+ * Planner that checks the layout a migration asks for, and estimates what it would move.
+ * Changes nothing. Thread-safe.
  */
-final class PoolMigrationsView implements PoolMigrations {
+final class MigrationPlanner {
+
+	private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(5);
 
 	private final Map<String, Pool> pools;
 
@@ -41,13 +44,12 @@ final class PoolMigrationsView implements PoolMigrations {
 
 	private final Map<String, Share> shares = new ConcurrentHashMap<>();
 
-	PoolMigrationsView(Map<String, Pool> pools, TopologyFactory factory) {
+	MigrationPlanner(Map<String, Pool> pools, TopologyFactory factory) {
 		this.pools = pools;
 		this.factory = factory;
 	}
 
-	@Override
-	public MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
+	MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
 		Pool known = known(pool);
 		Topology topology = known.topology();
 		Layout target = target(pool, present(topology), weights, continuum);
@@ -55,7 +57,7 @@ final class PoolMigrationsView implements PoolMigrations {
 				this.factory.continuum(known.settings(), target));
 		Map<String, Double> shares = topology.continuum().shares();
 		Set<String> sources = diff.moves().stream().map(ContinuumDiff.Move::from).collect(Collectors.toSet());
-		Map<String, NodeSize> sizes = NodeSizes.ask(sources.stream().map(topology::named).toList(),
+		Map<String, NodeSize> sizes = measure(sources.stream().map(topology::named).toList(),
 				known.settings().keyPrefix().getBytes(StandardCharsets.UTF_8));
 		List<MigrationPlan.Move> moves = diff.moves()
 			.stream()
@@ -65,37 +67,23 @@ final class PoolMigrationsView implements PoolMigrations {
 		return new MigrationPlan(diff.share(), moves);
 	}
 
+	/** Returns the sizes that nodes report in time, by node id. */
+	private static Map<String, NodeSize> measure(List<PoolNode> nodes, byte[] prefix) {
+		Map<String, NodeSize> sizes = new ConcurrentHashMap<>();
+		CompletableFuture<?>[] requests = nodes.stream()
+			.map((node) -> node.send(new MigrationCommand.Measure(prefix), null)
+				.thenAccept((size) -> sizes.put(node.id(), size)))
+			.toArray(CompletableFuture<?>[]::new);
+		Futures.await(CompletableFuture.allOf(requests), MEASURE_TIMEOUT);
+		return Map.copyOf(sizes);
+	}
+
 	private static MigrationPlan.Move move(double part, ContinuumDiff.Move move, Topology topology,
 			@Nullable NodeSize held) {
 		Long bytes = (held != null) ? held.bytes() : null;
 		return new MigrationPlan.Move(topology.named(move.from()).id(), topology.named(move.to()).id(), move.share(),
 				(held != null) ? Math.round(part * held.keys()) : null,
 				(bytes != null) ? Math.round(part * bytes) : null);
-	}
-
-	@Override
-	public MigrationStatus begin(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum,
-			MigrationMode mode) {
-		target(pool, present(known(pool).topology()), weights, continuum);
-		throw refused("a migration of pool '" + pool + "' cannot begin: these pools have no coordination store");
-	}
-
-	@Override
-	public MigrationStatus end(String pool) {
-		known(pool);
-		throw refused("there is no migration of pool '" + pool + "' to end");
-	}
-
-	@Override
-	public MigrationStatus abort(String pool) {
-		known(pool);
-		throw refused("there is no migration of pool '" + pool + "' to abort");
-	}
-
-	@Override
-	public MigrationStatus status(String pool) {
-		Map<String, Integer> weights = known(pool).topology().weights();
-		return new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null);
 	}
 
 	/**

@@ -1,14 +1,13 @@
 package dev.sm.internal.cache.bootstrap;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.Objects;
 
-import dev.sm.cache.CacheCodec;
 import dev.sm.continuum.Continuum;
-import dev.sm.coordination.CoordinationStore;
-import dev.sm.internal.cache.CacheListener;
+import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.MigrationFence;
 import dev.sm.internal.cache.migration.InitialPhaseLoader;
@@ -25,7 +24,6 @@ import dev.sm.internal.cache.pool.CommandDispatcher;
 import dev.sm.internal.cache.pool.InFlightLoads;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.replication.ReplicaFactory;
-import dev.sm.internal.cache.replication.Replicas;
 import dev.sm.internal.cache.topology.MigratingRequest;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.Topology;
@@ -34,59 +32,87 @@ import dev.sm.storage.ConnectionGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Factory of pools.
- *
- * @param zone the availability zone of this instance, or {@code null}
+ * Factory of pools, and of the nodes that a refresh adds to them.
  */
-record PoolAssembler(TopologyFactory factory, TimeoutDriver deadlines, CacheCodec codec, CacheListener listener,
-		Executor loadExecutor, @Nullable String zone) {
+final class PoolFactory {
 
 	/** The time after its timeout for which an operation may delay a new topology. */
-	private static final long PATIENCE = 30_000_000_000L;
+	private static final Duration CONFIRMATION_GRACE = Duration.ofSeconds(30);
 
-	/** Creates a pool that uses the configured weights, without a coordination store. */
-	Pool alone(PoolSettings settings) {
+	private final PoolCoordination coordination;
+
+	private final PoolComponents components;
+
+	private final TimeoutDriver deadlines;
+
+	private final MigrationDriver driver;
+
+	private final NearPools near;
+
+	private final TopologyFactory factory;
+
+	private final InitialPhaseLoader phases;
+
+	PoolFactory(PoolCoordination coordination, PoolComponents components, TimeoutDriver deadlines,
+			MigrationDriver driver) {
+		this.coordination = coordination;
+		this.components = components;
+		this.deadlines = deadlines;
+		this.driver = driver;
+		this.near = new NearPools(components.nearCaches(), components.clock());
+		this.factory = new TopologyFactory(new ContinuumAlgorithms(components.algorithms()), components.nodeFactories(),
+				components.clock(), this.near, components.decorator());
+		this.phases = new InitialPhaseLoader(coordination.store(), coordination.prefix(), coordination.startTimeout());
+	}
+
+	TopologyFactory topologies() {
+		return this.factory;
+	}
+
+	Pool create(PoolSettings settings) {
+		return (settings.type() == PoolSettings.Type.REPLICATED) ? replicated(settings) : sharded(settings);
+	}
+
+	/** Every node has every key, so nothing migrates and the store is not needed. */
+	private Pool replicated(PoolSettings settings) {
 		Map<String, Integer> weights = InitialWeights.configured(settings);
 		Continuum continuum = this.factory.continuum(settings, weights);
 		Topology topology = new Topology(continuum, this.factory.nodes(settings, null), weights);
-		boolean replicated = settings.type() == PoolSettings.Type.REPLICATED;
 		Pool pool = pool(settings, new TopologyHistory(topology, false),
-				replicated ? new ReplicaFactory(settings, topology.nodes(), this.zone) : null);
-		Replicas replicas = pool.runner().replicas();
-		if (replicas != null) {
-			replicas.start();
-		}
+				new ReplicaFactory(settings, topology.nodes(), this.components.zone()));
+		Objects.requireNonNull(pool.runner().replicas()).start();
 		return pool;
 	}
 
-	/** Creates a pool whose weights and migrations are in the coordination store. */
-	Pool shared(PoolSettings settings, InitialPhaseLoader phases, MigrationDriver driver, CoordinationStore store,
-			String prefix) {
+	/** Its weights and migrations are in the coordination store. */
+	private Pool sharded(PoolSettings settings) {
 		// the configured weights must be valid even if the store has other ones
 		this.factory.continuum(settings, InitialWeights.configured(settings));
-		InitialPhaseLoader.Start start = phases.phase(settings);
-		PoolNames names = PoolNames.of(prefix, settings.name());
-		MigrationDriver.Guard guard = driver.guard(names);
+		InitialPhaseLoader.Start start = this.phases.phase(settings);
+		PoolNames names = PoolNames.of(this.coordination.prefix(), settings.name());
+		MigrationDriver.Guard guard = this.driver.guard(names);
 		List<PoolNode> nodes = this.factory.nodes(settings, guard);
 		boolean memory = settings.nodes().stream().anyMatch((node) -> "memory".equals(node.scheme()));
 		ConfiguredNodes configured = new ConfiguredNodes(settings, nodes);
-		MigrationContext parts = new MigrationContext(settings.name(), names, driver.connections(names), store,
+		MigrationContext parts = new MigrationContext(settings.name(), names, this.driver.connections(names),
+				this.coordination.store(),
 				new TopologyHistory(topology(configured.state(), start.phase().view()),
 						settings.migrationFence() == MigrationFence.SCRIPT),
 				(view) -> topology(configured.state(), view), configured,
 				(node, places) -> TopologyFactory.fingerprint(configured.settings(), node.id(), places),
-				memory ? Long.MAX_VALUE / 4 : settings.timeout().toNanos() + PATIENCE);
+				memory ? Long.MAX_VALUE / 4 : settings.timeout().toNanos() + CONFIRMATION_GRACE.toNanos());
 		Pool pool = pool(settings, parts.topologies(), null);
 		pool.configured(configured);
-		MigrationSupport tools = driver.tools(names, settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
+		MigrationSupport tools = this.driver.tools(names, settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
 				settings.migrationRate());
-		driver.add(settings.name(),
-				new MigrationParticipant(parts, tools, start.phase(), start.revision(), this.listener), guard);
+		this.driver.add(settings.name(),
+				new MigrationParticipant(parts, tools, start.phase(), start.revision(), this.components.listener()),
+				guard);
 		return pool;
 	}
 
 	/** Creates the added nodes. If the pool cannot use them, all of them are closed. */
-	List<PoolNode> more(PoolChange change, ConfiguredNodes configured, @Nullable ConnectionGuard guard) {
+	List<PoolNode> addedNodes(PoolChange change, ConfiguredNodes configured, @Nullable ConnectionGuard guard) {
 		this.factory.continuum(change.settings(), InitialWeights.configured(change.settings()));
 		return this.factory.nodes(change.settings(), change.added(), configured.nodes().size(), guard);
 	}
@@ -103,9 +129,10 @@ record PoolAssembler(TopologyFactory factory, TimeoutDriver deadlines, CacheCode
 		MigratingRequest.Context moving = new MigratingRequest.Context(PoolNames.encode(settings.name()), topologies,
 				this.deadlines::later, this.deadlines.clock());
 		CommandDispatcher runner = new CommandDispatcher(settings.name(), settings.timeout(), this.deadlines,
-				this.listener, moving, replicas);
-		return new Pool(settings, topologies, this.codec, runner,
-				new InFlightLoads(settings.name(), settings.load(), this.deadlines), this.loadExecutor);
+				this.components.listener(), moving, replicas);
+		return new Pool(settings, topologies, this.components.codec(), runner,
+				new InFlightLoads(settings.name(), settings.load(), this.deadlines), this.components.loadExecutor(),
+				this.near.of(settings.name()));
 	}
 
 }

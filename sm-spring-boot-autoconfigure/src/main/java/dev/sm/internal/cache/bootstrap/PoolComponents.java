@@ -1,0 +1,29 @@
+package dev.sm.internal.cache.bootstrap;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+import dev.sm.cache.CacheCodec;
+import dev.sm.continuum.ContinuumAlgorithm;
+import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.NearCache;
+import dev.sm.internal.cache.NodeDecorator;
+import dev.sm.storage.NodeFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What all pools of an application are made with.
+ *
+ * @param nodeFactories the first one that supports a URL's scheme creates the node
+ * @param algorithms in addition to the built-in ones
+ * @param nearCaches {@code null} without Caffeine
+ * @param loadExecutor runs the loaders of asynchronous and background loads
+ * @param zone the zone of this instance, which replicated pools prefer for reads
+ * @param clock returns nanoseconds and never goes back
+ */
+public record PoolComponents(List<NodeFactory> nodeFactories, List<ContinuumAlgorithm> algorithms, CacheCodec codec,
+		CacheListener listener, NearCache.@Nullable Factory nearCaches, NodeDecorator decorator, Executor loadExecutor,
+		@Nullable String zone, LongSupplier clock) {
+
+}
