@@ -100,4 +100,19 @@ public final class Futures {
 		}
 	}
 
+	/**
+	 * Waits for a stage that has a timeout of its own, and throws its original exception.
+	 */
+	public static <T extends @Nullable Object> T join(CompletionStage<T> stage) {
+		try {
+			return stage.toCompletableFuture().join();
+		}
+		catch (CompletionException ex) {
+			if (ex.getCause() instanceof RuntimeException cause) {
+				throw cause;
+			}
+			throw ex;
+		}
+	}
+
 }

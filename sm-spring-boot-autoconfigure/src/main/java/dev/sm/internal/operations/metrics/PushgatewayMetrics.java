@@ -32,7 +32,10 @@ public final class PushgatewayMetrics implements MeterBinder {
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		gauge(registry, "members", "Active Pushgateways",
-				(now) -> now.gateways().stream().filter((gateway) -> gateway.state().equals("member")).count());
+				(now) -> now.gateways()
+					.stream()
+					.filter((gateway) -> gateway.state() == PushgatewayStatus.State.MEMBER)
+					.count());
 		gauge(registry, "duplicates", "Groups on several Pushgateways", PushgatewayStatus::duplicates);
 		gauge(registry, "misplaced", "Groups that are not on their current Pushgateway", PushgatewayStatus::misplaced);
 		FunctionCounter.builder(PREFIX + "removed", this.status, (supplier) -> supplier.get().removed())

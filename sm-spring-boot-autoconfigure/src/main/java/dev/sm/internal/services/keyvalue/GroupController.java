@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import dev.sm.event.OperatorAction;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorLog;
+import dev.sm.internal.concurrent.Futures;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +43,11 @@ public final class GroupController extends GuardedController {
 
 	@GetMapping
 	Map<String, Object> show() {
-		Map<String, Object> answer = new LinkedHashMap<>();
-		answer.put("member", this.group.memberId());
-		answer.put("leader", this.group.leader());
-		answer.put("members", this.group.members());
-		return answer;
+		Map<String, Object> body = new LinkedHashMap<>();
+		body.put("member", this.group.memberId());
+		body.put("leader", this.group.leader());
+		body.put("members", this.group.members());
+		return body;
 	}
 
 	@PostMapping("/join")
@@ -71,7 +72,7 @@ public final class GroupController extends GuardedController {
 		Outcome outcome = Outcome.FAILED;
 		String reason = "";
 		try {
-			answer(change.get());
+			Futures.join(change.get());
 			outcome = Outcome.DONE;
 		}
 		catch (RuntimeException ex) {

@@ -7,6 +7,7 @@ import java.util.Locale;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.concurrent.Futures;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ public final class KeyValueController extends GuardedController {
 			case "stale" -> stale(path);
 			// the state of the leader alone may be outdated, so both levels ask a
 			// majority
-			case "default", "consistent" -> answer(this.store.get(path));
+			case "default", "consistent" -> Futures.join(this.store.get(path));
 			default -> throw new IllegalArgumentException(
 					"'level' must be stale, default or consistent (was '" + level + "')");
 		};
@@ -118,7 +119,7 @@ public final class KeyValueController extends GuardedController {
 	}
 
 	private ResponseEntity<Void> commit(String key, Transaction.Builder transaction) {
-		var result = answer(this.store.commit(transaction.build()));
+		var result = Futures.join(this.store.commit(transaction.build()));
 		if (!result.applied()) {
 			throw new HttpFailure(HttpStatus.PRECONDITION_FAILED,
 					"the key '" + key + "' does not match the condition of the request");

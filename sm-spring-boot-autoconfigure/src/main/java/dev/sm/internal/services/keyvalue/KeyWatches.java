@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Snapshot;
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Futures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpStatus;
@@ -17,7 +18,7 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  */
 final class KeyWatches {
 
-	private static final int MAX = 200;
+	private static final int MAX_WATCHES = 200;
 
 	private final CoordinationStore store;
 
@@ -36,9 +37,9 @@ final class KeyWatches {
 	 * @param seen the revision that the client has seen, or {@code null}
 	 */
 	SseEmitter open(String prefix, @Nullable Long seen) {
-		if (this.open.incrementAndGet() > MAX) {
+		if (this.open.incrementAndGet() > MAX_WATCHES) {
 			this.open.decrementAndGet();
-			throw new HttpFailure(HttpStatus.SERVICE_UNAVAILABLE, "there are " + MAX + " watches already");
+			throw new HttpFailure(HttpStatus.SERVICE_UNAVAILABLE, "there are " + MAX_WATCHES + " watches already");
 		}
 		KeyWatch watch = new KeyWatch(this.writers, this.open::decrementAndGet);
 		try {
@@ -47,7 +48,7 @@ final class KeyWatches {
 				from = seen;
 			}
 			else {
-				Snapshot present = ErrorAnswers.answer(this.store.list(prefix));
+				Snapshot present = Futures.join(this.store.list(prefix));
 				watch.begin(present);
 				from = present.revision();
 			}

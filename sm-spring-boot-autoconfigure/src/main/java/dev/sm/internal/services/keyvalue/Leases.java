@@ -16,6 +16,7 @@ import dev.sm.coordination.Keys;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.concurrent.Futures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpStatus;
@@ -51,14 +52,14 @@ final class Leases {
 		if (name.isEmpty() || name.length() > MAX_NAME) {
 			throw new IllegalArgumentException("'name' must have between 1 and " + MAX_NAME + " characters");
 		}
-		Session session = ErrorAnswers.answer(this.store.openSession(Duration.ofSeconds(ttlSeconds)));
+		Session session = Futures.join(this.store.openSession(Duration.ofSeconds(ttlSeconds)));
 		String value = new LeaseRecord(ttlSeconds, session.id(), name).encode();
 		while (true) {
 			// 53 bits, which every JSON parser reads exactly
 			long id = 1 + (this.random.nextLong() >>> 11);
 			String key = Keys.child(KeySpace.LEASES, Long.toString(id));
 			Transaction transaction = Transaction.builder().ifAbsent(key).put(key, value, session.id()).build();
-			if (ErrorAnswers.answer(this.store.commit(transaction)).applied()) {
+			if (Futures.join(this.store.commit(transaction)).applied()) {
 				return id;
 			}
 		}
@@ -67,27 +68,27 @@ final class Leases {
 	void keepAlive(long id, @Nullable String key, @Nullable String data) {
 		Entry lease = find(id);
 		LeaseRecord record = record(id, lease);
-		ErrorAnswers.answer(this.group.session(record.sessionId(), record.ttl()).renew());
+		Futures.join(this.group.session(record.sessionId(), record.ttl()).renew());
 		if (key == null) {
 			return;
 		}
 		String path = KeySpace.key(Keys.child(KeySpace.LEASE_KEYS, Long.toString(id)), key);
 		String value = KeySpace.encode(((data != null) ? data : "").getBytes(StandardCharsets.UTF_8));
-		Entry present = ErrorAnswers.answer(this.store.get(path));
+		Entry present = Futures.join(this.store.get(path));
 		String session = renew(present, record.ttl());
 		if (session != null && present != null && present.value().equals(value)) {
 			return;
 		}
 		if (session == null) {
 			checkRoom(id, path);
-			session = ErrorAnswers.answer(this.store.openSession(record.ttl())).id();
+			session = Futures.join(this.store.openSession(record.ttl())).id();
 		}
 		// the lease may have ended in the meantime, and its keys must not outlive it
 		Transaction transaction = Transaction.builder()
 			.ifUnchanged(lease.key(), lease.revision())
 			.put(path, value, session)
 			.build();
-		if (!ErrorAnswers.answer(this.store.commit(transaction)).applied()) {
+		if (!Futures.join(this.store.commit(transaction)).applied()) {
 			throw notFound(id);
 		}
 	}
@@ -97,7 +98,7 @@ final class Leases {
 			return null;
 		}
 		try {
-			ErrorAnswers.answer(this.group.session(entry.sessionId(), ttl).renew());
+			Futures.join(this.group.session(entry.sessionId(), ttl).renew());
 			return entry.sessionId();
 		}
 		catch (SessionLostException ex) {
@@ -113,33 +114,33 @@ final class Leases {
 	}
 
 	private List<Entry> keysOf(long id) {
-		return ErrorAnswers.answer(this.store.list(Keys.child(KeySpace.LEASE_KEYS, Long.toString(id)))).entries();
+		return Futures.join(this.store.list(Keys.child(KeySpace.LEASE_KEYS, Long.toString(id)))).entries();
 	}
 
 	void revoke(long id) {
 		LeaseRecord record = record(id, find(id));
-		ErrorAnswers.answer(this.group.session(record.sessionId(), record.ttl()).close());
+		Futures.join(this.group.session(record.sessionId(), record.ttl()).close());
 		for (Entry key : keysOf(id)) {
 			if (key.sessionId() != null) {
-				ErrorAnswers.answer(this.group.session(key.sessionId(), record.ttl()).close());
+				Futures.join(this.group.session(key.sessionId(), record.ttl()).close());
 			}
 		}
 	}
 
 	Map<String, Object> timeToLive(long id) {
 		LeaseRecord record = record(id, find(id));
-		Duration remaining = ErrorAnswers.answer(this.group.timeToLive(record.sessionId()));
+		Duration remaining = Futures.join(this.group.timeToLive(record.sessionId()));
 		if (remaining == null) {
 			throw notFound(id);
 		}
-		Map<String, Object> answer = new LinkedHashMap<>();
-		answer.put("id", id);
-		answer.put("name", record.name());
-		answer.put("ttl", record.ttlSeconds());
-		answer.put("remaining", remaining.toMillis() / 1000.0);
+		Map<String, Object> body = new LinkedHashMap<>();
+		body.put("id", id);
+		body.put("name", record.name());
+		body.put("ttl", record.ttlSeconds());
+		body.put("remaining", remaining.toMillis() / 1000.0);
 		String prefix = Keys.child(KeySpace.LEASE_KEYS, Long.toString(id)) + "/";
-		answer.put("keys", keysOf(id).stream().map((entry) -> entry.key().substring(prefix.length())).toList());
-		return answer;
+		body.put("keys", keysOf(id).stream().map((entry) -> entry.key().substring(prefix.length())).toList());
+		return body;
 	}
 
 	/**
@@ -149,14 +150,14 @@ final class Leases {
 	 */
 	List<String> find(String key, String prefix) {
 		Map<String, String> names = new HashMap<>();
-		ErrorAnswers.answer(this.store.list(KeySpace.LEASES)).entries().forEach((entry) -> {
+		Futures.join(this.store.list(KeySpace.LEASES)).entries().forEach((entry) -> {
 			LeaseRecord record = LeaseRecord.parse(entry.value());
 			if (record != null && record.name().startsWith(prefix)) {
 				names.put(entry.key().substring(KeySpace.LEASES.length() + 1), record.name());
 			}
 		});
 		TreeMap<String, String> found = new TreeMap<>();
-		for (Entry entry : ErrorAnswers.answer(this.store.list(KeySpace.LEASE_KEYS)).entries()) {
+		for (Entry entry : Futures.join(this.store.list(KeySpace.LEASE_KEYS)).entries()) {
 			String[] parts = entry.key().substring(KeySpace.LEASE_KEYS.length() + 1).split("/", 2);
 			String name = names.get(parts[0]);
 			if (name != null && parts[1].startsWith(key)) {
@@ -167,7 +168,7 @@ final class Leases {
 	}
 
 	private Entry find(long id) {
-		Entry lease = ErrorAnswers.answer(this.store.get(Keys.child(KeySpace.LEASES, Long.toString(id))));
+		Entry lease = Futures.join(this.store.get(Keys.child(KeySpace.LEASES, Long.toString(id))));
 		if (lease == null) {
 			throw notFound(id);
 		}

@@ -25,8 +25,8 @@ public final class RequestAccess {
 	private static final String SCHEME = "Bearer ";
 
 	/** Headers that browsers and proxies send; proxies without them use HTTP/1.0. */
-	private static final List<String> OTHERS = List.of(HttpHeaders.ORIGIN, "Forwarded", "X-Forwarded-For",
-			"X-Forwarded-Host", "X-Real-IP", HttpHeaders.VIA);
+	private static final List<String> BROWSER_AND_PROXY_HEADERS = List.of(HttpHeaders.ORIGIN, "Forwarded",
+			"X-Forwarded-For", "X-Forwarded-Host", "X-Real-IP", HttpHeaders.VIA);
 
 	/**
 	 * The attribute that Tomcat sets when it has taken the client's address from a
@@ -90,7 +90,7 @@ public final class RequestAccess {
 		boolean named = host.equals("localhost") || host.equals("[::1]") || host.equals("::1")
 				|| host.matches("127(\\.\\d{1,3}){3}");
 		return named && isLoopback(request.getRemoteAddr()) && !request.getProtocol().equals("HTTP/1.0")
-				&& OTHERS.stream().map(request::getHeader).allMatch(Objects::isNull);
+				&& BROWSER_AND_PROXY_HEADERS.stream().map(request::getHeader).allMatch(Objects::isNull);
 	}
 
 	private static boolean isLoopback(String address) {

@@ -1,6 +1,7 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,14 +42,14 @@ public record GatewayRing(SortedMap<String, Integer> members, SortedSet<String> 
 	 * @throws IllegalArgumentException if it is invalid
 	 */
 	static GatewayRing decode(String text) {
-		String[] lines = text.split("\n");
-		if (lines.length == 0 || !lines[0].equals(FORMAT)) {
+		List<String> lines = text.lines().toList();
+		if (lines.isEmpty() || !lines.get(0).equals(FORMAT)) {
 			throw new IllegalArgumentException("the list of Pushgateways must start with '" + FORMAT + "'");
 		}
 		TreeMap<String, Integer> members = new TreeMap<>();
 		TreeSet<String> leaving = new TreeSet<>();
-		for (int i = 1; i < lines.length; i++) {
-			String[] words = lines[i].split(" ");
+		for (String line : lines.subList(1, lines.size())) {
+			String[] words = line.split(" ", -1);
 			if (words.length == 3 && words[0].equals("member")) {
 				members.put(words[1], Integer.parseInt(words[2]));
 			}
@@ -56,7 +57,7 @@ public record GatewayRing(SortedMap<String, Integer> members, SortedSet<String> 
 				leaving.add(words[1]);
 			}
 			else {
-				throw new IllegalArgumentException("the list of Pushgateways has an unknown line: '" + lines[i] + "'");
+				throw new IllegalArgumentException("the list of Pushgateways has an unknown line: '" + line + "'");
 			}
 		}
 		return new GatewayRing(members, leaving);

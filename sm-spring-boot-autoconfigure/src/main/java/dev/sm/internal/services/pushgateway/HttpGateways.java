@@ -14,9 +14,9 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
 /**
- * Client for the HTTP API of gateways.
+ * Blocking client for the HTTP API of gateways. Thread-safe.
  */
-final class HttpGateways implements Gateways {
+final class HttpGateways {
 
 	private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -30,8 +30,7 @@ final class HttpGateways implements Gateways {
 		return URI.create("http://" + node + path);
 	}
 
-	@Override
-	public boolean isHealthy(String node) {
+	boolean isHealthy(String node) {
 		try {
 			return this.rest.get()
 				.uri(uri(node, "/-/healthy"))
@@ -45,8 +44,7 @@ final class HttpGateways implements Gateways {
 		}
 	}
 
-	@Override
-	public List<GroupCopy> groups(String node) {
+	List<GroupCopy> groups(String node) {
 		byte[] body = this.rest.get().uri(uri(node, "/api/v1/metrics")).retrieve().body(byte[].class);
 		JsonNode data = JSON.readTree((body != null) ? body : new byte[0]).path("data");
 		List<GroupCopy> groups = new ArrayList<>();
@@ -73,8 +71,7 @@ final class HttpGateways implements Gateways {
 		return new GroupCopy(GroupKey.of(labels), pushedAt, families);
 	}
 
-	@Override
-	public void push(String node, GroupKey key, String text) {
+	void push(String node, GroupKey key, String text) {
 		this.rest.post()
 			.uri(uri(node, key.path()))
 			.contentType(MediaType.TEXT_PLAIN)
@@ -83,8 +80,7 @@ final class HttpGateways implements Gateways {
 			.toBodilessEntity();
 	}
 
-	@Override
-	public void delete(String node, GroupKey key) {
+	void delete(String node, GroupKey key) {
 		this.rest.delete().uri(uri(node, key.path())).retrieve().toBodilessEntity();
 	}
 

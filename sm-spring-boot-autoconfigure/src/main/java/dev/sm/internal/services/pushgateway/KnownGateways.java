@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
+import dev.sm.continuum.ContinuumSpec;
+
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
@@ -15,8 +17,6 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 public final class KnownGateways implements Supplier<Map<String, Integer>> {
 
 	private static final int DEFAULT_WEIGHT = 100;
-
-	private static final int MAX_WEIGHT = 1_000_000;
 
 	private final String service;
 
@@ -47,7 +47,7 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 		String text = (metadata != null) ? metadata.getOrDefault("weight", "") : "";
 		try {
 			int weight = Integer.parseInt(text.strip());
-			return (weight < 0) ? DEFAULT_WEIGHT : Math.min(weight, MAX_WEIGHT);
+			return (weight < 0) ? DEFAULT_WEIGHT : Math.min(weight, ContinuumSpec.MAX_WEIGHT);
 		}
 		catch (NumberFormatException ex) {
 			return DEFAULT_WEIGHT;

@@ -15,29 +15,29 @@ final class Membership {
 	/**
 	 * The number of failed probes in a row after which a gateway counts as unavailable.
 	 */
-	private static final int PATIENCE = 2;
+	private static final int FAILURES_UNTIL_DOWN = 2;
 
 	/** The number of failed probes after which a former gateway is no longer checked. */
-	private static final int FAREWELL = 60;
+	private static final int FAILURES_UNTIL_FORGOTTEN = 60;
 
 	private final Map<String, Integer> failures = new HashMap<>();
 
 	/**
 	 * Processes the results of one round of probes.
-	 * @param answers whether each gateway has responded successfully
+	 * @param results whether each gateway has responded successfully
 	 */
-	void probed(Map<String, Boolean> answers) {
-		this.failures.keySet().retainAll(answers.keySet());
-		answers
-			.forEach((node, well) -> this.failures.merge(node, well ? 0 : 1, (before, now) -> well ? 0 : before + 1));
+	void probed(Map<String, Boolean> results) {
+		this.failures.keySet().retainAll(results.keySet());
+		results.forEach((node, healthy) -> this.failures.merge(node, healthy ? 0 : 1,
+				(before, now) -> healthy ? 0 : before + 1));
 	}
 
 	boolean isAlive(String node) {
-		return this.failures.getOrDefault(node, PATIENCE) < PATIENCE;
+		return this.failures.getOrDefault(node, FAILURES_UNTIL_DOWN) < FAILURES_UNTIL_DOWN;
 	}
 
 	/** Whether a gateway responded to the last probe. */
-	boolean answers(String node) {
+	boolean responds(String node) {
 		return this.failures.getOrDefault(node, 1) == 0;
 	}
 
@@ -49,7 +49,7 @@ final class Membership {
 		Map<String, Integer> members = new TreeMap<>();
 		candidates.forEach((node, weight) -> {
 			boolean stays = ring.members().containsKey(node) && isAlive(node);
-			if (stays || (answers(node) && clean.contains(node))) {
+			if (stays || (responds(node) && clean.contains(node))) {
 				members.put(node, weight);
 			}
 		});
@@ -60,7 +60,7 @@ final class Membership {
 		Set<String> leaving = new TreeSet<>(ring.leaving());
 		leaving.addAll(ring.members().keySet());
 		leaving.removeAll(members.keySet());
-		leaving.removeIf((node) -> this.failures.getOrDefault(node, 0) > FAREWELL);
+		leaving.removeIf((node) -> this.failures.getOrDefault(node, 0) > FAILURES_UNTIL_FORGOTTEN);
 		return GatewayRing.of(members, leaving);
 	}
 

@@ -32,7 +32,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	 * The headers that are not forwarded: they apply to one connection only (RFC 9110,
 	 * 7.6.1), or are set again.
 	 */
-	private static final Set<String> NOT_PASSED_ON = Set.of("connection", "keep-alive", "proxy-authenticate",
+	private static final Set<String> NOT_FORWARDED = Set.of("connection", "keep-alive", "proxy-authenticate",
 			"proxy-authorization", "te", "trailer", "transfer-encoding", "upgrade", "host", "content-length", "expect");
 
 	private final PushgatewayRouter router;
@@ -67,7 +67,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		GroupKey key;
 		try {
 			key = GroupKey.parse(path);
-			// web servers take queries that are none for clients
+			// web servers accept queries that are no valid URI
 			URI.create(target);
 		}
 		catch (IllegalArgumentException ex) {
@@ -86,24 +86,25 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	}
 
 	private ServerResponse send(ServerRequest request, List<String> nodes, String target) {
-		ServerResponse answer = null;
+		ServerResponse failure = null;
 		for (String node : nodes) {
 			try {
 				return this.exchange.exchange(this.exchange.request(request)
 					.uri(URI.create("http://" + node + target))
-					.headers(passedOn(request))
-					.responseConsumer((response, built) -> built.headers().putAll(passedOn(response.getHeaders())))
+					.headers(forwardedHeaders(request))
+					.responseConsumer(
+							(response, built) -> built.headers().putAll(forwardedHeaders(response.getHeaders())))
 					.build());
 			}
 			catch (ResourceAccessException ex) {
-				answer = failed(node, ex);
+				failure = failed(node, ex);
 				if (!(ex.getCause() instanceof ConnectException)) {
 					// the part of the body that was sent cannot be repeated
-					return answer;
+					return failure;
 				}
 			}
 		}
-		return (answer != null) ? answer : unavailable("no Pushgateway is known to be healthy");
+		return (failure != null) ? failure : unavailable("no Pushgateway is known to be healthy");
 	}
 
 	private static ServerResponse failed(String node, ResourceAccessException failure) {
@@ -128,8 +129,8 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		return ServerResponse.status(status).contentType(MediaType.TEXT_PLAIN).body(reason + "\n");
 	}
 
-	private static HttpHeaders passedOn(ServerRequest request) {
-		HttpHeaders passed = passedOn(request.headers().asHttpHeaders());
+	private static HttpHeaders forwardedHeaders(ServerRequest request) {
+		HttpHeaders passed = forwardedHeaders(request.headers().asHttpHeaders());
 		String contentType = RawBodyFilter.contentType(request);
 		if (contentType != null) {
 			passed.set(HttpHeaders.CONTENT_TYPE, contentType);
@@ -142,10 +143,10 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		return passed;
 	}
 
-	private static HttpHeaders passedOn(HttpHeaders headers) {
+	private static HttpHeaders forwardedHeaders(HttpHeaders headers) {
 		HttpHeaders passed = new HttpHeaders();
 		headers.forEach((name, values) -> {
-			if (!NOT_PASSED_ON.contains(name.toLowerCase(Locale.ROOT))) {
+			if (!NOT_FORWARDED.contains(name.toLowerCase(Locale.ROOT))) {
 				passed.addAll(name, values);
 			}
 		});

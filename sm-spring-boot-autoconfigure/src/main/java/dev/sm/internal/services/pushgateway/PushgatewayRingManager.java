@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.services.pushgateway.PushgatewayStatus.State;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.web.client.RestClient;
 
 /**
- * Driver that follows the set of active gateways on every instance. The instance that
+ * Manager that follows the set of active gateways on every instance. The instance that
  * owns the shard of the cleanup also updates this set, and removes outdated copies of
  * groups. A gateway becomes active once it has no copy that is older than another one.
  * Thread-safe.
@@ -37,13 +38,16 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(PushgatewayRingManager.class);
 
-	private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
+	/** The pause between cleanups once every group is on its gateway. */
+	private static final Duration SETTLED_PAUSE = Duration.ofSeconds(30);
+
+	private static final Duration MAX_UNSETTLED_PAUSE = Duration.ofSeconds(4);
 
 	private final PushgatewayRouter router;
 
 	private final RingStore ringStore;
 
-	private final Gateways gateways;
+	private final HttpGateways gateways;
 
 	private final Supplier<Map<String, Integer>> discovery;
 
@@ -57,7 +61,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private final AtomicLong removed = new AtomicLong();
 
-	private final AtomicLong told = new AtomicLong();
+	private final AtomicLong consecutiveFailures = new AtomicLong();
 
 	private volatile @Nullable Shard shard;
 
@@ -67,14 +71,12 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private GatewayRing lastRing = GatewayRing.EMPTY;
 
-	private long changedAt = System.nanoTime();
-
 	private long cleanAt = System.nanoTime();
 
 	private Duration pause;
 
 	/**
-	 * Creates a driver that does nothing yet.
+	 * Creates a manager that does nothing yet.
 	 * @param store the coordination store through which the instances share the set of
 	 * gateways
 	 * @param prefix the key prefix for all data in the store
@@ -87,15 +89,11 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	 */
 	public PushgatewayRingManager(CoordinationStore store, String prefix, String name, PushgatewayRouter router,
 			Supplier<Map<String, Integer>> discovery, RestClient rest, Duration settle) {
-		this(new RingStore(store, prefix, name, router), router, discovery, new HttpGateways(rest), settle);
-	}
 
-	PushgatewayRingManager(RingStore ringStore, PushgatewayRouter router, Supplier<Map<String, Integer>> discovery,
-			Gateways gateways, Duration settle) {
 		this.router = router;
-		this.ringStore = ringStore;
+		this.ringStore = new RingStore(store, prefix, name, router);
 		this.discovery = discovery;
-		this.gateways = gateways;
+		this.gateways = new HttpGateways(rest);
 		this.settle = settle;
 		this.pause = settle;
 		ThreadFactory threads = DaemonThreads.named("sm-pushgateway");
@@ -103,16 +101,15 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		this.probes = Executors.newCachedThreadPool(threads);
 	}
 
-	/** Starts the driver. */
 	public void start(Duration interval) {
 		this.ringStore.start();
-		this.loop.scheduleWithFixedDelay(this::safely, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+		this.loop.scheduleWithFixedDelay(this::tickIfLeading, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	/** Checks the gateways now, because discovery has reported a change. */
 	public void wakeUp() {
 		if (!this.loop.isShutdown()) {
-			this.loop.execute(this::safely);
+			this.loop.execute(this::tickIfLeading);
 		}
 	}
 
@@ -130,16 +127,16 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		return held != null && held.held();
 	}
 
-	private void safely() {
+	private void tickIfLeading() {
 		try {
 			if (this.ringStore.isLoaded() && leads()) {
 				tick();
 			}
-			this.told.set(0);
+			this.consecutiveFailures.set(0);
 		}
 		catch (RuntimeException ex) {
-			// once for each absence, not every second
-			if (this.told.getAndIncrement() == 0) {
+			// once for each outage, not every second
+			if (this.consecutiveFailures.getAndIncrement() == 0) {
 				logger.warn("Could not clean up the Pushgateways. Retrying: {}", ex.getMessage());
 			}
 		}
@@ -151,15 +148,14 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		GatewayRing ring = this.router.ring();
 		if (!ring.equals(this.lastRing)) {
 			this.lastRing = ring;
-			this.changedAt = System.nanoTime();
-			this.cleanAt = this.changedAt + this.settle.toNanos();
+			this.cleanAt = System.nanoTime() + this.settle.toNanos();
 			this.pause = this.settle;
 		}
 		Set<String> all = new TreeSet<>(known.keySet());
 		all.addAll(ring.members().keySet());
 		all.addAll(ring.leaving());
 		this.membership.probed(probe(all));
-		GatewayRing next = this.membership.next(ring, known, cleaned(ring, known));
+		GatewayRing next = this.membership.next(ring, known, cleanArriving(ring, known));
 		if (!next.equals(ring)) {
 			this.ringStore.replace(next);
 		}
@@ -169,28 +165,28 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	}
 
 	private Map<String, Boolean> probe(Set<String> nodes) {
-		Map<String, CompletableFuture<Boolean>> asked = new TreeMap<>();
-		nodes.forEach((node) -> asked.put(node,
+		Map<String, CompletableFuture<Boolean>> pending = new TreeMap<>();
+		nodes.forEach((node) -> pending.put(node,
 				CompletableFuture.supplyAsync(() -> this.gateways.isHealthy(node), this.probes)));
-		Map<String, Boolean> answers = new TreeMap<>();
-		asked.forEach((node, answer) -> answers.put(node, answer.join()));
-		return answers;
+		Map<String, Boolean> results = new TreeMap<>();
+		pending.forEach((node, result) -> results.put(node, result.join()));
+		return results;
 	}
 
 	/**
 	 * Removes copies with a newer version elsewhere from gateways that are about to
 	 * become active.
 	 */
-	private Set<String> cleaned(GatewayRing ring, Map<String, Integer> known) {
+	private Set<String> cleanArriving(GatewayRing ring, Map<String, Integer> known) {
 		Set<String> clean = new HashSet<>();
 		Set<String> arriving = new TreeSet<>(known.keySet());
 		arriving.removeAll(ring.members().keySet());
-		arriving.removeIf((node) -> !this.membership.answers(node));
+		arriving.removeIf((node) -> !this.membership.responds(node));
 		if (arriving.isEmpty()) {
 			return clean;
 		}
 		Set<String> involved = new TreeSet<>(arriving);
-		ring.members().keySet().stream().filter(this.membership::answers).forEach(involved::add);
+		ring.members().keySet().stream().filter(this.membership::responds).forEach(involved::add);
 		CleanUp cleanUp = CleanUp.of(copies(involved), (group) -> this.router.nodeFor(group).orElse(null));
 		for (CleanUp.Removal removal : cleanUp.removals()) {
 			if (arriving.contains(removal.node()) && !remove(removal)) {
@@ -204,7 +200,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	private void sweep(GatewayRing ring) {
 		Set<String> living = new TreeSet<>(ring.members().keySet());
 		living.addAll(ring.leaving());
-		living.removeIf((node) -> !this.membership.answers(node));
+		living.removeIf((node) -> !this.membership.responds(node));
 		CleanUp cleanUp = CleanUp.of(copies(living), (group) -> this.router.nodeFor(group).orElse(null));
 		this.last = cleanUp;
 		for (CleanUp.Removal removal : cleanUp.removals()) {
@@ -213,7 +209,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 			}
 		}
 		boolean settled = cleanUp.misplaced() == 0 && cleanUp.duplicates() == 0;
-		this.pause = settled ? MAX_PAUSE : min(this.pause.multipliedBy(2), Duration.ofSeconds(4));
+		this.pause = settled ? SETTLED_PAUSE : min(this.pause.multipliedBy(2), MAX_UNSETTLED_PAUSE);
 		this.cleanAt = System.nanoTime() + (cleanUp.removals().isEmpty() ? this.pause : this.settle).toNanos();
 	}
 
@@ -242,10 +238,6 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		return true;
 	}
 
-	/**
-	 * Returns the status of the gateways.
-	 * @return the status as this instance knows it
-	 */
 	public PushgatewayStatus status() {
 		GatewayRing ring = this.router.ring();
 		Map<String, Integer> known = this.candidates;
@@ -254,8 +246,8 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		all.addAll(ring.members().keySet());
 		all.addAll(ring.leaving());
 		for (String node : all) {
-			String state = ring.members().containsKey(node) ? "member"
-					: ring.leaving().contains(node) ? "leaving" : "waiting";
+			State state = ring.members().containsKey(node) ? State.MEMBER
+					: ring.leaving().contains(node) ? State.LEAVING : State.WAITING;
 			int weight = ring.members().getOrDefault(node, known.getOrDefault(node, 0));
 			list.add(new PushgatewayStatus.Gateway(node, state, weight, ring.members().containsKey(node)));
 		}

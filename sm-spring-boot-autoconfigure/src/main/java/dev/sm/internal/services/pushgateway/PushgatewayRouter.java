@@ -59,7 +59,6 @@ public final class PushgatewayRouter {
 				: List.of();
 	}
 
-	/** Returns the active gateways. */
 	public GatewayRing ring() {
 		return this.topology.ring;
 	}

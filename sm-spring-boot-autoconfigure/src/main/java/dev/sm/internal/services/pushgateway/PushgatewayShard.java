@@ -19,34 +19,34 @@ public class PushgatewayShard implements InitializingBean {
 
 	public static final String SERVICE = "sm-pushgateway";
 
-	private final PushgatewayRingManager driver;
+	private final PushgatewayRingManager manager;
 
 	private final Duration interval;
 
-	public PushgatewayShard(PushgatewayRingManager driver, Duration interval) {
-		this.driver = driver;
+	public PushgatewayShard(PushgatewayRingManager manager, Duration interval) {
+		this.manager = manager;
 		this.interval = interval;
 	}
 
 	@Override
 	public void afterPropertiesSet() {
-		this.driver.start(this.interval);
+		this.manager.start(this.interval);
 	}
 
 	@OnShardAdd
 	void add(Shard shard) {
-		this.driver.lead(shard);
+		this.manager.lead(shard);
 	}
 
 	@OnShardDrop
 	void drop() {
-		this.driver.lead(null);
+		this.manager.lead(null);
 	}
 
 	/** Refreshes the gateways after a change in service discovery. */
 	@EventListener
 	void changed(HeartbeatEvent event) {
-		this.driver.wakeUp();
+		this.manager.wakeUp();
 	}
 
 }

@@ -1,6 +1,9 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.util.List;
+import java.util.Locale;
+
+import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * Status of the gateways, as this instance knows it. Counts are known only on the
@@ -21,11 +24,28 @@ public record PushgatewayStatus(boolean cleaning, List<Gateway> gateways, int du
 	/**
 	 * Status of one gateway.
 	 *
-	 * @param state {@code member} (active), {@code leaving} (formerly active) or
-	 * {@code waiting} (known, but not active yet)
-	 * @param up whether it responded to the last probe
+	 * @param up whether it is active
 	 */
-	public record Gateway(String node, String state, int weight, boolean up) {
+	public record Gateway(String node, State state, int weight, boolean up) {
+
+	}
+
+	public enum State {
+
+		/** It receives pushes. */
+		MEMBER,
+
+		/** It was active, and the cleanup still checks it. */
+		LEAVING,
+
+		/** It is known, but not active yet. */
+		WAITING;
+
+		@JsonValue
+		@Override
+		public String toString() {
+			return name().toLowerCase(Locale.ROOT);
+		}
 
 	}
 
