@@ -68,10 +68,10 @@ class ServedShardsTests {
 
 	@Test
 	void aDropDoesNotWaitForEver() throws Exception {
-		ServedShards impatient = new ServedShards(this.changes, System::nanoTime, 1);
-		ShardCallback callback = impatient.around(this.handler);
+		ServedShards withShortDrain = new ServedShards(this.changes, System::nanoTime, 1);
+		ShardCallback callback = withShortDrain.around(this.handler);
 		callback.add(this.shard, null);
-		assertThat(impatient.enter("orders", "7")).isNotNull();
+		assertThat(withShortDrain.enter("orders", "7")).isNotNull();
 		callback.drop(this.shard);
 		assertThat(this.handler.drops).isEqualTo(1);
 	}

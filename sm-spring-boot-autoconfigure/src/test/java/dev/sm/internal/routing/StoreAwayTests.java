@@ -27,17 +27,17 @@ class StoreAwayTests {
 		SwitchableStore store = new SwitchableStore(LocalCoordinationStore.shared("away-" + System.nanoTime()));
 		OwnershipSettings settings = new OwnershipSettings("/sm", "p1", URI.create("http://p1:8080"), "", 1, null,
 				java.util.Set.of(), true, Duration.ofMillis(500), Duration.ofSeconds(1));
-		try (ShardingRuntime driver = new ShardingRuntime(store, settings, List.of(ServiceSettings.of("orders", 4)),
+		try (ShardingRuntime runtime = new ShardingRuntime(store, settings, List.of(ServiceSettings.of("orders", 4)),
 				Runnable::run)) {
-			driver.register("orders", ShardCallback.NONE);
-			driver.start();
-			ShardRouter router = new DefaultShardRouter(driver.manager("orders"), Map.of("orders", 4));
-			Awaitility.await().until(() -> driver.manager("orders").held().size() == 4);
+			runtime.register("orders", ShardCallback.NONE);
+			runtime.start();
+			ShardRouter router = new DefaultShardRouter(runtime.manager("orders"), Map.of("orders", 4));
+			Awaitility.await().until(() -> runtime.manager("orders").held().size() == 4);
 			Awaitility.await().until(() -> router.ownerOf("3").isPresent());
 			ShardOwner owner = router.ownerOf("3").orElseThrow();
 			store.cut();
-			Awaitility.await().until(() -> !driver.status().valid());
-			assertThat(driver.manager("orders").held()).isEmpty();
+			Awaitility.await().until(() -> !runtime.status().valid());
+			assertThat(runtime.manager("orders").held()).isEmpty();
 			assertThat(router.ownerOf("3")).contains(owner);
 			store.join();
 		}

@@ -19,14 +19,14 @@ class OwnerHeadersTests {
 	@CsvSource({ "http://a:1, http://b:1, true", "http://a:1, https://b:1, true", "https://a:1, https://b:1, true",
 			"https://a:1, http://b:1, false", "http://a:1, file://b/c, false", "http://a:1, b:1, false",
 			"http://a:1, //b:1, false", "http://a:1, http:b, false", "http://a:1, nonsense, false" })
-	void anOwnerIsAtAnAddressThatIsAsSafe(String asked, String told, boolean taken) {
+	void anOwnerIsAtAnAddressThatIsAsSafe(String asked, String named, boolean taken) {
 		LearningOwners owners = new LearningOwners(List.of(URI.create("http://seed:1")));
 		HttpHeaders headers = new HttpHeaders();
 		headers.set("Sm-Shard", "7");
-		headers.set("Sm-Owner", told);
+		headers.set("Sm-Owner", named);
 		headers.set("Sm-Epoch", "3");
 		OwnerHeaders.learn(headers, URI.create(asked), owners);
-		assertThat(owners.targets("7", false).get(0).toString()).isEqualTo(taken ? told : "http://seed:1");
+		assertThat(owners.targets("7", false).get(0).toString()).isEqualTo(taken ? named : "http://seed:1");
 	}
 
 }

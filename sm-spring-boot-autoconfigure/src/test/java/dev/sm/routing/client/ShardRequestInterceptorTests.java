@@ -103,11 +103,11 @@ class ShardRequestInterceptorTests {
 		return new ShardRequestInterceptor(this.owners).intercept(request, new byte[0], (directed, body) -> {
 			String host = directed.getURI().getHost();
 			this.asked.add(host);
-			Object answer = this.answers.getOrDefault(host, HttpStatus.OK);
-			if (answer instanceof IOException failure) {
+			Object reply = this.answers.getOrDefault(host, HttpStatus.OK);
+			if (reply instanceof IOException failure) {
 				throw failure;
 			}
-			MockClientHttpResponse response = new MockClientHttpResponse(new byte[0], (HttpStatus) answer);
+			MockClientHttpResponse response = new MockClientHttpResponse(new byte[0], (HttpStatus) reply);
 			HttpHeaders headers = response.getHeaders();
 			headers.set("Sm-Shard", "7");
 			headers.set("Sm-Owner", "http://p2:8080");

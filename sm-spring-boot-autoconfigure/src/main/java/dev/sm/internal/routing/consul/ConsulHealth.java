@@ -19,9 +19,9 @@ public final class ConsulHealth implements InstanceHealth {
 		if (!(instance instanceof ConsulServiceInstance known)) {
 			return true;
 		}
-		HealthService answer = known.getHealthService();
-		return answer == null || answer.getChecks() == null
-				|| answer.getChecks().stream().allMatch((check) -> check.getStatus() == Check.CheckStatus.PASSING);
+		HealthService health = known.getHealthService();
+		return health == null || health.getChecks() == null
+				|| health.getChecks().stream().allMatch((check) -> check.getStatus() == Check.CheckStatus.PASSING);
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.sm.internal.routing.consul;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +35,15 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 	/** The name of the instance cache in Spring Cloud LoadBalancer. */
 	private static final String CACHE = "CachingServiceInstanceListSupplierCache";
 
-	private static final long WAIT_SECONDS = 20;
+	private static final Duration WAIT = Duration.ofSeconds(20);
 
 	/**
 	 * The shorter wait after a change: a concurrent lookup may have put the old instances
 	 * into the cache after it was cleared.
 	 */
-	private static final long WAIT_AFTER_CHANGE_SECONDS = 1;
+	private static final Duration WAIT_AFTER_CHANGE = Duration.ofSeconds(1);
 
-	private static final long RETRY_MILLIS = 500;
+	private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
 	private final ConsulClient consul;
 
@@ -76,11 +77,11 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	private void watch(String service) {
 		long index = 0;
-		long wait = WAIT_SECONDS;
+		Duration wait = WAIT;
 		while (isRunning()) {
 			try {
 				long now = await(service, index, wait);
-				wait = (now != index) ? WAIT_AFTER_CHANGE_SECONDS : WAIT_SECONDS;
+				wait = (now != index) ? WAIT_AFTER_CHANGE : WAIT;
 				// also if it goes back: later changes were not read yet
 				index = now;
 			}
@@ -92,12 +93,12 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 		}
 	}
 
-	private long await(String service, long before, long wait) {
-		QueryParams query = (before > 0) ? new QueryParams(wait, before) : QueryParams.DEFAULT;
-		ResponseEntity<?> answer = this.consul.getHealthServices(service, true, this.token, List.of(), query);
-		String header = answer.getHeaders().getFirst("X-Consul-Index");
-		if (!answer.getStatusCode().is2xxSuccessful() || header == null) {
-			throw new IllegalStateException("Consul returned status " + answer.getStatusCode());
+	private long await(String service, long before, Duration wait) {
+		QueryParams query = (before > 0) ? new QueryParams(wait.toSeconds(), before) : QueryParams.DEFAULT;
+		ResponseEntity<?> response = this.consul.getHealthServices(service, true, this.token, List.of(), query);
+		String header = response.getHeaders().getFirst("X-Consul-Index");
+		if (!response.getStatusCode().is2xxSuccessful() || header == null) {
+			throw new IllegalStateException("Consul returned status " + response.getStatusCode());
 		}
 		long now = Math.max(1, Long.parseLong(header));
 		if (isRunning()) {
@@ -124,7 +125,7 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	private static void rest() {
 		try {
-			TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+			TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

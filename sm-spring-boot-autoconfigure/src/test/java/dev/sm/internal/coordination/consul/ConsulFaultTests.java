@@ -92,27 +92,27 @@ class ConsulFaultTests {
 		this.server.stop();
 		CompletionStage<Entry> pending = this.store.get("/k");
 		this.server.restart();
-		assertThat(response(pending).value()).isEqualTo("v");
+		assertThat(resultOf(pending).value()).isEqualTo("v");
 	}
 
 	@Test
 	void slowAgentIsATimeoutAndNoLostSession() {
-		Session session = response(this.store.openSession(Duration.ofSeconds(10)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
 		this.server.faults().delay("/v1/session/renew", 1, TIMEOUT.multipliedBy(2));
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> response(session.renew()))
+		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(session.renew()))
 			.isNotInstanceOf(SessionLostException.class)
 			.withMessageContaining("'renew' within PT1S");
-		response(session.renew());
+		resultOf(session.renew());
 	}
 
 	@Test
 	void errorsThatPassAreNotNoticedByWhatCanBeRepeated() {
 		put("/k", "v");
-		Session session = response(this.store.openSession(Duration.ofSeconds(10)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
 		this.server.faults().answer("/v1/kv", 2, 500, "No cluster leader");
 		this.server.faults().answer("/v1/session/renew", 1, 429, "Your IP is issuing too many concurrent connections");
 		assertThat(get("/k").value()).isEqualTo("v");
-		response(session.renew());
+		resultOf(session.renew());
 	}
 
 	@Test
@@ -128,20 +128,20 @@ class ConsulFaultTests {
 	}
 
 	@Test
-	void wrongTokenIsToldAsSuchAndNotPrinted() {
+	void wrongTokenIsReportedAndNotPrinted() {
 		this.server.faults().requireToken("right");
 		ConsulCoordinationStore stranger = open("s3cret");
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> response(stranger.get("/k")))
+		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(stranger.get("/k")))
 			.withMessageContaining("denied 'get'")
 			.withMessageContaining("403")
 			.withMessageNotContaining("s3cret");
 		assertThatExceptionOfType(CoordinationException.class)
-			.isThrownBy(() -> response(stranger.openSession(Duration.ofSeconds(1))));
-		assertThat(response(open("right").get("/k"))).isNull();
+			.isThrownBy(() -> resultOf(stranger.openSession(Duration.ofSeconds(1))));
+		assertThat(resultOf(open("right").get("/k"))).isNull();
 	}
 
 	@Test
-	void garbageIsToldAsSuch() {
+	void garbageIsReportedAsSuch() {
 		this.server.faults().answer("GET /v1/kv", 1, 200, "<html>a proxy</html>");
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> get("/k"))
 			.withMessageContaining("unreadable response")
@@ -151,17 +151,17 @@ class ConsulFaultTests {
 	@Test
 	void watchSurvivesWhateverIsAnswered() {
 		put("/k", "v");
-		Set<String> told = ConcurrentHashMap.newKeySet();
-		long revision = response(this.store.list("/k")).revision();
+		Set<String> seen = ConcurrentHashMap.newKeySet();
+		long revision = resultOf(this.store.list("/k")).revision();
 		try (Watch watch = this.store.watch("/k", revision, new WatchListener() {
 			@Override
 			public void onEvents(List<WatchEvent> events, long upTo) {
-				events.forEach((event) -> told.add(event.key()));
+				events.forEach((event) -> seen.add(event.key()));
 			}
 
 			@Override
 			public void onGap(String reason) {
-				told.add(reason);
+				seen.add(reason);
 			}
 		})) {
 			assertThat(watch).isNotNull();
@@ -171,7 +171,7 @@ class ConsulFaultTests {
 			put("/k/x", "w");
 			// an answer without the keys that were there is a gap
 			eventually()
-				.until(() -> told.contains("/k/x") || told.stream().anyMatch((text) -> text.contains("went back")));
+				.until(() -> seen.contains("/k/x") || seen.stream().anyMatch((text) -> text.contains("went back")));
 		}
 	}
 
@@ -185,47 +185,47 @@ class ConsulFaultTests {
 	@Test
 	void sessionWithoutTheRightToACheckLivesAsLongAsConsulSays() {
 		this.server.faults().answer("service/register", 1, 403, "Permission denied");
-		Session session = response(this.store.openSession(Duration.ofSeconds(2)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(2)));
 		assertThat(session.ttl()).isEqualTo(Duration.ofSeconds(10));
-		response(session.renew());
-		response(session.close());
+		resultOf(session.renew());
+		resultOf(session.close());
 	}
 
 	@Test
 	void sessionEndsWithItsCheckAndLeavesNothing() {
-		Session session = response(this.store.openSession(Duration.ofSeconds(1)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(1)));
 		put("/k", "v", session.id());
 		long start = System.nanoTime();
 		eventually().until(() -> get("/k") == null);
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(9));
-		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> response(session.renew()));
+		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> resultOf(session.renew()));
 		eventually().until(() -> this.server.requests("service/deregister") > 0);
 	}
 
 	@Test
 	void sessionWhoseCheckIsGoneIsLostAtOnce() {
-		Session session = response(this.store.openSession(Duration.ofSeconds(10)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
 		put("/k", "v", session.id());
 		this.server.faults().answer("/v1/agent/check/pass", 1, 404, "Unknown check ID \"x\"");
-		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> response(session.renew()));
+		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> resultOf(session.renew()));
 		assertThat(get("/k")).isNull();
 	}
 
 	@Test
 	void olderAgentSaysOtherwiseThatACheckIsGone() {
-		Session session = response(this.store.openSession(Duration.ofSeconds(10)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
 		this.server.faults().answer("/v1/agent/check/pass", 1, 500, "CheckID \"x\" does not have associated TTL");
-		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> response(session.renew()));
+		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> resultOf(session.renew()));
 	}
 
 	@Test
 	void sessionAndWatchOutliveARestart() {
-		Session session = response(this.store.openSession(Duration.ofSeconds(5)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(5)));
 		put("/k", "v", session.id());
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			this.server.stop();
 			this.server.restart();
-			eventually().ignoreException(CoordinationException.class).until(() -> response(session.renew()) == null);
+			eventually().ignoreException(CoordinationException.class).until(() -> resultOf(session.renew()) == null);
 			put("/k/x", "w");
 			eventually().until(() -> mirror.entries().equals(list("/k")));
 			assertThat(mirror.entries()).extracting(Entry::value).containsExactly("v", "w");
@@ -266,7 +266,7 @@ class ConsulFaultTests {
 
 	@Test
 	void wipedStoreEndsSessionsAndIsAGapForWatches() {
-		Session session = response(this.store.openSession(Duration.ofSeconds(30)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(30)));
 		put("/k", "v", session.id());
 		put("/k/x", "v");
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
@@ -274,7 +274,7 @@ class ConsulFaultTests {
 			this.server.wipe();
 			this.server.restart();
 			eventually().untilAsserted(() -> assertThatExceptionOfType(SessionLostException.class)
-				.isThrownBy(() -> response(session.renew())));
+				.isThrownBy(() -> resultOf(session.renew())));
 			eventually().until(() -> mirror.gaps() > 0);
 			put("/k/new", "v");
 			eventually().until(() -> mirror.entries().equals(list("/k")));
@@ -298,16 +298,17 @@ class ConsulFaultTests {
 	@Test
 	void largestTransactionOfBoundKeysIsRefusedAndSaysWhy() {
 		// it reads every key before it writes
-		ConsulCoordinationStore patient = open(null, Duration.ofSeconds(30));
-		Session session = response(patient.openSession(Duration.ofSeconds(30)));
+		ConsulCoordinationStore withLongTimeout = open(null, Duration.ofSeconds(30));
+		Session session = resultOf(withLongTimeout.openSession(Duration.ofSeconds(30)));
 		Transaction.Builder bind = Transaction.builder();
 		Transaction.Builder free = Transaction.builder();
 		for (int i = 0; i < Transaction.MAX_SIZE; i++) {
 			bind.put("/many/" + i, "v", session.id());
 			free.put("/many/" + i, "w");
 		}
-		assertThat(response(patient.commit(bind.build())).applied()).isTrue();
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> response(patient.commit(free.build())))
+		assertThat(resultOf(withLongTimeout.commit(bind.build())).applied()).isTrue();
+		assertThatExceptionOfType(CoordinationException.class)
+			.isThrownBy(() -> resultOf(withLongTimeout.commit(free.build())))
 			.withMessageContaining("needs 180 operations");
 		assertThat(list("/many")).extracting(Entry::sessionId).containsOnly(session.id());
 	}
@@ -319,7 +320,7 @@ class ConsulFaultTests {
 		eventually().until(() -> this.server.requests("/v1/kv") > 0);
 		long start = System.nanoTime();
 		this.store.close();
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> response(pending))
+		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(pending))
 			.withMessageContaining("closed");
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(3));
 	}
@@ -344,24 +345,24 @@ class ConsulFaultTests {
 	}
 
 	private long put(String key, String value, String sessionId) {
-		CommitResult result = response(this.store.commit(Transaction.builder().put(key, value, sessionId).build()));
+		CommitResult result = resultOf(this.store.commit(Transaction.builder().put(key, value, sessionId).build()));
 		assertThat(result.applied()).isTrue();
 		return result.revision();
 	}
 
 	private void delete(String key) {
-		response(this.store.commit(Transaction.builder().delete(key).build()));
+		resultOf(this.store.commit(Transaction.builder().delete(key).build()));
 	}
 
 	private Entry get(String key) {
-		return response(this.store.get(key));
+		return resultOf(this.store.get(key));
 	}
 
 	private List<Entry> list(String prefix) {
-		return response(this.store.list(prefix)).entries();
+		return resultOf(this.store.list(prefix)).entries();
 	}
 
-	private static <T> T response(CompletionStage<T> stage) {
+	private static <T> T resultOf(CompletionStage<T> stage) {
 		try {
 			return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
 		}

@@ -112,8 +112,8 @@ final class EmbeddedEtcd implements AutoCloseable {
 		return this.keys.commit(request, this.leases::containsKey);
 	}
 
-	private static <T> void answer(StreamObserver<T> observer, T answer) {
-		observer.onNext(answer);
+	private static <T> void answer(StreamObserver<T> observer, T response) {
+		observer.onNext(response);
 		observer.onCompleted();
 	}
 

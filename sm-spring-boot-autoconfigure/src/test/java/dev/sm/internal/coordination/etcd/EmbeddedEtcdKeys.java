@@ -154,7 +154,7 @@ final class EmbeddedEtcdKeys {
 		this.revision++;
 		events.forEach((event) -> apply(this.present, event));
 		this.history.addAll(events);
-		this.watchers.forEach((watcher) -> watcher.tell(events, this.revision));
+		this.watchers.forEach((watcher) -> watcher.send(events, this.revision));
 	}
 
 	synchronized void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
@@ -184,7 +184,7 @@ final class EmbeddedEtcdKeys {
 			.build());
 		long start = request.getStartRevision();
 		if (start > 0 && start <= this.revision) {
-			watcher.tell(this.history.stream().filter((event) -> event.getKv().getModRevision() >= start).toList(),
+			watcher.send(this.history.stream().filter((event) -> event.getKv().getModRevision() >= start).toList(),
 					this.revision);
 		}
 		this.watchers.add(watcher);
@@ -206,7 +206,7 @@ final class EmbeddedEtcdKeys {
 	/** One watch of one client. */
 	private record Watcher(long id, WatchCreateRequest request, StreamObserver<WatchResponse> observer) {
 
-		void tell(List<Event> events, long revision) {
+		void send(List<Event> events, long revision) {
 			List<Event> seen = events.stream()
 				.filter((event) -> event.getKv().getModRevision() >= this.request.getStartRevision())
 				.filter((event) -> covers(this.request.getKey(), this.request.getRangeEnd(), event.getKv().getKey()))

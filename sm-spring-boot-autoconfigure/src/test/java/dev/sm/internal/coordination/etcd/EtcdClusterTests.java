@@ -14,8 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static dev.sm.internal.coordination.etcd.EtcdFaultTests.answer;
 import static dev.sm.internal.coordination.etcd.EtcdFaultTests.awaitReady;
+import static dev.sm.internal.coordination.etcd.EtcdFaultTests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -42,7 +42,7 @@ class EtcdClusterTests {
 
 	@Test
 	void sessionsAndWatchesOutliveTheLossOfAnyMember() {
-		Session session = answer(this.store.openSession(Duration.ofSeconds(30)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(30)));
 		put("/k/session", session.id());
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			for (EtcdServer server : this.servers) {
@@ -57,7 +57,7 @@ class EtcdClusterTests {
 
 	@Test
 	void sessionsAndWatchesOutliveAMemberThatHangs() {
-		Session session = answer(this.store.openSession(Duration.ofSeconds(30)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(30)));
 		put("/k/session", session.id());
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			for (EtcdServer server : this.servers) {
@@ -70,10 +70,10 @@ class EtcdClusterTests {
 	}
 
 	private void assertWorks(Session session, StoreMirror mirror) {
-		eventually().ignoreException(CoordinationException.class).until(() -> answer(session.renew()) == null);
+		eventually().ignoreException(CoordinationException.class).until(() -> resultOf(session.renew()) == null);
 		eventually().ignoreException(CoordinationException.class).until(() -> put("/k/x", session.id()));
 		eventually().ignoreException(CoordinationException.class)
-			.until(() -> mirror.entries().equals(answer(this.store.list("/k")).entries()));
+			.until(() -> mirror.entries().equals(resultOf(this.store.list("/k")).entries()));
 	}
 
 	private ConditionFactory eventually() {
@@ -81,7 +81,7 @@ class EtcdClusterTests {
 	}
 
 	private boolean put(String key, String sessionId) {
-		return answer(this.store.commit(Transaction.builder().put(key, "v", sessionId).build())).applied();
+		return resultOf(this.store.commit(Transaction.builder().put(key, "v", sessionId).build())).applied();
 	}
 
 }

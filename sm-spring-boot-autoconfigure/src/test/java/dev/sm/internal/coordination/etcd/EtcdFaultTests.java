@@ -89,17 +89,17 @@ class EtcdFaultTests {
 	@Test
 	void callsFailInTimeWhileTheServerIsPausedAndWorkAfterwards() {
 		restart();
-		Session session = answer(this.store.openSession(Duration.ofSeconds(10)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
 		put("/k", "v", session.id());
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			this.server.pause();
 			for (int i = 0; i < 3; i++) {
-				assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(session.renew()))
+				assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(session.renew()))
 					.isNotInstanceOf(SessionLostException.class)
 					.withMessageContaining("within");
 			}
 			this.server.resume();
-			eventually().ignoreException(CoordinationException.class).until(() -> answer(session.renew()) == null);
+			eventually().ignoreException(CoordinationException.class).until(() -> resultOf(session.renew()) == null);
 			assertThat(get("/k").sessionId()).isEqualTo(session.id());
 			put("/k", "w", session.id());
 			eventually().until(() -> mirror.entries().equals(list("/k")));
@@ -110,12 +110,12 @@ class EtcdFaultTests {
 	@Test
 	void sessionAndWatchOutliveARestart() {
 		restart();
-		Session session = answer(this.store.openSession(Duration.ofSeconds(5)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(5)));
 		put("/k", "v", session.id());
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			this.server.kill();
 			restart();
-			answer(session.renew());
+			resultOf(session.renew());
 			put("/k/x", "w");
 			eventually().until(() -> mirror.entries().equals(list("/k")));
 			assertThat(mirror.entries()).extracting(Entry::value).containsExactly("v", "w");
@@ -154,14 +154,14 @@ class EtcdFaultTests {
 	@Test
 	void wipedStoreEndsSessionsAndIsAGapForWatches() {
 		restart();
-		Session session = answer(this.store.openSession(Duration.ofSeconds(30)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(30)));
 		put("/k", "v", session.id());
 		put("/k/x", "v");
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			this.server.kill();
 			this.server.wipe();
 			restart();
-			assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> answer(session.renew()));
+			assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> resultOf(session.renew()));
 			eventually().until(() -> mirror.gaps() > 0);
 			put("/k/new", "v");
 			eventually().until(() -> mirror.entries().equals(list("/k")));
@@ -177,7 +177,7 @@ class EtcdFaultTests {
 		CompletionStage<Entry> pending = this.store.get("/k");
 		long start = System.nanoTime();
 		this.store.close();
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(pending))
+		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(pending))
 			.withMessageContaining("closed");
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(3));
 	}
@@ -206,7 +206,7 @@ class EtcdFaultTests {
 			.atMost(Duration.ofSeconds(30))
 			.pollInterval(Duration.ofMillis(20))
 			.ignoreException(CoordinationException.class)
-			.until(() -> answer(store.get("/ready")) == null);
+			.until(() -> resultOf(store.get("/ready")) == null);
 	}
 
 	private void assertNeverSeen(String key) {
@@ -222,24 +222,24 @@ class EtcdFaultTests {
 	}
 
 	private long put(String key, String value, String sessionId) {
-		CommitResult result = answer(this.store.commit(Transaction.builder().put(key, value, sessionId).build()));
+		CommitResult result = resultOf(this.store.commit(Transaction.builder().put(key, value, sessionId).build()));
 		assertThat(result.applied()).isTrue();
 		return result.revision();
 	}
 
 	private void delete(String key) {
-		answer(this.store.commit(Transaction.builder().delete(key).build()));
+		resultOf(this.store.commit(Transaction.builder().delete(key).build()));
 	}
 
 	private Entry get(String key) {
-		return answer(this.store.get(key));
+		return resultOf(this.store.get(key));
 	}
 
 	private List<Entry> list(String prefix) {
-		return answer(this.store.list(prefix)).entries();
+		return resultOf(this.store.list(prefix)).entries();
 	}
 
-	static <T> T answer(CompletionStage<T> stage) {
+	static <T> T resultOf(CompletionStage<T> stage) {
 		try {
 			return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
 		}

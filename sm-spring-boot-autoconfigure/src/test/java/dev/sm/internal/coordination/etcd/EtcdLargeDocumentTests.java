@@ -48,11 +48,11 @@ class EtcdLargeDocumentTests {
 
 	private final List<EtcdCoordinationStore> stores = new ArrayList<>();
 
-	private final List<ShardingRuntime> drivers = new ArrayList<>();
+	private final List<ShardingRuntime> runtimes = new ArrayList<>();
 
 	@AfterEach
 	void close() {
-		this.drivers.forEach(ShardingRuntime::close);
+		this.runtimes.forEach(ShardingRuntime::close);
 		this.stores.forEach(EtcdCoordinationStore::close);
 		this.executor.shutdownNow();
 		this.server.close();
@@ -63,11 +63,11 @@ class EtcdLargeDocumentTests {
 		long begun = System.nanoTime();
 		start("p1");
 		eventually(() -> held(0).size() == SHARDS);
-		tell("one participant holds " + SHARDS + " shards", begun);
+		report("one participant holds " + SHARDS + " shards", begun);
 		begun = System.nanoTime();
 		start("p2");
 		eventually(() -> held(0).size() == SHARDS / 2 && held(1).size() == SHARDS - SHARDS / 2);
-		tell("half of them have moved", begun);
+		report("half of them have moved", begun);
 		Set<String> all = new HashSet<>(held(0));
 		all.addAll(held(1));
 		assertThat(all).hasSize(SHARDS);
@@ -81,13 +81,13 @@ class EtcdLargeDocumentTests {
 		assertThat(documents()).allMatch((entry) -> entry.value().length() <= DOCUMENT_BYTES);
 		begun = System.nanoTime();
 		this.stores.get(1).close();
-		this.drivers.get(1).close();
+		this.runtimes.get(1).close();
 		eventually(() -> held(0).size() == SHARDS);
-		tell("the other one has died, and all are held again", begun);
+		report("the other one has died, and all are held again", begun);
 		eventually(() -> documents().stream().noneMatch((entry) -> entry.key().contains("/p2")));
 	}
 
-	private static void tell(String what, long begun) {
+	private static void report(String what, long begun) {
 		logger.info("{} after {} ms", what, (System.nanoTime() - begun) / 1_000_000);
 	}
 
@@ -100,20 +100,20 @@ class EtcdLargeDocumentTests {
 
 	private Set<String> held(int instance) {
 		Set<String> held = new HashSet<>();
-		this.drivers.get(instance).manager("orders").held().forEach((shard) -> held.add(shard.id()));
+		this.runtimes.get(instance).manager("orders").held().forEach((shard) -> held.add(shard.id()));
 		return held;
 	}
 
 	private void start(String id) {
 		EtcdCoordinationStore store = new EtcdCoordinationStore(this.server.settings(Duration.ofSeconds(5)));
 		this.stores.add(store);
-		ShardingRuntime driver = new ShardingRuntime(store,
+		ShardingRuntime runtime = new ShardingRuntime(store,
 				new OwnershipSettings("/sm", id, null, "", 1, null, Set.of(), true, TTL, Duration.ofSeconds(5)),
 				List.of(ServiceSettings.of("orders", SHARDS).withDocumentBytes(DOCUMENT_BYTES)), this.executor);
-		this.drivers.add(driver);
-		driver.register("orders", ShardCallback.NONE);
-		driver.start();
-		driver.awaitReady(Duration.ofSeconds(60));
+		this.runtimes.add(runtime);
+		runtime.register("orders", ShardCallback.NONE);
+		runtime.start();
+		runtime.awaitReady(Duration.ofSeconds(60));
 	}
 
 	private static void eventually(Callable<Boolean> condition) {

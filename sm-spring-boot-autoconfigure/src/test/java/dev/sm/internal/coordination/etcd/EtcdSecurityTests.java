@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-import static dev.sm.internal.coordination.etcd.EtcdFaultTests.answer;
+import static dev.sm.internal.coordination.etcd.EtcdFaultTests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -44,10 +44,10 @@ class EtcdSecurityTests {
 			try (var store = new EtcdCoordinationStore(settings(server, "sm-user", "sm-pass"));
 					StoreMirror mirror = new StoreMirror(store, "/sm/a").start()) {
 				put(store, "/sm/a/k", "v");
-				var session = answer(store.openSession(Duration.ofSeconds(10)));
+				var session = resultOf(store.openSession(Duration.ofSeconds(10)));
 				server.kill();
 				server.restart();
-				answer(session.renew());
+				resultOf(session.renew());
 				put(store, "/sm/a/k", "w");
 				Awaitility.await()
 					.atMost(Duration.ofSeconds(20))
@@ -64,13 +64,14 @@ class EtcdSecurityTests {
 			try (var wrong = new EtcdCoordinationStore(settings(server, "sm-user", "wrong-pass"));
 					var nobody = new EtcdCoordinationStore(server.settings(TIMEOUT));
 					var right = new EtcdCoordinationStore(settings(server, "sm-user", "sm-pass"))) {
-				assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> answer(wrong.get("/sm/k")))
+				assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> resultOf(wrong.get("/sm/k")))
 					.withMessageContaining("user 'sm-user' was refused")
 					.withMessageContaining("invalid user ID or password")
 					.withMessageNotContaining("wrong-pass");
-				assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> answer(nobody.get("/sm/k")))
+				assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> resultOf(nobody.get("/sm/k")))
 					.withMessageContaining("user name is empty");
-				assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> answer(right.get("/elsewhere")))
+				assertThatExceptionOfType(StoreAccessException.class)
+					.isThrownBy(() -> resultOf(right.get("/elsewhere")))
 					.withMessageContaining("permission denied");
 			}
 		}
@@ -82,7 +83,7 @@ class EtcdSecurityTests {
 		try (EtcdServer server = EtcdServer.started();
 				var store = new EtcdCoordinationStore(settings(server, "sm-user", "sm-pass"))) {
 			put(store, "/k", "v");
-			assertThat(answer(store.get("/k")).value()).isEqualTo("v");
+			assertThat(resultOf(store.get("/k")).value()).isEqualTo("v");
 		}
 	}
 
@@ -99,10 +100,10 @@ class EtcdSecurityTests {
 				Awaitility.await()
 					.atMost(Duration.ofSeconds(20))
 					.ignoreException(CoordinationException.class)
-					.until(() -> answer(store.get("/k")) == null);
+					.until(() -> resultOf(store.get("/k")) == null);
 				put(store, "/k", "v");
-				assertThat(answer(store.get("/k")).value()).isEqualTo("v");
-				assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(distrusting.get("/k")))
+				assertThat(resultOf(store.get("/k")).value()).isEqualTo("v");
+				assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(distrusting.get("/k")))
 					.withMessageContaining("certification path");
 			}
 		}
@@ -146,7 +147,7 @@ class EtcdSecurityTests {
 	}
 
 	private static void put(EtcdCoordinationStore store, String key, String value) {
-		assertThat(answer(store.commit(Transaction.builder().put(key, value).build())).applied()).isTrue();
+		assertThat(resultOf(store.commit(Transaction.builder().put(key, value).build())).applied()).isTrue();
 	}
 
 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static dev.sm.internal.coordination.etcd.EtcdFaultTests.answer;
 import static dev.sm.internal.coordination.etcd.EtcdFaultTests.awaitReady;
+import static dev.sm.internal.coordination.etcd.EtcdFaultTests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -50,10 +50,10 @@ class EtcdSilentConnectionTests {
 
 	@Test
 	void callsFindANewConnectionAndTakeTheWatchesWithThem() {
-		Session session = answer(this.store.openSession(Duration.ofSeconds(20)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(20)));
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			this.proxy.silence();
-			eventually(5).until(() -> answer(session.renew()) == null);
+			eventually(5).until(() -> resultOf(session.renew()) == null);
 			put("v");
 			eventually(5)
 				.untilAsserted(() -> assertThat(mirror.entries()).extracting(Entry::value).containsExactly("v"));
@@ -82,7 +82,7 @@ class EtcdSilentConnectionTests {
 	}
 
 	private void put(String value) {
-		answer(this.other.commit(Transaction.builder().put("/k", value).build()));
+		resultOf(this.other.commit(Transaction.builder().put("/k", value).build()));
 	}
 
 }

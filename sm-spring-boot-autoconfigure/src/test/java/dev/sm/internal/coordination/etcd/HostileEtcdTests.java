@@ -89,11 +89,11 @@ class HostileEtcdTests {
 	@Test
 	void listThatDoesNotGoOnEnds() {
 		this.page = RangeResponse.newBuilder().setMore(true).build();
-		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> answer(this.store.list("/k")))
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> resultOf(this.store.list("/k")))
 			.withCauseInstanceOf(CoordinationException.class)
 			.withMessageContaining("does not continue");
 		this.page = RangeResponse.newBuilder().setMore(true).addKvs(kv("/k/a")).build();
-		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> answer(this.store.list("/k")))
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> resultOf(this.store.list("/k")))
 			.withMessageContaining("does not continue");
 	}
 
@@ -102,7 +102,7 @@ class HostileEtcdTests {
 		for (long[] granted : new long[][] { { 7, 0 }, { 7, -1 }, { 7, Long.MAX_VALUE }, { 0, 10 } }) {
 			this.lease = LeaseGrantResponse.newBuilder().setID(granted[0]).setTTL(granted[1]).build();
 			assertThatExceptionOfType(ExecutionException.class)
-				.isThrownBy(() -> answer(this.store.openSession(Duration.ofSeconds(10))))
+				.isThrownBy(() -> resultOf(this.store.openSession(Duration.ofSeconds(10))))
 				.withCauseInstanceOf(CoordinationException.class)
 				.withMessageContaining("a lease that cannot be used");
 		}
@@ -119,39 +119,39 @@ class HostileEtcdTests {
 	}
 
 	@Test
-	void watchSurvivesWhatItIsTold() {
+	void watchSurvivesGarbage() {
 		this.sane = true;
-		Set<String> told = ConcurrentHashMap.newKeySet();
+		Set<String> seen = ConcurrentHashMap.newKeySet();
 		try (Watch watch = this.store.watch("/k", 5, new WatchListener() {
 			@Override
 			public void onEvents(List<WatchEvent> events, long revision) {
-				events.forEach((event) -> told.add(event.key()));
+				events.forEach((event) -> seen.add(event.key()));
 				throw new IllegalStateException("listeners may fail as well");
 			}
 
 			@Override
 			public void onGap(String reason) {
-				told.add(reason);
+				seen.add(reason);
 			}
 		})) {
 			assertThat(watch).isNotNull();
-			Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> told.contains("/k/sane"));
-			assertThat(told).allMatch((key) -> key.startsWith("/k"));
+			Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> seen.contains("/k/sane"));
+			assertThat(seen).allMatch((key) -> key.startsWith("/k"));
 		}
 	}
 
 	private static void ends(CompletionStage<?> stage) throws Exception {
 		try {
-			answer(stage);
+			resultOf(stage);
 		}
 		catch (ExecutionException ex) {
 			assertThat(ex.getCause()).as("seed %s", SEED).isInstanceOf(CoordinationException.class);
 		}
 	}
 
-	private static <T> T answer(CompletionStage<T> stage) throws Exception {
-		CompletableFuture<T> answer = stage.toCompletableFuture();
-		return answer.get(10, TimeUnit.SECONDS);
+	private static <T> T resultOf(CompletionStage<T> stage) throws Exception {
+		CompletableFuture<T> reply = stage.toCompletableFuture();
+		return reply.get(10, TimeUnit.SECONDS);
 	}
 
 	private static KeyValue kv(String key) {

@@ -53,14 +53,14 @@ class JdbcFaultTests {
 
 	@Test
 	void exhaustedPoolOfTheApplicationCostsNoSession() throws SQLException {
-		Session session = answer(this.store.openSession(Duration.ofSeconds(1)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(1)));
 		put("/k", "v", session.id());
 		Connection[] all = new Connection[this.application.getMaximumPoolSize()];
 		for (int i = 0; i < all.length; i++) {
 			all[i] = this.application.getConnection();
 		}
 		assertThat(this.application.getHikariPoolMXBean().getIdleConnections()).isZero();
-		answer(session.renew());
+		resultOf(session.renew());
 		assertThat(get("/k")).isEqualTo("v");
 		put("/k", "w", session.id());
 		for (Connection connection : all) {
@@ -71,7 +71,7 @@ class JdbcFaultTests {
 	@Test
 	void missingTablesAreNamedWithTheRemedy() {
 		try (JdbcCoordinationStore stranger = open(false)) {
-			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(stranger.get("/k")))
+			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(stranger.get("/k")))
 				.withMessageContaining("'APP_STORE'")
 				.withMessageContaining("'sm.coordination.jdbc.initialize-schema'");
 		}
@@ -83,7 +83,7 @@ class JdbcFaultTests {
 		HikariDataSource stranger = JdbcStoreContract.pool(this.application.getJdbcUrl(), "sa", "wrong");
 		try (JdbcCoordinationStore store = new JdbcCoordinationStore(
 				new JdbcCoordinationStore.Settings(stranger, "APP_", false, Duration.ofSeconds(1), null))) {
-			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> answer(store.get("/k")))
+			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(store.get("/k")))
 				.withMessageContaining("Wrong user name or password");
 		}
 	}
@@ -101,7 +101,7 @@ class JdbcFaultTests {
 			this.jdbc.update("update APP_STORE set revision = ?, oldest = ?", head.get(0)[0], head.get(0)[1]);
 			long next = put("/other", "v", null);
 			assertThat(next).isGreaterThan(lost + 1_000_000);
-			assertThat(answer(this.store.commit(Transaction.builder().ifUnchanged("/k", lost).put("/k", "x").build()))
+			assertThat(resultOf(this.store.commit(Transaction.builder().ifUnchanged("/k", lost).put("/k", "x").build()))
 				.applied()).isFalse();
 			eventually().until(() -> mirror.gaps() > 0);
 			eventually().until(() -> mirror.entries().stream().map(Entry::value).toList().equals(List.of("old")));
@@ -110,10 +110,10 @@ class JdbcFaultTests {
 
 	@Test
 	void serverThatMayLackARenewalGivesSessionsTheirTimeToLiveAgain() {
-		Session session = answer(this.store.openSession(Duration.ofSeconds(1)));
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(1)));
 		put("/k", "v", session.id());
 		List<Long> renewals = this.jdbc.queryForList("select renewals from APP_SESSION", Long.class);
-		answer(session.renew());
+		resultOf(session.renew());
 		this.jdbc.execute("delete from APP_START");
 		this.jdbc.update("update APP_SESSION set renewals = ?", renewals.get(0));
 		long start = System.nanoTime();
@@ -126,7 +126,7 @@ class JdbcFaultTests {
 	void removedKeysAreForgottenAndLateWatchesReadAnew() {
 		long early = put("/k", "v", null);
 		put("/gone", "v", null);
-		answer(this.store.commit(Transaction.builder().delete("/gone").build()));
+		resultOf(this.store.commit(Transaction.builder().delete("/gone").build()));
 		this.jdbc.update("update APP_STORE set revision = 3000000999 where id = 1");
 		put("/k", "w", null);
 		assertThat(this.jdbc.queryForObject("select count(*) from APP_KEY", Integer.class)).isEqualTo(1);
@@ -140,15 +140,15 @@ class JdbcFaultTests {
 	}
 
 	private long put(String key, String value, String sessionId) {
-		return answer(this.store.commit(Transaction.builder().put(key, value, sessionId).build())).revision();
+		return resultOf(this.store.commit(Transaction.builder().put(key, value, sessionId).build())).revision();
 	}
 
 	private String get(String key) {
-		Entry entry = answer(((CoordinationStore) this.store).get(key));
+		Entry entry = resultOf(((CoordinationStore) this.store).get(key));
 		return (entry != null) ? entry.value() : null;
 	}
 
-	private static <T> T answer(CompletionStage<T> stage) {
+	private static <T> T resultOf(CompletionStage<T> stage) {
 		try {
 			return stage.toCompletableFuture().get(20, TimeUnit.SECONDS);
 		}

@@ -79,7 +79,7 @@ class LocalCoordinationStoreTests {
 	}
 
 	@Test
-	void listenerThatFallsTooFarBehindIsToldOfAGap() throws InterruptedException {
+	void listenerThatFallsTooFarBehindGetsAGap() throws InterruptedException {
 		CountDownLatch release = new CountDownLatch(1);
 		CountDownLatch entered = new CountDownLatch(1);
 		CountDownLatch gap = new CountDownLatch(1);
@@ -110,13 +110,13 @@ class LocalCoordinationStoreTests {
 	@Test
 	void slowListenerDelaysNobodyElse() throws InterruptedException {
 		CountDownLatch release = new CountDownLatch(1);
-		CountDownLatch told = new CountDownLatch(1);
+		CountDownLatch notified = new CountDownLatch(1);
 		try (var store = LocalCoordinationStore.shared(this.name)) {
 			long start = put(store, "/k", null);
 			store.watch("/k", start, listener(() -> Awaitility.await().until(() -> release.getCount() == 0)));
-			store.watch("/k", start, listener(told::countDown));
+			store.watch("/k", start, listener(notified::countDown));
 			put(store, "/k", null);
-			assertThat(told.await(10, TimeUnit.SECONDS)).isTrue();
+			assertThat(notified.await(10, TimeUnit.SECONDS)).isTrue();
 			release.countDown();
 		}
 	}

@@ -187,7 +187,7 @@ class DeposedLeaderTests {
 		}
 
 		private void awaitAnswers() {
-			this.answers.forEach((answer) -> assertThat(answer.join().getResult()).isEqualTo(AppendResult.SUCCESS));
+			this.answers.forEach((response) -> assertThat(response.join().getResult()).isEqualTo(AppendResult.SUCCESS));
 			this.answers.clear();
 		}
 

@@ -63,19 +63,19 @@ class RaftGroupTests {
 	private void useThree() {
 		this.members = three;
 		three.startMissing();
-		patiently().until(() -> answers(0) && answers(1) && answers(2));
+		eventually().until(() -> responds(0) && responds(1) && responds(2));
 	}
 
 	@Test
 	void memberRestartsWithAllItHad() {
 		this.members = new RaftMembers(this.folder, 1).startAll();
-		patiently().until(() -> answers(0));
+		eventually().until(() -> responds(0));
 		Session session = this.members.get(0).openSession(Duration.ofMinutes(1)).toCompletableFuture().join();
 		long revision = put(0, "/free", "v", null);
 		put(0, "/bound", "v", session.id());
 		this.members.stop(0);
 		this.members.start(0);
-		patiently().until(() -> answers(0));
+		eventually().until(() -> responds(0));
 		assertThat(get(0, "/free")).isEqualTo(new Entry("/free", "v", revision, null));
 		assertThat(get(0, "/bound").sessionId()).isEqualTo(session.id());
 		this.members.get(0).session(session.id(), session.ttl()).renew().toCompletableFuture().join();
@@ -90,7 +90,7 @@ class RaftGroupTests {
 		int port = this.members.get(0).memberId().lastIndexOf('_');
 		String name = this.members.get(0).memberId().substring(port + 1);
 		this.members.stop(0);
-		patiently().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName)
+		eventually().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName)
 			.noneMatch((thread) -> thread.contains(name)));
 	}
 
@@ -113,11 +113,11 @@ class RaftGroupTests {
 		int leader = this.members.leader();
 		this.members.stop(leader);
 		int other = (leader + 1) % 3;
-		patiently().until(() -> answers(other));
+		eventually().until(() -> responds(other));
 		long revision = put(other, "/k", "after", null);
 		assertThat(get(other, "/bound")).isNotNull();
 		this.members.start(leader);
-		patiently().until(() -> answers(leader));
+		eventually().until(() -> responds(leader));
 		assertThat(get(leader, "/k").revision()).isEqualTo(revision);
 	}
 
@@ -128,11 +128,11 @@ class RaftGroupTests {
 		this.members.stop(2);
 		wipe(this.members.dataDir(2));
 		this.members.start(2);
-		patiently().until(() -> answers(2));
+		eventually().until(() -> responds(2));
 		assertThat(get(2, "/k").value()).isEqualTo("v");
-		patiently().untilAsserted(() -> assertThat(this.members.get(0).members()).hasSize(3));
+		eventually().untilAsserted(() -> assertThat(this.members.get(0).members()).hasSize(3));
 		this.members.stop(0);
-		patiently().until(() -> answers(2));
+		eventually().until(() -> responds(2));
 		assertThat(put(2, "/k", "w", null)).isPositive();
 	}
 
@@ -141,9 +141,9 @@ class RaftGroupTests {
 		useThree();
 		if (this.members.leader() == 0) {
 			this.members.stop(0);
-			patiently().until(() -> answers(1) && answers(2));
+			eventually().until(() -> responds(1) && responds(2));
 			this.members.start(0);
-			patiently().until(() -> answers(0));
+			eventually().until(() -> responds(0));
 		}
 		// asked before the leader, it says that it knows no group
 		assertThat(this.members.leader()).isPositive();
@@ -151,7 +151,7 @@ class RaftGroupTests {
 		this.members.stop(0);
 		wipe(this.members.dataDir(0));
 		this.members.start(0);
-		patiently().until(() -> answers(0));
+		eventually().until(() -> responds(0));
 		assertThat(get(0, "/k").value()).isEqualTo("v");
 	}
 
@@ -163,11 +163,11 @@ class RaftGroupTests {
 		for (int i = 0; i < 3; i++) {
 			this.members.get(i).snapshot();
 		}
-		patiently().until(() -> hasSnapshot(0) && hasSnapshot(1) && hasSnapshot(2));
+		eventually().until(() -> hasSnapshot(0) && hasSnapshot(1) && hasSnapshot(2));
 		this.members.stop(2);
 		wipe(this.members.dataDir(2));
 		this.members.start(2);
-		patiently().until(() -> answers(2));
+		eventually().until(() -> responds(2));
 		assertThat(hasSnapshot(2)).isTrue();
 		assertThat(get(2, "/bound").sessionId()).isEqualTo(session.id());
 		assertThat(this.members.get(2).unavailableReason()).isNull();
@@ -190,9 +190,9 @@ class RaftGroupTests {
 			Files.writeString(vote, "");
 		}
 		this.members.start(2);
-		patiently().until(() -> answers(2));
+		eventually().until(() -> responds(2));
 		assertThat(get(2, "/k").value()).isEqualTo("v");
-		patiently().untilAsserted(() -> assertThat(this.members.get(0).members()).hasSize(3));
+		eventually().untilAsserted(() -> assertThat(this.members.get(0).members()).hasSize(3));
 	}
 
 	@Test
@@ -202,13 +202,13 @@ class RaftGroupTests {
 		String address = "127.0.0.1:" + RaftMembers.freePorts(1).get(0);
 		try (RaftCoordinationStore second = new RaftCoordinationStore(
 				this.members.settings(address, this.members.addresses(), this.folder.resolve("second")))) {
-			patiently().until(() -> answers(second));
+			eventually().until(() -> responds(second));
 			assertThat(second.get("/k").toCompletableFuture().join().value()).isEqualTo("v");
-			patiently().untilAsserted(() -> assertThat(this.members.get(0).members()).hasSize(2));
-			patiently().until(() -> succeeds(this.members.get(0).remove(second.memberId())));
-			patiently().untilAsserted(() -> assertThat(this.members.get(0).members()).hasSize(1));
+			eventually().untilAsserted(() -> assertThat(this.members.get(0).members()).hasSize(2));
+			eventually().until(() -> succeeds(this.members.get(0).remove(second.memberId())));
+			eventually().untilAsserted(() -> assertThat(this.members.get(0).members()).hasSize(1));
 		}
-		patiently().until(() -> answers(0));
+		eventually().until(() -> responds(0));
 		assertThat(put(0, "/k", "alone", null)).isPositive();
 		assertThatExceptionOfType(CompletionException.class)
 			.isThrownBy(() -> this.members.get(0).remove(this.members.get(0).memberId()).toCompletableFuture().join())
@@ -231,7 +231,7 @@ class RaftGroupTests {
 	 * that nobody answers it.
 	 */
 	@Test
-	void leaderThatNobodyAnswersTellsNothing() {
+	void leaderWithoutMajorityServesNoReads() {
 		this.members = new RaftMembers(this.folder, 3).requestTimeout(Duration.ofMillis(700))
 			.electionTimeout(Duration.ofSeconds(4)) // it takes itself for the leader for
 													// so long
@@ -259,15 +259,15 @@ class RaftGroupTests {
 		}
 	}
 
-	private static ConditionFactory patiently() {
+	private static ConditionFactory eventually() {
 		return Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(50));
 	}
 
-	private boolean answers(int member) {
-		return answers(this.members.get(member));
+	private boolean responds(int member) {
+		return responds(this.members.get(member));
 	}
 
-	private static boolean answers(CoordinationStore store) {
+	private static boolean responds(CoordinationStore store) {
 		return succeeds(store.get("/answers"));
 	}
 
@@ -277,7 +277,7 @@ class RaftGroupTests {
 
 	private long put(int member, String key, String value, String session) {
 		RaftCoordinationStore store = this.members.get(member);
-		patiently().until(() -> answers(store));
+		eventually().until(() -> responds(store));
 		return store.commit(Transaction.builder().put(key, value, session).build())
 			.toCompletableFuture()
 			.join()

@@ -75,18 +75,18 @@ class BrokenOwnerTests {
 	void anOwnerThatCannotBeReachedIsWaitedForAndThenRefused() throws Exception {
 		String shard = shardOfABrokenOwner();
 		this.server.close();
-		HttpResponse<String> answer = send("GET", "/shard/" + shard);
-		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(answer.body()).contains("the owner of shard " + shard + " did not respond");
+		HttpResponse<String> response = send("GET", "/shard/" + shard);
+		assertThat(response.statusCode()).isEqualTo(503);
+		assertThat(response.body()).contains("the owner of shard " + shard + " did not respond");
 	}
 
 	@Test
 	void theNextOwnerAnswersWhenTheFirstIsGone() throws Exception {
 		String shard = shardOfABrokenOwner("sm.routing.forward.owner-wait=20s");
 		this.server.close();
-		var answer = this.client.sendAsync(request("POST", "/body/" + shard), BodyHandlers.ofString());
+		var response = this.client.sendAsync(request("POST", "/body/" + shard), BodyHandlers.ofString());
 		this.owner.close();
-		assertThat(answer.get().statusCode()).isEqualTo(201);
+		assertThat(response.get().statusCode()).isEqualTo(201);
 	}
 
 	@Test
@@ -95,9 +95,9 @@ class BrokenOwnerTests {
 		serve(Socket::close);
 		for (String path : List.of("/body/", "/once/")) {
 			int before = this.connections.get();
-			HttpResponse<String> answer = send("POST", path + shard);
-			assertThat(answer.statusCode()).isEqualTo(503);
-			assertThat(answer.body()).doesNotContain("executed");
+			HttpResponse<String> response = send("POST", path + shard);
+			assertThat(response.statusCode()).isEqualTo(503);
+			assertThat(response.body()).doesNotContain("executed");
 			assertThat(this.connections.get() - before).isGreaterThan(1);
 		}
 	}
@@ -120,9 +120,9 @@ class BrokenOwnerTests {
 	void anOwnerThatSaysNothingIsNotWaitedForForEver() throws Exception {
 		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=500ms");
 		serve((socket) -> socket.getInputStream().transferTo(OutputStream.nullOutputStream()));
-		HttpResponse<String> answer = send("GET", "/shard/" + shard);
-		assertThat(answer.statusCode()).isEqualTo(504);
-		assertThat(answer.body()).contains("500 ms");
+		HttpResponse<String> response = send("GET", "/shard/" + shard);
+		assertThat(response.statusCode()).isEqualTo(504);
+		assertThat(response.body()).contains("500 ms");
 	}
 
 	@Test
@@ -142,9 +142,9 @@ class BrokenOwnerTests {
 				slow.getOutputStream().write('x');
 				assertThat(new CountDownLatch(1).await(400, TimeUnit.MILLISECONDS)).isFalse();
 			}
-			byte[] answer = new byte[4096];
-			int length = slow.getInputStream().read(answer);
-			assertThat(new String(answer, 0, length, StandardCharsets.US_ASCII)).startsWith("HTTP/1.1 200");
+			byte[] response = new byte[4096];
+			int length = slow.getInputStream().read(response);
+			assertThat(new String(response, 0, length, StandardCharsets.US_ASCII)).startsWith("HTTP/1.1 200");
 		}
 	}
 
@@ -152,9 +152,9 @@ class BrokenOwnerTests {
 	void anAnswerThatBreaksBeforeItWasSentOnIsABadGateway() throws Exception {
 		String shard = shardOfABrokenOwner();
 		serve((socket) -> answer(socket, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\nX-A: b\r\n\r\nhello"));
-		HttpResponse<String> answer = send("GET", "/shard/" + shard);
-		assertThat(answer.statusCode()).isEqualTo(502);
-		assertThat(answer.headers().firstValue("X-A")).isEmpty();
+		HttpResponse<String> response = send("GET", "/shard/" + shard);
+		assertThat(response.statusCode()).isEqualTo(502);
+		assertThat(response.headers().firstValue("X-A")).isEmpty();
 	}
 
 	@Test
@@ -175,9 +175,9 @@ class BrokenOwnerTests {
 	@Test
 	void withoutForwardingARequestForOthersIsMisdirected() throws Exception {
 		String shard = shardOfABrokenOwner("sm.routing.forward.enabled=false");
-		HttpResponse<String> answer = send("GET", "/shard/" + shard);
-		assertThat(answer.statusCode()).isEqualTo(421);
-		assertThat(answer.body()).contains("owned by another instance");
+		HttpResponse<String> response = send("GET", "/shard/" + shard);
+		assertThat(response.statusCode()).isEqualTo(421);
+		assertThat(response.body()).contains("owned by another instance");
 	}
 
 	private String shardOfABrokenOwner(String... properties) {

@@ -33,12 +33,12 @@ class FirstForwardTests {
 			try {
 				from.manager().move(shard, "p2");
 				Awaitility.await().until(() -> from.handler().dropped.contains(shard));
-				CompletableFuture<HttpResponse<String>> answer = HttpClient.newHttpClient()
+				CompletableFuture<HttpResponse<String>> response = HttpClient.newHttpClient()
 					.sendAsync(HttpRequest.newBuilder(URI.create(from.url() + "/shard/" + shard)).build(),
 							HttpResponse.BodyHandlers.ofString());
-				Awaitility.await().during(Duration.ofMillis(300)).until(() -> !answer.isDone());
+				Awaitility.await().during(Duration.ofMillis(300)).until(() -> !response.isDone());
 				mayAdd.countDown();
-				assertThat(answer.get(10, TimeUnit.SECONDS).body()).isEqualTo("p2");
+				assertThat(response.get(10, TimeUnit.SECONDS).body()).isEqualTo("p2");
 			}
 			finally {
 				mayAdd.countDown();

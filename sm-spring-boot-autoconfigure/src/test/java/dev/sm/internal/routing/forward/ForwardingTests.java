@@ -87,9 +87,9 @@ class ForwardingTests {
 		assertThat(get(leaving, "/shard/3").headers().firstValue("Connection")).isEmpty();
 		leaving.say(ReadinessState.REFUSING_TRAFFIC);
 		try {
-			HttpResponse<String> answer = get(leaving, "/shard/3");
-			assertThat(answer.headers().firstValue("Connection")).contains("close");
-			assertThat(answer.body()).isEqualTo(owner("3"));
+			HttpResponse<String> response = get(leaving, "/shard/3");
+			assertThat(response.headers().firstValue("Connection")).contains("close");
+			assertThat(response.body()).isEqualTo(owner("3"));
 			assertThat(get(leaving, "/path/" + keyNotOf(owner("3"))).headers().firstValue("Connection"))
 				.contains("close");
 		}
@@ -111,19 +111,19 @@ class ForwardingTests {
 				+ HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(body));
 		for (HttpRequest.BodyPublisher publisher : List.of(BodyPublishers.ofByteArray(body),
 				BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))) {
-			HttpResponse<String> answer = send(request(wrong("1"), "/body/1").POST(publisher));
-			assertThat(answer.body()).isEqualTo(expected);
+			HttpResponse<String> response = send(request(wrong("1"), "/body/1").POST(publisher));
+			assertThat(response.body()).isEqualTo(expected);
 		}
 	}
 
 	@Test
 	void statusAndHeadersAreThoseOfTheOwner() throws Exception {
-		HttpResponse<String> answer = send(request(wrong("2"), "/body/2?a=%20b").POST(BodyPublishers.ofString("x")));
-		assertThat(answer.statusCode()).isEqualTo(201);
-		assertThat(answer.headers().firstValue("X-At")).contains(owner("2"));
-		assertThat(answer.headers().allValues("X-Many")).containsExactly("one", "two");
-		assertThat(answer.headers().firstValue("Location")).contains("/body/2?done");
-		assertThat(answer.headers().allValues("Content-Length")).hasSize(1);
+		HttpResponse<String> response = send(request(wrong("2"), "/body/2?a=%20b").POST(BodyPublishers.ofString("x")));
+		assertThat(response.statusCode()).isEqualTo(201);
+		assertThat(response.headers().firstValue("X-At")).contains(owner("2"));
+		assertThat(response.headers().allValues("X-Many")).containsExactly("one", "two");
+		assertThat(response.headers().firstValue("Location")).contains("/body/2?done");
+		assertThat(response.headers().allValues("Content-Length")).hasSize(1);
 		assertThat(get(wrong("2"), "/path/x/y").statusCode()).isEqualTo(404);
 	}
 
@@ -163,10 +163,10 @@ class ForwardingTests {
 	@Test
 	void aShardThatNobodyOwnsIsWaitedForAndRefusedWithTheReason() throws Exception {
 		long start = System.nanoTime();
-		HttpResponse<String> answer = get(this.first, "/shard/none");
-		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(answer.body()).contains("\"error\"").contains("shard none currently has no owner");
-		assertThat(answer.headers().firstValue("Retry-After")).isPresent();
+		HttpResponse<String> response = get(this.first, "/shard/none");
+		assertThat(response.statusCode()).isEqualTo(503);
+		assertThat(response.body()).contains("\"error\"").contains("shard none currently has no owner");
+		assertThat(response.headers().firstValue("Retry-After")).isPresent();
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(4));
 	}
 
@@ -221,10 +221,10 @@ class ForwardingTests {
 	void aMethodThatLostItsShardHasItsRequestSentOn() throws Exception {
 		RoutedApplication owner = instance(owner("6"));
 		owner.controller().notHeldFor = "6";
-		HttpResponse<String> answer = get(owner, "/lost/6");
+		HttpResponse<String> response = get(owner, "/lost/6");
 		// the shard was not really lost, so that nobody else can answer
-		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(answer.body()).contains("6");
+		assertThat(response.statusCode()).isEqualTo(503);
+		assertThat(response.body()).contains("6");
 		assertThat(get(owner, "/lost/6").body()).isEqualTo(id(owner));
 	}
 

@@ -67,9 +67,9 @@ class HostileClientTests {
 			"Content-Length: 0\r\nUpgrade: h2c\r\nConnection: Upgrade, HTTP2-Settings\r\nHTTP2-Settings: AAMAAABkAAQCAAAAAAIAAAAA\r\n\r\n" })
 	void whatAServerMightReadInTwoWaysLeavesNothingBehind(String rest) throws IOException {
 		String shard = this.second.handler().added.iterator().next();
-		String told = raw("POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\n" + rest);
+		String received = raw("POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\n" + rest);
 		// a body that turns out to be malformed on its way ends the connection
-		assertThat(told).matches("(?s)|HTTP/1.1 (100|201|400|408|411|413|417|501) .*").doesNotContain("smuggled");
+		assertThat(received).matches("(?s)|HTTP/1.1 (100|201|400|408|411|413|417|501) .*").doesNotContain("smuggled");
 		for (int i = 0; i < 3; i++) {
 			assertThat(raw("GET /shard/" + shard + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"))
 				.startsWith("HTTP/1.1 200")
@@ -82,17 +82,17 @@ class HostileClientTests {
 			"/shard/%s?@169.254.169.254/", "/shard/%s#@169.254.169.254/", "/shard;@169.254.169.254/%s" })
 	void noFormOfAPathLeadsElsewhere(String path) throws IOException {
 		String shard = this.second.handler().added.iterator().next();
-		String told = raw("GET " + path.formatted(shard)
+		String received = raw("GET " + path.formatted(shard)
 				+ " HTTP/1.1\r\nHost: 169.254.169.254\r\nX-Forwarded-Host: 169.254.169.254\r\nConnection: close\r\n\r\n");
-		assertThat(told).matches("(?s)HTTP/1.1 (200 .*p2|400 .*|404 .*)");
+		assertThat(received).matches("(?s)HTTP/1.1 (200 .*p2|400 .*|404 .*)");
 	}
 
 	@Test
 	void aKeyWithLineBreaksIsAKey() throws IOException {
 		for (int number = 0; number < 8; number++) {
 			String key = "a" + number + "%0d%0aX-Evil:%20yes%0d%0a%0d%0aGET%20/";
-			String told = raw("GET /path/" + key + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-			assertThat(told).matches("(?s)HTTP/1.1 (200|400|404) .*").doesNotContain("\nX-Evil");
+			String received = raw("GET /path/" + key + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+			assertThat(received).matches("(?s)HTTP/1.1 (200|400|404) .*").doesNotContain("\nX-Evil");
 		}
 	}
 
@@ -131,30 +131,30 @@ class HostileClientTests {
 
 	/** Which instance has served a request. */
 	private String get(String path, String header) throws IOException {
-		String told = raw("GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n" + header + "\r\n\r\n");
-		assertThat(told).startsWith("HTTP/1.1 200").containsPattern("p[12]");
-		return told.replaceAll("(?s).*(p[12]).*", "$1");
+		String received = raw("GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n" + header + "\r\n\r\n");
+		assertThat(received).startsWith("HTTP/1.1 200").containsPattern("p[12]");
+		return received.replaceAll("(?s).*(p[12]).*", "$1");
 	}
 
 	/** What the instance says until it ends the connection or is silent. */
 	private String raw(String request) throws IOException {
 		URI url = URI.create(this.first.url());
-		StringBuilder told = new StringBuilder();
+		StringBuilder received = new StringBuilder();
 		try (Socket socket = new Socket(url.getHost(), url.getPort())) {
 			socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
 			byte[] bytes = new byte[8192];
 			for (int read = 1; read > 0;) {
 				// without an end of the connection there is no other end of what it says
-				boolean ends = told.isEmpty() || request.contains("Connection: close");
+				boolean ends = received.isEmpty() || request.contains("Connection: close");
 				socket.setSoTimeout(ends ? 30_000 : 500);
 				read = socket.getInputStream().read(bytes);
-				told.append(new String(bytes, 0, Math.max(read, 0), StandardCharsets.ISO_8859_1));
+				received.append(new String(bytes, 0, Math.max(read, 0), StandardCharsets.ISO_8859_1));
 			}
 		}
 		catch (IOException ex) {
 			// it waits for more, or has had enough
 		}
-		return told.toString();
+		return received.toString();
 	}
 
 }

@@ -94,10 +94,10 @@ class KindsOfRequestTests {
 	@Test
 	void aMethodMayAnswerWhileItReads() throws Exception {
 		byte[] body = new byte[10_000_000];
-		HttpResponse<InputStream> answer = client.send(
+		HttpResponse<InputStream> response = client.send(
 				request(other, "/copy/" + shards.get(0)).POST(BodyPublishers.ofByteArray(body)).build(),
 				BodyHandlers.ofInputStream());
-		assertThat(answer.body().readAllBytes()).hasSameSizeAs(body);
+		assertThat(response.body().readAllBytes()).hasSameSizeAs(body);
 	}
 
 	@ParameterizedTest
@@ -125,11 +125,11 @@ class KindsOfRequestTests {
 	void aKeyInAPartOfAFormIsRefusedByOthers() throws Exception {
 		String body = "--b\r\nContent-Disposition: form-data; name=\"id\"\r\n\r\n" + shards.get(0) + "\r\n--b--\r\n";
 		for (RoutedApplication instance : List.of(owner, other)) {
-			HttpResponse<String> answer = client
+			HttpResponse<String> response = client
 				.send(request(instance, "/form").header("Content-Type", "multipart/form-data; boundary=b")
 					.POST(BodyPublishers.ofString(body))
 					.build(), BodyHandlers.ofString());
-			assertThat(answer.statusCode()).as(answer.body()).isEqualTo((instance == owner) ? 200 : 421);
+			assertThat(response.statusCode()).as(response.body()).isEqualTo((instance == owner) ? 200 : 421);
 		}
 	}
 
@@ -214,8 +214,8 @@ class KindsOfRequestTests {
 			.body();
 	}
 
-	private static String body(String answer) {
-		return answer.substring(answer.indexOf("\r\n\r\n"));
+	private static String body(String response) {
+		return response.substring(response.indexOf("\r\n\r\n"));
 	}
 
 	private static String raw(RoutedApplication instance, String request) throws IOException {

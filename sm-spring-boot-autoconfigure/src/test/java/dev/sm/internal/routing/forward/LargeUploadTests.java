@@ -50,7 +50,7 @@ class LargeUploadTests {
 							&& each.manager().assignment().shardsOf("p2").size() == 4));
 			CountDownLatch mayRead = new CountDownLatch(1);
 			second.controller().mayLeave = mayRead;
-			CompletableFuture<HttpResponse<String>> answer = HttpClient.newHttpClient()
+			CompletableFuture<HttpResponse<String>> response = HttpClient.newHttpClient()
 				.sendAsync(HttpRequest
 					.newBuilder(URI.create(first.url() + "/body/" + second.handler().added.iterator().next()))
 					.POST(BodyPublishers.ofInputStream(Zeros::new))
@@ -62,7 +62,7 @@ class LargeUploadTests {
 				.until(() -> before.getAndSet(this.sent.get()) == this.sent.get());
 			assertThat(this.sent.get()).isLessThan(BUFFERS);
 			mayRead.countDown();
-			assertThat(answer.get().body()).startsWith(LENGTH + " ");
+			assertThat(response.get().body()).startsWith(LENGTH + " ");
 		}
 	}
 

@@ -37,7 +37,7 @@ class LingerTests {
 
 	private static final String LINGER = "sm.routing.forward.shutdown-grace-period=20s";
 
-	private static final String TELL = "sm.routing.forward.expose-owner=true";
+	private static final String EXPOSE_OWNER = "sm.routing.forward.expose-owner=true";
 
 	private final ExecutorService executor = Executors.newCachedThreadPool();
 
@@ -53,8 +53,8 @@ class LingerTests {
 	@BeforeEach
 	void start() {
 		String prefix = "/linger-" + System.nanoTime();
-		this.first = start(prefix, "p1", LINGER, TELL);
-		this.second = start(prefix, "p2", LINGER, TELL);
+		this.first = start(prefix, "p1", LINGER, EXPOSE_OWNER);
+		this.second = start(prefix, "p2", LINGER, EXPOSE_OWNER);
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(20))
 			.until(() -> this.first.handler().added.size() == 4 && this.second.handler().added.size() == 4
@@ -90,16 +90,16 @@ class LingerTests {
 	void forwardsAndSaysThatItLeavesUntilNobodyAsks() throws Exception {
 		HttpClient client = HttpClient.newHttpClient();
 		// loads the client, which must ask again within a second from here on
-		HttpResponse<String> answer = get(client);
+		HttpResponse<String> response = get(client);
 		CompletableFuture<Void> stopped = CompletableFuture.runAsync(this.first::close, this.executor);
-		while (this.second.manager().held().size() < 8 || answer.headers().firstValue("Sm-Leaving").isEmpty()) {
-			answer = get(client);
+		while (this.second.manager().held().size() < 8 || response.headers().firstValue("Sm-Leaving").isEmpty()) {
+			response = get(client);
 		}
-		answer = get(client);
-		assertThat(answer.statusCode()).isEqualTo(200);
-		assertThat(answer.body()).contains("\"at\":\"p2\"");
-		assertThat(answer.headers().firstValue("Connection")).contains("close");
-		assertThat(answer.headers().allValues("Sm-Leaving")).containsExactly("true");
+		response = get(client);
+		assertThat(response.statusCode()).isEqualTo(200);
+		assertThat(response.body()).contains("\"at\":\"p2\"");
+		assertThat(response.headers().firstValue("Connection")).contains("close");
+		assertThat(response.headers().allValues("Sm-Leaving")).containsExactly("true");
 		stopped.join();
 	}
 

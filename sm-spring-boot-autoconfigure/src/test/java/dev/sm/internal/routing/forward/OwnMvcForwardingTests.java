@@ -79,9 +79,9 @@ class OwnMvcForwardingTests {
 	void aMethodThatHasLostItsShardIsAskedAgain() throws Exception {
 		String shard = first.manager().held().iterator().next().id();
 		first.controller().notHeldFor = shard;
-		HttpResponse<String> answer = get(first, "/lost/" + shard);
-		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(answer.body()).contains("{\"error\":");
+		HttpResponse<String> response = get(first, "/lost/" + shard);
+		assertThat(response.statusCode()).isEqualTo(503);
+		assertThat(response.body()).contains("{\"error\":");
 		assertThat(get(first, "/lost/" + shard).body()).isEqualTo("p1");
 	}
 

@@ -50,9 +50,9 @@ class TrustedOwnerTests {
 	void whatTheBundleTrustsIsForwardedTo() throws Exception {
 		start("sm.routing.forward.ssl.bundle=instances");
 		for (RoutedApplication instance : this.instances) {
-			HttpResponse<String> answer = post(instance);
-			assertThat(answer.statusCode()).isEqualTo(201);
-			assertThat(answer.headers().firstValue("X-At"))
+			HttpResponse<String> response = post(instance);
+			assertThat(response.statusCode()).isEqualTo(201);
+			assertThat(response.headers().firstValue("X-At"))
 				.contains(instance.manager().assignment().owners().get("0").participantId());
 		}
 	}
@@ -61,23 +61,23 @@ class TrustedOwnerTests {
 	void anOwnerThatIsNotTrustedIsSentNothing() throws Exception {
 		start("sm.routing.forward.ssl.bundle=");
 		RoutedApplication wrong = this.instances.get(this.instances.get(0).handler().added.contains("0") ? 1 : 0);
-		HttpResponse<String> answer = post(wrong);
-		assertThat(answer.statusCode()).isEqualTo(503);
-		assertThat(answer.body()).contains("did not respond");
+		HttpResponse<String> response = post(wrong);
+		assertThat(response.statusCode()).isEqualTo(503);
+		assertThat(response.body()).contains("did not respond");
 	}
 
 	@Test
 	void anOwnerWhoseAddressSaysTlsAndThatHasNoneIsNamed(CapturedOutput output) throws Exception {
-		HttpResponse<String> answer = misnamed("https:", "http:");
-		assertThat(answer.statusCode()).isEqualTo(503);
+		HttpResponse<String> response = misnamed("https:", "http:");
+		assertThat(response.statusCode()).isEqualTo(503);
 		assertThat(output).contains("does not use TLS. Its 'sm.participant.address' must begin with 'http:'");
 	}
 
 	@Test
 	void anOwnerThatHasTlsAndWhoseAddressSaysNoneIsNamed(CapturedOutput output) throws Exception {
-		HttpResponse<String> answer = misnamed("http:", "https:");
-		assertThat(answer.statusCode()).isEqualTo(502);
-		assertThat(answer.body()).contains("uses TLS, but its address begins with 'http:'");
+		HttpResponse<String> response = misnamed("http:", "https:");
+		assertThat(response.statusCode()).isEqualTo(502);
+		assertThat(response.body()).contains("uses TLS, but its address begins with 'http:'");
 		assertThat(output).contains("uses TLS. Its 'sm.participant.address' must begin with 'https:'");
 	}
 

@@ -105,20 +105,20 @@ class WebFluxKindsTests {
 	void aMethodMayAnswerWhileItReads() throws Exception {
 		byte[] body = new byte[20_000_000];
 		new Random(1).nextBytes(body);
-		HttpResponse<byte[]> answer = client.send(
+		HttpResponse<byte[]> response = client.send(
 				request(other, "/copy/" + shards.get(0)).POST(BodyPublishers.ofByteArray(body)).build(),
 				BodyHandlers.ofByteArray());
-		assertThat(answer.body()).isEqualTo(body);
+		assertThat(response.body()).isEqualTo(body);
 	}
 
 	@Test
 	void aFormArrives() throws Exception {
-		HttpResponse<String> answer = client
+		HttpResponse<String> response = client
 			.send(request(other, "/body/" + shards.get(0)).header("Content-Type", "application/x-www-form-urlencoded")
 				.POST(BodyPublishers.ofString("a=1&b=2"))
 				.build(), BodyHandlers.ofString());
-		assertThat(answer.body()).startsWith("7 ");
-		assertThat(answer.headers().firstValue("X-At")).contains("p1");
+		assertThat(response.body()).startsWith("7 ");
+		assertThat(response.headers().firstValue("X-At")).contains("p1");
 	}
 
 	@Test
@@ -151,18 +151,18 @@ class WebFluxKindsTests {
 
 	@Test
 	void aSocketThatTheOwnerRejectsIsNoSocket() throws Exception {
-		String answer = raw(other, "GET /seen/" + shards.get(0)
+		String response = raw(other, "GET /seen/" + shards.get(0)
 				+ " HTTP/1.1\r\nHost: a\r\nConnection: Upgrade, close\r\n"
 				+ "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n");
-		assertThat(answer).startsWith("HTTP/1.1 200");
+		assertThat(response).startsWith("HTTP/1.1 200");
 	}
 
 	private static HttpRequest.Builder request(RoutedApplication instance, String path) {
 		return HttpRequest.newBuilder(URI.create(instance.url() + path)).timeout(Duration.ofSeconds(20));
 	}
 
-	private static String body(String answer) {
-		return answer.substring(answer.indexOf("\r\n\r\n"));
+	private static String body(String response) {
+		return response.substring(response.indexOf("\r\n\r\n"));
 	}
 
 	private static String raw(RoutedApplication instance, String request) throws IOException {

@@ -47,9 +47,9 @@ class WebFluxRoutingTests {
 					HttpRequest post = HttpRequest.newBuilder(URI.create(instance.url() + "/body/" + shard))
 						.POST(BodyPublishers.ofString("{\"a\":1}"))
 						.build();
-					HttpResponse<String> answer = this.client.send(post, BodyHandlers.ofString());
-					assertThat(answer.body()).startsWith("7 ");
-					assertThat(answer.headers().firstValue("X-At"))
+					HttpResponse<String> response = this.client.send(post, BodyHandlers.ofString());
+					assertThat(response.body()).startsWith("7 ");
+					assertThat(response.headers().firstValue("X-At"))
 						.contains(first.manager().assignment().owners().get(Integer.toString(shard)).participantId());
 				}
 			}

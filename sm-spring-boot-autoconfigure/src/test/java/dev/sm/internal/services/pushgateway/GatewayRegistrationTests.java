@@ -64,10 +64,10 @@ class GatewayRegistrationTests {
 	}
 
 	private void put(String path, String body) throws Exception {
-		HttpResponse<String> answer = this.http.send(
+		HttpResponse<String> response = this.http.send(
 				HttpRequest.newBuilder(uri(path)).PUT(HttpRequest.BodyPublishers.ofString(body)).build(),
 				HttpResponse.BodyHandlers.ofString());
-		assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+		assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
 	}
 
 	private Map<String, Object> agent(String what) throws Exception {
