@@ -29,7 +29,7 @@ create table if not exists sm_fence (
 	epoch bigint not null
 ) engine = InnoDB row_format = dynamic;
 
-create table if not exists sm_pass (
+create table if not exists sm_writer_lease (
 	id varbinary(64) not null primary key,
 	holder varbinary(2048) not null,
 	seen_at bigint not null

@@ -45,16 +45,16 @@ final class ExpiredRowSweeper {
 
 	/**
 	 * Sweeps once.
-	 * @param pass the current writer lease, or {@code null} to do nothing
+	 * @param lease the current writer lease, or {@code null} to do nothing
 	 */
-	void run(byte @Nullable [] pass) {
-		if (pass == null) {
+	void run(byte @Nullable [] lease) {
+		if (lease == null) {
 			return;
 		}
 		try {
 			sweep("sm_entry", "entry_key");
 			sweep("sm_staged", "token");
-			touch(pass);
+			touch(lease);
 		}
 		catch (SQLException | RuntimeException ex) {
 			logger.debug("Could not remove expired values from node '{}'. Retrying", this.node, ex);
@@ -85,19 +85,19 @@ final class ExpiredRowSweeper {
 		}
 	}
 
-	private void touch(byte[] pass) throws SQLException {
+	private void touch(byte[] lease) throws SQLException {
 		long now = System.nanoTime();
-		if (pass == this.touched && now - this.touchedAt < TOUCH) {
+		if (lease == this.touched && now - this.touchedAt < TOUCH) {
 			return;
 		}
 		try (Connection connection = this.connections.command()) {
 			JdbcSession session = new JdbcSession(connection, this.dialect);
-			WriterLeases passes = new WriterLeases(session);
-			passes.touch(pass);
-			passes.forget(FORGOTTEN);
+			WriterLeases leases = new WriterLeases(session);
+			leases.touch(lease);
+			leases.forget(FORGOTTEN);
 			session.commit();
 		}
-		this.touched = pass;
+		this.touched = lease;
 		this.touchedAt = now;
 	}
 

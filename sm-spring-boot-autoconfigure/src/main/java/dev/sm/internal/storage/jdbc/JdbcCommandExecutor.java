@@ -51,7 +51,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 
 	private final Set<JdbcCall<?>> pending = ConcurrentHashMap.newKeySet();
 
-	private final WriterLeaseHolder passes;
+	private final WriterLeaseHolder leases;
 
 	private volatile boolean closed;
 
@@ -67,7 +67,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-jdbc-timer-" + node));
 		this.timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
 		this.timer.setRemoveOnCancelPolicy(true);
-		this.passes = new WriterLeaseHolder(node, errors, desk, this.timer);
+		this.leases = new WriterLeaseHolder(node, errors, desk, this.timer);
 	}
 
 	/** Returns the class loader that contains the application's JDBC drivers. */
@@ -79,7 +79,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 	/** Schedules sweeps at a fixed interval, with a random initial delay. */
 	void sweep(ExpiredRowSweeper sweep, Duration interval) {
 		long millis = Math.max(1, interval.toMillis());
-		this.timer.scheduleWithFixedDelay(() -> sweep.run(this.passes.pass()),
+		this.timer.scheduleWithFixedDelay(() -> sweep.run(this.leases.lease()),
 				ThreadLocalRandom.current().nextLong(millis), millis, TimeUnit.MILLISECONDS);
 	}
 
@@ -106,12 +106,12 @@ final class JdbcCommandExecutor implements AutoCloseable {
 	}
 
 	private void begin(JdbcCall<?> call) {
-		byte[] pass = this.passes.pass();
-		if (pass != null) {
-			submit(call, pass);
+		byte[] lease = this.leases.lease();
+		if (lease != null) {
+			submit(call, lease);
 			return;
 		}
-		this.passes.issued().whenComplete((issued, error) -> {
+		this.leases.issued().whenComplete((issued, error) -> {
 			if (error != null) {
 				call.completeExceptionally(error);
 			}
@@ -121,9 +121,9 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		});
 	}
 
-	private void submit(JdbcCall<?> call, byte[] pass) {
+	private void submit(JdbcCall<?> call, byte[] lease) {
 		try {
-			this.workers.execute(() -> run(call, pass));
+			this.workers.execute(() -> run(call, lease));
 		}
 		catch (RejectedExecutionException ex) {
 			call.completeExceptionally(this.closed ? closedException() : new NodeUnavailableException(
@@ -131,21 +131,21 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		}
 	}
 
-	private void run(JdbcCall<?> call, byte[] pass) {
+	private void run(JdbcCall<?> call, byte[] lease) {
 		if (call.isDone()) {
 			return;
 		}
 		try {
-			Object answer = attempt(call, pass);
+			Object answer = attempt(call, lease);
 			if (answer != null) {
 				call.answer(answer);
 				return;
 			}
-			this.passes.lost(pass);
+			this.leases.lost(lease);
 		}
 		catch (SQLException ex) {
 			if (JdbcErrors.connection(ex)) {
-				this.passes.lost(pass);
+				this.leases.lost(lease);
 			}
 			if (!JdbcErrors.again(ex) || call.attempt() >= MAX_ATTEMPTS) {
 				call.completeExceptionally(ex);
@@ -159,12 +159,12 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		begin(call);
 	}
 
-	private @Nullable Object attempt(JdbcCall<?> call, byte[] pass) throws SQLException {
+	private @Nullable Object attempt(JdbcCall<?> call, byte[] lease) throws SQLException {
 		try (Connection connection = this.connections.command()) {
 			JdbcSession session = new JdbcSession(connection, this.commands.dialect());
 			boolean ended = false;
 			try {
-				Object answer = this.commands.execute(session, pass, call);
+				Object answer = this.commands.execute(session, lease, call);
 				ended = true;
 				return answer;
 			}
@@ -189,7 +189,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 	@Override
 	public void close() {
 		this.closed = true;
-		this.passes.close();
+		this.leases.close();
 		this.timer.shutdownNow();
 		this.workers.shutdown();
 		this.pending.forEach((call) -> call.completeExceptionally(closedException()));

@@ -36,22 +36,22 @@ final class JdbcCommands {
 
 	/**
 	 * Executes a command.
-	 * @param pass the writer lease of this node's client
+	 * @param lease the writer lease of this node's client
 	 * @param call the command; cancelled before its commit if the caller no longer waits
 	 * @return the response, or {@code null} if the lease is invalid and nothing was done
 	 */
-	@Nullable Object execute(JdbcSession session, byte[] pass, JdbcCall<?> call) throws SQLException {
+	@Nullable Object execute(JdbcSession session, byte[] lease, JdbcCall<?> call) throws SQLException {
 		NodeCommand<?> command = call.command();
 		if (command instanceof NodeCommand.Get get) {
-			return ended(session, get(session, pass, get.keys()));
+			return ended(session, get(session, lease, get.keys()));
 		}
-		WriterLeases passes = new WriterLeases(session);
+		WriterLeases leases = new WriterLeases(session);
 		if (command instanceof MigrationCommand.Drain) {
-			passes.await(pass);
+			leases.await(lease);
 			return ended(session, true);
 		}
 		boolean reads = reads(command);
-		if (!(reads ? passes.good(pass) : passes.hold(pass))) {
+		if (!(reads ? leases.good(lease) : leases.hold(lease))) {
 			return ended(session, null);
 		}
 		return reads ? ended(session, read(session, command)) : write(session, call);
@@ -122,23 +122,24 @@ final class JdbcCommands {
 	/**
 	 * The same statement checks the lease, so that both results are from the same moment.
 	 */
-	private @Nullable List<byte @Nullable []> get(JdbcSession session, byte[] pass, List<byte[]> keys)
+	private @Nullable List<byte @Nullable []> get(JdbcSession session, byte[] lease, List<byte[]> keys)
 			throws SQLException {
 		Map<ByteBuffer, Optional<byte[]>> found = new HashMap<>();
 		for (List<byte[]> chunk : ParameterBatches.filled(keys)) {
 			List<Object> parameters = new ArrayList<>(chunk);
-			parameters.add(pass);
-			List<Boolean> rows = session
-				.query("select e.entry_key, e.entry_value from sm_pass p left join sm_entry e on e.entry_key in ("
-						+ Dialect.list(chunk.size(), "?") + ") and (e.expires_at is null or e.expires_at > "
-						+ session.now() + ") where p.id = ?", (row) -> {
-							byte[] key = row.getBytes(1);
-							byte[] value = row.getBytes(2);
-							if (key != null) {
-								found.put(ByteBuffer.wrap(key), Optional.of((value != null) ? value : new byte[0]));
-							}
-							return true;
-						}, parameters);
+			parameters.add(lease);
+			List<Boolean> rows = session.query(
+					"select e.entry_key, e.entry_value from sm_writer_lease l left join sm_entry e on e.entry_key in ("
+							+ Dialect.list(chunk.size(), "?") + ") and (e.expires_at is null or e.expires_at > "
+							+ session.now() + ") where l.id = ?",
+					(row) -> {
+						byte[] key = row.getBytes(1);
+						byte[] value = row.getBytes(2);
+						if (key != null) {
+							found.put(ByteBuffer.wrap(key), Optional.of((value != null) ? value : new byte[0]));
+						}
+						return true;
+					}, parameters);
 			if (rows.isEmpty()) {
 				return null;
 			}

@@ -37,7 +37,7 @@ final class WriterLeaseHolder {
 
 	private final ScheduledExecutorService timer;
 
-	private volatile byte @Nullable [] pass;
+	private volatile byte @Nullable [] lease;
 
 	private byte @Nullable [] last;
 
@@ -56,8 +56,8 @@ final class WriterLeaseHolder {
 		this.timer = timer;
 	}
 
-	byte @Nullable [] pass() {
-		return this.pass;
+	byte @Nullable [] lease() {
+		return this.lease;
 	}
 
 	/** Returns the lease, once the attempt in progress has succeeded. */
@@ -65,8 +65,8 @@ final class WriterLeaseHolder {
 		if (this.closed) {
 			return CompletableFuture.failedFuture(closedException());
 		}
-		if (this.pass != null) {
-			return CompletableFuture.completedFuture(this.pass);
+		if (this.lease != null) {
+			return CompletableFuture.completedFuture(this.lease);
 		}
 		if (this.failure != null) {
 			return CompletableFuture.failedFuture(this.errors.notConnected(this.failure));
@@ -81,11 +81,11 @@ final class WriterLeaseHolder {
 	}
 
 	/** Reports a lease that was rejected, or whose server may have changed. */
-	synchronized void lost(byte[] pass) {
-		if (this.pass != pass || this.closed) {
+	synchronized void lost(byte[] lease) {
+		if (this.lease != lease || this.closed) {
 			return;
 		}
-		this.pass = null;
+		this.lease = null;
 		this.failures = 0;
 		this.waiting = new ArrayList<>();
 		schedule(0);
@@ -95,7 +95,7 @@ final class WriterLeaseHolder {
 		List<CompletableFuture<byte[]>> abandoned;
 		synchronized (this) {
 			this.closed = true;
-			this.pass = null;
+			this.lease = null;
 			abandoned = takeWaiting();
 		}
 		abandoned.forEach((waiter) -> waiter.completeExceptionally(closedException()));
@@ -144,7 +144,7 @@ final class WriterLeaseHolder {
 			if (this.failure != null) {
 				logger.info("Node '{}' is connected again", this.node);
 			}
-			this.pass = issued;
+			this.lease = issued;
 			this.last = issued;
 			this.failure = null;
 			waiters = takeWaiting();

@@ -49,36 +49,37 @@ final class WriterLeaseIssuer implements WriterLeaseHolder.Desk {
 
 	@Override
 	public CompletionStage<byte[]> issue(byte @Nullable [] before) throws SQLException {
-		byte[] pass = JdbcSession.bytes(UUID.randomUUID().toString());
+		byte[] lease = JdbcSession.bytes(UUID.randomUUID().toString());
 		Optional<NodeRecord> record = Optional.empty();
 		ConnectionGuard asked = this.guard;
 		try (Connection connection = this.connections.command()) {
 			prepare(connection);
 			JdbcSession session = new JdbcSession(connection, this.commands.dialect());
-			WriterLeases passes = new WriterLeases(session);
-			if (before != null && passes.good(before)) {
+			WriterLeases leases = new WriterLeases(session);
+			if (before != null && leases.good(before)) {
 				session.rollback();
 				return CompletableFuture.completedFuture(before);
 			}
-			removeRefused(passes);
-			passes.create(pass, (asked != null) ? asked.connectionName() : this.stranger);
+			removeRefused(leases);
+			leases.create(lease, (asked != null) ? asked.connectionName() : this.stranger);
 			session.commit();
 			if (asked != null) {
-				record = passes.record(asked.pool());
+				record = leases.record(asked.pool());
 				session.rollback();
 			}
 		}
-		return (asked != null) ? asked.admit(record).thenApply((admitted) -> pass).whenComplete((admitted, failure) -> {
-			if (failure != null) {
-				this.refused = pass;
-			}
-		}) : CompletableFuture.completedFuture(pass);
+		return (asked != null)
+				? asked.admit(record).thenApply((admitted) -> lease).whenComplete((admitted, failure) -> {
+					if (failure != null) {
+						this.refused = lease;
+					}
+				}) : CompletableFuture.completedFuture(lease);
 	}
 
-	private void removeRefused(WriterLeases passes) throws SQLException {
+	private void removeRefused(WriterLeases leases) throws SQLException {
 		byte[] before = this.refused;
 		if (before != null) {
-			passes.remove(before);
+			leases.remove(before);
 			this.refused = null;
 		}
 	}

@@ -23,27 +23,29 @@ final class WriterLeases {
 	}
 
 	/** Whether a lease is valid. */
-	boolean good(byte[] pass) throws SQLException {
-		return this.session.exists("select 1 from sm_pass where id = ?", pass);
+	boolean good(byte[] lease) throws SQLException {
+		return this.session.exists("select 1 from sm_writer_lease where id = ?", lease);
 	}
 
 	/** Whether a lease is valid, and remains so until the commit. */
-	boolean hold(byte[] pass) throws SQLException {
-		return this.session.exists("select 1 from sm_pass where id = ?" + this.session.dialect().share(), pass);
+	boolean hold(byte[] lease) throws SQLException {
+		return this.session.exists("select 1 from sm_writer_lease where id = ?" + this.session.dialect().share(),
+				lease);
 	}
 
 	/** Waits for all transactions that hold a lease. */
-	void await(byte[] pass) throws SQLException {
-		this.session.exists("select 1 from sm_pass where id = ? for update", pass);
+	void await(byte[] lease) throws SQLException {
+		this.session.exists("select 1 from sm_writer_lease where id = ? for update", lease);
 	}
 
-	void create(byte[] pass, String holder) throws SQLException {
-		this.session.update("insert into sm_pass (id, holder, seen_at) values (?, ?, " + this.session.now() + ")", pass,
+	void create(byte[] lease, String holder) throws SQLException {
+		this.session.update(
+				"insert into sm_writer_lease (id, holder, seen_at) values (?, ?, " + this.session.now() + ")", lease,
 				holder);
 	}
 
-	void remove(byte[] pass) throws SQLException {
-		this.session.update("delete from sm_pass where id = ?", pass);
+	void remove(byte[] lease) throws SQLException {
+		this.session.update("delete from sm_writer_lease where id = ?", lease);
 	}
 
 	Optional<NodeRecord> record(String pool) throws SQLException {
@@ -60,22 +62,22 @@ final class WriterLeases {
 		}
 		List<byte[]> ended = new ArrayList<>();
 		this.session.query(
-				"select id, holder from sm_pass where holder >= ?" + ((end != null) ? " and holder < ?" : ""),
+				"select id, holder from sm_writer_lease where holder >= ?" + ((end != null) ? " and holder < ?" : ""),
 				(row) -> !cut.keep().contains(JdbcSession.text(row.getBytes(2))) && ended.add(row.getBytes(1)), range);
-		for (byte[] pass : ended) {
-			remove(pass);
+		for (byte[] lease : ended) {
+			remove(lease);
 		}
 		return ended.size();
 	}
 
 	/** Records that a lease is in use. */
-	void touch(byte[] pass) throws SQLException {
-		this.session.update("update sm_pass set seen_at = " + this.session.now() + " where id = ?", pass);
+	void touch(byte[] lease) throws SQLException {
+		this.session.update("update sm_writer_lease set seen_at = " + this.session.now() + " where id = ?", lease);
 	}
 
 	/** Removes leases that were not used for some time. */
 	void forget(long millis) throws SQLException {
-		this.session.update("delete from sm_pass where seen_at < " + this.session.now() + " - ?", millis);
+		this.session.update("delete from sm_writer_lease where seen_at < " + this.session.now() + " - ?", millis);
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.sm.internal.storage.memory;
 
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import dev.sm.storage.NodeConfig;
@@ -23,7 +24,7 @@ public final class MemoryNodeFactory implements NodeFactory {
 
 	/** Creates a factory whose nodes use the JVM's monotonic clock. */
 	public MemoryNodeFactory() {
-		this(MemoryClockDriver::millis);
+		this(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 	}
 
 	/**

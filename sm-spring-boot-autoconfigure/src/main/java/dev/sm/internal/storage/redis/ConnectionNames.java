@@ -59,22 +59,22 @@ final class ConnectionNames {
 	/**
 	 * Names a new connection, reads the record and asks the guard whether the connection
 	 * may be used.
-	 * @param link the connection, which is closed if the guard rejects it
+	 * @param connection the connection, which is closed if the guard rejects it
 	 */
-	CompletionStage<NodeConnection> admit(NodeConnection link) {
+	CompletionStage<NodeConnection> admit(NodeConnection connection) {
 		ConnectionGuard asked = this.guard;
-		if (asked == null || link.cluster() != null) {
-			return CompletableFuture.completedFuture(link);
+		if (asked == null || connection.cluster() != null) {
+			return CompletableFuture.completedFuture(connection);
 		}
-		return link.commands()
+		return connection.commands()
 			.clientSetname(bytes(asked.connectionName()))
 			.handle((named, error) -> error)
-			.thenCompose((error) -> (error == null) ? admitNamed(asked, link.commands()) : without(error))
+			.thenCompose((error) -> (error == null) ? admitNamed(asked, connection.commands()) : without(error))
 			.handle((admitted, error) -> {
 				if (error == null) {
-					return CompletableFuture.completedFuture(link);
+					return CompletableFuture.completedFuture(connection);
 				}
-				link.connection().closeAsync();
+				connection.lettuce().closeAsync();
 				return CompletableFuture.<NodeConnection>failedFuture(Futures.unwrap(error));
 			})
 			.thenCompose((settled) -> settled);

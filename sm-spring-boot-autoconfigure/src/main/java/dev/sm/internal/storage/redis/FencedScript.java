@@ -79,8 +79,8 @@ enum FencedScript {
 	}
 
 	/** Runs the script. */
-	<T> CompletableFuture<T> run(NodeConnection link, Fence fence, List<byte[]> keys, List<byte[]> arguments) {
-		return this.script.run(link, prepend(fenceKey(fence), keys),
+	<T> CompletableFuture<T> run(NodeConnection connection, Fence fence, List<byte[]> keys, List<byte[]> arguments) {
+		return this.script.run(connection, prepend(fenceKey(fence), keys),
 				prepend(DecimalNumbers.encode(fence.epoch()), arguments));
 	}
 

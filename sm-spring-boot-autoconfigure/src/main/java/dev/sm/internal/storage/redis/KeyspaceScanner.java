@@ -33,14 +33,14 @@ final class KeyspaceScanner {
 	private KeyspaceScanner() {
 	}
 
-	static CompletionStage<KeyspacePage> page(NodeConnection link, MigrationCommand.ScanKeys survey) {
+	static CompletionStage<KeyspacePage> page(NodeConnection connection, MigrationCommand.ScanKeys survey) {
 		ScanArgs arguments = ScanArgs.Builder.limit(survey.count());
-		return link.commands()
+		return connection.commands()
 			.scan(RedisScan.cursor(survey.cursor()), arguments)
-			.thenCompose((found) -> page(link, survey, found));
+			.thenCompose((found) -> page(connection, survey, found));
 	}
 
-	private static CompletionStage<KeyspacePage> page(NodeConnection link, MigrationCommand.ScanKeys survey,
+	private static CompletionStage<KeyspacePage> page(NodeConnection connection, MigrationCommand.ScanKeys survey,
 			KeyScanCursor<byte[]> found) {
 		String cursor = found.isFinished() ? ScanPage.END : found.getCursor();
 		byte[] own = StepCodec.bytes(survey.pool() + ":");
@@ -61,7 +61,7 @@ final class KeyspaceScanner {
 		if (marks.isEmpty()) {
 			return CompletableFuture.completedFuture(new KeyspacePage(cursor, keys, List.of(), staged));
 		}
-		return link.commands()
+		return connection.commands()
 			.mget(marks.toArray(byte[][]::new))
 			.thenApply((tokens) -> new KeyspacePage(cursor, keys, moves(survey.pool(), tokens), staged));
 	}
@@ -77,14 +77,14 @@ final class KeyspaceScanner {
 		return moves;
 	}
 
-	static CompletionStage<FencePage> fences(NodeConnection link, String cursor) {
+	static CompletionStage<FencePage> fences(NodeConnection connection, String cursor) {
 		ScanArgs arguments = ScanArgs.Builder.limit(1000).match(RedisScan.pattern(FENCE));
-		return link.commands().scan(RedisScan.cursor(cursor), arguments).thenCompose((found) -> {
+		return connection.commands().scan(RedisScan.cursor(cursor), arguments).thenCompose((found) -> {
 			String next = found.isFinished() ? ScanPage.END : found.getCursor();
 			if (found.getKeys().isEmpty()) {
 				return CompletableFuture.completedFuture(new FencePage(next, List.of()));
 			}
-			return link.commands()
+			return connection.commands()
 				.mget(found.getKeys().toArray(byte[][]::new))
 				.thenApply((epochs) -> new FencePage(next,
 						epochs.stream().filter(KeyValue::hasValue).map(KeyspaceScanner::fence).toList()));

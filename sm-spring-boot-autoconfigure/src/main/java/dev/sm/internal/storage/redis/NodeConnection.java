@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeConnection {
 
-	private final StatefulConnection<byte[], byte[]> connection;
+	private final StatefulConnection<byte[], byte[]> lettuce;
 
 	private final RedisClusterAsyncCommands<byte[], byte[]> commands;
 
@@ -21,17 +21,17 @@ final class NodeConnection {
 
 	@SuppressWarnings("unchecked")
 	NodeConnection(StatefulConnection<?, ?> connection) {
-		this.connection = (StatefulConnection<byte[], byte[]>) connection;
-		if (this.connection instanceof StatefulRedisClusterConnection<byte[], byte[]> cluster) {
+		this.lettuce = (StatefulConnection<byte[], byte[]>) connection;
+		if (this.lettuce instanceof StatefulRedisClusterConnection<byte[], byte[]> cluster) {
 			this.commands = cluster.async();
 		}
 		else {
-			this.commands = ((StatefulRedisConnection<byte[], byte[]>) this.connection).async();
+			this.commands = ((StatefulRedisConnection<byte[], byte[]>) this.lettuce).async();
 		}
 	}
 
-	StatefulConnection<byte[], byte[]> connection() {
-		return this.connection;
+	StatefulConnection<byte[], byte[]> lettuce() {
+		return this.lettuce;
 	}
 
 	RedisClusterAsyncCommands<byte[], byte[]> commands() {
@@ -43,7 +43,7 @@ final class NodeConnection {
 	 * @return the connection, or {@code null} if it is to a single server
 	 */
 	@Nullable StatefulRedisClusterConnection<byte[], byte[]> cluster() {
-		return (this.connection instanceof StatefulRedisClusterConnection<byte[], byte[]> cluster) ? cluster : null;
+		return (this.lettuce instanceof StatefulRedisClusterConnection<byte[], byte[]> cluster) ? cluster : null;
 	}
 
 	/** Whether the connection was abandoned because the server no longer responded. */

@@ -30,22 +30,22 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 
 	private final Function<T, R> mapper;
 
-	private final RedisConnectionManager driver;
+	private final RedisConnectionManager connections;
 
-	private final NodeConnection link;
+	private final NodeConnection connection;
 
 	private final long answersBefore;
 
 	private final long deadline;
 
-	ReadCommand(RedisConnectionManager driver, NodeConnection link, Command<byte[], byte[], T> command,
+	ReadCommand(RedisConnectionManager connections, NodeConnection connection, Command<byte[], byte[], T> command,
 			Function<T, R> mapper, long deadline) {
 		this.deadline = deadline;
-		this.driver = driver;
-		this.link = link;
+		this.connections = connections;
+		this.connection = connection;
 		this.command = command;
 		this.mapper = mapper;
-		this.answersBefore = link.answers();
+		this.answersBefore = connection.answers();
 	}
 
 	@Override
@@ -69,12 +69,12 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 			completeExceptionally(new RedisCommandExecutionException(output.getError()));
 			return;
 		}
-		this.link.answered();
+		this.connection.answered();
 		try {
 			complete(this.mapper.apply(output.get()));
 		}
 		catch (RuntimeException ex) {
-			super.completeExceptionally(RedisErrors.unexpected(this.driver.node(), ex));
+			super.completeExceptionally(RedisErrors.unexpected(this.connections.node(), ex));
 		}
 	}
 
@@ -85,10 +85,10 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 			return false;
 		}
 		// commands that are lost with a silent connection have timed out too
-		Throwable cause = (this.link.silent() && !(error instanceof RedisCommandExecutionException))
+		Throwable cause = (this.connection.silent() && !(error instanceof RedisCommandExecutionException))
 				? new TimeoutException("the connection was silent") : error;
-		this.driver.failed(this.link, this.answersBefore, cause);
-		return super.completeExceptionally(RedisErrors.translate(this.driver.node(), cause));
+		this.connections.failed(this.connection, this.answersBefore, cause);
+		return super.completeExceptionally(RedisErrors.translate(this.connections.node(), cause));
 	}
 
 	/** Called when the connection is closed. */

@@ -52,48 +52,49 @@ final class RedisCommands {
 
 	private final Duration timeout;
 
-	private final RedisConnectionManager driver;
+	private final RedisConnectionManager connections;
 
 	private final RedisMigration migration;
 
 	private final Function<Throwable, NodeException> failure = this::failure;
 
-	RedisCommands(String node, Duration timeout, RedisConnectionManager driver, ConnectionNames names) {
+	RedisCommands(String node, Duration timeout, RedisConnectionManager connections, ConnectionNames names) {
 		this.node = node;
 		this.timeout = timeout;
-		this.driver = driver;
+		this.connections = connections;
 		this.migration = new RedisMigration(node, names, this::guarded);
 
 	}
 
 	/** Lettuce throws an exception if it rejects a command before it is sent. */
 	@SuppressWarnings("unchecked")
-	<R> CompletionStage<R> send(NodeConnection link, NodeCommand<R> command) {
+	<R> CompletionStage<R> send(NodeConnection connection, NodeCommand<R> command) {
 		Fence fence = command.fence();
 		try {
 			if (command instanceof MigrationCommand<?> step) {
-				return (CompletionStage<R>) migration(link, step);
+				return (CompletionStage<R>) migration(connection, step);
 			}
-			return (CompletionStage<R>) ((fence != null) ? fenced(link, command, fence) : plain(link, command));
+			return (CompletionStage<R>) ((fence != null) ? fenced(connection, command, fence)
+					: plain(connection, command));
 		}
 		catch (RedisException ex) {
 			return CompletableFuture.failedFuture(failure(ex));
 		}
 	}
 
-	private CompletionStage<?> migration(NodeConnection link, MigrationCommand<?> command) {
-		if (link.cluster() != null) {
+	private CompletionStage<?> migration(NodeConnection connection, MigrationCommand<?> command) {
+		if (connection.cluster() != null) {
 			return CompletableFuture.failedFuture(new NodeCommandException(
 					"node '" + this.node + "' is a Redis Cluster, which does not support migrations."
 							+ " Configure its servers as nodes of the pool instead",
 					null));
 		}
-		return this.migration.send(link, command);
+		return this.migration.send(connection, command);
 	}
 
-	private <T extends @Nullable Object, R> CompletionStage<R> guarded(NodeConnection link, CompletionStage<T> answer,
-			MigrationCommand.@Nullable Guard guard, Function<T, R> mapper) {
-		Reply<T, R> reply = new Reply<>(this.driver, link, mapper, (error) -> {
+	private <T extends @Nullable Object, R> CompletionStage<R> guarded(NodeConnection connection,
+			CompletionStage<T> answer, MigrationCommand.@Nullable Guard guard, Function<T, R> mapper) {
+		Reply<T, R> reply = new Reply<>(this.connections, connection, mapper, (error) -> {
 			NodeException refused = (guard != null) ? RedisMigration.refusal(this.node, guard, error) : null;
 			return (refused != null) ? refused : failure(error);
 		});
@@ -104,100 +105,103 @@ final class RedisCommands {
 		return reply;
 	}
 
-	private CompletionStage<?> plain(NodeConnection link, NodeCommand<?> command) {
+	private CompletionStage<?> plain(NodeConnection connection, NodeCommand<?> command) {
 		if (command instanceof NodeCommand.Get get) {
-			return get(link, get.keys());
+			return get(connection, get.keys());
 		}
 		if (command instanceof NodeCommand.MultiGetWithTtl get) {
-			return reply(link, TimedGet.send(link, get.keys()), Function.identity());
+			return reply(connection, TimedGet.send(connection, get.keys()), Function.identity());
 		}
 		if (command instanceof NodeCommand.Put put) {
-			return reply(link, put(link, put.entries(), put.ttl()), (ignored) -> true);
+			return reply(connection, put(connection, put.entries(), put.ttl()), (ignored) -> true);
 		}
 		if (command instanceof NodeCommand.PutIfAbsent put) {
-			return reply(link, link.commands().set(put.entry().key(), put.entry().value(), arguments(put.ttl()).nx()),
+			return reply(connection,
+					connection.commands().set(put.entry().key(), put.entry().value(), arguments(put.ttl()).nx()),
 					"OK"::equals);
 		}
 		if (command instanceof NodeCommand.Delete delete) {
-			return reply(link, link.commands().unlink(delete.keys().toArray(byte[][]::new)), Function.identity());
+			return reply(connection, connection.commands().unlink(delete.keys().toArray(byte[][]::new)),
+					Function.identity());
 		}
 		if (command instanceof NodeCommand.Increment increment) {
-			return increment(link, increment);
+			return increment(connection, increment);
 		}
 		if (command instanceof NodeCommand.Expire expire) {
-			return reply(link, link.commands().pexpire(expire.key(), TimeToLive.toMillis(expire.ttl())),
+			return reply(connection, connection.commands().pexpire(expire.key(), TimeToLive.toMillis(expire.ttl())),
 					Function.identity());
 		}
 		if (command instanceof NodeCommand.Replace replace) {
-			return reply(link, limited(Script.REPLACE.<Long>run(link, new byte[][] { replace.key() },
+			return reply(connection, limited(Script.REPLACE.<Long>run(connection, new byte[][] { replace.key() },
 					replacement(replace).toArray(byte[][]::new))), RedisCommands::one);
 		}
 		if (command instanceof NodeCommand.GetWithTtl look) {
-			return reply(link, limited(Script.LOOK.<List<Object>>run(link, new byte[][] { look.key() }, new byte[0][])),
+			return reply(connection,
+					limited(Script.LOOK.<List<Object>>run(connection, new byte[][] { look.key() }, new byte[0][])),
 					RedisCommands::looked);
 		}
 		if (command instanceof NodeCommand.Scan scan) {
-			return scan(link, scan);
+			return scan(connection, scan);
 		}
 		if (command instanceof NodeCommand.Ping) {
-			return reply(link, link.commands().ping(), (ignored) -> true);
+			return reply(connection, connection.commands().ping(), (ignored) -> true);
 		}
 		return unknown(command);
 	}
 
-	private CompletionStage<?> fenced(NodeConnection link, NodeCommand<?> command, Fence fence) {
-		if (link.cluster() != null) {
+	private CompletionStage<?> fenced(NodeConnection connection, NodeCommand<?> command, Fence fence) {
+		if (connection.cluster() != null) {
 			return CompletableFuture.failedFuture(new NodeCommandException(
 					"node '" + this.node + "' is a Redis Cluster, which does not support fenced writes."
 							+ " Configure its servers as nodes of the pool instead",
 					null));
 		}
 		if (command instanceof NodeCommand.RaiseFence) {
-			return run(link, fence, FencedScript.RAISE, List.of(), List.of(), RedisCommands::one);
+			return run(connection, fence, FencedScript.RAISE, List.of(), List.of(), RedisCommands::one);
 		}
 		if (command instanceof NodeCommand.Put put) {
 			List<byte[]> arguments = new ArrayList<>(put.entries().size() + 1);
 			arguments.add(millis(put.ttl()));
 			put.entries().forEach((entry) -> arguments.add(entry.value()));
-			return run(link, fence, FencedScript.PUT, put.entries().stream().map(KeyValue::key).toList(), arguments,
-					RedisCommands::one);
+			return run(connection, fence, FencedScript.PUT, put.entries().stream().map(KeyValue::key).toList(),
+					arguments, RedisCommands::one);
 		}
 		if (command instanceof NodeCommand.PutIfAbsent put) {
-			return run(link, fence, FencedScript.PUT_IF_ABSENT, List.of(put.entry().key()),
+			return run(connection, fence, FencedScript.PUT_IF_ABSENT, List.of(put.entry().key()),
 					List.of(millis(put.ttl()), put.entry().value()), RedisCommands::one);
 		}
 		if (command instanceof NodeCommand.Delete delete) {
-			return this.<Long, Long>run(link, fence, FencedScript.DELETE, delete.keys(), List.of(),
+			return this.<Long, Long>run(connection, fence, FencedScript.DELETE, delete.keys(), List.of(),
 					Function.identity());
 		}
 		if (command instanceof NodeCommand.Increment increment) {
-			return this.<byte[], Long>run(link, fence, FencedScript.INCREMENT, List.of(increment.key()),
+			return this.<byte[], Long>run(connection, fence, FencedScript.INCREMENT, List.of(increment.key()),
 					List.of(DecimalNumbers.encode(increment.delta()), millis(increment.ttl())), RedisCommands::number);
 		}
 		if (command instanceof NodeCommand.Replace replace) {
-			return run(link, fence, FencedScript.REPLACE, List.of(replace.key()), replacement(replace),
+			return run(connection, fence, FencedScript.REPLACE, List.of(replace.key()), replacement(replace),
 					RedisCommands::one);
 		}
 		if (command instanceof NodeCommand.Expire expire) {
-			return run(link, fence, FencedScript.EXPIRE, List.of(expire.key()), List.of(millis(expire.ttl())),
+			return run(connection, fence, FencedScript.EXPIRE, List.of(expire.key()), List.of(millis(expire.ttl())),
 					RedisCommands::one);
 		}
 		return unknown(command);
 	}
 
-	private CompletionStage<?> get(NodeConnection link, List<byte[]> keys) {
-		if (link.cluster() == null) {
+	private CompletionStage<?> get(NodeConnection connection, List<byte[]> keys) {
+		if (connection.cluster() == null) {
 			CommandArgs<byte[], byte[]> arguments = new CommandArgs<>(ByteArrayCodec.INSTANCE).addKeys(keys);
 			return (keys.size() == 1)
-					? call(link, CommandType.GET, new ValueOutput<>(ByteArrayCodec.INSTANCE), arguments,
+					? call(connection, CommandType.GET, new ValueOutput<>(ByteArrayCodec.INSTANCE), arguments,
 							Collections::singletonList)
-					: call(link, CommandType.MGET, new ValueListOutput<>(ByteArrayCodec.INSTANCE), arguments,
+					: call(connection, CommandType.MGET, new ValueListOutput<>(ByteArrayCodec.INSTANCE), arguments,
 							(found) -> all(keys.size(), found));
 		}
 		if (keys.size() == 1) {
-			return reply(link, link.commands().get(keys.get(0)), Collections::singletonList);
+			return reply(connection, connection.commands().get(keys.get(0)), Collections::singletonList);
 		}
-		return reply(link, link.commands().mget(keys.toArray(byte[][]::new)), (found) -> {
+		return reply(connection, connection.commands().mget(keys.toArray(byte[][]::new)), (found) -> {
 			List<byte @Nullable []> values = new ArrayList<>(found.size());
 			found.forEach((entry) -> values.add(entry.getValueOrElse(null)));
 			return values;
@@ -211,33 +215,33 @@ final class RedisCommands {
 		return found;
 	}
 
-	private <T extends @Nullable Object, R> CompletionStage<R> call(NodeConnection link, CommandType type,
+	private <T extends @Nullable Object, R> CompletionStage<R> call(NodeConnection connection, CommandType type,
 			CommandOutput<byte[], byte[], T> output, CommandArgs<byte[], byte[]> arguments, Function<T, R> mapper) {
 		TimeoutScheduler deadlines = SharedClientResources.deadlines();
-		ReadCommand<T, R> call = new ReadCommand<>(this.driver, link, new Command<>(type, output, arguments), mapper,
-				deadlines.now() + this.timeout.toNanos());
+		ReadCommand<T, R> call = new ReadCommand<>(this.connections, connection, new Command<>(type, output, arguments),
+				mapper, deadlines.now() + this.timeout.toNanos());
 		deadlines.add(call);
-		link.connection().dispatch(call);
+		connection.lettuce().dispatch(call);
 		return call;
 	}
 
-	private CompletionStage<?> put(NodeConnection link, List<KeyValue> entries, @Nullable Duration ttl) {
+	private CompletionStage<?> put(NodeConnection connection, List<KeyValue> entries, @Nullable Duration ttl) {
 		if (entries.size() == 1) {
-			return link.commands().set(entries.get(0).key(), entries.get(0).value(), arguments(ttl));
+			return connection.commands().set(entries.get(0).key(), entries.get(0).value(), arguments(ttl));
 		}
 		if (ttl == null) {
 			Map<byte[], byte[]> values = new LinkedHashMap<>();
 			entries.forEach((entry) -> values.put(entry.key(), entry.value()));
-			return link.commands().mset(values);
+			return connection.commands().mset(values);
 		}
-		return putEach(link, entries, TimeToLive.toMillis(ttl));
+		return putEach(connection, entries, TimeToLive.toMillis(ttl));
 	}
 
 	/**
 	 * Redis has no command for several keys with a TTL, so several commands share a
 	 * write.
 	 */
-	private static CompletionStage<?> putEach(NodeConnection link, List<KeyValue> entries, long millis) {
+	private static CompletionStage<?> putEach(NodeConnection connection, List<KeyValue> entries, long millis) {
 		List<AsyncCommand<byte[], byte[], String>> commands = new ArrayList<>(entries.size());
 		for (KeyValue entry : entries) {
 			CommandArgs<byte[], byte[]> arguments = new CommandArgs<>(ByteArrayCodec.INSTANCE).addKey(entry.key())
@@ -247,16 +251,18 @@ final class RedisCommands {
 			commands.add(new AsyncCommand<>(
 					new Command<>(CommandType.SET, new StatusOutput<>(ByteArrayCodec.INSTANCE), arguments)));
 		}
-		link.connection().dispatch(commands);
+		connection.lettuce().dispatch(commands);
 		return CompletableFuture.allOf(commands.toArray(CompletableFuture[]::new));
 	}
 
-	private CompletionStage<Long> increment(NodeConnection link, NodeCommand.Increment increment) {
+	private CompletionStage<Long> increment(NodeConnection connection, NodeCommand.Increment increment) {
 		if (increment.ttl() == null) {
-			return reply(link, link.commands().incrby(increment.key(), increment.delta()), Function.identity());
+			return reply(connection, connection.commands().incrby(increment.key(), increment.delta()),
+					Function.identity());
 		}
 		byte[][] arguments = { DecimalNumbers.encode(increment.delta()), millis(increment.ttl()) };
-		return reply(link, limited(Script.INCREMENT.<byte[]>run(link, new byte[][] { increment.key() }, arguments)),
+		return reply(connection,
+				limited(Script.INCREMENT.<byte[]>run(connection, new byte[][] { increment.key() }, arguments)),
 				RedisCommands::number);
 	}
 
@@ -277,26 +283,26 @@ final class RedisCommands {
 				: ValueWithTtl.ABSENT;
 	}
 
-	private CompletionStage<ScanPage> scan(NodeConnection link, NodeCommand.Scan scan) {
-		if (!RedisScan.known(link, scan.cursor())) {
+	private CompletionStage<ScanPage> scan(NodeConnection connection, NodeCommand.Scan scan) {
+		if (!RedisScan.known(connection, scan.cursor())) {
 			return CompletableFuture.failedFuture(new NodeCommandException("node '" + this.node + "': '" + scan.cursor()
 					+ "' must be a cursor that this type of node returned", null));
 		}
-		return reply(link, RedisScan.page(link, scan), Function.identity());
+		return reply(connection, RedisScan.page(connection, scan), Function.identity());
 	}
 
-	private <T, R> CompletionStage<R> run(NodeConnection link, Fence fence, FencedScript script, List<byte[]> keys,
-			List<byte[]> arguments, Function<T, R> mapper) {
-		Reply<T, R> reply = new Reply<>(this.driver, link, mapper, (error) -> fencedFailure(fence, error));
-		script.<T>run(link, fence, keys, arguments)
+	private <T, R> CompletionStage<R> run(NodeConnection connection, Fence fence, FencedScript script,
+			List<byte[]> keys, List<byte[]> arguments, Function<T, R> mapper) {
+		Reply<T, R> reply = new Reply<>(this.connections, connection, mapper, (error) -> fencedFailure(fence, error));
+		script.<T>run(connection, fence, keys, arguments)
 			.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
 			.whenComplete(reply);
 		return reply;
 	}
 
-	private <T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection link, CompletionStage<T> answer,
-			Function<T, R> mapper) {
-		Reply<T, R> reply = new Reply<>(this.driver, link, mapper, this.failure);
+	private <T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection connection,
+			CompletionStage<T> answer, Function<T, R> mapper) {
+		Reply<T, R> reply = new Reply<>(this.connections, connection, mapper, this.failure);
 		answer.whenComplete(reply);
 		return reply;
 	}

@@ -55,7 +55,7 @@ final class RedisConnectionManager {
 
 	private final ConnectionFailures reasons;
 
-	private volatile @Nullable NodeConnection link;
+	private volatile @Nullable NodeConnection connection;
 
 	/** One future for each waiting command, in order; {@code null} if none may wait. */
 	private @Nullable List<CompletableFuture<NodeConnection>> waiting;
@@ -91,8 +91,8 @@ final class RedisConnectionManager {
 	 * Returns the connection, if it is open.
 	 * @return the connection or {@code null}
 	 */
-	@Nullable NodeConnection link() {
-		return this.link;
+	@Nullable NodeConnection connection() {
+		return this.connection;
 	}
 
 	/**
@@ -103,8 +103,8 @@ final class RedisConnectionManager {
 		if (this.closed) {
 			return CompletableFuture.failedFuture(closedException());
 		}
-		if (this.link != null) {
-			return CompletableFuture.completedFuture(this.link);
+		if (this.connection != null) {
+			return CompletableFuture.completedFuture(this.connection);
 		}
 		if (this.failure != null) {
 			return CompletableFuture.failedFuture(this.reasons.notConnected(this.failure));
@@ -123,19 +123,19 @@ final class RedisConnectionManager {
 	 * command was sent and the command has timed out, the connection may be half open and
 	 * is abandoned. So is, at intervals, a connection to a server that has become a
 	 * replica.
-	 * @param link the connection that the command was sent on
+	 * @param connection the connection that the command was sent on
 	 * @param answersBefore the number of the connection's responses when it was sent
 	 */
-	void failed(NodeConnection link, long answersBefore, Throwable error) {
+	void failed(NodeConnection connection, long answersBefore, Throwable error) {
 		if (Futures.unwrap(error) instanceof RedisCommandExecutionException) {
-			link.answered();
+			connection.answered();
 		}
-		boolean silent = RedisErrors.timedOut(error) && link.answers() == answersBefore;
+		boolean silent = RedisErrors.timedOut(error) && connection.answers() == answersBefore;
 		if (silent) {
-			link.fellSilent();
+			connection.fellSilent();
 		}
-		if (link.cluster() == null && (silent || (RedisErrors.movedAway(error) && mayMove()))) {
-			lost(link, error);
+		if (connection.cluster() == null && (silent || (RedisErrors.movedAway(error) && mayMove()))) {
+			lost(connection, error);
 		}
 	}
 
@@ -156,7 +156,7 @@ final class RedisConnectionManager {
 		CompletableFuture<@Nullable NodeConnection> underWay;
 		synchronized (this) {
 			this.closed = true;
-			this.link = null;
+			this.connection = null;
 			abandoned = takeWaiting();
 			underWay = this.attempt;
 		}
@@ -164,7 +164,7 @@ final class RedisConnectionManager {
 		abandoned.forEach((waiter) -> waiter.completeExceptionally(closedException()));
 		underWay.copy()
 			.completeOnTimeout(null, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-			.handle((link, ex) -> true)
+			.handle((connection, ex) -> true)
 			.join();
 	}
 
@@ -237,7 +237,7 @@ final class RedisConnectionManager {
 	private List<CompletableFuture<NodeConnection>> handOut(NodeConnection connected) {
 		synchronized (this) {
 			if (this.closed) {
-				connected.connection().closeAsync();
+				connected.lettuce().closeAsync();
 				return List.of();
 			}
 			if (this.waiting != null && !this.waiting.isEmpty()) {
@@ -248,7 +248,7 @@ final class RedisConnectionManager {
 			if (this.failure != null) {
 				logger.info("Node '{}' is connected again", this.node);
 			}
-			this.link = connected;
+			this.connection = connected;
 			this.failure = null;
 			this.again = false;
 			this.waiting = null;
@@ -266,7 +266,7 @@ final class RedisConnectionManager {
 	}
 
 	private void watch(NodeConnection connected) {
-		connected.connection().addListener(new RedisConnectionStateListener() {
+		connected.lettuce().addListener(new RedisConnectionStateListener() {
 
 			@Override
 			public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
@@ -274,7 +274,7 @@ final class RedisConnectionManager {
 			}
 
 		});
-		if (!connected.connection().isOpen()) {
+		if (!connected.lettuce().isOpen()) {
 			lost(connected, new NodeUnavailableException("the connection was closed", null));
 		}
 	}
@@ -282,17 +282,17 @@ final class RedisConnectionManager {
 	/** Fails the connection's commands; later ones wait for a new connection. */
 	private void lost(NodeConnection connected, Throwable error) {
 		synchronized (this) {
-			if (this.link != connected) {
+			if (this.connection != connected) {
 				return;
 			}
-			this.link = null;
+			this.connection = null;
 			if (connected.answers() > 0) {
 				this.failures = 0;
 				this.waiting = new ArrayList<>();
 			}
 		}
 		this.tracking.ended();
-		connected.connection().closeAsync();
+		connected.lettuce().closeAsync();
 		if (connected.answers() > 0) {
 			this.executor.execute(this::attempt);
 		}

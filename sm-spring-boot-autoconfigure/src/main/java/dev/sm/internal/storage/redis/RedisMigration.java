@@ -46,14 +46,14 @@ final class RedisMigration {
 		this.sender = sender;
 	}
 
-	CompletionStage<?> send(NodeConnection link, MigrationCommand<?> command) {
+	CompletionStage<?> send(NodeConnection connection, MigrationCommand<?> command) {
 		if (command instanceof MigrationCommand.ReadRecord read) {
-			return this.sender.reply(link, link.commands().hget(NODE, StepCodec.bytes(read.pool())), null,
+			return this.sender.reply(connection, connection.commands().hget(NODE, StepCodec.bytes(read.pool())), null,
 					RedisMigration::record);
 		}
 		if (command instanceof MigrationCommand.RaiseRecord raise) {
 			NodeRecord record = raise.record();
-			return this.<byte[], NodeRecord>run(link, MigrationScripts.RAISE,
+			return this.<byte[], NodeRecord>run(connection, MigrationScripts.RAISE,
 					new Guard(raise.pool(), record.migrationId()), List.of(),
 					List.of(StepCodec.bytes(record.stage().name()), StepCodec.bytes(record.placement())),
 					(text) -> NodeRecord.parse(StepCodec.text(text)));
@@ -62,31 +62,34 @@ final class RedisMigration {
 			List<byte[]> keys = new ArrayList<>();
 			List<byte[]> arguments = new ArrayList<>();
 			StepCodec.encode(step, keys, arguments);
-			return this.<List<Object>, Object>run(link, MigrationScripts.STEP, step.guard(), keys, arguments,
+			return this.<List<Object>, Object>run(connection, MigrationScripts.STEP, step.guard(), keys, arguments,
 					(answers) -> StepCodec.decode(this.node, step, answers));
 		}
 		if (command instanceof MigrationCommand.ScanKeys survey) {
-			return this.sender.reply(link, KeyspaceScanner.page(link, survey), null, Function.identity());
+			return this.sender.reply(connection, KeyspaceScanner.page(connection, survey), null, Function.identity());
 		}
 		if (command instanceof MigrationCommand.Measure measure) {
-			return this.sender.reply(link, RedisSize.of(this.node, link, measure.prefix()), null, Function.identity());
+			return this.sender.reply(connection, RedisSize.of(this.node, connection, measure.prefix()), null,
+					Function.identity());
 		}
 		if (command instanceof MigrationCommand.ListFences list) {
-			return this.sender.reply(link, KeyspaceScanner.fences(link, list.cursor()), null, Function.identity());
+			return this.sender.reply(connection, KeyspaceScanner.fences(connection, list.cursor()), null,
+					Function.identity());
 		}
 		if (command instanceof MigrationCommand.RaiseFences raise) {
-			return raiseFences(link, raise);
+			return raiseFences(connection, raise);
 		}
 		if (command instanceof MigrationCommand.CloseConnections cut) {
-			return this.sender.reply(link, this.names.cutOff(link.commands(), cut), null, Function.identity());
+			return this.sender.reply(connection, this.names.cutOff(connection.commands(), cut), null,
+					Function.identity());
 		}
 		if (command instanceof MigrationCommand.Drain) {
-			return this.sender.reply(link, this.names.drain(link.commands()), null, (ignored) -> true);
+			return this.sender.reply(connection, this.names.drain(connection.commands()), null, (ignored) -> true);
 		}
-		return move(link, command);
+		return move(connection, command);
 	}
 
-	private CompletionStage<?> move(NodeConnection link, MigrationCommand<?> command) {
+	private CompletionStage<?> move(NodeConnection connection, MigrationCommand<?> command) {
 		List<byte[]> keys = new ArrayList<>();
 		List<byte[]> arguments = new ArrayList<>();
 		if (command instanceof MigrationCommand.Peek peek) {
@@ -94,7 +97,7 @@ final class RedisMigration {
 				keys.add(key);
 				keys.add(StepCodec.moved(key));
 			});
-			return this.<List<Object>, Object>run(link, MigrationScripts.PEEK, peek.guard(), keys, arguments,
+			return this.<List<Object>, Object>run(connection, MigrationScripts.PEEK, peek.guard(), keys, arguments,
 					(answers) -> answers.stream().map((answer) -> peeked((List<?>) answer)).toList());
 		}
 		if (command instanceof MigrationCommand.Stage stage) {
@@ -105,7 +108,7 @@ final class RedisMigration {
 				arguments.add(copy.bytes());
 				arguments.add(DecimalNumbers.encode((copy.remaining() == KeyCopy.NEVER) ? 0 : copy.remaining()));
 			});
-			return run(link, MigrationScripts.STAGE, stage.guard(), keys, arguments, (done) -> true);
+			return run(connection, MigrationScripts.STAGE, stage.guard(), keys, arguments, (done) -> true);
 		}
 		if (command instanceof MigrationCommand.Mark mark) {
 			mark.markings().forEach((marking) -> {
@@ -116,7 +119,7 @@ final class RedisMigration {
 				arguments.add(DecimalNumbers.encode(marking.seen().expiresAt()));
 				arguments.add(StepCodec.bytes(marking.token()));
 			});
-			return this.<List<Object>, Object>run(link, MigrationScripts.MARK, mark.guard(), keys, arguments,
+			return this.<List<Object>, Object>run(connection, MigrationScripts.MARK, mark.guard(), keys, arguments,
 					(answers) -> answers.stream().map((answer) -> (Long) answer == 1).toList());
 		}
 		if (command instanceof MigrationCommand.Promote promote) {
@@ -125,7 +128,7 @@ final class RedisMigration {
 				keys.add(move.key());
 			});
 			arguments.add(flag(promote.settling()));
-			return run(link, MigrationScripts.PROMOTE, promote.guard(), keys, arguments, (done) -> true);
+			return run(connection, MigrationScripts.PROMOTE, promote.guard(), keys, arguments, (done) -> true);
 		}
 		if (command instanceof MigrationCommand.Unmark unmark) {
 			arguments.add(flag(unmark.settling()));
@@ -133,7 +136,7 @@ final class RedisMigration {
 				keys.add(StepCodec.moved(move.key()));
 				arguments.add(StepCodec.bytes(move.token()));
 			}
-			return run(link, MigrationScripts.UNMARK, unmark.guard(), keys, arguments, (done) -> true);
+			return run(connection, MigrationScripts.UNMARK, unmark.guard(), keys, arguments, (done) -> true);
 		}
 		MigrationCommand.Discard discard = (MigrationCommand.Discard) command;
 		discard.keys().forEach((key) -> {
@@ -141,10 +144,10 @@ final class RedisMigration {
 			keys.add(StepCodec.moved(key));
 		});
 		discard.tokens().forEach((token) -> keys.add(StepCodec.bytes(ReservedKeys.STAGE + token)));
-		return run(link, MigrationScripts.DISCARD, discard.guard(), keys, arguments, (done) -> true);
+		return run(connection, MigrationScripts.DISCARD, discard.guard(), keys, arguments, (done) -> true);
 	}
 
-	private CompletionStage<?> raiseFences(NodeConnection link, MigrationCommand.RaiseFences raise) {
+	private CompletionStage<?> raiseFences(NodeConnection connection, MigrationCommand.RaiseFences raise) {
 		if (raise.fences().isEmpty()) {
 			return CompletableFuture.completedFuture(true);
 		}
@@ -156,10 +159,11 @@ final class RedisMigration {
 			.stream()
 			.map((fence) -> DecimalNumbers.encode(fence.epoch()))
 			.toArray(byte[][]::new);
-		return this.sender.reply(link, MigrationScripts.FENCES.run(link, keys, epochs), null, (done) -> true);
+		return this.sender.reply(connection, MigrationScripts.FENCES.run(connection, keys, epochs), null,
+				(done) -> true);
 	}
 
-	private <T, R> CompletionStage<R> run(NodeConnection link, Script script, Guard guard, List<byte[]> keys,
+	private <T, R> CompletionStage<R> run(NodeConnection connection, Script script, Guard guard, List<byte[]> keys,
 			List<byte[]> arguments, Function<T, R> mapper) {
 		List<byte[]> allKeys = new ArrayList<>(keys.size() + 1);
 		allKeys.add(NODE);
@@ -168,8 +172,8 @@ final class RedisMigration {
 		all.add(StepCodec.bytes(guard.pool()));
 		all.add(DecimalNumbers.encode(guard.migrationId()));
 		all.addAll(arguments);
-		return this.sender.reply(link, script.<T>run(link, allKeys.toArray(byte[][]::new), all.toArray(byte[][]::new)),
-				guard, mapper);
+		return this.sender.reply(connection,
+				script.<T>run(connection, allKeys.toArray(byte[][]::new), all.toArray(byte[][]::new)), guard, mapper);
 	}
 
 	/**
@@ -212,7 +216,7 @@ final class RedisMigration {
 	 */
 	interface Sender {
 
-		<T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection link, CompletionStage<T> answer,
+		<T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection connection, CompletionStage<T> answer,
 				@Nullable Guard guard, Function<T, R> mapper);
 
 	}

@@ -27,7 +27,7 @@ final class RedisNode implements TrackingStorage {
 
 	private final RedisClients clients;
 
-	private final RedisConnectionManager driver;
+	private final RedisConnectionManager connections;
 
 	private final RedisCommands commands;
 
@@ -43,16 +43,16 @@ final class RedisNode implements TrackingStorage {
 		ConnectionNames names = new ConnectionNames(id, guard);
 		this.tracking = new RedisTracking(id);
 		this.clients = new RedisClients(settings, timeout, names);
-		this.driver = new RedisConnectionManager(id, this.clients::connect, names, this.tracking, this.reasons,
+		this.connections = new RedisConnectionManager(id, this.clients::connect, names, this.tracking, this.reasons,
 				SharedClientResources.connecting());
-		this.commands = new RedisCommands(id, timeout, this.driver, names);
+		this.commands = new RedisCommands(id, timeout, this.connections, names);
 
 	}
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
-		NodeConnection link = this.driver.link();
-		return (link != null) ? this.commands.send(link, command) : whenConnected(command);
+		NodeConnection connection = this.connections.connection();
+		return (connection != null) ? this.commands.send(connection, command) : whenConnected(command);
 	}
 
 	/**
@@ -65,12 +65,13 @@ final class RedisNode implements TrackingStorage {
 		pending.orTimeout(this.timeout.toMillis() * 9 / 10, TimeUnit.MILLISECONDS)
 			.whenComplete((value, error) -> settle(answer, value,
 					(error instanceof TimeoutException) ? this.reasons.late(error) : error));
-		this.driver.connected().whenComplete((link, error) -> {
+		this.connections.connected().whenComplete((connection, error) -> {
 			if (error != null) {
 				pending.completeExceptionally(error);
 			}
 			else if (!pending.isDone()) {
-				this.commands.send(link, command).whenComplete((value, failure) -> settle(pending, value, failure));
+				this.commands.send(connection, command)
+					.whenComplete((value, failure) -> settle(pending, value, failure));
 			}
 		});
 		return answer;
@@ -103,7 +104,7 @@ final class RedisNode implements TrackingStorage {
 	@Override
 	public void close() {
 
-		this.driver.close();
+		this.connections.close();
 		this.clients.close();
 	}
 

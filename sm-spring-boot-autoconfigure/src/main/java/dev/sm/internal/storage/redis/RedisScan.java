@@ -25,15 +25,15 @@ final class RedisScan {
 	 * Reads a page.
 	 * @param scan the command, with a {@linkplain #known known} cursor
 	 */
-	static CompletionStage<ScanPage> page(NodeConnection link, NodeCommand.Scan scan) {
-		StatefulRedisClusterConnection<byte[], byte[]> cluster = link.cluster();
+	static CompletionStage<ScanPage> page(NodeConnection connection, NodeCommand.Scan scan) {
+		StatefulRedisClusterConnection<byte[], byte[]> cluster = connection.cluster();
 		return (cluster != null) ? ClusterScan.page(cluster, scan)
-				: link.commands().scan(cursor(scan.cursor()), arguments(scan)).thenApply(RedisScan::page);
+				: connection.commands().scan(cursor(scan.cursor()), arguments(scan)).thenApply(RedisScan::page);
 	}
 
-	static boolean known(NodeConnection link, String cursor) {
+	static boolean known(NodeConnection connection, String cursor) {
 		return ScanPage.START.equals(cursor)
-				|| ((link.cluster() != null) ? ClusterScan.known(cursor) : cursor.matches("[0-9]{1,20}"));
+				|| ((connection.cluster() != null) ? ClusterScan.known(cursor) : cursor.matches("[0-9]{1,20}"));
 	}
 
 	static ScanCursor cursor(String cursor) {

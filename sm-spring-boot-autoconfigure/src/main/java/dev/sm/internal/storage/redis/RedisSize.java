@@ -28,19 +28,19 @@ final class RedisSize {
 	private RedisSize() {
 	}
 
-	static CompletionStage<NodeSize> of(String node, NodeConnection link, byte[] prefix) {
-		if (link.cluster() != null) {
+	static CompletionStage<NodeSize> of(String node, NodeConnection connection, byte[] prefix) {
+		if (connection.cluster() != null) {
 			return CompletableFuture.failedFuture(
 					new NodeCommandException("node '" + node + "' is a Redis Cluster, which cannot migrate", null));
 		}
-		CompletionStage<Long> all = link.commands().dbsize();
-		return link.commands()
+		CompletionStage<Long> all = connection.commands().dbsize();
+		return connection.commands()
 			.scan(ScanArgs.Builder.limit(SCANNED))
-			.thenCombine(all, (found, size) -> size(link, prefix, found, size))
+			.thenCombine(all, (found, size) -> size(connection, prefix, found, size))
 			.thenCompose((size) -> size);
 	}
 
-	private static CompletionStage<NodeSize> size(NodeConnection link, byte[] prefix, KeyScanCursor<byte[]> found,
+	private static CompletionStage<NodeSize> size(NodeConnection connection, byte[] prefix, KeyScanCursor<byte[]> found,
 			long all) {
 		List<byte[]> own = found.getKeys()
 			.stream()
@@ -50,7 +50,7 @@ final class RedisSize {
 				: Math.round((double) all * own.size() / Math.max(1, found.getKeys().size()));
 		List<CompletableFuture<Long>> measured = own.stream()
 			.limit(MEASURED)
-			.map((key) -> link.commands().memoryUsage(key))
+			.map((key) -> connection.commands().memoryUsage(key))
 			.map(RedisFuture::toCompletableFuture)
 			.toList();
 		return CompletableFuture.allOf(measured.toArray(CompletableFuture<?>[]::new))

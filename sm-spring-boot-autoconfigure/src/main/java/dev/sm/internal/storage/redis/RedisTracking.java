@@ -40,31 +40,32 @@ final class RedisTracking {
 	/**
 	 * Enables tracking on the server, if there is a listener. If the server rejects this,
 	 * the listener is never called.
-	 * @param link a new connection, not used yet; closed on failure
+	 * @param connection a new connection, not used yet; closed on failure
 	 * @return the same connection, ready for use
 	 */
-	CompletionStage<NodeConnection> begin(NodeConnection link) {
+	CompletionStage<NodeConnection> begin(NodeConnection connection) {
 		KeyTracking asked = this.told;
-		if (asked == null || !(link.connection() instanceof StatefulRedisConnection<byte[], byte[]> connection)) {
-			return CompletableFuture.completedFuture(link);
+		if (asked == null || !(connection.lettuce() instanceof StatefulRedisConnection<byte[], byte[]> server)) {
+			return CompletableFuture.completedFuture(connection);
 		}
-		connection.addListener((message) -> pushed(asked, message));
-		return link.commands()
+		server.addListener((message) -> pushed(asked, message));
+		return connection.commands()
 			.clientTracking(TrackingArgs.Builder.enabled())
-			.handle((done, error) -> settle(link, asked, error))
+			.handle((done, error) -> settle(connection, asked, error))
 			.thenCompose((settled) -> settled);
 	}
 
-	private CompletionStage<NodeConnection> settle(NodeConnection link, KeyTracking asked, @Nullable Throwable error) {
+	private CompletionStage<NodeConnection> settle(NodeConnection connection, KeyTracking asked,
+			@Nullable Throwable error) {
 		if (error == null) {
 			asked.onConnected();
-			return CompletableFuture.completedFuture(link);
+			return CompletableFuture.completedFuture(connection);
 		}
 		if (StaleConnectionKiller.refused(error)) {
 			warn(Futures.unwrap(error));
-			return CompletableFuture.completedFuture(link);
+			return CompletableFuture.completedFuture(connection);
 		}
-		link.connection().closeAsync();
+		connection.lettuce().closeAsync();
 		return CompletableFuture.failedFuture(Futures.unwrap(error));
 	}
 

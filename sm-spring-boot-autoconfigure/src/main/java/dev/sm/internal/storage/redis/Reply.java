@@ -21,19 +21,19 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 
 	private final Function<Throwable, NodeException> failure;
 
-	private final NodeConnection link;
+	private final NodeConnection connection;
 
 	private final long answersBefore;
 
-	private final RedisConnectionManager driver;
+	private final RedisConnectionManager connections;
 
-	Reply(RedisConnectionManager driver, NodeConnection link, Function<T, R> mapper,
+	Reply(RedisConnectionManager connections, NodeConnection connection, Function<T, R> mapper,
 			Function<Throwable, NodeException> failure) {
 		this.mapper = mapper;
 		this.failure = failure;
-		this.link = link;
-		this.driver = driver;
-		this.answersBefore = link.answers();
+		this.connection = connection;
+		this.connections = connections;
+		this.answersBefore = connection.answers();
 	}
 
 	@Override
@@ -42,17 +42,17 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 			fail(error);
 			return;
 		}
-		this.link.answered();
+		this.connection.answered();
 		try {
 			complete(this.mapper.apply(answer));
 		}
 		catch (RuntimeException ex) {
-			completeExceptionally(RedisErrors.unexpected(this.driver.node(), ex));
+			completeExceptionally(RedisErrors.unexpected(this.connections.node(), ex));
 		}
 	}
 
 	private void fail(Throwable error) {
-		this.driver.failed(this.link, this.answersBefore, error);
+		this.connections.failed(this.connection, this.answersBefore, error);
 		completeExceptionally(this.failure.apply(error));
 	}
 

@@ -53,13 +53,13 @@ final class Script {
 	}
 
 	/** Runs the script. */
-	<T> CompletableFuture<T> run(NodeConnection link, byte[][] keys, byte[][] arguments) {
-		CompletableFuture<T> first = link.commands()
+	<T> CompletableFuture<T> run(NodeConnection connection, byte[][] keys, byte[][] arguments) {
+		CompletableFuture<T> first = connection.commands()
 			.<T>evalsha(this.digest, this.type, keys, arguments)
 			.toCompletableFuture();
 		return first.exceptionallyCompose((error) -> {
 			if (Futures.unwrap(error) instanceof RedisNoScriptException) {
-				return link.commands().eval(this.text, this.type, keys, arguments);
+				return connection.commands().eval(this.text, this.type, keys, arguments);
 			}
 			return CompletableFuture.failedFuture(error);
 		});

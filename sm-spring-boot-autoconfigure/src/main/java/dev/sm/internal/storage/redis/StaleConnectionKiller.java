@@ -110,7 +110,7 @@ final class StaleConnectionKiller {
 			warn(Futures.unwrap(error));
 			return CompletableFuture.completedFuture(next);
 		}
-		next.connection().closeAsync();
+		next.lettuce().closeAsync();
 		return CompletableFuture.failedFuture(Futures.unwrap(error));
 	}
 

@@ -27,7 +27,7 @@ final class TimedGet {
 	private TimedGet() {
 	}
 
-	static CompletionStage<List<ValueWithTtl>> send(NodeConnection link, List<byte[]> keys) {
+	static CompletionStage<List<ValueWithTtl>> send(NodeConnection connection, List<byte[]> keys) {
 		List<RedisCommand<byte[], byte[], ?>> commands = new ArrayList<>(keys.size() + 1);
 		List<AsyncCommand<byte[], byte[], Long>> times = new ArrayList<>(keys.size());
 		for (byte[] key : keys) {
@@ -40,13 +40,13 @@ final class TimedGet {
 			AsyncCommand<byte[], byte[], byte[]> value = new AsyncCommand<>(new Command<>(CommandType.GET,
 					new ValueOutput<>(ByteArrayCodec.INSTANCE), arguments().addKey(keys.get(0))));
 			commands.add(value);
-			link.connection().dispatch(commands);
+			connection.lettuce().dispatch(commands);
 			return value.thenCombine(times.get(0), (found, time) -> List.of(looked(found, time)));
 		}
 		AsyncCommand<byte[], byte[], List<byte[]>> values = new AsyncCommand<>(new Command<>(CommandType.MGET,
 				new ValueListOutput<>(ByteArrayCodec.INSTANCE), arguments().addKeys(keys)));
 		commands.add(values);
-		link.connection().dispatch(commands);
+		connection.lettuce().dispatch(commands);
 		return values.thenCombine(CompletableFuture.allOf(times.toArray(CompletableFuture<?>[]::new)),
 				(found, all) -> answer(found, times));
 	}
