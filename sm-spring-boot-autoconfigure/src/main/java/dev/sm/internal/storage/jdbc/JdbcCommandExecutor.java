@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.storage.Reconnector;
 import dev.sm.internal.storage.ResponseThread;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
@@ -51,12 +52,12 @@ final class JdbcCommandExecutor implements AutoCloseable {
 
 	private final Set<JdbcCall<?>> pending = ConcurrentHashMap.newKeySet();
 
-	private final WriterLeaseHolder leases;
+	private final Reconnector<byte[]> leases;
 
 	private volatile boolean closed;
 
-	JdbcCommandExecutor(String node, JdbcConnections connections, JdbcCommands commands, JdbcErrors errors,
-			WriterLeaseHolder.Desk desk, Duration timeout, int threads) {
+	JdbcCommandExecutor(String node, JdbcConnections connections, JdbcCommands commands, WriterLeaseIssuer issuer,
+			Duration timeout, int threads) {
 		this.node = node;
 		this.connections = connections;
 		this.commands = commands;
@@ -67,19 +68,13 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-jdbc-timer-" + node));
 		this.timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
 		this.timer.setRemoveOnCancelPolicy(true);
-		this.leases = new WriterLeaseHolder(node, errors, desk, this.timer);
-	}
-
-	/** Returns the class loader that contains the application's JDBC drivers. */
-	static @Nullable ClassLoader classLoader() {
-		ClassLoader context = Thread.currentThread().getContextClassLoader();
-		return (context != null) ? context : JdbcCommandExecutor.class.getClassLoader();
+		this.leases = new Reconnector<>(node, issuer, this.timer);
 	}
 
 	/** Schedules sweeps at a fixed interval, with a random initial delay. */
 	void sweep(ExpiredRowSweeper sweep, Duration interval) {
 		long millis = Math.max(1, interval.toMillis());
-		this.timer.scheduleWithFixedDelay(() -> sweep.run(this.leases.lease()),
+		this.timer.scheduleWithFixedDelay(() -> sweep.run(this.leases.current()),
 				ThreadLocalRandom.current().nextLong(millis), millis, TimeUnit.MILLISECONDS);
 	}
 
@@ -106,12 +101,12 @@ final class JdbcCommandExecutor implements AutoCloseable {
 	}
 
 	private void begin(JdbcCall<?> call) {
-		byte[] lease = this.leases.lease();
+		byte[] lease = this.leases.current();
 		if (lease != null) {
 			submit(call, lease);
 			return;
 		}
-		this.leases.issued().whenComplete((issued, error) -> {
+		this.leases.connected().whenComplete((issued, error) -> {
 			if (error != null) {
 				call.completeExceptionally(error);
 			}

@@ -51,7 +51,7 @@ final class JdbcCommands {
 			return ended(session, true);
 		}
 		boolean reads = reads(command);
-		if (!(reads ? leases.good(lease) : leases.hold(lease))) {
+		if (!(reads ? leases.isValid(lease) : leases.hold(lease))) {
 			return ended(session, null);
 		}
 		return reads ? ended(session, read(session, command)) : write(session, call);

@@ -1,6 +1,7 @@
 package dev.sm.internal.storage.jdbc;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 
 import dev.sm.storage.NodeConfig;
@@ -44,21 +45,17 @@ public final class JdbcNodeFactory implements NodeFactory {
 	@Override
 	public NodeStorage create(NodeConfig config) {
 		JdbcUrl url = JdbcUrl.of(config);
-		DriverDataSource driver = DriverDataSource.of(config.id(), url, JdbcCommandExecutor.classLoader());
+		DriverDataSource dataSource = new DriverDataSource(config.id(), url);
 		JdbcErrors errors = new JdbcErrors(config);
 		JdbcCommands commands = new JdbcCommands(config.id(), url.dialect());
-		JdbcConnections connections = new JdbcConnections(config.id(), driver, url.dialect().session(config.timeout()),
-				config.timeout(), this.settings.connections() + 1);
-		WriterLeaseIssuer desk = new WriterLeaseIssuer(connections, commands, config.guard(), script(url));
-		JdbcCommandExecutor node = new JdbcCommandExecutor(config.id(), connections, commands, errors, desk,
+		JdbcConnections connections = new JdbcConnections(config.id(), dataSource,
+				url.dialect().session(config.timeout()), config.timeout(), this.settings.connections() + 1);
+		WriterLeaseIssuer issuer = new WriterLeaseIssuer(connections, url.dialect(), errors, config.guard(),
+				Objects.requireNonNullElse(this.settings.createTables(), url.embedded()));
+		JdbcCommandExecutor executor = new JdbcCommandExecutor(config.id(), connections, commands, issuer,
 				config.timeout(), this.settings.connections());
-		node.sweep(new ExpiredRowSweeper(config.id(), connections, url.dialect()), this.settings.sweepInterval());
-		return new JdbcNode(config.id(), connections, node, errors);
-	}
-
-	private @Nullable SchemaScript script(JdbcUrl url) {
-		Boolean create = this.settings.createTables();
-		return ((create != null) ? create : url.embedded()) ? new SchemaScript(url.dialect()) : null;
+		executor.sweep(new ExpiredRowSweeper(config.id(), connections, url.dialect()), this.settings.sweepInterval());
+		return new JdbcNode(config.id(), connections, executor, errors);
 	}
 
 	/**

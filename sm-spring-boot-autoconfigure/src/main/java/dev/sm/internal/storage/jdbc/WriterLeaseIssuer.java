@@ -7,89 +7,113 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import dev.sm.internal.storage.Reconnector;
 import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.NodeRecord;
+import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.datasource.init.ScriptException;
+import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
  * Issuer of writer leases: writes one into the database, then reads the pool's record and
  * asks the guard whether it may be used. In this order, an instance that changes the
  * phase in the meantime finds the lease and removes it.
  */
-final class WriterLeaseIssuer implements WriterLeaseHolder.Desk {
+final class WriterLeaseIssuer implements Reconnector.Connector<byte[]> {
 
 	private final JdbcConnections connections;
 
-	private final JdbcCommands commands;
+	private final Dialect dialect;
+
+	private final JdbcErrors errors;
 
 	private final @Nullable ConnectionGuard guard;
 
-	private final @Nullable SchemaScript script;
+	private boolean mustCreateTables;
 
-	private final String stranger = "sm::" + UUID.randomUUID();
-
-	private boolean prepared;
+	/** The previous lease, which is used again if it is still valid. */
+	private volatile byte @Nullable [] previous;
 
 	/** A lease that the guard has rejected and that must be removed. */
-	private volatile byte @Nullable [] refused;
+	private volatile byte @Nullable [] rejected;
 
 	/**
 	 * Creates an issuer. It must be used by a single thread.
-	 * @param commands provides the dialect of the database
 	 * @param guard decides whether a lease may be used, or {@code null} to allow all
-	 * @param script creates the tables before the first lease, or {@code null}
 	 */
-	WriterLeaseIssuer(JdbcConnections connections, JdbcCommands commands, @Nullable ConnectionGuard guard,
-			@Nullable SchemaScript script) {
+	WriterLeaseIssuer(JdbcConnections connections, Dialect dialect, JdbcErrors errors, @Nullable ConnectionGuard guard,
+			boolean createTables) {
 		this.connections = connections;
-		this.commands = commands;
+		this.dialect = dialect;
+		this.errors = errors;
 		this.guard = guard;
-		this.script = script;
+		this.mustCreateTables = createTables;
 	}
 
 	@Override
-	public CompletionStage<byte[]> issue(byte @Nullable [] before) throws SQLException {
+	public CompletionStage<byte[]> connect() throws SQLException {
 		byte[] lease = JdbcSession.bytes(UUID.randomUUID().toString());
-		Optional<NodeRecord> record = Optional.empty();
-		ConnectionGuard asked = this.guard;
+		Optional<NodeRecord> record;
 		try (Connection connection = this.connections.command()) {
-			prepare(connection);
-			JdbcSession session = new JdbcSession(connection, this.commands.dialect());
+			createTables(connection);
+			JdbcSession session = new JdbcSession(connection, this.dialect);
 			WriterLeases leases = new WriterLeases(session);
-			if (before != null && leases.good(before)) {
+			byte[] reusable = this.previous;
+			if (reusable != null && leases.isValid(reusable)) {
 				session.rollback();
-				return CompletableFuture.completedFuture(before);
+				return CompletableFuture.completedFuture(reusable);
 			}
-			removeRefused(leases);
-			leases.create(lease, (asked != null) ? asked.connectionName() : this.stranger);
+			removeRejected(leases);
+			// No pool has an empty name, so no migration removes an unguarded lease.
+			leases.create(lease, (this.guard != null) ? this.guard.connectionName() : "sm::" + UUID.randomUUID());
 			session.commit();
-			if (asked != null) {
-				record = leases.record(asked.pool());
-				session.rollback();
+			if (this.guard == null) {
+				return CompletableFuture.completedFuture(lease);
 			}
+			record = leases.record(this.guard.pool());
+			session.rollback();
 		}
-		return (asked != null)
-				? asked.admit(record).thenApply((admitted) -> lease).whenComplete((admitted, failure) -> {
-					if (failure != null) {
-						this.refused = lease;
-					}
-				}) : CompletableFuture.completedFuture(lease);
+		return this.guard.admit(record).thenApply((admitted) -> lease).whenComplete((admitted, failure) -> {
+			if (failure != null) {
+				this.rejected = lease;
+			}
+		});
 	}
 
-	private void removeRefused(WriterLeases leases) throws SQLException {
-		byte[] before = this.refused;
-		if (before != null) {
-			leases.remove(before);
-			this.refused = null;
+	@Override
+	public void release(byte[] lease) {
+		this.previous = lease;
+	}
+
+	@Override
+	public NodeUnavailableException notConnected(Throwable error) {
+		return this.errors.notConnected(error);
+	}
+
+	private void removeRejected(WriterLeases leases) throws SQLException {
+		byte[] lease = this.rejected;
+		if (lease != null) {
+			leases.remove(lease);
+			this.rejected = null;
 		}
 	}
 
-	private void prepare(Connection connection) throws SQLException {
-		if (this.script != null && !this.prepared) {
-			this.script.run(connection);
-			connection.commit();
+	private void createTables(Connection connection) throws SQLException {
+		if (!this.mustCreateTables) {
+			return;
 		}
-		this.prepared = true;
+		try {
+			ScriptUtils.executeSqlScript(connection,
+					new ClassPathResource(this.dialect.schema(), getClass().getClassLoader()));
+		}
+		catch (ScriptException ex) {
+			throw (ex.getCause() instanceof SQLException cause) ? cause : new SQLException(ex.getMessage(), ex);
+		}
+		connection.commit();
+		this.mustCreateTables = false;
 	}
 
 }

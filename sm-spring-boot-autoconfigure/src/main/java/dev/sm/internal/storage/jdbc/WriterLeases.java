@@ -23,7 +23,7 @@ final class WriterLeases {
 	}
 
 	/** Whether a lease is valid. */
-	boolean good(byte[] lease) throws SQLException {
+	boolean isValid(byte[] lease) throws SQLException {
 		return this.session.exists("select 1 from sm_writer_lease where id = ?", lease);
 	}
 

@@ -15,7 +15,7 @@ final class NodeConnection {
 
 	private final RedisClusterAsyncCommands<byte[], byte[]> commands;
 
-	private volatile long answers;
+	private volatile long responses;
 
 	private volatile boolean silent;
 
@@ -52,7 +52,7 @@ final class NodeConnection {
 	}
 
 	/** Marks the connection as one whose server no longer responds. */
-	void fellSilent() {
+	void markSilent() {
 		this.silent = true;
 	}
 
@@ -61,13 +61,14 @@ final class NodeConnection {
 	 * since the last check.
 	 * @return a number that changes with every response
 	 */
-	long answers() {
-		return this.answers;
+	long responses() {
+		return this.responses;
 	}
 
-	@SuppressWarnings("NonAtomicOperationOnVolatileField")
-	void answered() {
-		this.answers++;
+	// A lost update does no harm: callers only ask whether the number has changed.
+	@SuppressWarnings("NonAtomicVolatileUpdate")
+	void countResponse() {
+		this.responses++;
 	}
 
 }

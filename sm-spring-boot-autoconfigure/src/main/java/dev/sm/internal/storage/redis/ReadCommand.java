@@ -34,7 +34,7 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 
 	private final NodeConnection connection;
 
-	private final long answersBefore;
+	private final long responsesBefore;
 
 	private final long deadline;
 
@@ -45,7 +45,7 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 		this.connection = connection;
 		this.command = command;
 		this.mapper = mapper;
-		this.answersBefore = connection.answers();
+		this.responsesBefore = connection.responses();
 	}
 
 	@Override
@@ -69,7 +69,7 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 			completeExceptionally(new RedisCommandExecutionException(output.getError()));
 			return;
 		}
-		this.connection.answered();
+		this.connection.countResponse();
 		try {
 			complete(this.mapper.apply(output.get()));
 		}
@@ -87,7 +87,7 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 		// commands that are lost with a silent connection have timed out too
 		Throwable cause = (this.connection.silent() && !(error instanceof RedisCommandExecutionException))
 				? new TimeoutException("the connection was silent") : error;
-		this.connections.failed(this.connection, this.answersBefore, cause);
+		this.connections.failed(this.connection, this.responsesBefore, cause);
 		return super.completeExceptionally(RedisErrors.translate(this.connections.node(), cause));
 	}
 

@@ -57,7 +57,7 @@ final class RedisErrors {
 	}
 
 	/** Whether only a new connection can reach a suitable server. */
-	static boolean movedAway(Throwable error) {
+	static boolean isReadOnly(Throwable error) {
 		String message = Futures.unwrap(error).getMessage();
 		return Futures.unwrap(error) instanceof RedisCommandExecutionException && message != null
 				&& message.contains("READONLY ");

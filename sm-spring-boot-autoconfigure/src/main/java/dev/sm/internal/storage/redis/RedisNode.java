@@ -33,25 +33,24 @@ final class RedisNode implements TrackingStorage {
 
 	private final RedisTracking tracking;
 
-	private final ConnectionFailures reasons;
+	private final ConnectionFailures failures;
 
 	RedisNode(String id, RedisServerSettings settings, Duration timeout, @Nullable ConnectionGuard guard) {
 		this.id = id;
 		this.timeout = timeout;
 		this.settings = settings;
-		this.reasons = new ConnectionFailures(id, settings.names(), settings.tls());
+		this.failures = new ConnectionFailures(id, settings.names(), settings.tls());
 		ConnectionNames names = new ConnectionNames(id, guard);
 		this.tracking = new RedisTracking(id);
 		this.clients = new RedisClients(settings, timeout, names);
-		this.connections = new RedisConnectionManager(id, this.clients::connect, names, this.tracking, this.reasons,
-				SharedClientResources.connecting());
+		this.connections = new RedisConnectionManager(id, this.clients, names, this.tracking, this.failures);
 		this.commands = new RedisCommands(id, timeout, this.connections, names);
 
 	}
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
-		NodeConnection connection = this.connections.connection();
+		NodeConnection connection = this.connections.current();
 		return (connection != null) ? this.commands.send(connection, command) : whenConnected(command);
 	}
 
@@ -64,7 +63,7 @@ final class RedisNode implements TrackingStorage {
 		CompletableFuture<R> answer = new CompletableFuture<>();
 		pending.orTimeout(this.timeout.toMillis() * 9 / 10, TimeUnit.MILLISECONDS)
 			.whenComplete((value, error) -> settle(answer, value,
-					(error instanceof TimeoutException) ? this.reasons.late(error) : error));
+					(error instanceof TimeoutException) ? this.failures.late(error) : error));
 		this.connections.connected().whenComplete((connection, error) -> {
 			if (error != null) {
 				pending.completeExceptionally(error);

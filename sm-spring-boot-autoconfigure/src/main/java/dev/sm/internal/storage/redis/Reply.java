@@ -23,7 +23,7 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 
 	private final NodeConnection connection;
 
-	private final long answersBefore;
+	private final long responsesBefore;
 
 	private final RedisConnectionManager connections;
 
@@ -33,7 +33,7 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 		this.failure = failure;
 		this.connection = connection;
 		this.connections = connections;
-		this.answersBefore = connection.answers();
+		this.responsesBefore = connection.responses();
 	}
 
 	@Override
@@ -42,7 +42,7 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 			fail(error);
 			return;
 		}
-		this.connection.answered();
+		this.connection.countResponse();
 		try {
 			complete(this.mapper.apply(answer));
 		}
@@ -52,7 +52,7 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 	}
 
 	private void fail(Throwable error) {
-		this.connections.failed(this.connection, this.answersBefore, error);
+		this.connections.failed(this.connection, this.responsesBefore, error);
 		completeExceptionally(this.failure.apply(error));
 	}
 

@@ -66,7 +66,7 @@ class DialectTests {
 			.containsEntry("user", "u")
 			.containsEntry("password", "secret")
 			.doesNotContainKey("socketTimeout");
-		assertThat(DriverDataSource.of("n", url, getClass().getClassLoader())).isNotNull();
+		assertThat(new DriverDataSource("n", url)).isNotNull();
 		assertThat(url).asString().doesNotContain("secret");
 	}
 
@@ -76,7 +76,7 @@ class DialectTests {
 			"jdbc:postgresql://h/c?connectTimeout=7, 7", "jdbc:mysql://h/c?connectTimeout=soon, 0",
 			"jdbc:h2:mem:c, 0" })
 	void dataSourceTellsTheDriversLimitOfConnecting(String url, int seconds) {
-		DriverDataSource source = DriverDataSource.of("n", JdbcUrl.of(config(url)), getClass().getClassLoader());
+		DriverDataSource source = new DriverDataSource("n", JdbcUrl.of(config(url)));
 		assertThat(source.getLoginTimeout()).isEqualTo(seconds);
 		source.setLoginTimeout(100);
 		assertThat(source.getLoginTimeout()).as("the limit that counts").isEqualTo(seconds);

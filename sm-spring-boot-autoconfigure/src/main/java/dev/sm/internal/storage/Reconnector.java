@@ -1,0 +1,265 @@
+package dev.sm.internal.storage;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.internal.concurrent.ExponentialBackoff;
+import dev.sm.storage.NodeUnavailableException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holder of a node's connection: whatever its commands need, such as a socket or a writer
+ * lease. The first command opens it. A lost connection is reopened at once, and then with
+ * growing delays of at most a second. Commands wait while the first attempt is in
+ * progress; after it has failed, they fail immediately. Waiting commands get the
+ * connection in order, and before all later ones. Thread-safe.
+ *
+ * @param <T> the type of the connection, which is compared by identity
+ */
+public final class Reconnector<T> {
+
+	private static final Logger logger = LoggerFactory.getLogger(Reconnector.class);
+
+	private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(50);
+
+	private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(1);
+
+	private final String node;
+
+	private final Connector<T> connector;
+
+	private final Executor executor;
+
+	private final List<CompletableFuture<T>> waiters = new ArrayList<>();
+
+	private volatile @Nullable T current;
+
+	private CompletableFuture<T> attempt = CompletableFuture.completedFuture(null);
+
+	private @Nullable Throwable lastFailure;
+
+	private int failures;
+
+	private boolean started;
+
+	private boolean closed;
+
+	/**
+	 * Creates a reconnector without connecting.
+	 * @param executor runs the attempts, which may block, and the waiting commands
+	 */
+	public Reconnector(String node, Connector<T> connector, Executor executor) {
+		this.node = node;
+		this.connector = connector;
+		this.executor = executor;
+	}
+
+	/** Returns the connection if it is open, without taking a lock. */
+	public @Nullable T current() {
+		return this.current;
+	}
+
+	/** Returns the connection, once the attempt in progress has succeeded. */
+	public synchronized CompletionStage<T> connected() {
+		if (this.closed) {
+			return CompletableFuture.failedFuture(closedException());
+		}
+		if (this.current != null) {
+			return CompletableFuture.completedFuture(this.current);
+		}
+		if (this.lastFailure != null) {
+			return CompletableFuture.failedFuture(this.connector.notConnected(this.lastFailure));
+		}
+		if (!this.started) {
+			this.started = true;
+			connectNow();
+		}
+		CompletableFuture<T> waiter = new CompletableFuture<>();
+		this.waiters.add(waiter);
+		return waiter;
+	}
+
+	/** Replaces a connection at once, unless it was replaced already. */
+	public void lost(T connection) {
+		if (abandon(connection)) {
+			synchronized (this) {
+				this.failures = 0;
+			}
+			connectNow();
+		}
+	}
+
+	/** Abandons a connection that never worked, which counts as a failed attempt. */
+	public void failed(T connection, Throwable error) {
+		if (abandon(connection)) {
+			onFailure(error);
+		}
+	}
+
+	/**
+	 * Fails the waiting commands and stops connecting. The caller closes an open
+	 * connection.
+	 * @return the last attempt, which may still be in progress
+	 */
+	public CompletionStage<T> close() {
+		List<CompletableFuture<T>> abandoned;
+		CompletableFuture<T> last;
+		synchronized (this) {
+			this.closed = true;
+			this.current = null;
+			abandoned = takeWaiters();
+			last = this.attempt;
+		}
+		abandoned.forEach((waiter) -> waiter.completeExceptionally(closedException()));
+		return last.copy();
+	}
+
+	private boolean abandon(T connection) {
+		synchronized (this) {
+			if (this.current != connection) {
+				return false;
+			}
+			this.current = null;
+		}
+		this.connector.release(connection);
+		return true;
+	}
+
+	private void connectNow() {
+		try {
+			this.executor.execute(() -> connect(true));
+		}
+		catch (RejectedExecutionException ex) {
+			logger.trace("Node '{}' is closed", this.node, ex);
+		}
+	}
+
+	private void connectAfter(long millis) {
+		CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, this.executor).execute(() -> connect(false));
+	}
+
+	private void connect(boolean firstAttempt) {
+		CompletableFuture<T> result = new CompletableFuture<>();
+		synchronized (this) {
+			if (this.closed) {
+				return;
+			}
+			this.attempt = result;
+		}
+		// Async: the waiting commands must not keep a thread of the client from reading.
+		result.whenCompleteAsync((connection, error) -> {
+			if (error == null) {
+				onSuccess(connection);
+			}
+			else if (firstAttempt && this.connector.isUnexplained(error)) {
+				connectAfter(FIRST_RETRY_DELAY.toMillis());
+			}
+			else {
+				onFailure(error);
+			}
+		}, this.executor);
+		try {
+			this.connector.connect().whenComplete((connection, error) -> {
+				if (error != null) {
+					result.completeExceptionally(error);
+				}
+				else {
+					result.complete(connection);
+				}
+			});
+		}
+		catch (Exception ex) {
+			result.completeExceptionally(ex);
+		}
+	}
+
+	private void onSuccess(T connection) {
+		List<CompletableFuture<T>> earlier;
+		boolean open;
+		do {
+			synchronized (this) {
+				open = !this.closed;
+				earlier = takeWaiters();
+				// Publish only when no command waits, or a later one could overtake it.
+				if (open && earlier.isEmpty()) {
+					if (this.lastFailure != null) {
+						logger.info("Node '{}' is connected again", this.node);
+					}
+					this.lastFailure = null;
+					this.current = connection;
+				}
+			}
+			earlier.forEach((waiter) -> waiter.complete(connection));
+		}
+		while (!earlier.isEmpty());
+		if (open) {
+			this.connector.onConnected(connection);
+		}
+		else {
+			this.connector.release(connection);
+		}
+	}
+
+	private void onFailure(Throwable error) {
+		List<CompletableFuture<T>> failed;
+		long delay;
+		synchronized (this) {
+			if (this.closed) {
+				return;
+			}
+			if (this.lastFailure == null) {
+				logger.warn("{}. Retrying", this.connector.notConnected(error).getMessage());
+			}
+			this.lastFailure = error;
+			failed = takeWaiters();
+			delay = ExponentialBackoff.delay(FIRST_RETRY_DELAY.toMillis(), MAX_RETRY_DELAY.toMillis(), this.failures++);
+		}
+		failed.forEach((waiter) -> waiter.completeExceptionally(this.connector.notConnected(error)));
+		// The random half spreads the instances that lost the node at the same moment.
+		connectAfter(delay / 2 + ThreadLocalRandom.current().nextLong(delay / 2 + 1));
+	}
+
+	private List<CompletableFuture<T>> takeWaiters() {
+		List<CompletableFuture<T>> taken = List.copyOf(this.waiters);
+		this.waiters.clear();
+		return taken;
+	}
+
+	private NodeUnavailableException closedException() {
+		return new NodeUnavailableException("node '" + this.node + "' is closed", null);
+	}
+
+	/** What a type of node does to connect. One attempt runs at a time. */
+	public interface Connector<T> {
+
+		/** Opens a connection; may block. */
+		CompletionStage<T> connect() throws Exception;
+
+		/** Returns the exception with which commands fail after a failed attempt. */
+		NodeUnavailableException notConnected(Throwable error);
+
+		/** Whether waiting commands should wait for a second attempt to learn why. */
+		default boolean isUnexplained(Throwable error) {
+			return false;
+		}
+
+		/** Called once a connection is {@linkplain Reconnector#current() current}. */
+		default void onConnected(T connection) {
+		}
+
+		/** Called for a connection that is no longer used, before the next attempt. */
+		default void release(T connection) {
+		}
+
+	}
+
+}
