@@ -147,7 +147,7 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	/**
 	 * Command that replaces values on their old node by marks, if value and expiry are
 	 * unchanged; returns for each whether it was replaced. It requires stage
-	 * {@link NodeRecord.Stage#RUN}, so that leftovers of a closed place do not return.
+	 * {@link NodeRecord.Stage#RUN}, so that stale copies on a closed node do not return.
 	 *
 	 * @param guard the expected record
 	 * @param markings the keys to mark

@@ -29,13 +29,13 @@ public final class ReservedKeys {
 	/** The prefix of the metadata of a loaded value, followed by the key. */
 	public static final String LOADED = "sm:loaded:";
 
-	private static final int SHOWN = 64;
+	private static final int MAX_SHOWN_BYTES = 64;
 
-	private static final byte[] COMMON = bytes("sm:");
+	private static final byte[] COMMON_PREFIX = bytes("sm:");
 
-	private static final List<byte[]> BESIDE = List.of(bytes(LEASE), bytes(LOADED));
+	private static final List<byte[]> LOAD_PREFIXES = List.of(bytes(LEASE), bytes(LOADED));
 
-	private static final List<byte[]> OWN = List.of(bytes(NODE), bytes(FENCE), bytes(MOVED), bytes(STAGE));
+	private static final List<byte[]> NODE_PREFIXES = List.of(bytes(NODE), bytes(FENCE), bytes(MOVED), bytes(STAGE));
 
 	private ReservedKeys() {
 	}
@@ -46,7 +46,8 @@ public final class ReservedKeys {
 	 * @return whether it starts with a reserved prefix
 	 */
 	public static boolean contains(byte[] key) {
-		return startsWith(key, COMMON) && (startsWithAny(key, OWN) || startsWithAny(key, BESIDE));
+		return startsWith(key, COMMON_PREFIX)
+				&& (startsWithAny(key, NODE_PREFIXES) || startsWithAny(key, LOAD_PREFIXES));
 	}
 
 	/**
@@ -56,8 +57,8 @@ public final class ReservedKeys {
 	 * @return the key without the prefix of leases and metadata; otherwise the key itself
 	 */
 	public static byte[] subject(byte[] key) {
-		if (startsWith(key, COMMON)) {
-			for (byte[] prefix : BESIDE) {
+		if (startsWith(key, COMMON_PREFIX)) {
+			for (byte[] prefix : LOAD_PREFIXES) {
 				if (startsWith(key, prefix)) {
 					return Arrays.copyOfRange(key, prefix.length, key.length);
 				}
@@ -73,7 +74,7 @@ public final class ReservedKeys {
 	 */
 	public static void refuse(byte[] key) {
 		if (contains(key)) {
-			String shown = new String(key, 0, Math.min(key.length, SHOWN), StandardCharsets.US_ASCII);
+			String shown = new String(key, 0, Math.min(key.length, MAX_SHOWN_BYTES), StandardCharsets.US_ASCII);
 			throw new IllegalArgumentException("key '" + shown.replaceAll("\\p{Cntrl}", "?") + "' must not start with "
 					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + ", " + LEASE + " or " + LOADED
 					+ ", which are reserved for internal use");
@@ -81,7 +82,7 @@ public final class ReservedKeys {
 	}
 
 	static void refuseOwn(byte[] key) {
-		if (startsWith(key, COMMON) && startsWithAny(key, OWN)) {
+		if (startsWith(key, COMMON_PREFIX) && startsWithAny(key, NODE_PREFIXES)) {
 			refuse(key);
 		}
 	}

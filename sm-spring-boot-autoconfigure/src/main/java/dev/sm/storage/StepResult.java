@@ -15,14 +15,29 @@ import org.jspecify.annotations.Nullable;
  */
 public record StepResult(Kind kind, @Nullable Object value, @Nullable String token, @Nullable NodeException failure) {
 
+	/**
+	 * Creates the result of an operation that was executed.
+	 * @param value the response to its command
+	 * @return the result
+	 */
 	public static StepResult done(Object value) {
 		return new StepResult(Kind.DONE, value, null, null);
 	}
 
+	/**
+	 * Creates the result of an operation that the new node must execute.
+	 * @param token the token under which the key has moved, or {@code null} if it has not
+	 * @return the result
+	 */
 	public static StepResult redirect(@Nullable String token) {
 		return new StepResult(Kind.REDIRECT, null, token, null);
 	}
 
+	/**
+	 * Creates the result of an operation that changed nothing.
+	 * @param failure the reason
+	 * @return the result
+	 */
 	public static StepResult failed(NodeException failure) {
 		return new StepResult(Kind.FAILED, null, null, failure);
 	}
@@ -32,7 +47,8 @@ public record StepResult(Kind kind, @Nullable Object value, @Nullable String tok
 	 * @param <R> the type of the response
 	 * @return the response
 	 */
-	@SuppressWarnings("unchecked")
+	// One step carries commands with different types of response.
+	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" })
 	public <R> R response() {
 		return (R) Objects.requireNonNull(this.value);
 	}
@@ -43,7 +59,7 @@ public record StepResult(Kind kind, @Nullable Object value, @Nullable String tok
 		/** The operation was executed. */
 		DONE,
 
-		/** Nothing was done: the new node decides (redirect). */
+		/** Nothing was done: the new node decides. */
 		REDIRECT,
 
 		/** The operation was rejected or failed; nothing was changed. */

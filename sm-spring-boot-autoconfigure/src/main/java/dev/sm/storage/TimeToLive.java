@@ -26,7 +26,7 @@ public final class TimeToLive {
 			return MAX.toMillis();
 		}
 		long millis = ttl.toMillis();
-		return (ttl.minusMillis(millis).isZero()) ? millis : millis + 1;
+		return ttl.minusMillis(millis).isZero() ? millis : millis + 1;
 	}
 
 	static void check(@Nullable Duration ttl) {

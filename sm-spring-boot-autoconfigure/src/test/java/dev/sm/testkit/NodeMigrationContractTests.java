@@ -172,7 +172,7 @@ public abstract class NodeMigrationContractTests {
 	}
 
 	@Test
-	void closedPlaceDoesNotLookAtWhatIsLeft() {
+	void closedNodeIgnoresStaleCopies() {
 		record(7, Stage.CLOSED);
 		put("k", "v");
 		assertThat(source(get("k", null))).isEqualTo(StepResult.redirect(null));
@@ -196,12 +196,12 @@ public abstract class NodeMigrationContractTests {
 		record(7, Stage.RUN);
 		put("a", "1");
 		put("b", "text");
-		List<StepResult> answers = run(new MigrationCommand.Step(GUARD, Place.SOURCE,
+		List<StepResult> responses = run(new MigrationCommand.Step(GUARD, Place.SOURCE,
 				List.of(increment("a"), increment("b"), increment("c"), get("a", null))));
-		assertThat(answers).extracting(StepResult::kind)
+		assertThat(responses).extracting(StepResult::kind)
 			.containsExactly(StepResult.Kind.DONE, StepResult.Kind.FAILED, StepResult.Kind.REDIRECT,
 					StepResult.Kind.DONE);
-		assertThat(answers.get(1).failure()).isInstanceOf(NodeCommandException.class);
+		assertThat(responses.get(1).failure()).isInstanceOf(NodeCommandException.class);
 	}
 
 	@Test
@@ -212,10 +212,10 @@ public abstract class NodeMigrationContractTests {
 		NodeCommand<?> old = new NodeCommand.Put(List.of(entry("k", "old")), null, new Fence("s/1", 4));
 		NodeCommand<?> young = new NodeCommand.Put(List.of(entry("k", "young")), null, new Fence("s/2", 4));
 		for (Place place : Place.values()) {
-			List<StepResult> answers = run(
+			List<StepResult> responses = run(
 					new MigrationCommand.Step(GUARD, place, List.of(operation(old), operation(young))));
-			assertThat(answers.get(0).failure()).isInstanceOf(FencedOffException.class);
-			assertThat(answers.get(1).kind()).isEqualTo(StepResult.Kind.DONE);
+			assertThat(responses.get(0).failure()).isInstanceOf(FencedOffException.class);
+			assertThat(responses.get(1).kind()).isEqualTo(StepResult.Kind.DONE);
 		}
 		assertThat(value("k")).isEqualTo("young");
 	}
@@ -244,13 +244,13 @@ public abstract class NodeMigrationContractTests {
 		run(new MigrationCommand.Promote(GUARD, false, List.of(move("k", "p:7:1"))));
 		assertThat(value("k")).isEqualTo("v");
 		run(new MigrationCommand.Unmark(GUARD, false, List.of(move("k", "other"))));
-		assertThat(survey().moved()).hasSize(1);
+		assertThat(scanKeys().moved()).hasSize(1);
 		run(new MigrationCommand.Unmark(GUARD, false, List.of(move("k", "p:7:1"))));
-		assertThat(survey().moved()).isEmpty();
+		assertThat(scanKeys().moved()).isEmpty();
 	}
 
 	@Test
-	void whoeverIsSentWithATokenPutsTheCopyInForce() {
+	void operationWithATokenPromotesTheCopy() {
 		record(7, Stage.RUN);
 		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:1", "8"))));
 		assertThat(target(get("k", "p:7:2")).<List<byte[]>>response().get(0)).isNull();
@@ -258,7 +258,7 @@ public abstract class NodeMigrationContractTests {
 		Operation increment = new Operation(new NodeCommand.Increment(bytes("k"), 5, null), "p:7:1");
 		assertThat(target(increment).<Long>response()).isEqualTo(13);
 		assertThat(target(increment).<Long>response()).isEqualTo(18);
-		assertThat(survey().staged()).isEmpty();
+		assertThat(scanKeys().staged()).isEmpty();
 	}
 
 	@Test
@@ -321,7 +321,7 @@ public abstract class NodeMigrationContractTests {
 	}
 
 	@Test
-	void surveyTellsWhatIsThereOfThePool() {
+	void scanKeysReturnsAllThatThePoolHas() {
 		record(7, Stage.RUN);
 		for (int i = 0; i < 500; i++) {
 			put("a" + i, "v");
@@ -330,42 +330,42 @@ public abstract class NodeMigrationContractTests {
 		put("a-moved", "v");
 		mark("a-moved", peek("a-moved").copy(), "p:7:1");
 		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:2", "v"), staging("other:7:3", "v"))));
-		KeyspacePage all = survey("a", 50);
+		KeyspacePage all = scanKeys("a", 50);
 		assertThat(new HashSet<>(all.keys().stream().map(NodeMigrationContractTests::text).toList())).hasSize(500)
 			.doesNotContain("b", "a-moved");
 		assertThat(all.moved()).singleElement()
 			.satisfies((mark) -> assertThat(text(mark.key())).isEqualTo("a-moved"))
 			.satisfies((mark) -> assertThat(mark.token()).isEqualTo("p:7:1"));
 		assertThat(all.staged()).containsExactly("p:7:2");
-		assertThat(survey("b", 50).moved()).isEmpty();
+		assertThat(scanKeys("b", 50).moved()).isEmpty();
 	}
 
 	@Test
-	void replacementsAndLooksAreStepsToo() {
+	void replaceAndGetWithTtlAreStepsToo() {
 		record(7, Stage.RUN);
 		String text = "7=x\u0000-";
 		put("k", text);
 		assertThat(source(replace("k", "other", "new")).<Boolean>response()).isFalse();
-		assertThat(source(look("k")).<ValueWithTtl>response().value()).isEqualTo(bytes(text));
+		assertThat(source(getWithTtl("k")).<ValueWithTtl>response().value()).isEqualTo(bytes(text));
 		assertThat(source(replace("k", text, "\u0000new")).<Boolean>response()).isTrue();
 		assertThat(value("k")).isEqualTo("\u0000new");
 		assertThat(source(replace("k", "\u0000new", null)).<Boolean>response()).isTrue();
 		assertThat(source(replace("k", "x", "y")).kind()).isEqualTo(StepResult.Kind.REDIRECT);
-		assertThat(source(look("k")).kind()).isEqualTo(StepResult.Kind.REDIRECT);
-		assertThat(target(look("k")).<ValueWithTtl>response().value()).isNull();
+		assertThat(source(getWithTtl("k")).kind()).isEqualTo(StepResult.Kind.REDIRECT);
+		assertThat(target(getWithTtl("k")).<ValueWithTtl>response().value()).isNull();
 		assertThat(target(replace("k", "x", "y")).<Boolean>response()).isFalse();
 		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:1", ""))));
 		assertThat(target(new Operation(
 				new NodeCommand.Replace(bytes("k"), bytes(""), bytes("z"), Duration.ofHours(1), null), "p:7:1"))
 			.<Boolean>response()).isTrue();
-		assertThat(target(look("k")).<ValueWithTtl>response()).satisfies((looked) -> {
-			assertThat(text(looked.value())).isEqualTo("z");
-			assertThat(looked.remaining()).isBetween(3_540_000L, 3_600_000L);
+		assertThat(target(getWithTtl("k")).<ValueWithTtl>response()).satisfies((found) -> {
+			assertThat(text(found.value())).isEqualTo("z");
+			assertThat(found.remaining()).isBetween(3_540_000L, 3_600_000L);
 		});
 	}
 
 	@Test
-	void leasesAndNotesAreSurveyedWithTheirKeys() {
+	void leasesAndLoadMetadataAreScannedWithTheirKeys() {
 		record(7, Stage.RUN);
 		put("a1", "v");
 		put("sm:lease:a1", "v");
@@ -373,13 +373,13 @@ public abstract class NodeMigrationContractTests {
 		put("sm:lease:a2", "v");
 		put("sm:lease:b", "v");
 		mark("sm:lease:a2", peek("sm:lease:a2").copy(), "p:7:1");
-		KeyspacePage found = survey("a", 50);
+		KeyspacePage found = scanKeys("a", 50);
 		assertThat(found.keys().stream().map(NodeMigrationContractTests::text))
 			.contains("a1", "sm:lease:a1", "sm:loaded:a1")
 			.doesNotContain("sm:lease:b", "sm:lease:a2");
 		assertThat(found.moved()).singleElement()
 			.satisfies((mark) -> assertThat(text(mark.key())).isEqualTo("sm:lease:a2"));
-		assertThat(survey("", 2).keys().stream().map(NodeMigrationContractTests::text)).contains("sm:lease:b");
+		assertThat(scanKeys("", 2).keys().stream().map(NodeMigrationContractTests::text)).contains("sm:lease:b");
 	}
 
 	@Test
@@ -406,12 +406,12 @@ public abstract class NodeMigrationContractTests {
 		record(8, Stage.PREP);
 		run(new MigrationCommand.Discard(new Guard("p", 8), keys("k", "moved"), List.of("p:7:2")));
 		assertThat(value("k")).isNull();
-		assertThat(survey().moved()).isEmpty();
-		assertThat(survey().staged()).isEmpty();
+		assertThat(scanKeys().moved()).isEmpty();
+		assertThat(scanKeys().staged()).isEmpty();
 	}
 
 	@Test
-	void fencesAreToldAndOnlyRise() {
+	void fencesAreListedAndOnlyRise() {
 		run(new MigrationCommand.RaiseFences(List.of(new Fence("s/1", 5), new Fence("s/2", 6))));
 		run(new MigrationCommand.RaiseFences(List.of(new Fence("s/1", 4), new Fence("s/2", 7))));
 		Set<Fence> fences = new HashSet<>();
@@ -428,7 +428,7 @@ public abstract class NodeMigrationContractTests {
 	}
 
 	@Test
-	void drainAnswersOnceAllIsDone() {
+	void drainCompletesOnceAllIsDone() {
 		for (int i = 0; i < 100; i++) {
 			this.node.execute(new NodeCommand.Increment(bytes("n"), 1, null));
 		}
@@ -468,11 +468,11 @@ public abstract class NodeMigrationContractTests {
 		return run(new MigrationCommand.Step(GUARD, Place.TARGET, List.of(operation))).get(0);
 	}
 
-	private KeyspacePage survey() {
-		return survey("", 1000);
+	private KeyspacePage scanKeys() {
+		return scanKeys("", 1000);
 	}
 
-	private KeyspacePage survey(String prefix, int count) {
+	private KeyspacePage scanKeys(String prefix, int count) {
 		List<byte[]> keys = new ArrayList<>();
 		List<KeyMove> moved = new ArrayList<>();
 		List<String> staged = new ArrayList<>();
@@ -522,7 +522,7 @@ public abstract class NodeMigrationContractTests {
 				null, null));
 	}
 
-	private static Operation look(String key) {
+	private static Operation getWithTtl(String key) {
 		return operation(new NodeCommand.GetWithTtl(bytes(key)));
 	}
 

@@ -299,12 +299,12 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void failureIsToldAsItIs() {
+	void failureIsNotWrapped() {
 		put("k", "x");
-		CompletableFuture<Throwable> told = new CompletableFuture<>();
+		CompletableFuture<Throwable> reported = new CompletableFuture<>();
 		this.node.execute(new NodeCommand.Increment(bytes("k"), 1, null))
-			.whenComplete((sum, error) -> told.complete(error));
-		assertThat(told.orTimeout(20, TimeUnit.SECONDS).join()).isInstanceOf(NodeCommandException.class);
+			.whenComplete((sum, error) -> reported.complete(error));
+		assertThat(reported.orTimeout(20, TimeUnit.SECONDS).join()).isInstanceOf(NodeCommandException.class);
 	}
 
 	@Test
@@ -319,7 +319,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void expireTellsWhetherTheKeyExists() {
+	void expireReturnsWhetherTheKeyExists() {
 		put("k", "v");
 		assertThat(run(new NodeCommand.Expire(bytes("k"), LONG, null))).isTrue();
 		assertThat(run(new NodeCommand.Expire(bytes("nobody"), LONG, null))).isFalse();
@@ -382,7 +382,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void fencedCommandsAnswerAsPlainOnesDo() {
+	void fencedCommandsRespondAsPlainOnesDo() {
 		Fence fence = new Fence("orders/1", 5);
 		run(new NodeCommand.Put(List.of(entry("n", "41"), entry("e", "")), LONG, fence));
 		assertThat(get("e")).isEmpty();
@@ -430,7 +430,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void nothingOldIsWrittenOnceARaiseWasAnswered() throws Exception {
+	void nothingOldIsWrittenOnceARaiseHasCompleted() throws Exception {
 		ExecutorService writers = Executors.newFixedThreadPool(3);
 		try {
 			for (int round = 1; round <= 20; round++) {
@@ -473,13 +473,13 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void scanOfAnEmptyNodeTellsNothing() {
+	void scanOfAnEmptyNodeReturnsNothing() {
 		assertThat(scan("", 10)).isEmpty();
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 7, 10_000 })
-	void scanTellsEveryKey(int count) {
+	void scanReturnsEveryKey(int count) {
 		Set<String> keys = new HashSet<>();
 		for (int i = 0; i < 200; i++) {
 			put("key" + i, "v");
@@ -520,32 +520,32 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void scanDoesNotTellExpiredKeys() {
+	void scanOmitsExpiredKeys() {
 		run(new NodeCommand.Put(List.of(entry("k", "v")), SHORT, null));
 		awaitGone("k");
 		assertThat(scan("", 100)).isEmpty();
 	}
 
 	@Test
-	void scanTellsWhatExistsThroughoutWhileOtherKeysComeAndGo() {
+	void scanReturnsWhatExistsThroughoutWhileOtherKeysComeAndGo() {
 		Set<String> stable = new HashSet<>();
 		for (int i = 0; i < 300; i++) {
 			put("stable" + i, "v");
 			stable.add("stable" + i);
 			put("gone" + i, "v");
 		}
-		Set<String> told = new HashSet<>();
+		Set<String> reported = new HashSet<>();
 		String cursor = ScanPage.START;
 		int round = 0;
 		do {
 			ScanPage page = run(new NodeCommand.Scan(cursor, new byte[0], 10));
-			page.keys().forEach((key) -> told.add(text(key)));
+			page.keys().forEach((key) -> reported.add(text(key)));
 			run(new NodeCommand.Delete(keys("gone" + (round * 7) % 300, "gone" + (round * 11) % 300), null));
 			put("new" + round++, "v");
 			cursor = page.cursor();
 		}
 		while (!ScanPage.END.equals(cursor) && round < 1000);
-		assertThat(told).containsAll(stable);
+		assertThat(reported).containsAll(stable);
 	}
 
 	@Test
@@ -554,7 +554,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void pingIsAnswered() {
+	void pingSucceeds() {
 		assertThat(run(new NodeCommand.Ping())).isTrue();
 	}
 
@@ -570,7 +570,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void leasesAndNotesAreKeysThatScansDoNotTell() {
+	void scansOmitLeasesAndLoadMetadata() {
 		for (String key : List.of("sm:lease:k", "sm:loaded:k")) {
 			assertThat(putIfAbsent(key, "v")).isTrue();
 			assertThat(get(key)).isEqualTo("v");
@@ -645,12 +645,12 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void lookTellsAValueAndItsTime() {
+	void getWithTtlReturnsAValueAndItsTtl() {
 		assertThat(run(new NodeCommand.GetWithTtl(bytes("nobody"))).value()).isNull();
 		put("k", "v");
-		assertThat(run(new NodeCommand.GetWithTtl(bytes("k")))).satisfies((looked) -> {
-			assertThat(text(looked.value())).isEqualTo("v");
-			assertThat(looked.remaining()).isEqualTo(KeyCopy.NEVER);
+		assertThat(run(new NodeCommand.GetWithTtl(bytes("k")))).satisfies((found) -> {
+			assertThat(text(found.value())).isEqualTo("v");
+			assertThat(found.remaining()).isEqualTo(KeyCopy.NEVER);
 		});
 		run(new NodeCommand.Expire(bytes("k"), LONG, null));
 		assertThat(run(new NodeCommand.GetWithTtl(bytes("k"))).remaining()).isBetween(LONG.toMillis() - 60_000,
@@ -681,7 +681,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void commandsUnderWayEndWhenTheNodeIsClosed() throws Exception {
+	void commandsInFlightEndWhenTheNodeIsClosed() throws Exception {
 		ExecutorService thread = Executors.newSingleThreadExecutor();
 		try {
 			CountDownLatch started = new CountDownLatch(100);
@@ -702,7 +702,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	/**
-	 * Executes a command and waits for its answer.
+	 * Executes a command and waits for its response.
 	 * @param command the command
 	 * @param <R> the type of its answer
 	 * @return the answer
@@ -712,7 +712,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	/**
-	 * Executes a command on a node and waits for its answer.
+	 * Executes a command on a node and waits for its response.
 	 * @param node the node
 	 * @param command the command
 	 * @param <R> the type of its answer

@@ -71,7 +71,7 @@ public final class Reconnector<T> {
 	/** Returns the connection, once the attempt in progress has succeeded. */
 	public synchronized CompletionStage<T> connected() {
 		if (this.closed) {
-			return CompletableFuture.failedFuture(closedException());
+			return CompletableFuture.failedFuture(NodeErrors.closed(this.node));
 		}
 		if (this.current != null) {
 			return CompletableFuture.completedFuture(this.current);
@@ -119,7 +119,7 @@ public final class Reconnector<T> {
 			abandoned = takeWaiters();
 			last = this.attempt;
 		}
-		abandoned.forEach((waiter) -> waiter.completeExceptionally(closedException()));
+		abandoned.forEach((waiter) -> waiter.completeExceptionally(NodeErrors.closed(this.node)));
 		return last.copy();
 	}
 
@@ -232,10 +232,6 @@ public final class Reconnector<T> {
 		List<CompletableFuture<T>> taken = List.copyOf(this.waiters);
 		this.waiters.clear();
 		return taken;
-	}
-
-	private NodeUnavailableException closedException() {
-		return new NodeUnavailableException("node '" + this.node + "' is closed", null);
 	}
 
 	/** What a type of node does to connect. One attempt runs at a time. */

@@ -9,7 +9,6 @@ import java.util.Map;
  */
 enum Dialect {
 
-	/** MariaDB. */
 	MARIADB("jdbc:mariadb:", "org.mariadb.jdbc.Driver", "org.mariadb.jdbc:mariadb-java-client", "mysql") {
 
 		@Override
@@ -51,7 +50,6 @@ enum Dialect {
 
 	},
 
-	/** PostgreSQL. */
 	POSTGRESQL("jdbc:postgresql:", "org.postgresql.Driver", "org.postgresql:postgresql", "postgresql") {
 
 		@Override
@@ -164,7 +162,7 @@ enum Dialect {
 	}
 
 	/**
-	 * Returns the resource with the script that creates the tables, next to this class.
+	 * Returns the resource with the script that creates the tables.
 	 */
 	String schema() {
 		return "dev/sm/storage/jdbc/schema-" + this.schema + ".sql";

@@ -94,10 +94,11 @@ final class Entries {
 	}
 
 	private void upsert(Collection<Expiring> rows, String part) throws SQLException {
-		Map<ByteBuffer, Expiring> byKey = new TreeMap<>(Entries::compare);
+		// The last value of a key wins: PostgreSQL rejects an upsert with a key twice.
+		Map<byte[], Expiring> byKey = new TreeMap<>(Arrays::compareUnsigned);
 		for (Expiring row : rows) {
 			check(row.key(), row.value());
-			byKey.put(ByteBuffer.wrap(row.key()), row);
+			byKey.put(row.key(), row);
 		}
 		for (List<Expiring> chunk : ParameterBatches.exact(List.copyOf(byKey.values()), (row) -> row.value().length)) {
 			this.session.update(this.session.dialect().upsert(TABLE, KEY, Dialect.list(chunk.size(), part), COLUMNS),
@@ -163,7 +164,7 @@ final class Entries {
 	}
 
 	/** Sets the TTL of an existing row. */
-	void prolong(byte[] key, long ttl) throws SQLException {
+	void setTtl(byte[] key, long ttl) throws SQLException {
 		this.session.update("update sm_entry set expires_at = " + this.session.now() + " + ? where entry_key = ?", ttl,
 				key);
 	}
@@ -212,10 +213,6 @@ final class Entries {
 
 	static List<byte[]> sorted(Collection<byte[]> keys) {
 		return keys.stream().sorted(Arrays::compareUnsigned).toList();
-	}
-
-	private static int compare(ByteBuffer one, ByteBuffer other) {
-		return Arrays.compareUnsigned(one.array(), other.array());
 	}
 
 	private void check(byte[] key, byte[] value) {

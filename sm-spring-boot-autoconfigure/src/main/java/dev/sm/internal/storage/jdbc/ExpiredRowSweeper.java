@@ -2,15 +2,15 @@ package dev.sm.internal.storage.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver that removes expired values in short transactions of a few rows each, so that
+ * Task that removes expired values in short transactions of a few rows each, so that
  * other transactions do not wait long. Expired values are invisible even before they are
  * removed.
  */
@@ -22,10 +22,9 @@ final class ExpiredRowSweeper {
 
 	private static final int MAX_BATCHES = 100;
 
-	/** The time after which an unused writer lease is removed: one day. */
-	private static final long FORGOTTEN = TimeUnit.DAYS.toMillis(1);
+	private static final Duration UNUSED_LEASE_RETENTION = Duration.ofDays(1);
 
-	private static final long TOUCH = TimeUnit.HOURS.toNanos(1);
+	private static final Duration LEASE_TOUCH_INTERVAL = Duration.ofHours(1);
 
 	private final String node;
 
@@ -87,14 +86,14 @@ final class ExpiredRowSweeper {
 
 	private void touch(byte[] lease) throws SQLException {
 		long now = System.nanoTime();
-		if (lease == this.touched && now - this.touchedAt < TOUCH) {
+		if (lease == this.touched && now - this.touchedAt < LEASE_TOUCH_INTERVAL.toNanos()) {
 			return;
 		}
 		try (Connection connection = this.connections.command()) {
 			JdbcSession session = new JdbcSession(connection, this.dialect);
 			WriterLeases leases = new WriterLeases(session);
 			leases.touch(lease);
-			leases.forget(FORGOTTEN);
+			leases.removeUnused(UNUSED_LEASE_RETENTION);
 			session.commit();
 		}
 		this.touched = lease;

@@ -22,14 +22,14 @@ final class JdbcCall<R> extends CompletableFuture<R> {
 		return this.command;
 	}
 
-	/** Counts another attempt. */
+	/** Counts a failed attempt, and returns their number. */
 	int attempt() {
 		return ++this.attempts;
 	}
 
 	@SuppressWarnings("unchecked")
-	void answer(Object answer) {
-		complete((R) answer);
+	void succeed(Object result) {
+		complete((R) result);
 	}
 
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.storage.NodeErrors;
 import dev.sm.internal.storage.Reconnector;
 import dev.sm.internal.storage.ResponseThread;
 import dev.sm.storage.MigrationCommand;
@@ -24,7 +25,7 @@ import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Driver that executes commands on as many threads as there are connections, because JDBC
+ * Executor that runs commands on as many threads as there are connections, because JDBC
  * blocks. A command that times out in the queue is not started.
  */
 final class JdbcCommandExecutor implements AutoCloseable {
@@ -36,7 +37,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 
 	private static final int MAX_ATTEMPTS = 50;
 
-	private static final long IDLE_SECONDS = 30;
+	private static final Duration IDLE_THREAD_TIMEOUT = Duration.ofSeconds(30);
 
 	private final String node;
 
@@ -62,7 +63,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		this.connections = connections;
 		this.commands = commands;
 		this.timeout = timeout;
-		this.workers = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
+		this.workers = new ThreadPoolExecutor(threads, threads, IDLE_THREAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS,
 				new LinkedBlockingQueue<>(MAX_WAITING), (task) -> new Worker(task, "sm-jdbc-" + node));
 		this.workers.allowCoreThreadTimeOut(true);
 		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-jdbc-timer-" + node));
@@ -72,9 +73,9 @@ final class JdbcCommandExecutor implements AutoCloseable {
 	}
 
 	/** Schedules sweeps at a fixed interval, with a random initial delay. */
-	void sweep(ExpiredRowSweeper sweep, Duration interval) {
+	void sweep(ExpiredRowSweeper sweeper, Duration interval) {
 		long millis = Math.max(1, interval.toMillis());
-		this.timer.scheduleWithFixedDelay(() -> sweep.run(this.leases.current()),
+		this.timer.scheduleWithFixedDelay(() -> sweeper.run(this.leases.current()),
 				ThreadLocalRandom.current().nextLong(millis), millis, TimeUnit.MILLISECONDS);
 	}
 
@@ -84,16 +85,17 @@ final class JdbcCommandExecutor implements AutoCloseable {
 	<R> JdbcCall<R> execute(NodeCommand<R> command) {
 		JdbcCall<R> call = new JdbcCall<>(command);
 		if (this.closed) {
-			call.completeExceptionally(closedException());
+			call.completeExceptionally(NodeErrors.closed(this.node));
 			return call;
 		}
 		Collection<JdbcCall<?>> earlier = (command instanceof MigrationCommand.Drain) ? List.copyOf(this.pending)
 				: List.of();
 		this.pending.add(call);
 		call.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
-			.whenComplete((answer, error) -> this.pending.remove(call));
+			.whenComplete((result, error) -> this.pending.remove(call));
+		// close() may have run since the first check, and missed this call.
 		if (this.closed) {
-			call.completeExceptionally(closedException());
+			call.completeExceptionally(NodeErrors.closed(this.node));
 		}
 		CompletableFuture.allOf(earlier.toArray(CompletableFuture<?>[]::new))
 			.whenComplete((done, error) -> begin(call));
@@ -121,7 +123,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 			this.workers.execute(() -> run(call, lease));
 		}
 		catch (RejectedExecutionException ex) {
-			call.completeExceptionally(this.closed ? closedException() : new NodeUnavailableException(
+			call.completeExceptionally(this.closed ? NodeErrors.closed(this.node) : new NodeUnavailableException(
 					"node '" + this.node + "' has " + MAX_WAITING + " commands waiting already", null));
 		}
 	}
@@ -131,18 +133,18 @@ final class JdbcCommandExecutor implements AutoCloseable {
 			return;
 		}
 		try {
-			Object answer = attempt(call, lease);
-			if (answer != null) {
-				call.answer(answer);
+			Object result = attempt(call, lease);
+			if (result != null) {
+				call.succeed(result);
 				return;
 			}
 			this.leases.lost(lease);
 		}
 		catch (SQLException ex) {
-			if (JdbcErrors.connection(ex)) {
+			if (JdbcErrors.isConnectionFailure(ex)) {
 				this.leases.lost(lease);
 			}
-			if (!JdbcErrors.again(ex) || call.attempt() >= MAX_ATTEMPTS) {
+			if (!JdbcErrors.isConflict(ex) || call.attempt() >= MAX_ATTEMPTS) {
 				call.completeExceptionally(ex);
 				return;
 			}
@@ -159,20 +161,20 @@ final class JdbcCommandExecutor implements AutoCloseable {
 			JdbcSession session = new JdbcSession(connection, this.commands.dialect());
 			boolean ended = false;
 			try {
-				Object answer = this.commands.execute(session, lease, call);
+				Object result = this.commands.execute(session, lease, call);
 				ended = true;
-				return answer;
+				return result;
 			}
 			finally {
 				if (!ended) {
-					undo(session);
+					rollBack(session);
 				}
 			}
 		}
 	}
 
 	/** Rolls back without hiding the original failure. */
-	private static void undo(JdbcSession session) {
+	private static void rollBack(JdbcSession session) {
 		try {
 			session.rollback();
 		}
@@ -187,13 +189,9 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		this.leases.close();
 		this.timer.shutdownNow();
 		this.workers.shutdown();
-		this.pending.forEach((call) -> call.completeExceptionally(closedException()));
+		this.pending.forEach((call) -> call.completeExceptionally(NodeErrors.closed(this.node)));
 		this.connections.close();
 		this.workers.shutdownNow();
-	}
-
-	private NodeUnavailableException closedException() {
-		return new NodeUnavailableException("node '" + this.node + "' is closed", null);
 	}
 
 	/** Thread that executes commands. */

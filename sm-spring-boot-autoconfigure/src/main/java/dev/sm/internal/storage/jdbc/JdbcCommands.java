@@ -43,23 +43,23 @@ final class JdbcCommands {
 	@Nullable Object execute(JdbcSession session, byte[] lease, JdbcCall<?> call) throws SQLException {
 		NodeCommand<?> command = call.command();
 		if (command instanceof NodeCommand.Get get) {
-			return ended(session, get(session, lease, get.keys()));
+			return rollBack(session, get(session, lease, get.keys()));
 		}
 		WriterLeases leases = new WriterLeases(session);
 		if (command instanceof MigrationCommand.Drain) {
 			leases.await(lease);
-			return ended(session, true);
+			return rollBack(session, true);
 		}
 		boolean reads = reads(command);
 		if (!(reads ? leases.isValid(lease) : leases.hold(lease))) {
-			return ended(session, null);
+			return rollBack(session, null);
 		}
-		return reads ? ended(session, read(session, command)) : write(session, call);
+		return reads ? rollBack(session, read(session, command)) : write(session, call);
 	}
 
-	private static @Nullable Object ended(JdbcSession session, @Nullable Object answer) throws SQLException {
+	private static @Nullable Object rollBack(JdbcSession session, @Nullable Object result) throws SQLException {
 		session.rollback();
-		return answer;
+		return result;
 	}
 
 	private static boolean reads(NodeCommand<?> command) {
@@ -73,8 +73,8 @@ final class JdbcCommands {
 		if (command instanceof NodeCommand.Scan scan) {
 			return scans.scan(scan);
 		}
-		if (command instanceof MigrationCommand.ScanKeys survey) {
-			return scans.survey(survey);
+		if (command instanceof MigrationCommand.ScanKeys scan) {
+			return scans.scanKeys(scan);
 		}
 		if (command instanceof MigrationCommand.ListFences list) {
 			return scans.fences(list.cursor());
@@ -90,33 +90,34 @@ final class JdbcCommands {
 
 	/** A command that was rejected without an effect still raises its fence. */
 	private @Nullable Object write(JdbcSession session, JdbcCall<?> call) throws SQLException {
-		Object answer;
-		NodeCommandException refusal = null;
+		Object result;
+		NodeCommandException rejection = null;
 		try {
-			answer = written(session, call.command());
+			result = applyWrite(session, call.command());
 		}
 		catch (NodeCommandException ex) {
-			answer = false;
-			refusal = ex;
+			result = false;
+			rejection = ex;
 		}
+		// The caller has given up and may have written a newer value by now.
 		if (call.isDone()) {
 			session.rollback();
-			return answer;
+			return result;
 		}
 		session.commit();
-		if (refusal != null) {
-			throw refusal;
+		if (rejection != null) {
+			throw rejection;
 		}
-		return answer;
+		return result;
 	}
 
-	private Object written(JdbcSession session, NodeCommand<?> command) throws SQLException {
-		if (command instanceof MigrationCommand.CloseConnections cut) {
-			return new WriterLeases(session).cutOff(cut);
+	private Object applyWrite(JdbcSession session, NodeCommand<?> command) throws SQLException {
+		if (command instanceof MigrationCommand.CloseConnections close) {
+			return new WriterLeases(session).removeOthers(close);
 		}
-		KeyValueStatements verbs = new KeyValueStatements(session, this.node);
+		KeyValueStatements statements = new KeyValueStatements(session, this.node);
 		return (command instanceof MigrationCommand<?> migration)
-				? new MigrationSteps(session, this.node, verbs).execute(migration) : verbs.execute(command);
+				? new MigrationSteps(session, this.node, statements).execute(migration) : statements.execute(command);
 	}
 
 	/**

@@ -19,17 +19,17 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 final class JdbcConnections implements AutoCloseable {
 
-	private static final int NATIVE = 4;
+	private static final int NATIVE_CONNECTIONS = 4;
 
 	private final String node;
 
-	private final DataSource driver;
+	private final DataSource dataSource;
 
 	private final Duration timeout;
 
 	private final HikariDataSource commands;
 
-	private @Nullable HikariDataSource natives;
+	private @Nullable HikariDataSource nativePool;
 
 	private boolean closed;
 
@@ -38,9 +38,9 @@ final class JdbcConnections implements AutoCloseable {
 	 * @param session the initial statement of each connection
 	 * @param size the maximum number of connections for commands
 	 */
-	JdbcConnections(String node, DataSource driver, String session, Duration timeout, int size) {
+	JdbcConnections(String node, DataSource dataSource, String session, Duration timeout, int size) {
 		this.node = node;
-		this.driver = driver;
+		this.dataSource = dataSource;
 		this.timeout = timeout;
 		this.commands = pool("sm-" + node, size);
 		this.commands.setAutoCommit(false);
@@ -53,7 +53,7 @@ final class JdbcConnections implements AutoCloseable {
 	private HikariDataSource pool(String name, int size) {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setPoolName(name);
-		pool.setDataSource(this.driver);
+		pool.setDataSource(this.dataSource);
 		pool.setMaximumPoolSize(size);
 		pool.setMinimumIdle(1);
 		pool.setIdleTimeout(60_000);
@@ -70,13 +70,13 @@ final class JdbcConnections implements AutoCloseable {
 	}
 
 	synchronized JdbcOperations operations() {
-		if (this.natives == null) {
-			this.natives = pool("sm-" + this.node + "-native", NATIVE);
+		if (this.nativePool == null) {
+			this.nativePool = pool("sm-" + this.node + "-native", NATIVE_CONNECTIONS);
 			if (this.closed) {
-				this.natives.close();
+				this.nativePool.close();
 			}
 		}
-		JdbcTemplate template = new JdbcTemplate(this.natives, true);
+		JdbcTemplate template = new JdbcTemplate(this.nativePool, true);
 		template.setQueryTimeout((int) Math.max(1, this.timeout.plusMillis(999).toSeconds()));
 		return template;
 	}
@@ -86,8 +86,8 @@ final class JdbcConnections implements AutoCloseable {
 		this.commands.close();
 		synchronized (this) {
 			this.closed = true;
-			if (this.natives != null) {
-				this.natives.close();
+			if (this.nativePool != null) {
+				this.nativePool.close();
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -24,19 +25,19 @@ import org.jspecify.annotations.Nullable;
 final class JdbcErrors {
 
 	/** Deadlocks and concurrent writes: nothing was executed. */
-	private static final Set<Integer> AGAIN = Set.of(1213, 1020, 1062, 90131, 23505, 40001);
+	private static final Set<Integer> CONFLICT_CODES = Set.of(1213, 1020, 1062, 90131, 23505, 40001);
 
 	/** Timeouts of locks and statements. */
-	private static final Set<Integer> TOO_LATE = Set.of(1205, 1969, 3024, 50200, 57014);
+	private static final Set<Integer> TIMEOUT_CODES = Set.of(1205, 1969, 3024, 50200, 57014);
 
 	/** Servers that are read-only, have no free connections, or are shutting down. */
-	private static final Set<Integer> NOT_NOW = Set.of(1040, 1053, 1290, 1836, 90067, 90098, 90121);
+	private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1040, 1053, 1290, 1836, 90067, 90098, 90121);
 
 	/** Full disks and tables. */
-	private static final Set<Integer> FULL = Set.of(1021, 1114);
+	private static final Set<Integer> FULL_CODES = Set.of(1021, 1114);
 
 	/** Packets that are too large, which some drivers report as lost connections. */
-	private static final int TOO_LARGE = 1153;
+	private static final int PACKET_TOO_LARGE = 1153;
 
 	private static final Set<String> MISSING_TABLE = Set.of("42S02", "42P01", "42S04");
 
@@ -53,16 +54,17 @@ final class JdbcErrors {
 	}
 
 	/** Whether a failed transaction can be retried. */
-	static boolean again(Throwable error) {
-		return error instanceof SQLException sql && !connection(sql)
-				&& (AGAIN.contains(sql.getErrorCode()) || state(sql).startsWith("40") || state(sql).equals("23505"));
+	static boolean isConflict(Throwable error) {
+		return error instanceof SQLException sql && !isConnectionFailure(sql)
+				&& (CONFLICT_CODES.contains(sql.getErrorCode()) || state(sql).startsWith("40")
+						|| state(sql).equals("23505"));
 	}
 
 	/** Whether the connection, and so the server, may be lost. */
-	static boolean connection(Throwable error) {
-		return chain(error).anyMatch(
-				(cause) -> cause instanceof SQLTransientConnectionException || cause instanceof SQLRecoverableException
-						|| (cause instanceof SQLException sql && sql.getErrorCode() != TOO_LARGE && lost(state(sql))));
+	static boolean isConnectionFailure(Throwable error) {
+		return chain(error).anyMatch((cause) -> cause instanceof SQLTransientConnectionException
+				|| cause instanceof SQLRecoverableException
+				|| (cause instanceof SQLException sql && sql.getErrorCode() != PACKET_TOO_LARGE && lost(state(sql))));
 	}
 
 	private static boolean lost(String state) {
@@ -74,27 +76,28 @@ final class JdbcErrors {
 		if (cause instanceof NodeException known) {
 			return known;
 		}
-		if (tooLate(cause)) {
+		if (isTimeout(cause)) {
 			TimeoutException timeout = new TimeoutException("no response in time");
-			timeout.initCause(secret(cause) ? null : cause);
+			timeout.initCause(containsSecret(cause) ? null : cause);
 			return new NodeUnavailableException("node '" + this.node + "' did not respond in time", timeout);
 		}
 		String message = message(cause);
-		if (full(cause)) {
-			return new NodeFullException("node '" + this.node + "' returned: " + message, shown(cause));
+		if (isFull(cause)) {
+			return new NodeFullException("node '" + this.node + "' returned: " + message, safeCause(cause));
 		}
-		if (connection(cause) || notNow(cause)) {
-			return new NodeUnavailableException("node '" + this.node + "' did not respond: " + message, shown(cause));
+		if (isConnectionFailure(cause) || isUnavailable(cause)) {
+			return new NodeUnavailableException("node '" + this.node + "' did not respond: " + message,
+					safeCause(cause));
 		}
-		if (again(cause)) {
+		if (isConflict(cause)) {
 			return new NodeUnavailableException(
 					"node '" + this.node + "' could not execute a command because of conflicts: " + message,
-					shown(cause));
+					safeCause(cause));
 		}
 		if (cause instanceof SQLException sql && MISSING_TABLE.contains(state(sql))) {
 			return missingTable(sql);
 		}
-		return new NodeCommandException("node '" + this.node + "' returned: " + message, shown(cause));
+		return new NodeCommandException("node '" + this.node + "' returned: " + message, safeCause(cause));
 	}
 
 	NodeUnavailableException notConnected(Throwable error) {
@@ -103,33 +106,34 @@ final class JdbcErrors {
 			root = root.getCause();
 		}
 		if (root instanceof SQLException sql && MISSING_TABLE.contains(state(sql))) {
-			return new NodeUnavailableException(String.valueOf(missingTable(sql).getMessage()), shown(error));
+			return new NodeUnavailableException(String.valueOf(missingTable(sql).getMessage()), safeCause(error));
 		}
 		return new NodeUnavailableException("node '" + this.node + "' is not reachable: " + message(root),
-				shown(error));
+				safeCause(error));
 	}
 
 	private NodeCommandException missingTable(SQLException error) {
 		return new NodeCommandException("node '" + this.node + "' lacks sm's tables (" + message(error)
 				+ "): create them with the script dev/sm/storage/jdbc/schema-*.sql in the jar, or set"
-				+ " 'sm.cache.jdbc.initialize-schema' to always", shown(error));
+				+ " 'sm.cache.jdbc.initialize-schema' to always", safeCause(error));
 	}
 
-	private static boolean tooLate(Throwable error) {
+	private static boolean isTimeout(Throwable error) {
 		return chain(error).anyMatch((cause) -> cause instanceof TimeoutException
 				|| cause instanceof SQLTimeoutException || cause instanceof InterruptedIOException
-				|| (cause instanceof SQLException sql && (TOO_LATE.contains(sql.getErrorCode())
+				|| (cause instanceof SQLException sql && (TIMEOUT_CODES.contains(sql.getErrorCode())
 						|| state(sql).equals("57014") || state(sql).equals("55P03") || state(sql).equals("25P03"))));
 	}
 
-	private static boolean full(Throwable error) {
+	private static boolean isFull(Throwable error) {
 		return chain(error).anyMatch((cause) -> cause instanceof SQLException sql
-				&& (FULL.contains(sql.getErrorCode()) || state(sql).equals("53100")));
+				&& (FULL_CODES.contains(sql.getErrorCode()) || state(sql).equals("53100")));
 	}
 
-	private static boolean notNow(Throwable error) {
-		return chain(error).anyMatch((cause) -> cause instanceof SQLException sql
-				&& (NOT_NOW.contains(sql.getErrorCode()) || state(sql).equals("25006") || state(sql).startsWith("53")));
+	private static boolean isUnavailable(Throwable error) {
+		return chain(error)
+			.anyMatch((cause) -> cause instanceof SQLException sql && (UNAVAILABLE_CODES.contains(sql.getErrorCode())
+					|| state(sql).equals("25006") || state(sql).startsWith("53")));
 	}
 
 	private static Stream<Throwable> chain(Throwable error) {
@@ -143,18 +147,18 @@ final class JdbcErrors {
 	private String message(Throwable error) {
 		String message = (error.getMessage() != null) ? error.getMessage() : error.getClass().getSimpleName();
 		message = message.lines().findFirst().orElse("");
-		return secret(error) ? "an error whose message contains a secret (" + error.getClass().getSimpleName() + ")"
-				: message;
+		return containsSecret(error)
+				? "an error whose message contains a secret (" + error.getClass().getSimpleName() + ")" : message;
 	}
 
-	private @Nullable Throwable shown(Throwable error) {
-		return secret(error) ? null : error;
+	private @Nullable Throwable safeCause(Throwable error) {
+		return containsSecret(error) ? null : error;
 	}
 
 	/** Whether a text contains the URL, or a possible password from it. */
-	private boolean secret(Throwable error) {
+	private boolean containsSecret(Throwable error) {
 		return chain(error).map(String::valueOf)
-			.anyMatch((text) -> text.contains(this.url) || text.toLowerCase(java.util.Locale.ROOT).contains("password=")
+			.anyMatch((text) -> text.contains(this.url) || text.toLowerCase(Locale.ROOT).contains("password=")
 					|| (this.password != null && this.password.length() > 2 && text.contains(this.password)));
 	}
 

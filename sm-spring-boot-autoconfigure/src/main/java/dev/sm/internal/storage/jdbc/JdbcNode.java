@@ -15,29 +15,29 @@ final class JdbcNode implements NodeStorage {
 
 	private final JdbcConnections connections;
 
-	private final JdbcCommandExecutor driver;
+	private final JdbcCommandExecutor executor;
 
 	private final JdbcErrors errors;
 
-	JdbcNode(String id, JdbcConnections connections, JdbcCommandExecutor driver, JdbcErrors errors) {
+	JdbcNode(String id, JdbcConnections connections, JdbcCommandExecutor executor, JdbcErrors errors) {
 		this.id = id;
 		this.connections = connections;
-		this.driver = driver;
+		this.executor = executor;
 		this.errors = errors;
 	}
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
-		CompletableFuture<R> answer = new CompletableFuture<>();
-		this.driver.execute(command).whenComplete((value, error) -> {
+		CompletableFuture<R> result = new CompletableFuture<>();
+		this.executor.execute(command).whenComplete((value, error) -> {
 			if (error != null) {
-				answer.completeExceptionally(this.errors.translate(error));
+				result.completeExceptionally(this.errors.translate(error));
 			}
 			else {
-				answer.complete(value);
+				result.complete(value);
 			}
 		});
-		return answer;
+		return result;
 	}
 
 	/**
@@ -51,7 +51,7 @@ final class JdbcNode implements NodeStorage {
 
 	@Override
 	public void close() {
-		this.driver.close();
+		this.executor.close();
 	}
 
 	@Override

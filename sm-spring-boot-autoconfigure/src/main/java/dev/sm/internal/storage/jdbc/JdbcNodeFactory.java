@@ -15,24 +15,16 @@ import org.jspecify.annotations.Nullable;
  * does not connect to the database.
  * <p>
  * A node stores its values in tables whose names start with {@code sm_}; the scripts that
- * create them are next to this class. Keys have at most 2,048 bytes, values at most 10
- * MiB. TTLs use the database's clock. Expired values are invisible, and are removed at
- * regular intervals. Every command is one transaction. Native operations are a {@code
+ * create them are in {@code dev/sm/storage/jdbc}. Keys have at most 2,048 bytes, values
+ * at most 10 MiB. TTLs use the database's clock. Expired values are invisible, and are
+ * removed at regular intervals. Every command is one transaction. Native operations are a
+ * {@code
  * JdbcOperations} with auto-commit and connections of its own.
  */
 public final class JdbcNodeFactory implements NodeFactory {
 
 	private final Settings settings;
 
-	/** Creates a factory whose nodes create their tables if the database is embedded. */
-	public JdbcNodeFactory() {
-		this(Settings.DEFAULTS);
-	}
-
-	/**
-	 * Creates a factory.
-	 * @param settings the settings that all its nodes share
-	 */
 	public JdbcNodeFactory(Settings settings) {
 		this.settings = settings;
 	}
@@ -68,12 +60,6 @@ public final class JdbcNodeFactory implements NodeFactory {
 	 * @param sweepInterval the interval between two sweeps of expired values, positive
 	 */
 	public record Settings(@Nullable Boolean createTables, int connections, Duration sweepInterval) {
-
-		/**
-		 * The default settings: tables are created in embedded databases, with 8
-		 * connections and a sweep every minute.
-		 */
-		public static final Settings DEFAULTS = new Settings(null, 8, Duration.ofMinutes(1));
 
 		public Settings {
 			if (connections < 1 || connections > 1000) {

@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
@@ -63,11 +64,7 @@ final class JdbcSession {
 	}
 
 	int update(String sql, @Nullable Object... parameters) throws SQLException {
-		List<@Nullable Object> list = new ArrayList<>();
-		for (Object parameter : parameters) {
-			list.add(parameter);
-		}
-		return update(sql, list);
+		return update(sql, Arrays.<@Nullable Object>asList(parameters));
 	}
 
 	int update(String sql, Collection<? extends @Nullable Object> parameters) throws SQLException {

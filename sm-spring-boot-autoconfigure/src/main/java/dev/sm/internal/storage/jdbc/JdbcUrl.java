@@ -19,12 +19,12 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 
 	private static final Pattern IN_MEMORY = Pattern.compile("(?i)jdbc:h2:mem:([^;]*)(;.*)?");
 
-	private static final String LOGIN = "connectTimeout";
+	private static final String CONNECT_TIMEOUT = "connectTimeout";
 
-	private static final Pattern LOGIN_IN_URL = Pattern.compile("[?&;]" + LOGIN + "=(\\d{1,18})(?![^&;])",
-			Pattern.CASE_INSENSITIVE);
+	private static final Pattern CONNECT_TIMEOUT_IN_URL = Pattern
+		.compile("[?&;]" + CONNECT_TIMEOUT + "=(\\d{1,18})(?![^&;])", Pattern.CASE_INSENSITIVE);
 
-	private static final String KEEP = "DB_CLOSE_DELAY";
+	private static final String H2_CLOSE_DELAY = "DB_CLOSE_DELAY";
 
 	static JdbcUrl of(NodeConfig config) {
 		String url = config.url();
@@ -43,7 +43,7 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 		}
 		Properties properties = new Properties();
 		dialect.properties(config.timeout()).forEach((name, value) -> {
-			if (!names(url, name)) {
+			if (!hasProperty(url, name)) {
 				properties.setProperty(name, value);
 			}
 		});
@@ -53,7 +53,7 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 		if (config.password() != null) {
 			properties.setProperty("password", config.password());
 		}
-		return new JdbcUrl(dialect, lasting(config, url), properties);
+		return new JdbcUrl(dialect, keptOpen(config, url), properties);
 	}
 
 	/** Whether the database ends with this JVM. */
@@ -64,15 +64,15 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 
 	/** Returns the driver's connect timeout in seconds; 0 if it has none. */
 	int loginSeconds() {
-		String limit = this.properties.getProperty(LOGIN);
-		Matcher named = LOGIN_IN_URL.matcher(this.url);
+		String limit = this.properties.getProperty(CONNECT_TIMEOUT);
+		Matcher named = CONNECT_TIMEOUT_IN_URL.matcher(this.url);
 		if (limit == null && named.find()) {
 			limit = named.group(1);
 		}
 		return (limit != null) ? this.dialect.loginSeconds(Long.parseLong(limit)) : 0;
 	}
 
-	private static boolean names(String url, String property) {
+	private static boolean hasProperty(String url, String property) {
 		return Pattern.compile("[?&;]" + property + "=", Pattern.CASE_INSENSITIVE).matcher(url).find();
 	}
 
@@ -80,7 +80,7 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 	 * Keeps an in-memory database open, which would otherwise end with its last
 	 * connection.
 	 */
-	private static String lasting(NodeConfig config, String url) {
+	private static String keptOpen(NodeConfig config, String url) {
 		var memory = IN_MEMORY.matcher(url);
 		if (!memory.matches()) {
 			return url;
@@ -91,7 +91,7 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 							+ "connection would have its own",
 					null);
 		}
-		return names(url, KEEP) ? url : url + ";" + KEEP + "=-1";
+		return hasProperty(url, H2_CLOSE_DELAY) ? url : url + ";" + H2_CLOSE_DELAY + "=-1";
 	}
 
 	@Override

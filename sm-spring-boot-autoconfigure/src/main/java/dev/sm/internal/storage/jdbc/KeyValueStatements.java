@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.internal.storage.DecimalNumbers;
+import dev.sm.internal.storage.NodeErrors;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
-import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.TimeToLive;
 import dev.sm.storage.ValueWithTtl;
 import org.jspecify.annotations.Nullable;
@@ -73,11 +73,11 @@ final class KeyValueStatements {
 			Entries.Row row = this.entries.find(replace.key(), true);
 			return row != null && row.live() && replace(replace, row);
 		}
-		if (command instanceof NodeCommand.GetWithTtl look) {
-			Entries.Row row = this.entries.find(look.key(), false);
-			return (row != null && row.live()) ? looked(row) : ValueWithTtl.ABSENT;
+		if (command instanceof NodeCommand.GetWithTtl get) {
+			Entries.Row row = this.entries.find(get.key(), false);
+			return (row != null && row.live()) ? withTtl(row) : ValueWithTtl.ABSENT;
 		}
-		throw unknown(this.node, command);
+		throw NodeErrors.unsupported(this.node, command);
 	}
 
 	/** Executes a command on an existing, locked row. */
@@ -90,7 +90,7 @@ final class KeyValueStatements {
 			return List.of(row.value());
 		}
 		if (command instanceof NodeCommand.GetWithTtl) {
-			return looked(row);
+			return withTtl(row);
 		}
 		if (command instanceof NodeCommand.Replace replace) {
 			return replace(replace, row);
@@ -103,7 +103,7 @@ final class KeyValueStatements {
 			return 1L;
 		}
 		if (command instanceof NodeCommand.Expire expire) {
-			this.entries.prolong(expire.key(), TimeToLive.toMillis(expire.ttl()));
+			this.entries.setTtl(expire.key(), TimeToLive.toMillis(expire.ttl()));
 			return true;
 		}
 		if (command instanceof NodeCommand.Increment increment) {
@@ -114,11 +114,6 @@ final class KeyValueStatements {
 		NodeCommand.Put put = (NodeCommand.Put) command;
 		this.entries.put(put.entries(), millis(put.ttl()));
 		return true;
-	}
-
-	static NodeCommandException unknown(String node, NodeCommand<?> command) {
-		return new NodeCommandException("node '" + node + "' cannot execute " + command.getClass().getSimpleName(),
-				null);
 	}
 
 	/**
@@ -205,7 +200,7 @@ final class KeyValueStatements {
 		return true;
 	}
 
-	private static ValueWithTtl looked(Entries.Row row) {
+	private static ValueWithTtl withTtl(Entries.Row row) {
 		Long at = row.expiresAt();
 		return new ValueWithTtl(row.value(), (at != null) ? Math.max(1, at - row.now()) : KeyCopy.NEVER);
 	}

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
+import dev.sm.internal.storage.NodeErrors;
 import dev.sm.storage.Fence;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
@@ -35,21 +36,21 @@ final class MigrationSteps {
 
 	private final String node;
 
-	private final KeyValueStatements verbs;
+	private final KeyValueStatements statements;
 
 	private final Entries entries;
 
-	private final Moved moved;
+	private final MovedKeys moved;
 
-	private final Staged staged;
+	private final StagedCopies staged;
 
-	MigrationSteps(JdbcSession session, String node, KeyValueStatements verbs) {
+	MigrationSteps(JdbcSession session, String node, KeyValueStatements statements) {
 		this.session = session;
 		this.node = node;
-		this.verbs = verbs;
-		this.entries = verbs.entries();
-		this.moved = new Moved(session);
-		this.staged = new Staged(session, node, this.entries);
+		this.statements = statements;
+		this.entries = statements.entries();
+		this.moved = new MovedKeys(session);
+		this.staged = new StagedCopies(session, node, this.entries);
 	}
 
 	Object execute(MigrationCommand<?> command) throws SQLException {
@@ -58,7 +59,7 @@ final class MigrationSteps {
 		}
 		if (command instanceof MigrationCommand.RaiseFences raise) {
 			for (Fence fence : raise.fences().stream().sorted(Comparator.comparing(Fence::scope)).toList()) {
-				this.verbs.raise(fence);
+				this.statements.raise(fence);
 			}
 			return true;
 		}
@@ -95,39 +96,39 @@ final class MigrationSteps {
 			this.staged.discard(discard.tokens());
 			return true;
 		}
-		throw KeyValueStatements.unknown(this.node, command);
+		throw NodeErrors.unsupported(this.node, command);
 	}
 
-	private NodeRecord raise(String pool, NodeRecord asked) throws SQLException {
+	private NodeRecord raise(String pool, NodeRecord raised) throws SQLException {
 		NodeRecord found = read(this.session, pool, " for update");
 		if (found == null) {
-			this.session.update("insert into sm_record (pool, record) values (?, ?)", pool, asked.format());
-			return asked;
+			this.session.update("insert into sm_record (pool, record) values (?, ?)", pool, raised.format());
+			return raised;
 		}
-		if (found.compareTo(asked) >= 0) {
+		if (found.compareTo(raised) >= 0) {
 			return found;
 		}
-		this.session.update("update sm_record set record = ? where pool = ?", asked.format(), pool);
-		return asked;
+		this.session.update("update sm_record set record = ? where pool = ?", raised.format(), pool);
+		return raised;
 	}
 
 	private List<StepResult> step(MigrationCommand.Step step) throws SQLException {
 		Stage stage = check(step.guard(), (now) -> now != Stage.SETTLE);
-		List<StepResult> answers = new ArrayList<>(step.operations().size());
+		List<StepResult> results = new ArrayList<>(step.operations().size());
 		for (Operation operation : step.operations()) {
-			answers.add((step.place() == Place.SOURCE) ? source(stage, operation) : target(operation));
+			results.add((step.place() == Place.SOURCE) ? source(stage, operation) : target(operation));
 		}
-		return answers;
+		return results;
 	}
 
 	private StepResult source(Stage stage, Operation operation) throws SQLException {
 		NodeCommand<?> command = operation.command();
 		if (stage == Stage.PREP) {
-			return answer(() -> this.verbs.execute(command));
+			return attempt(() -> this.statements.execute(command));
 		}
 		byte[] key = operation.key();
-		Entries.Row row = (stage == Stage.RUN) ? here(key, command) : null;
-		return (row != null) ? answer(() -> this.verbs.inPlace(command, row))
+		Entries.Row row = (stage == Stage.RUN) ? liveRow(key, command) : null;
+		return (row != null) ? attempt(() -> this.statements.inPlace(command, row))
 				: StepResult.redirect(this.moved.find(key));
 	}
 
@@ -137,7 +138,7 @@ final class MigrationSteps {
 	 * whether the value has expired, in which case other instances may already use the
 	 * new node.
 	 */
-	private Entries.@Nullable Row here(byte[] key, NodeCommand<?> command) throws SQLException {
+	private Entries.@Nullable Row liveRow(byte[] key, NodeCommand<?> command) throws SQLException {
 		boolean change = !(command instanceof NodeCommand.Get || command instanceof NodeCommand.GetWithTtl);
 		Entries.Row row = this.entries.find(key, change);
 		if (row != null && change && row.expiresAt() != null) {
@@ -151,10 +152,10 @@ final class MigrationSteps {
 		if (token != null) {
 			this.staged.promote(List.of(new KeyMove(operation.key(), token)));
 		}
-		return answer(() -> this.verbs.execute(operation.command()));
+		return attempt(() -> this.statements.execute(operation.command()));
 	}
 
-	private static StepResult answer(Work work) throws SQLException {
+	private static StepResult attempt(Work work) throws SQLException {
 		try {
 			return StepResult.done(work.run());
 		}
@@ -188,18 +189,18 @@ final class MigrationSteps {
 
 	private List<Boolean> mark(List<Marking> markings) throws SQLException {
 		Map<ByteBuffer, Entries.Row> rows = this.entries.find(markings.stream().map(Marking::key).toList(), true);
-		List<Boolean> answers = new ArrayList<>(markings.size());
+		List<Boolean> results = new ArrayList<>(markings.size());
 		List<KeyMove> marks = new ArrayList<>();
 		for (Marking marking : markings) {
 			boolean same = same(rows.get(ByteBuffer.wrap(marking.key())), marking.seen());
-			answers.add(same);
+			results.add(same);
 			if (same) {
 				marks.add(new KeyMove(marking.key(), marking.token()));
 			}
 		}
 		this.entries.remove(marks.stream().map(KeyMove::key).toList());
 		this.moved.mark(marks);
-		return answers;
+		return results;
 	}
 
 	private static boolean same(Entries.@Nullable Row row, KeyCopy seen) {

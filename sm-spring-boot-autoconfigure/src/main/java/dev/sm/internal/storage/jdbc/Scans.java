@@ -1,20 +1,19 @@
 package dev.sm.internal.storage.jdbc;
 
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
+import dev.sm.internal.storage.ByteArrays;
+import dev.sm.internal.storage.NodeErrors;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencePage;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
-import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Scanner that reads tables page by page, in the order of their keys. A cursor consists
@@ -27,7 +26,7 @@ final class Scans {
 
 	private static final char LEASES = 'l';
 
-	private static final char NOTES = 'n';
+	private static final char LOAD_METADATA = 'n';
 
 	private static final char MARKS = 'm';
 
@@ -50,7 +49,7 @@ final class Scans {
 
 	ScanPage scan(NodeCommand.Scan scan) throws SQLException {
 		boolean first = ScanPage.START.equals(scan.cursor());
-		byte[] from = first ? scan.prefix() : place(scan.cursor(), KEYS);
+		byte[] from = first ? scan.prefix() : lastKey(scan.cursor(), KEYS);
 		List<byte[]> keys = new Entries(this.session, this.node).page(from, first, scan.prefix(), scan.count());
 		return new ScanPage(next(KEYS, keys, scan.count(), ScanPage.END), visible(keys));
 	}
@@ -63,60 +62,50 @@ final class Scans {
 	 * Scans the keys with their leases and metadata first, then the marks, then the
 	 * staged copies, so that a key that moves in the meantime is found in one of them.
 	 */
-	KeyspacePage survey(MigrationCommand.ScanKeys survey) throws SQLException {
-		String cursor = survey.cursor();
+	KeyspacePage scanKeys(MigrationCommand.ScanKeys scan) throws SQLException {
+		String cursor = scan.cursor();
 		return switch (cursor.isEmpty() ? KEYS : cursor.charAt(0)) {
-			case LEASES -> keys(survey, LEASES, ReservedKeys.LEASE, cursor(NOTES, START));
-			case NOTES -> keys(survey, NOTES, ReservedKeys.LOADED, cursor(MARKS, START));
-			case MARKS -> marks(survey, place(cursor, MARKS));
-			case COPIES -> copies(survey, place(cursor, COPIES));
-			default -> keys(survey, KEYS, "", cursor(LEASES, START));
+			case LEASES -> keys(scan, LEASES, ReservedKeys.LEASE, cursor(LOAD_METADATA, START));
+			case LOAD_METADATA -> keys(scan, LOAD_METADATA, ReservedKeys.LOADED, cursor(MARKS, START));
+			case MARKS -> marks(scan, lastKey(cursor, MARKS));
+			case COPIES -> copies(scan, lastKey(cursor, COPIES));
+			default -> keys(scan, KEYS, "", cursor(LEASES, START));
 		};
 	}
 
-	private KeyspacePage keys(MigrationCommand.ScanKeys survey, char table, String kind, String end)
-			throws SQLException {
-		byte[] prefix = joined(JdbcSession.bytes(kind), survey.prefix());
-		byte[] after = survey.cursor().isEmpty() ? START : place(survey.cursor(), table);
+	private KeyspacePage keys(MigrationCommand.ScanKeys scan, char table, String kind, String end) throws SQLException {
+		byte[] prefix = ByteArrays.concat(JdbcSession.bytes(kind), scan.prefix());
+		byte[] after = scan.cursor().isEmpty() ? START : lastKey(scan.cursor(), table);
 		boolean first = after.length == 0;
 		List<byte[]> keys = new Entries(this.session, this.node).page(first ? prefix : after, first, prefix,
-				survey.count());
-		return new KeyspacePage(next(table, keys, survey.count(), end), (table == KEYS) ? visible(keys) : keys,
-				List.of(), List.of());
+				scan.count());
+		return new KeyspacePage(next(table, keys, scan.count(), end), (table == KEYS) ? visible(keys) : keys, List.of(),
+				List.of());
 	}
 
-	private static byte[] joined(byte[] one, byte[] other) {
-		byte[] all = Arrays.copyOf(one, one.length + other.length);
-		System.arraycopy(other, 0, all, one.length, other.length);
-		return all;
-	}
-
-	private KeyspacePage marks(MigrationCommand.ScanKeys survey, byte[] after) throws SQLException {
+	private KeyspacePage marks(MigrationCommand.ScanKeys scan, byte[] after) throws SQLException {
 		List<KeyMove> marks = this.session.query(
-				"select entry_key, token from sm_moved where entry_key > ? order by entry_key limit " + survey.count(),
+				"select entry_key, token from sm_moved where entry_key > ? order by entry_key limit " + scan.count(),
 				(row) -> new KeyMove(row.getBytes(1), JdbcSession.text(row.getBytes(2))), after);
-		String next = next(MARKS, marks.stream().map(KeyMove::key).toList(), survey.count(), cursor(COPIES, START));
+		String next = next(MARKS, marks.stream().map(KeyMove::key).toList(), scan.count(), cursor(COPIES, START));
 		return new KeyspacePage(next, List.of(),
 				marks.stream()
-					.filter((mark) -> mark.token().startsWith(survey.pool() + ":"))
-					.filter((mark) -> startsWith(ReservedKeys.subject(mark.key()), survey.prefix()))
+					.filter((mark) -> mark.token().startsWith(scan.pool() + ":"))
+					.filter((mark) -> ByteArrays.startsWith(ReservedKeys.subject(mark.key()), scan.prefix()))
 					.toList(),
 				List.of());
 	}
 
-	private KeyspacePage copies(MigrationCommand.ScanKeys survey, byte[] after) throws SQLException {
+	private KeyspacePage copies(MigrationCommand.ScanKeys scan, byte[] after) throws SQLException {
 		List<byte[]> tokens = this.session.query(
-				"select token from sm_staged where token > ? order by token limit " + survey.count(),
+				"select token from sm_staged where token > ? order by token limit " + scan.count(),
 				(row) -> row.getBytes(1), after);
-		return new KeyspacePage(next(COPIES, tokens, survey.count(), ScanPage.END), List.of(), List.of(),
-				tokens.stream()
-					.map(JdbcSession::text)
-					.filter((token) -> token.startsWith(survey.pool() + ":"))
-					.toList());
+		return new KeyspacePage(next(COPIES, tokens, scan.count(), ScanPage.END), List.of(), List.of(),
+				tokens.stream().map(JdbcSession::text).filter((token) -> token.startsWith(scan.pool() + ":")).toList());
 	}
 
 	FencePage fences(String cursor) throws SQLException {
-		byte[] after = ScanPage.START.equals(cursor) ? START : place(cursor, FENCES);
+		byte[] after = ScanPage.START.equals(cursor) ? START : lastKey(cursor, FENCES);
 		List<Fence> fences = this.session.query(
 				"select scope, epoch from sm_fence where scope > ? order by scope limit " + FENCE_PAGE,
 				(row) -> new Fence(JdbcSession.text(row.getBytes(1)), row.getLong(2)), after);
@@ -132,25 +121,16 @@ final class Scans {
 		return table + HexFormat.of().formatHex(key);
 	}
 
-	private byte[] place(String cursor, char table) {
+	private byte[] lastKey(String cursor, char table) {
 		try {
 			if (cursor.charAt(0) == table) {
 				return HexFormat.of().parseHex(cursor, 1, cursor.length());
 			}
 		}
 		catch (IllegalArgumentException ex) {
-			throw unknown(cursor, ex);
+			throw NodeErrors.unknownCursor(this.node, cursor, ex);
 		}
-		throw unknown(cursor, null);
-	}
-
-	private NodeCommandException unknown(String cursor, @Nullable Exception cause) {
-		return new NodeCommandException(
-				"node '" + this.node + "': '" + cursor + "' must be a cursor that this type of node returned", cause);
-	}
-
-	private static boolean startsWith(byte[] key, byte[] prefix) {
-		return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+		throw NodeErrors.unknownCursor(this.node, cursor, null);
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.sm.internal.storage.jdbc;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,21 +54,22 @@ final class WriterLeases {
 	}
 
 	/** Removes the leases of all holders except those to keep. */
-	long cutOff(MigrationCommand.CloseConnections cut) throws SQLException {
-		byte[] prefix = JdbcSession.bytes(cut.prefix());
+	long removeOthers(MigrationCommand.CloseConnections close) throws SQLException {
+		byte[] prefix = JdbcSession.bytes(close.prefix());
 		byte[] end = Entries.end(prefix);
 		List<Object> range = new ArrayList<>(List.of(prefix));
 		if (end != null) {
 			range.add(end);
 		}
-		List<byte[]> ended = new ArrayList<>();
+		List<byte[]> revoked = new ArrayList<>();
 		this.session.query(
 				"select id, holder from sm_writer_lease where holder >= ?" + ((end != null) ? " and holder < ?" : ""),
-				(row) -> !cut.keep().contains(JdbcSession.text(row.getBytes(2))) && ended.add(row.getBytes(1)), range);
-		for (byte[] lease : ended) {
+				(row) -> !close.keep().contains(JdbcSession.text(row.getBytes(2))) && revoked.add(row.getBytes(1)),
+				range);
+		for (byte[] lease : revoked) {
 			remove(lease);
 		}
-		return ended.size();
+		return revoked.size();
 	}
 
 	/** Records that a lease is in use. */
@@ -76,8 +78,9 @@ final class WriterLeases {
 	}
 
 	/** Removes leases that were not used for some time. */
-	void forget(long millis) throws SQLException {
-		this.session.update("delete from sm_writer_lease where seen_at < " + this.session.now() + " - ?", millis);
+	void removeUnused(Duration unused) throws SQLException {
+		this.session.update("delete from sm_writer_lease where seen_at < " + this.session.now() + " - ?",
+				unused.toMillis());
 	}
 
 }

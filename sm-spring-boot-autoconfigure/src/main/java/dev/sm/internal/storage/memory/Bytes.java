@@ -2,6 +2,8 @@ package dev.sm.internal.storage.memory;
 
 import java.util.Arrays;
 
+import dev.sm.internal.storage.ByteArrays;
+
 /**
  * Key in the order of its unsigned bytes, which sorts all keys with the same prefix
  * together.
@@ -11,8 +13,7 @@ import java.util.Arrays;
 record Bytes(byte[] array) implements Comparable<Bytes> {
 
 	boolean startsWith(byte[] prefix) {
-		return this.array.length >= prefix.length
-				&& Arrays.equals(this.array, 0, prefix.length, prefix, 0, prefix.length);
+		return ByteArrays.startsWith(this.array, prefix);
 	}
 
 	@Override

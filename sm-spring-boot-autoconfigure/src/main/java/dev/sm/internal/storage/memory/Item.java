@@ -38,7 +38,7 @@ final class Item {
 	}
 
 	/** Clears the flag of recent use. */
-	boolean unuse() {
+	boolean clearUsed() {
 		boolean was = this.used;
 		this.used = false;
 		return was;

@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
+import dev.sm.internal.storage.NodeErrors;
 import dev.sm.internal.storage.memory.MemoryStore.Change;
 import dev.sm.storage.FencePage;
 import dev.sm.storage.KeyCopy;
@@ -56,7 +57,7 @@ final class MemoryMigration {
 	 * Executes a command.
 	 * @param execute executes a plain command with its fence
 	 */
-	Object answer(String node, MigrationCommand<?> command, Function<NodeCommand<?>, Object> execute) {
+	Object execute(String node, MigrationCommand<?> command, Function<NodeCommand<?>, Object> execute) {
 		this.lock.lock();
 		try {
 			return locked(node, command, execute);
@@ -72,13 +73,13 @@ final class MemoryMigration {
 		}
 		if (command instanceof MigrationCommand.RaiseRecord raise) {
 			return this.records.merge(raise.pool(), raise.record(),
-					(old, asked) -> (old.compareTo(asked) >= 0) ? old : asked);
+					(stored, raised) -> (stored.compareTo(raised) >= 0) ? stored : raised);
 		}
 		if (command instanceof MigrationCommand.Step step) {
 			return step(node, step, execute);
 		}
-		if (command instanceof MigrationCommand.ScanKeys survey) {
-			return survey(node, survey);
+		if (command instanceof MigrationCommand.ScanKeys scan) {
+			return scanKeys(node, scan);
 		}
 		if (command instanceof MigrationCommand.ListFences) {
 			return new FencePage(ScanPage.END, this.store.fences());
@@ -127,26 +128,25 @@ final class MemoryMigration {
 			discard.tokens().forEach(this.staged::remove);
 			return true;
 		}
-		throw new NodeCommandException("node '" + node + "' cannot execute " + command.getClass().getSimpleName(),
-				null);
+		throw NodeErrors.unsupported(node, command);
 	}
 
 	private List<StepResult> step(String node, MigrationCommand.Step step, Function<NodeCommand<?>, Object> execute) {
 		Stage stage = check(node, step.guard(), (now) -> now != Stage.SETTLE);
-		List<StepResult> answers = new ArrayList<>(step.operations().size());
+		List<StepResult> results = new ArrayList<>(step.operations().size());
 		for (MigrationCommand.Operation operation : step.operations()) {
 			Bytes key = new Bytes(operation.key());
 			if (step.place() == Place.SOURCE && !atSource(stage, key)) {
-				answers.add(StepResult.redirect(this.moved.get(key)));
+				results.add(StepResult.redirect(this.moved.get(key)));
 				continue;
 			}
 			String token = operation.token();
 			if (step.place() == Place.TARGET && token != null) {
 				promote(key, token);
 			}
-			answers.add(execute(operation.command(), execute));
+			results.add(execute(operation.command(), execute));
 		}
-		return answers;
+		return results;
 	}
 
 	private boolean atSource(Stage stage, Bytes key) {
@@ -218,22 +218,22 @@ final class MemoryMigration {
 	 * meantime is found in one of them. So do leases and load metadata, which are sorted
 	 * elsewhere.
 	 */
-	private KeyspacePage survey(String node, MigrationCommand.ScanKeys survey) {
+	private KeyspacePage scanKeys(String node, MigrationCommand.ScanKeys scan) {
 		ScanPage page = MemoryScan.page(node, this.store,
-				new NodeCommand.Scan(survey.cursor(), survey.prefix(), survey.count()));
+				new NodeCommand.Scan(scan.cursor(), scan.prefix(), scan.count()));
 		if (page.more()) {
 			return new KeyspacePage(page.cursor(), page.keys(), List.of(), List.of());
 		}
-		String own = survey.pool() + ":";
+		String own = scan.pool() + ":";
 		List<KeyMove> marks = new ArrayList<>();
 		this.moved.forEach((key, token) -> {
 			Bytes subject = new Bytes(ReservedKeys.subject(key.array()));
-			if (subject.startsWith(survey.prefix()) && token.startsWith(own)) {
+			if (subject.startsWith(scan.prefix()) && token.startsWith(own)) {
 				marks.add(new KeyMove(key.array(), token));
 			}
 		});
 		List<byte[]> keys = new ArrayList<>(page.keys());
-		keys.addAll(MemoryScan.beside(this.store, survey.prefix()));
+		keys.addAll(MemoryScan.leasesAndMetadata(this.store, scan.prefix()));
 		return new KeyspacePage(page.cursor(), keys, marks,
 				this.staged.keySet().stream().filter((token) -> token.startsWith(own)).toList());
 	}

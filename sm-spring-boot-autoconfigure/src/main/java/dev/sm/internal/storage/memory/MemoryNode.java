@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import dev.sm.internal.storage.DecimalNumbers;
+import dev.sm.internal.storage.NodeErrors;
 import dev.sm.internal.storage.memory.MemoryStore.Change;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
@@ -17,10 +18,8 @@ import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
-import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeStorage;
-import dev.sm.storage.NodeUnavailableException;
 import dev.sm.storage.TimeToLive;
 import dev.sm.storage.ValueWithTtl;
 import org.jspecify.annotations.Nullable;
@@ -49,18 +48,17 @@ final class MemoryNode implements NodeStorage {
 	@SuppressWarnings("unchecked")
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
 		if (this.closed.get()) {
-			return CompletableFuture
-				.failedFuture(new NodeUnavailableException("node '" + this.id + "' is closed", null));
+			return CompletableFuture.failedFuture(NodeErrors.closed(this.id));
 		}
 		try {
-			return CompletableFuture.completedFuture((R) fenced(command.fence(), () -> answer(command)));
+			return CompletableFuture.completedFuture((R) fenced(command.fence(), () -> apply(command)));
 		}
 		catch (NodeException ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
 	}
 
-	private Object answer(NodeCommand<?> command) {
+	private Object apply(NodeCommand<?> command) {
 		if (command instanceof NodeCommand.Get get) {
 			return get(get.keys());
 		}
@@ -82,8 +80,8 @@ final class MemoryNode implements NodeStorage {
 		if (command instanceof NodeCommand.Replace replace) {
 			return replace(replace, expiry(replace.ttl()));
 		}
-		if (command instanceof NodeCommand.GetWithTtl look) {
-			return look(look.key());
+		if (command instanceof NodeCommand.GetWithTtl get) {
+			return getWithTtl(get.key());
 		}
 		if (command instanceof NodeCommand.Scan scan) {
 			return MemoryScan.page(this.id, this.store, scan);
@@ -96,10 +94,9 @@ final class MemoryNode implements NodeStorage {
 		}
 		if (command instanceof MigrationCommand<?> migration) {
 			return this.store.migration()
-				.answer(this.id, migration, (plain) -> fenced(plain.fence(), () -> answer(plain)));
+				.execute(this.id, migration, (plain) -> fenced(plain.fence(), () -> apply(plain)));
 		}
-		throw new NodeCommandException("node '" + this.id + "' cannot execute " + command.getClass().getSimpleName(),
-				null);
+		throw NodeErrors.unsupported(this.id, command);
 	}
 
 	/** An accepted command raises the fence, even if it fails afterwards. */
@@ -140,8 +137,8 @@ final class MemoryNode implements NodeStorage {
 	private long delete(List<byte[]> keys) {
 		long existed = 0;
 		for (byte[] key : keys) {
-			boolean there = this.store.update(new Bytes(key), (stored) -> new Change<>(null, stored != null));
-			existed += there ? 1 : 0;
+			boolean removed = this.store.update(new Bytes(key), (stored) -> new Change<>(null, stored != null));
+			existed += removed ? 1 : 0;
 		}
 		return existed;
 	}
@@ -167,7 +164,7 @@ final class MemoryNode implements NodeStorage {
 						? new Change<>(item, true) : new Change<>(stored, false));
 	}
 
-	private ValueWithTtl look(byte[] key) {
+	private ValueWithTtl getWithTtl(byte[] key) {
 		Item item = this.store.get(new Bytes(key));
 		if (item == null) {
 			return ValueWithTtl.ABSENT;
@@ -206,7 +203,7 @@ final class MemoryNode implements NodeStorage {
 
 		private final Supplier<Object> action;
 
-		private @Nullable Object answer;
+		private @Nullable Object result;
 
 		private @Nullable NodeException failure;
 
@@ -217,7 +214,7 @@ final class MemoryNode implements NodeStorage {
 		@Override
 		public void run() {
 			try {
-				this.answer = this.action.get();
+				this.result = this.action.get();
 			}
 			catch (NodeException ex) {
 				this.failure = ex;
@@ -225,10 +222,10 @@ final class MemoryNode implements NodeStorage {
 		}
 
 		Object result() {
-			if (this.answer == null) {
+			if (this.result == null) {
 				throw (this.failure != null) ? this.failure : new IllegalStateException("action did not run");
 			}
-			return this.answer;
+			return this.result;
 		}
 
 	}

@@ -1,9 +1,12 @@
 package dev.sm.internal.storage.memory;
 
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
@@ -19,6 +22,8 @@ import dev.sm.storage.NodeStorage;
  * Map<String, byte[]>}.
  */
 public final class MemoryNodeFactory implements NodeFactory {
+
+	private static final Map<String, SharedStore> sharedStores = new ConcurrentHashMap<>();
 
 	private final LongSupplier clock;
 
@@ -47,7 +52,26 @@ public final class MemoryNodeFactory implements NodeFactory {
 			return new MemoryNode(config.id(), new MemoryStore(url.maxEntries(), this.clock), () -> {
 			});
 		}
-		return SharedStores.open(config.id(), url, this.clock);
+		SharedStore shared = sharedStores.compute(url.name(), (name, open) -> {
+			if (open == null) {
+				return new SharedStore(new MemoryStore(url.maxEntries(), this.clock), 1);
+			}
+			if (open.store().maxEntries() != url.maxEntries()) {
+				throw new InvalidNodeException(config.id(), "'max-entries' of 'memory:" + name + "' must be "
+						+ open.store().maxEntries() + ", as it is open already (was " + url.maxEntries() + ")", null);
+			}
+			return new SharedStore(open.store(), open.users() + 1);
+		});
+		return new MemoryNode(config.id(), shared.store(), () -> release(url.name()));
+	}
+
+	private static void release(String name) {
+		sharedStores.computeIfPresent(name,
+				(ignored, open) -> (open.users() > 1) ? new SharedStore(open.store(), open.users() - 1) : null);
+	}
+
+	/** Store with the number of its open nodes. */
+	private record SharedStore(MemoryStore store, int users) {
 	}
 
 }

@@ -6,12 +6,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.internal.storage.ByteArrays;
+import dev.sm.internal.storage.NodeErrors;
 import dev.sm.storage.NodeCommand;
-import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeSize;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Utility that scans the keys of a memory node page by page, in their order. The cursor
@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemoryScan {
 
-	private static final String MARK = "k";
+	private static final String CURSOR_PREFIX = "k";
 
 	private MemoryScan() {
 	}
 
 	static ScanPage page(String node, MemoryStore store, NodeCommand.Scan scan) {
 		boolean first = ScanPage.START.equals(scan.cursor());
-		Bytes from = new Bytes(first ? scan.prefix() : place(node, scan.cursor()));
+		Bytes from = new Bytes(first ? scan.prefix() : lastKey(node, scan.cursor()));
 		List<byte[]> keys = new ArrayList<>();
 		long now = store.now();
-		int looked = 0;
+		int scanned = 0;
 		for (Map.Entry<Bytes, Item> entry : store.from(from, first).entrySet()) {
 			Bytes key = entry.getKey();
 			if (!key.startsWith(scan.prefix())) {
@@ -39,7 +39,7 @@ final class MemoryScan {
 			if (!entry.getValue().expired(now) && !ReservedKeys.contains(key.array())) {
 				keys.add(key.array());
 			}
-			if (++looked == scan.count()) {
+			if (++scanned == scan.count()) {
 				return new ScanPage(cursor(key), keys);
 			}
 		}
@@ -65,11 +65,10 @@ final class MemoryScan {
 	}
 
 	/** Returns the leases and load metadata of the keys that start with a prefix. */
-	static List<byte[]> beside(MemoryStore store, byte[] prefix) {
+	static List<byte[]> leasesAndMetadata(MemoryStore store, byte[] prefix) {
 		List<byte[]> keys = new ArrayList<>();
 		for (String kind : List.of(ReservedKeys.LEASE, ReservedKeys.LOADED)) {
-			byte[] from = (kind + new String(prefix, StandardCharsets.ISO_8859_1))
-				.getBytes(StandardCharsets.ISO_8859_1);
+			byte[] from = ByteArrays.concat(kind.getBytes(StandardCharsets.UTF_8), prefix);
 			for (Map.Entry<Bytes, Item> entry : store.from(new Bytes(from), true).entrySet()) {
 				if (!entry.getKey().startsWith(from)) {
 					break;
@@ -83,24 +82,19 @@ final class MemoryScan {
 	}
 
 	private static String cursor(Bytes key) {
-		return MARK + HexFormat.of().formatHex(key.array());
+		return CURSOR_PREFIX + HexFormat.of().formatHex(key.array());
 	}
 
-	private static byte[] place(String node, String cursor) {
+	private static byte[] lastKey(String node, String cursor) {
 		try {
-			if (cursor.startsWith(MARK)) {
-				return HexFormat.of().parseHex(cursor, MARK.length(), cursor.length());
+			if (cursor.startsWith(CURSOR_PREFIX)) {
+				return HexFormat.of().parseHex(cursor, CURSOR_PREFIX.length(), cursor.length());
 			}
 		}
 		catch (IllegalArgumentException ex) {
-			throw unknown(node, cursor, ex);
+			throw NodeErrors.unknownCursor(node, cursor, ex);
 		}
-		throw unknown(node, cursor, null);
-	}
-
-	private static NodeCommandException unknown(String node, String cursor, @Nullable Exception cause) {
-		return new NodeCommandException(
-				"node '" + node + "': '" + cursor + "' must be a cursor that this type of node returned", cause);
+		throw NodeErrors.unknownCursor(node, cursor, null);
 	}
 
 }

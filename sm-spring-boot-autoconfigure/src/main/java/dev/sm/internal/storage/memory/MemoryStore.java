@@ -102,9 +102,9 @@ final class MemoryStore {
 			return result.item();
 		});
 		if (this.size.addAndGet(applied.growth) > this.maxEntries || this.expiring) {
-			tidy();
+			removeExpiredAndEvict();
 		}
-		return applied.answer();
+		return applied.result();
 	}
 
 	/**
@@ -149,7 +149,8 @@ final class MemoryStore {
 		return this.items.tailMap(from, inclusive);
 	}
 
-	private void tidy() {
+	private void removeExpiredAndEvict() {
+		// Eviction must happen now; expired items can wait for a later write.
 		if (this.size.get() > this.maxEntries) {
 			this.handLock.lock();
 		}
@@ -178,7 +179,7 @@ final class MemoryStore {
 			return;
 		}
 		Item item = entry.getValue();
-		if (item.expired(now()) || (evict && !item.unuse())) {
+		if (item.expired(now()) || (evict && !item.clearUsed())) {
 			remove(entry.getKey(), item);
 		}
 	}
@@ -194,7 +195,7 @@ final class MemoryStore {
 	 *
 	 * @param item the new item, or {@code null} to remove it
 	 */
-	record Change<R>(@Nullable Item item, R answer) {
+	record Change<R>(@Nullable Item item, R result) {
 
 	}
 
@@ -208,8 +209,8 @@ final class MemoryStore {
 
 		private int growth;
 
-		R answer() {
-			return Objects.requireNonNull(this.last).answer();
+		R result() {
+			return Objects.requireNonNull(this.last).result();
 		}
 
 	}

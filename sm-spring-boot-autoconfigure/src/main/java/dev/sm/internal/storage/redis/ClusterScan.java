@@ -1,6 +1,7 @@
 package dev.sm.internal.storage.redis;
 
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +30,7 @@ final class ClusterScan {
 
 	static CompletionStage<ScanPage> page(StatefulRedisClusterConnection<byte[], byte[]> cluster,
 			NodeCommand.Scan scan) {
-		TreeSet<String> servers = servers(cluster);
+		NavigableSet<String> servers = servers(cluster);
 		int colon = scan.cursor().indexOf(':');
 		String server = (colon < 0) ? (servers.isEmpty() ? null : servers.first()) : scan.cursor().substring(0, colon);
 		if (server == null || !servers.contains(server)) {
@@ -50,8 +51,8 @@ final class ClusterScan {
 		return new ScanPage((next != null) ? next + ":0" : ScanPage.END, keys);
 	}
 
-	private static TreeSet<String> servers(StatefulRedisClusterConnection<byte[], byte[]> cluster) {
-		TreeSet<String> servers = new TreeSet<>();
+	private static NavigableSet<String> servers(StatefulRedisClusterConnection<byte[], byte[]> cluster) {
+		NavigableSet<String> servers = new TreeSet<>();
 		for (RedisClusterNode server : cluster.getPartitions()) {
 			if (server.getRole().isUpstream()) {
 				servers.add(server.getNodeId());

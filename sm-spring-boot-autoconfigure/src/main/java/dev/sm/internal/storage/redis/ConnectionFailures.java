@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionFailures {
 
 	/** What Netty's native transports write before the error of the system. */
-	private static final Pattern NATIVE = Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
+	private static final Pattern NATIVE_ERROR_PREFIX = Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
 
 	private final String node;
 
@@ -45,7 +45,7 @@ final class ConnectionFailures {
 	/**
 	 * Returns the exception for a command that timed out before there was a connection.
 	 */
-	NodeUnavailableException late(Throwable timeout) {
+	NodeUnavailableException timedOutConnecting(Throwable timeout) {
 		return new NodeUnavailableException("node '" + this.node + "' is not reachable: " + silent(), timeout);
 	}
 
@@ -63,52 +63,54 @@ final class ConnectionFailures {
 
 	private String reason(Throwable error) {
 		Throwable root = root(error);
-		String said = (root.getMessage() != null) ? NATIVE.matcher(root.getMessage().strip()).replaceFirst("")
+		String message = (root.getMessage() != null)
+				? NATIVE_ERROR_PREFIX.matcher(root.getMessage().strip()).replaceFirst("")
 				: root.getClass().getSimpleName();
 		if (root instanceof RedisCommandExecutionException) {
-			return answered(said);
+			return explainResponse(message);
 		}
 		if (root instanceof UnknownHostException) {
-			return "unknown host (" + said + "): correct " + this.names.address();
+			return "unknown host (" + message + "): correct " + this.names.address();
 		}
 		if (find(error, NotSslRecordException.class) != null) {
 			return "the server does not use TLS on this port: " + withoutTls();
 		}
 		if (find(error, SSLException.class) != null) {
-			return "TLS failed (" + said + "): the certificate of the server must be valid, trusted by "
+			return "TLS failed (" + message + "): the certificate of the server must be valid, trusted by "
 					+ this.names.bundle() + " and for the host of " + this.names.address()
 					+ ", and the bundle must have one for the client if the server asks for it";
 		}
 		if (root instanceof RedisProtocolException) {
-			return "the server does not speak the Redis protocol (" + said + "): " + this.names.address()
+			return "the server does not speak the Redis protocol (" + message + "): " + this.names.address()
 					+ " must point to a Redis server" + (this.tls ? "" : "; " + withTls());
 		}
 		if (root instanceof ConnectTimeoutException || timedOut(root)) {
 			return silent();
 		}
-		if (root instanceof ConnectException && said.startsWith("Connection refused")) {
+		if (root instanceof ConnectException && message.startsWith("Connection refused")) {
 			return "Connection refused: start the server, or correct " + this.names.address();
 		}
-		return unexplained(error) ? "the server closed the connection without a reason (" + said + "); " + checkEnded()
-				: said;
+		return unexplained(error)
+				? "the server closed the connection without a reason (" + message + "); " + hintsForClosedConnection()
+				: message;
 	}
 
-	private String answered(String answer) {
-		if (answer.startsWith("NOAUTH")) {
+	private String explainResponse(String response) {
+		if (response.startsWith("NOAUTH")) {
 			return "the server requires a password: set " + this.names.password() + " (NOAUTH)";
 		}
-		if (answer.startsWith("WRONGPASS")) {
+		if (response.startsWith("WRONGPASS")) {
 			return "the server rejected the user or the password: correct " + this.names.username() + " or "
 					+ this.names.password() + " (WRONGPASS)";
 		}
-		if (answer.contains("max number of clients")) {
+		if (response.contains("max number of clients")) {
 			return "the server has reached its connection limit: raise 'maxclients', or connect fewer clients ("
-					+ answer + ")";
+					+ response + ")";
 		}
-		if (answer.contains("DB index")) {
-			return "the server has no such database: correct " + this.names.database() + " (" + answer + ")";
+		if (response.contains("DB index")) {
+			return "the server has no such database: correct " + this.names.database() + " (" + response + ")";
 		}
-		return "the server returned " + answer;
+		return "the server returned " + response;
 	}
 
 	private String silent() {
@@ -116,7 +118,7 @@ final class ConnectionFailures {
 				+ ", firewalls, and the load of the server; " + (this.tls ? withoutTls() : withTls());
 	}
 
-	private String checkEnded() {
+	private String hintsForClosedConnection() {
 		return "check its connection limit ('maxclients'), " + this.names.username() + " and " + this.names.password()
 				+ "; " + (this.tls ? withoutTls() + "; if it requires a client certificate, " + this.names.bundle()
 						+ " must have one" : withTls());

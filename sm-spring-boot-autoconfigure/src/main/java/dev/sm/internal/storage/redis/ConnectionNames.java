@@ -31,7 +31,7 @@ final class ConnectionNames {
 	private static final byte[] NODE = ReservedKeys.NODE.getBytes(StandardCharsets.UTF_8);
 
 	/** The id of no connection, used to test whether the server permits closing one. */
-	private static final long NOBODY = Long.MAX_VALUE;
+	private static final long UNUSED_CLIENT_ID = Long.MAX_VALUE;
 
 	private final String node;
 
@@ -39,7 +39,7 @@ final class ConnectionNames {
 
 	private volatile boolean warned;
 
-	/** Connects native operations anew; {@code null} before they are used. */
+	/** Connects native operations again; {@code null} before they are used. */
 	private volatile @Nullable Runnable nativeConnector;
 
 	ConnectionNames(String node, @Nullable ConnectionGuard guard) {
@@ -62,14 +62,13 @@ final class ConnectionNames {
 	 * @param connection the connection, which is closed if the guard rejects it
 	 */
 	CompletionStage<NodeConnection> admit(NodeConnection connection) {
-		ConnectionGuard asked = this.guard;
-		if (asked == null || connection.cluster() != null) {
+		if (this.guard == null || connection.cluster() != null) {
 			return CompletableFuture.completedFuture(connection);
 		}
 		return connection.commands()
-			.clientSetname(bytes(asked.connectionName()))
+			.clientSetname(bytes(this.guard.connectionName()))
 			.handle((named, error) -> error)
-			.thenCompose((error) -> (error == null) ? admitNamed(asked, connection.commands()) : without(error))
+			.thenCompose((error) -> (error == null) ? admitNamed(connection.commands()) : continueUnguarded(error))
 			.handle((admitted, error) -> {
 				if (error == null) {
 					return CompletableFuture.completedFuture(connection);
@@ -82,14 +81,13 @@ final class ConnectionNames {
 
 	/** Asks the guard for a connection that has its name already. */
 	CompletionStage<Void> admitNamed(RedisClusterAsyncCommands<byte[], byte[]> commands) {
-		ConnectionGuard asked = this.guard;
-		return (asked != null) ? admitNamed(asked, commands) : CompletableFuture.completedFuture(null);
-	}
-
-	private CompletionStage<Void> admitNamed(ConnectionGuard guard,
-			RedisClusterAsyncCommands<byte[], byte[]> commands) {
+		if (this.guard == null) {
+			return CompletableFuture.completedFuture(null);
+		}
+		ConnectionGuard guard = this.guard;
 		return commands.hget(NODE, bytes(guard.pool()))
-			.handle((record, error) -> (error == null) ? guard.admit(RedisMigration.record(record)) : without(error))
+			.handle((record, error) -> (error == null) ? guard.admit(RedisMigration.record(record))
+					: continueUnguarded(error))
 			.thenCompose((admitted) -> admitted);
 	}
 
@@ -97,7 +95,7 @@ final class ConnectionNames {
 	 * Continues without a guard if the server does not grant the necessary permissions.
 	 * It then rejects migrations too, which check the same permissions before they start.
 	 */
-	private CompletionStage<Void> without(Throwable error) {
+	private CompletionStage<Void> continueUnguarded(Throwable error) {
 		if (!StaleConnectionKiller.refused(error)) {
 			return CompletableFuture.failedFuture(Futures.unwrap(error));
 		}
@@ -112,9 +110,9 @@ final class ConnectionNames {
 	}
 
 	/** Closes the connections of a pool, except those with the given names. */
-	CompletionStage<Long> cutOff(RedisClusterAsyncCommands<byte[], byte[]> commands,
-			MigrationCommand.CloseConnections cut) {
-		return end(commands, (name) -> name.startsWith(cut.prefix()) && !cut.keep().contains(shared(name)));
+	CompletionStage<Long> closeOthers(RedisClusterAsyncCommands<byte[], byte[]> commands,
+			MigrationCommand.CloseConnections close) {
+		return kill(commands, (name) -> name.startsWith(close.prefix()) && !close.keep().contains(shared(name)));
 	}
 
 	/** The name of the connection that all commands share, beside that of native ones. */
@@ -133,23 +131,24 @@ final class ConnectionNames {
 		if (own == null || connector == null) {
 			return commands.ping();
 		}
-		return end(commands, own::equals)
+		return kill(commands, own::equals)
 			.thenCompose((ended) -> CompletableFuture.runAsync(connector, SharedClientResources.connecting())
 				.handle((connected, failure) -> ended));
 	}
 
 	/** Native operations are used from now on, and connect like this. */
-	void nativeUsed(Runnable connector) {
+	void onNativeUse(Runnable connector) {
 		this.nativeConnector = connector;
 	}
 
-	private static CompletionStage<Long> end(RedisClusterAsyncCommands<byte[], byte[]> commands,
+	private static CompletionStage<Long> kill(RedisClusterAsyncCommands<byte[], byte[]> commands,
 			Predicate<String> condition) {
-		return commands.clientKill(KillArgs.Builder.id(NOBODY))
-			.thenCompose((may) -> commands.clientList())
+		// Fails without the permission even if no connection matches.
+		return commands.clientKill(KillArgs.Builder.id(UNUSED_CLIENT_ID))
+			.thenCompose((permitted) -> commands.clientList())
 			.thenCompose((list) -> {
 				List<CompletableFuture<Long>> kills = new ArrayList<>();
-				for (String line : list.split("\n")) {
+				for (String line : list.lines().toList()) {
 					if (condition.test(field(line, "name="))) {
 						long id = Long.parseLong(field(line, "id="));
 						kills.add(commands.clientKill(KillArgs.Builder.id(id)).toCompletableFuture());
@@ -161,7 +160,7 @@ final class ConnectionNames {
 	}
 
 	private static String field(String line, String name) {
-		for (String part : line.split(" ")) {
+		for (String part : line.split(" ", -1)) {
 			if (part.startsWith(name)) {
 				return part.substring(name.length()).trim();
 			}

@@ -72,6 +72,7 @@ enum FencedScript {
 			if seen ~= ARGV[1] then redis.call('SET', KEYS[1], ARGV[1]) end
 			""";
 
+	@SuppressWarnings("ImmutableEnumChecker") // a script never changes its array
 	private final Script script;
 
 	FencedScript(ScriptOutputType type, String effect) {

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencePage;
@@ -33,28 +32,28 @@ final class KeyspaceScanner {
 	private KeyspaceScanner() {
 	}
 
-	static CompletionStage<KeyspacePage> page(NodeConnection connection, MigrationCommand.ScanKeys survey) {
-		ScanArgs arguments = ScanArgs.Builder.limit(survey.count());
+	static CompletionStage<KeyspacePage> page(NodeConnection connection, MigrationCommand.ScanKeys scan) {
+		ScanArgs arguments = ScanArgs.Builder.limit(scan.count());
 		return connection.commands()
-			.scan(RedisScan.cursor(survey.cursor()), arguments)
-			.thenCompose((found) -> page(connection, survey, found));
+			.scan(RedisScan.cursor(scan.cursor()), arguments)
+			.thenCompose((found) -> page(connection, scan, found));
 	}
 
-	private static CompletionStage<KeyspacePage> page(NodeConnection connection, MigrationCommand.ScanKeys survey,
+	private static CompletionStage<KeyspacePage> page(NodeConnection connection, MigrationCommand.ScanKeys scan,
 			KeyScanCursor<byte[]> found) {
 		String cursor = found.isFinished() ? ScanPage.END : found.getCursor();
-		byte[] own = StepCodec.bytes(survey.pool() + ":");
+		byte[] own = StepCodec.bytes(scan.pool() + ":");
 		List<byte[]> keys = new ArrayList<>();
 		List<byte[]> marks = new ArrayList<>();
 		List<String> staged = new ArrayList<>();
 		for (byte[] key : found.getKeys()) {
-			if (startsWith(key, 0, MOVED) && belongs(key, MOVED.length, survey.prefix())) {
+			if (startsWith(key, 0, MOVED) && belongs(key, MOVED.length, scan.prefix())) {
 				marks.add(key);
 			}
 			else if (startsWith(key, 0, STAGE) && startsWith(key, STAGE.length, own)) {
 				staged.add(StepCodec.text(Arrays.copyOfRange(key, STAGE.length, key.length)));
 			}
-			else if (movable(key) && belongs(key, 0, survey.prefix())) {
+			else if (movable(key) && belongs(key, 0, scan.prefix())) {
 				keys.add(key);
 			}
 		}
@@ -63,7 +62,7 @@ final class KeyspaceScanner {
 		}
 		return connection.commands()
 			.mget(marks.toArray(byte[][]::new))
-			.thenApply((tokens) -> new KeyspacePage(cursor, keys, moves(survey.pool(), tokens), staged));
+			.thenApply((tokens) -> new KeyspacePage(cursor, keys, moves(scan.pool(), tokens), staged));
 	}
 
 	private static List<KeyMove> moves(String pool, List<KeyValue<byte[], byte[]>> tokens) {
@@ -88,7 +87,7 @@ final class KeyspaceScanner {
 				.mget(found.getKeys().toArray(byte[][]::new))
 				.thenApply((epochs) -> new FencePage(next,
 						epochs.stream().filter(KeyValue::hasValue).map(KeyspaceScanner::fence).toList()));
-		}).thenApply(Function.identity());
+		});
 	}
 
 	private static Fence fence(KeyValue<byte[], byte[]> entry) {

@@ -12,14 +12,11 @@ final class MigrationScripts {
 	/** The start of the response of a node with another record. */
 	static final String REFUSED = "SMPHASE";
 
-	/** The first element of the result of an executed operation. */
-	static final long DONE = 0;
-
 	/**
 	 * The first element of the result of an operation that the new node must execute,
 	 * followed by a token.
 	 */
-	static final long GO = 1;
+	static final long REDIRECT = 1;
 
 	/** The first element of the result of an operation that a fence rejected. */
 	static final long FENCED = 2;
@@ -32,19 +29,19 @@ final class MigrationScripts {
 
 	private static final String RECORD = """
 			local record = redis.call('HGET', KEYS[1], ARGV[1])
-			local m, stage
-			if record then m, stage = string.match(record, '^(%d+) (%u+) ') end
+			local id, stage
+			if record then id, stage = string.match(record, '^(%d+) (%u+) ') end
 			""";
 
 	private static final String REFUSE = """
 			then return redis.error_reply('SMPHASE ' .. (record or 'none')) end
 			""";
 
-	private static final String UNSETTLED = RECORD + "if m ~= ARGV[2] or stage == 'SETTLE' " + REFUSE;
+	private static final String UNSETTLED = RECORD + "if id ~= ARGV[2] or stage == 'SETTLE' " + REFUSE;
 
-	private static final String RUNNING = RECORD + "if m ~= ARGV[2] or stage ~= 'RUN' " + REFUSE;
+	private static final String RUNNING = RECORD + "if id ~= ARGV[2] or stage ~= 'RUN' " + REFUSE;
 
-	private static final String SETTLING = RECORD + "if m ~= ARGV[2] or (stage == 'SETTLE') ~= (ARGV[3] == '1') "
+	private static final String SETTLING = RECORD + "if id ~= ARGV[2] or (stage == 'SETTLE') ~= (ARGV[3] == '1') "
 			+ REFUSE;
 
 	/**
@@ -68,7 +65,7 @@ final class MigrationScripts {
 	static final Script RAISE = new Script(ScriptOutputType.VALUE, RECORD + """
 			local order = {PREP = 0, SETTLE = 1, RUN = 2, CLOSED = 3}
 			local wanted = tonumber(ARGV[2])
-			if not m or tonumber(m) < wanted or (tonumber(m) == wanted and order[stage] < order[ARGV[3]]) then
+			if not id or tonumber(id) < wanted or (tonumber(id) == wanted and order[stage] < order[ARGV[3]]) then
 			  record = ARGV[2] .. ' ' .. ARGV[3] .. ' ' .. ARGV[4]
 			  redis.call('HSET', KEYS[1], ARGV[1], record)
 			end
@@ -80,26 +77,26 @@ final class MigrationScripts {
 	 * arguments (operation, token, value, TTL, epoch).
 	 */
 	static final Script STEP = new Script(ScriptOutputType.MULTI, UNSETTLED + """
-			local function perform(verb, key, value, ttl)
-			  if verb == 'get' then return redis.pcall('GET', key) end
-			  if verb == 'put' then
+			local function perform(operation, key, value, ttl)
+			  if operation == 'get' then return redis.pcall('GET', key) end
+			  if operation == 'put' then
 			    if ttl == '0' then redis.call('SET', key, value) else redis.call('SET', key, value, 'PX', ttl) end
 			    return 1
 			  end
-			  if verb == 'nx' then
+			  if operation == 'nx' then
 			    local done
 			    if ttl == '0' then done = redis.call('SET', key, value, 'NX')
 			    else done = redis.call('SET', key, value, 'NX', 'PX', ttl) end
 			    return done and 1 or 0
 			  end
-			  if verb == 'del' then return redis.call('UNLINK', key) end
-			  if verb == 'exp' then return redis.call('PEXPIRE', key, ttl) end
-			  if verb == 'look' then
+			  if operation == 'del' then return redis.call('UNLINK', key) end
+			  if operation == 'exp' then return redis.call('PEXPIRE', key, ttl) end
+			  if operation == 'getttl' then
 			    local found = redis.pcall('GET', key)
 			    if type(found) == 'table' then return found end
 			    return {found, redis.call('PTTL', key)}
 			  end
-			  if verb == 'cas' then
+			  if operation == 'cas' then
 			    local found = redis.pcall('GET', key)
 			    if type(found) == 'table' then return found end
 			    local length, sign, start = string.match(value, '^(%d+)([=-])()')
@@ -123,39 +120,39 @@ final class MigrationScripts {
 			  if seen ~= epoch then redis.call('SET', fence, epoch) end
 			  return true
 			end
-			local answers = {}
+			local results = {}
 			for i = 1, (#KEYS - 1) / 3 do
 			  local key, other, fence = KEYS[3 * i - 1], KEYS[3 * i], KEYS[3 * i + 1]
-			  local verb, token, value, ttl, epoch = unpack(ARGV, 5 * i - 1, 5 * i + 3)
+			  local operation, token, value, ttl, epoch = unpack(ARGV, 5 * i - 1, 5 * i + 3)
 			  local here = ARGV[3] == 'T' or stage == 'PREP' or (stage == 'RUN' and redis.call('EXISTS', key) == 1)
-			  if not here then answers[i] = {1, redis.call('GET', other)}
-			  elseif not admitted(fence, epoch) then answers[i] = {2}
+			  if not here then results[i] = {1, redis.call('GET', other)}
+			  elseif not admitted(fence, epoch) then results[i] = {2}
 			  else
 			    if ARGV[3] == 'T' and token ~= '' and redis.call('EXISTS', other) == 1 then
 			      redis.call('RENAME', other, key)
 			    end
-			    local answer = perform(verb, key, value, ttl)
-			    if type(answer) == 'table' and answer.err then answers[i] = {3, answer.err}
-			    else answers[i] = {0, answer} end
+			    local result = perform(operation, key, value, ttl)
+			    if type(result) == 'table' and result.err then results[i] = {3, result.err}
+			    else results[i] = {0, result} end
 			  end
 			end
-			return answers""");
+			return results""");
 
 	/**
 	 * Returns type, value, expiry and remaining TTL of keys, or the token of their mark.
 	 */
 	static final Script PEEK = new Script(ScriptOutputType.MULTI, RUNNING + EXPIRY + """
-			local answers = {}
+			local results = {}
 			for i = 1, (#KEYS - 1) / 2 do
 			  local key = KEYS[2 * i]
 			  local kind = redis.call('TYPE', key).ok
-			  if kind == 'none' then answers[i] = {redis.call('GET', KEYS[2 * i + 1])}
+			  if kind == 'none' then results[i] = {redis.call('GET', KEYS[2 * i + 1])}
 			  else
 			    local value = redis.call(kind == 'string' and 'GET' or 'DUMP', key)
-			    answers[i] = {kind, value, expiry(key), redis.call('PTTL', key)}
+			    results[i] = {kind, value, expiry(key), redis.call('PTTL', key)}
 			  end
 			end
-			return answers""");
+			return results""");
 
 	/** Stages copies; each has three arguments: kind, value, TTL. */
 	static final Script STAGE = new Script(ScriptOutputType.INTEGER, UNSETTLED + """
@@ -169,11 +166,11 @@ final class MigrationScripts {
 
 	/** Marks keys; each has four arguments: kind, value, expiry, token. */
 	static final Script MARK = new Script(ScriptOutputType.MULTI, RUNNING + EXPIRY + """
-			local answers = {}
+			local results = {}
 			for i = 1, (#KEYS - 1) / 2 do
 			  local key = KEYS[2 * i]
 			  local kind, value, at, token = unpack(ARGV, 4 * i - 1, 4 * i + 2)
-			  answers[i] = 0
+			  results[i] = 0
 			  local now = redis.call('TYPE', key).ok
 			  if now ~= 'none' and (now == 'string') == (kind == 'string')
 			      and redis.call(now == 'string' and 'GET' or 'DUMP', key) == value then
@@ -182,11 +179,11 @@ final class MigrationScripts {
 			    if apart == 0 or (not exact and expires >= 0 and seen >= 0 and apart <= 2) then
 			      redis.call('DEL', key)
 			      redis.call('SET', KEYS[2 * i + 1], token)
-			      answers[i] = 1
+			      results[i] = 1
 			    end
 			  end
 			end
-			return answers""");
+			return results""");
 
 	/** Makes staged copies live: pairs of staged copy and key. */
 	static final Script PROMOTE = new Script(ScriptOutputType.INTEGER, SETTLING + """
@@ -204,7 +201,7 @@ final class MigrationScripts {
 
 	/** Removes keys while nothing moves. */
 	static final Script DISCARD = new Script(ScriptOutputType.INTEGER,
-			RECORD + "if m ~= ARGV[2] or stage ~= 'PREP' " + REFUSE + """
+			RECORD + "if id ~= ARGV[2] or stage ~= 'PREP' " + REFUSE + """
 					for i = 2, #KEYS do redis.call('UNLINK', KEYS[i]) end
 					return 1""");
 

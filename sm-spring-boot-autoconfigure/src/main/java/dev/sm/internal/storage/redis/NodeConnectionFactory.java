@@ -69,7 +69,7 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 
 	/**
 	 * Provider that only returns connections that the guard has admitted in time. While a
-	 * pool is closed, the guard may never answer, and Spring Data waits without a limit.
+	 * pool is closed, the guard may never respond, and Spring Data waits without a limit.
 	 */
 	private record GuardedProvider(LettuceConnectionProvider provider, ConnectionNames names,
 			Duration timeout) implements LettuceConnectionProvider {

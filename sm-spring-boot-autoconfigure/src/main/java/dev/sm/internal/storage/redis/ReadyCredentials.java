@@ -17,7 +17,6 @@ import org.springframework.data.redis.connection.lettuce.RedisCredentialsProvide
  */
 enum ReadyCredentials implements RedisCredentialsProviderFactory {
 
-	/** The only instance. */
 	INSTANCE;
 
 	@Override

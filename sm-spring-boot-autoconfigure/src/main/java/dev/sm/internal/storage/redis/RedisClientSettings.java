@@ -18,7 +18,7 @@ import io.lettuce.core.protocol.RedisCommand;
  */
 final class RedisClientSettings {
 
-	private static final int MAX_COMMANDS_UNDER_WAY = 1 << 18;
+	private static final int MAX_COMMANDS_IN_FLIGHT = 1 << 18;
 
 	private RedisClientSettings() {
 	}
@@ -46,7 +46,7 @@ final class RedisClientSettings {
 		Duration connect = (sockets.getConnectTimeout().compareTo(timeout) < 0) ? sockets.getConnectTimeout() : timeout;
 		return builder.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
 			.replayFilter((command) -> true)
-			.requestQueueSize(Math.min(base.getRequestQueueSize(), MAX_COMMANDS_UNDER_WAY))
+			.requestQueueSize(Math.min(base.getRequestQueueSize(), MAX_COMMANDS_IN_FLIGHT))
 			.maintNotificationsConfig(MaintNotificationsConfig.disabled())
 			.socketOptions(sockets.mutate().connectTimeout(connect).keepAlive(true).tcpNoDelay(true).build())
 			.timeoutOptions(TimeoutOptions.builder().timeoutCommands().timeoutSource(new Limit(timeout)).build());

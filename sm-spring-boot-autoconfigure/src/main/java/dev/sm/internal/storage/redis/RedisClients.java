@@ -87,7 +87,7 @@ final class RedisClients {
 			return start(RedisClientSettings.reconnecting(base, this.timeout), null);
 		}
 		NodeConnectionFactory factory = start(RedisClientSettings.withoutReconnect(base, this.timeout), this.names);
-		this.names.nativeUsed(() -> {
+		this.names.onNativeUse(() -> {
 			// a PING on the connection that was just closed may wait for the timeout
 			factory.resetConnection();
 			factory.getConnection().close();

@@ -3,11 +3,12 @@ package dev.sm.internal.storage.redis;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import java.util.function.Function;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.TimeoutScheduler;
 import dev.sm.internal.storage.DecimalNumbers;
+import dev.sm.internal.storage.NodeErrors;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.KeyCopy;
@@ -93,12 +95,12 @@ final class RedisCommands {
 	}
 
 	private <T extends @Nullable Object, R> CompletionStage<R> guarded(NodeConnection connection,
-			CompletionStage<T> answer, MigrationCommand.@Nullable Guard guard, Function<T, R> mapper) {
+			CompletionStage<T> response, MigrationCommand.@Nullable Guard guard, Function<T, R> mapper) {
 		Reply<T, R> reply = new Reply<>(this.connections, connection, mapper, (error) -> {
 			NodeException refused = (guard != null) ? RedisMigration.refusal(this.node, guard, error) : null;
 			return (refused != null) ? refused : failure(error);
 		});
-		answer.toCompletableFuture()
+		response.toCompletableFuture()
 			.copy()
 			.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
 			.whenComplete(reply);
@@ -110,7 +112,7 @@ final class RedisCommands {
 			return get(connection, get.keys());
 		}
 		if (command instanceof NodeCommand.MultiGetWithTtl get) {
-			return reply(connection, TimedGet.send(connection, get.keys()), Function.identity());
+			return reply(connection, GetWithTtlPipeline.send(connection, get.keys()), Function.identity());
 		}
 		if (command instanceof NodeCommand.Put put) {
 			return reply(connection, put(connection, put.entries(), put.ttl()), (ignored) -> true);
@@ -132,13 +134,13 @@ final class RedisCommands {
 					Function.identity());
 		}
 		if (command instanceof NodeCommand.Replace replace) {
-			return reply(connection, limited(Script.REPLACE.<Long>run(connection, new byte[][] { replace.key() },
+			return reply(connection, withTimeout(Script.REPLACE.<Long>run(connection, new byte[][] { replace.key() },
 					replacement(replace).toArray(byte[][]::new))), RedisCommands::one);
 		}
-		if (command instanceof NodeCommand.GetWithTtl look) {
-			return reply(connection,
-					limited(Script.LOOK.<List<Object>>run(connection, new byte[][] { look.key() }, new byte[0][])),
-					RedisCommands::looked);
+		if (command instanceof NodeCommand.GetWithTtl get) {
+			return reply(connection, withTimeout(
+					Script.GET_WITH_TTL.<List<Object>>run(connection, new byte[][] { get.key() }, new byte[0][])),
+					RedisCommands::withTtl);
 		}
 		if (command instanceof NodeCommand.Scan scan) {
 			return scan(connection, scan);
@@ -146,7 +148,7 @@ final class RedisCommands {
 		if (command instanceof NodeCommand.Ping) {
 			return reply(connection, connection.commands().ping(), (ignored) -> true);
 		}
-		return unknown(command);
+		return unsupported(command);
 	}
 
 	private CompletionStage<?> fenced(NodeConnection connection, NodeCommand<?> command, Fence fence) {
@@ -186,7 +188,7 @@ final class RedisCommands {
 			return run(connection, fence, FencedScript.EXPIRE, List.of(expire.key()), List.of(millis(expire.ttl())),
 					RedisCommands::one);
 		}
-		return unknown(command);
+		return unsupported(command);
 	}
 
 	private CompletionStage<?> get(NodeConnection connection, List<byte[]> keys) {
@@ -230,7 +232,8 @@ final class RedisCommands {
 			return connection.commands().set(entries.get(0).key(), entries.get(0).value(), arguments(ttl));
 		}
 		if (ttl == null) {
-			Map<byte[], byte[]> values = new LinkedHashMap<>();
+			// Sorted by content: of two entries with equal keys, the last one wins.
+			Map<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
 			entries.forEach((entry) -> values.put(entry.key(), entry.value()));
 			return connection.commands().mset(values);
 		}
@@ -262,12 +265,12 @@ final class RedisCommands {
 		}
 		byte[][] arguments = { DecimalNumbers.encode(increment.delta()), millis(increment.ttl()) };
 		return reply(connection,
-				limited(Script.INCREMENT.<byte[]>run(connection, new byte[][] { increment.key() }, arguments)),
+				withTimeout(Script.INCREMENT.<byte[]>run(connection, new byte[][] { increment.key() }, arguments)),
 				RedisCommands::number);
 	}
 
-	private <T> CompletableFuture<T> limited(CompletableFuture<T> answer) {
-		return answer.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS);
+	private <T> CompletableFuture<T> withTimeout(CompletableFuture<T> response) {
+		return response.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	private static List<byte[]> replacement(NodeCommand.Replace replace) {
@@ -276,17 +279,16 @@ final class RedisCommands {
 				: List.of(replace.expected());
 	}
 
-	static ValueWithTtl looked(List<?> answer) {
-		byte[] value = (byte[]) answer.get(0);
-		long remaining = (Long) Objects.requireNonNull(answer.get(1));
+	static ValueWithTtl withTtl(List<?> response) {
+		byte[] value = (byte[]) response.get(0);
+		long remaining = (Long) Objects.requireNonNull(response.get(1));
 		return (value != null) ? new ValueWithTtl(value, (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining))
 				: ValueWithTtl.ABSENT;
 	}
 
 	private CompletionStage<ScanPage> scan(NodeConnection connection, NodeCommand.Scan scan) {
 		if (!RedisScan.known(connection, scan.cursor())) {
-			return CompletableFuture.failedFuture(new NodeCommandException("node '" + this.node + "': '" + scan.cursor()
-					+ "' must be a cursor that this type of node returned", null));
+			return CompletableFuture.failedFuture(NodeErrors.unknownCursor(this.node, scan.cursor(), null));
 		}
 		return reply(connection, RedisScan.page(connection, scan), Function.identity());
 	}
@@ -301,9 +303,9 @@ final class RedisCommands {
 	}
 
 	private <T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection connection,
-			CompletionStage<T> answer, Function<T, R> mapper) {
+			CompletionStage<T> response, Function<T, R> mapper) {
 		Reply<T, R> reply = new Reply<>(this.connections, connection, mapper, this.failure);
-		answer.whenComplete(reply);
+		response.whenComplete(reply);
 		return reply;
 	}
 
@@ -320,9 +322,8 @@ final class RedisCommands {
 		return failure(error);
 	}
 
-	private CompletionStage<?> unknown(NodeCommand<?> command) {
-		return CompletableFuture.failedFuture(new NodeCommandException(
-				"node '" + this.node + "' cannot execute " + command.getClass().getSimpleName(), null));
+	private CompletionStage<?> unsupported(NodeCommand<?> command) {
+		return CompletableFuture.failedFuture(NodeErrors.unsupported(this.node, command));
 	}
 
 	private static SetArgs arguments(@Nullable Duration ttl) {
@@ -333,8 +334,8 @@ final class RedisCommands {
 		return (ttl != null) ? DecimalNumbers.encode(TimeToLive.toMillis(ttl)) : NO_TTL;
 	}
 
-	private static boolean one(Long answer) {
-		return answer == 1;
+	private static boolean one(Long response) {
+		return response == 1;
 	}
 
 	private static long number(byte[] digits) {

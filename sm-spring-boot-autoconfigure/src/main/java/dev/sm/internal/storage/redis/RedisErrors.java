@@ -21,14 +21,14 @@ final class RedisErrors {
 	 * Temporary states of a server: the command was not executed, and a retry may
 	 * succeed.
 	 */
-	private static final Pattern NOT_NOW = Pattern
+	private static final Pattern TEMPORARY = Pattern
 		.compile("(^|-)(LOADING|READONLY|MASTERDOWN|BUSY|CLUSTERDOWN|TRYAGAIN|UNKILLABLE)( |$)");
 
 	/** Lack of memory, disk or replicas: writes fail, and reads still work. */
 	private static final Pattern FULL = Pattern.compile("(^|-)(OOM|MISCONF|NOREPLICAS) ");
 
 	/** Redirects that only a client of the whole cluster could follow. */
-	private static final Pattern ELSEWHERE = Pattern.compile("^(MOVED|ASK) ");
+	private static final Pattern CLUSTER_REDIRECT = Pattern.compile("^(MOVED|ASK) ");
 
 	private RedisErrors() {
 	}
@@ -64,26 +64,26 @@ final class RedisErrors {
 	}
 
 	/** Whether the server rejects commands only temporarily. */
-	static boolean passing(RedisCommandExecutionException refusal) {
+	static boolean isTemporary(RedisCommandExecutionException refusal) {
 		String message = refusal.getMessage();
-		return message != null && NOT_NOW.matcher(message).find();
+		return message != null && TEMPORARY.matcher(message).find();
 	}
 
 	private static NodeException refused(String node, RedisCommandExecutionException error) {
-		String answer = "node '" + node + "' returned: " + error.getMessage();
+		String response = "node '" + node + "' returned: " + error.getMessage();
 		String message = String.valueOf(error.getMessage());
-		if (passing(error)) {
-			return new NodeUnavailableException(answer, error);
+		if (isTemporary(error)) {
+			return new NodeUnavailableException(response, error);
 		}
 		if (FULL.matcher(message).find()) {
-			return new NodeFullException(answer, error);
+			return new NodeFullException(response, error);
 		}
-		if (ELSEWHERE.matcher(message).find()) {
+		if (CLUSTER_REDIRECT.matcher(message).find()) {
 			return new NodeCommandException("node '" + node + "' is one server of a Redis Cluster, and the key is on"
 					+ " another one (" + message + "): configure servers without cluster mode, or remove the pool and"
 					+ " set 'spring.data.redis.cluster.nodes'", error);
 		}
-		return new NodeCommandException(answer, error);
+		return new NodeCommandException(response, error);
 	}
 
 }

@@ -63,10 +63,10 @@ final class RedisMigration {
 			List<byte[]> arguments = new ArrayList<>();
 			StepCodec.encode(step, keys, arguments);
 			return this.<List<Object>, Object>run(connection, MigrationScripts.STEP, step.guard(), keys, arguments,
-					(answers) -> StepCodec.decode(this.node, step, answers));
+					(responses) -> StepCodec.decode(this.node, step, responses));
 		}
-		if (command instanceof MigrationCommand.ScanKeys survey) {
-			return this.sender.reply(connection, KeyspaceScanner.page(connection, survey), null, Function.identity());
+		if (command instanceof MigrationCommand.ScanKeys scan) {
+			return this.sender.reply(connection, KeyspaceScanner.page(connection, scan), null, Function.identity());
 		}
 		if (command instanceof MigrationCommand.Measure measure) {
 			return this.sender.reply(connection, RedisSize.of(this.node, connection, measure.prefix()), null,
@@ -79,8 +79,8 @@ final class RedisMigration {
 		if (command instanceof MigrationCommand.RaiseFences raise) {
 			return raiseFences(connection, raise);
 		}
-		if (command instanceof MigrationCommand.CloseConnections cut) {
-			return this.sender.reply(connection, this.names.cutOff(connection.commands(), cut), null,
+		if (command instanceof MigrationCommand.CloseConnections close) {
+			return this.sender.reply(connection, this.names.closeOthers(connection.commands(), close), null,
 					Function.identity());
 		}
 		if (command instanceof MigrationCommand.Drain) {
@@ -98,7 +98,7 @@ final class RedisMigration {
 				keys.add(StepCodec.moved(key));
 			});
 			return this.<List<Object>, Object>run(connection, MigrationScripts.PEEK, peek.guard(), keys, arguments,
-					(answers) -> answers.stream().map((answer) -> peeked((List<?>) answer)).toList());
+					(responses) -> responses.stream().map((response) -> peeked((List<?>) response)).toList());
 		}
 		if (command instanceof MigrationCommand.Stage stage) {
 			stage.copies().forEach((staging) -> {
@@ -120,7 +120,7 @@ final class RedisMigration {
 				arguments.add(StepCodec.bytes(marking.token()));
 			});
 			return this.<List<Object>, Object>run(connection, MigrationScripts.MARK, mark.guard(), keys, arguments,
-					(answers) -> answers.stream().map((answer) -> (Long) answer == 1).toList());
+					(responses) -> responses.stream().map((response) -> (Long) response == 1).toList());
 		}
 		if (command instanceof MigrationCommand.Promote promote) {
 			promote.moves().forEach((move) -> {
@@ -192,15 +192,15 @@ final class RedisMigration {
 		return Optional.ofNullable(text).map((bytes) -> NodeRecord.parse(new String(bytes, StandardCharsets.UTF_8)));
 	}
 
-	private static SourceKeyState peeked(List<?> answer) {
-		if (answer.size() < 4) {
-			boolean marked = !answer.isEmpty() && answer.get(0) instanceof byte[];
-			return marked ? new SourceKeyState(null, StepCodec.text((byte[]) answer.get(0))) : SourceKeyState.ABSENT;
+	private static SourceKeyState peeked(List<?> response) {
+		if (response.size() < 4) {
+			boolean marked = !response.isEmpty() && response.get(0) instanceof byte[];
+			return marked ? new SourceKeyState(null, StepCodec.text((byte[]) response.get(0))) : SourceKeyState.ABSENT;
 		}
-		boolean string = "string".equals(StepCodec.text((byte[]) answer.get(0)));
-		long remaining = (Long) answer.get(3);
-		return new SourceKeyState(new KeyCopy(string ? Kind.STRING : Kind.REDIS_DUMP, (byte[]) answer.get(1),
-				(Long) answer.get(2), (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining)), null);
+		boolean string = "string".equals(StepCodec.text((byte[]) response.get(0)));
+		long remaining = (Long) response.get(3);
+		return new SourceKeyState(new KeyCopy(string ? Kind.STRING : Kind.REDIS_DUMP, (byte[]) response.get(1),
+				(Long) response.get(2), (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining)), null);
 	}
 
 	private static byte[] kind(KeyCopy copy) {
@@ -216,7 +216,7 @@ final class RedisMigration {
 	 */
 	interface Sender {
 
-		<T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection connection, CompletionStage<T> answer,
+		<T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection connection, CompletionStage<T> response,
 				@Nullable Guard guard, Function<T, R> mapper);
 
 	}

@@ -60,10 +60,10 @@ final class RedisNode implements TrackingStorage {
 	 */
 	private <R> CompletionStage<R> whenConnected(NodeCommand<R> command) {
 		CompletableFuture<R> pending = new CompletableFuture<>();
-		CompletableFuture<R> answer = new CompletableFuture<>();
+		CompletableFuture<R> response = new CompletableFuture<>();
 		pending.orTimeout(this.timeout.toMillis() * 9 / 10, TimeUnit.MILLISECONDS)
-			.whenComplete((value, error) -> settle(answer, value,
-					(error instanceof TimeoutException) ? this.failures.late(error) : error));
+			.whenComplete((value, error) -> settle(response, value,
+					(error instanceof TimeoutException) ? this.failures.timedOutConnecting(error) : error));
 		this.connections.connected().whenComplete((connection, error) -> {
 			if (error != null) {
 				pending.completeExceptionally(error);
@@ -73,7 +73,7 @@ final class RedisNode implements TrackingStorage {
 					.whenComplete((value, failure) -> settle(pending, value, failure));
 			}
 		});
-		return answer;
+		return response;
 	}
 
 	private <R> void settle(CompletableFuture<R> future, R value, @Nullable Throwable error) {

@@ -1,6 +1,5 @@
 package dev.sm.internal.storage.redis;
 
-import java.time.Duration;
 import java.util.Set;
 
 import dev.sm.storage.InvalidNodeException;
@@ -49,25 +48,13 @@ public final class RedisNodeFactory implements NodeFactory {
 	 * connection factory. The node copies the settings and opens connections of its own.
 	 * The factory need not be started, and still belongs to the application. Reads always
 	 * go to the primary. A cluster does not support fenced commands.
-	 * @param id the node's id in its pool, for messages
-	 * @param factory the connection factory, which must be Lettuce's
-	 * @throws InvalidNodeException if the factory is not Lettuce's, or has a fixed
-	 * primary with replicas
-	 */
-	public static NodeStorage ofConnectionFactory(String id, RedisConnectionFactory factory, Duration timeout) {
-		return new RedisNode(id, RedisServerSettings.of(id, factory), timeout, null);
-	}
-
-	/**
-	 * Creates a node for an application's connection factory, like
-	 * {@link #ofConnectionFactory(String, RedisConnectionFactory, Duration)}, for a pool
-	 * that supports migrations.
 	 * @param config the id, timeout and guard; other settings come from the factory
 	 * @param factory the connection factory, which must be Lettuce's
 	 * @throws InvalidNodeException if the factory is not Lettuce's, or has a fixed
 	 * primary with replicas
 	 */
 	public static NodeStorage ofConnectionFactory(NodeConfig config, RedisConnectionFactory factory) {
+
 		return new RedisNode(config.id(), RedisServerSettings.of(config.id(), factory), config.timeout(),
 				config.guard());
 	}

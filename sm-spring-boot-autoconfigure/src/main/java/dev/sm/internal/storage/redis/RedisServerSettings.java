@@ -182,26 +182,26 @@ interface RedisServerSettings {
 		 * Combines the application's resources with the threads of nodes, which are
 		 * marked as {@link ResponseThread}.
 		 */
-		private static ClientResources withThreads(ClientResources theirs, ClientResources ours) {
-			return theirs.mutate().eventLoopGroupProvider(ours.eventLoopGroupProvider()).build();
+		private static ClientResources withThreads(ClientResources application, ClientResources shared) {
+			return application.mutate().eventLoopGroupProvider(shared.eventLoopGroupProvider()).build();
 		}
 
 		@Override
 		public LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout,
 				@Nullable String name) {
-			LettuceClientConfiguration theirs = this.factory.getClientConfiguration();
+			LettuceClientConfiguration application = this.factory.getClientConfiguration();
 			LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 				.clientOptions(options)
 				.clientResources(
-						theirs.getClientResources().map((all) -> withThreads(all, resources)).orElse(resources))
+						application.getClientResources().map((all) -> withThreads(all, resources)).orElse(resources))
 				.commandTimeout(timeout)
 				.redisCredentialsProviderFactory(
-						theirs.getRedisCredentialsProviderFactory().orElse(ReadyCredentials.INSTANCE))
+						application.getRedisCredentialsProviderFactory().orElse(ReadyCredentials.INSTANCE))
 				.shutdownQuietPeriod(Duration.ZERO);
-			Optional.ofNullable(name).or(theirs::getClientName).ifPresent(builder::clientName);
-			if (theirs.isUseSsl()) {
-				var tls = builder.useSsl().verifyPeer(theirs.getVerifyMode());
-				return theirs.isStartTls() ? tls.startTls().build() : tls.build();
+			Optional.ofNullable(name).or(application::getClientName).ifPresent(builder::clientName);
+			if (application.isUseSsl()) {
+				var tls = builder.useSsl().verifyPeer(application.getVerifyMode());
+				return application.isStartTls() ? tls.startTls().build() : tls.build();
 			}
 			return builder.build();
 		}

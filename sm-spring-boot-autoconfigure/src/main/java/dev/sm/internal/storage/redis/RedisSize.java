@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import dev.sm.internal.storage.ByteArrays;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeSize;
 import dev.sm.storage.ReservedKeys;
@@ -21,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedisSize {
 
-	private static final int SCANNED = 1000;
+	private static final int SCAN_SAMPLE_SIZE = 1000;
 
-	private static final int MEASURED = 50;
+	private static final int MEMORY_SAMPLE_SIZE = 50;
 
 	private RedisSize() {
 	}
@@ -35,7 +36,7 @@ final class RedisSize {
 		}
 		CompletionStage<Long> all = connection.commands().dbsize();
 		return connection.commands()
-			.scan(ScanArgs.Builder.limit(SCANNED))
+			.scan(ScanArgs.Builder.limit(SCAN_SAMPLE_SIZE))
 			.thenCombine(all, (found, size) -> size(connection, prefix, found, size))
 			.thenCompose((size) -> size);
 	}
@@ -44,12 +45,12 @@ final class RedisSize {
 			long all) {
 		List<byte[]> own = found.getKeys()
 			.stream()
-			.filter((key) -> !ReservedKeys.contains(key) && startsWith(key, prefix))
+			.filter((key) -> !ReservedKeys.contains(key) && ByteArrays.startsWith(key, prefix))
 			.toList();
 		long keys = found.isFinished() ? own.size()
 				: Math.round((double) all * own.size() / Math.max(1, found.getKeys().size()));
 		List<CompletableFuture<Long>> measured = own.stream()
-			.limit(MEASURED)
+			.limit(MEMORY_SAMPLE_SIZE)
 			.map((key) -> connection.commands().memoryUsage(key))
 			.map(RedisFuture::toCompletableFuture)
 			.toList();
@@ -66,10 +67,6 @@ final class RedisSize {
 			.toArray();
 		double mean = Arrays.stream(found).average().orElse(-1);
 		return (keys == 0) ? Long.valueOf(0) : (mean >= 0) ? Long.valueOf(Math.round(mean * keys)) : null;
-	}
-
-	private static boolean startsWith(byte[] key, byte[] prefix) {
-		return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
 	}
 
 }

@@ -25,7 +25,7 @@ final class RedisTracking {
 
 	private final String node;
 
-	private volatile @Nullable KeyTracking told;
+	private volatile @Nullable KeyTracking listener;
 
 	private boolean warned;
 
@@ -34,7 +34,7 @@ final class RedisTracking {
 	}
 
 	void setListener(KeyTracking tracking) {
-		this.told = tracking;
+		this.listener = tracking;
 	}
 
 	/**
@@ -44,21 +44,21 @@ final class RedisTracking {
 	 * @return the same connection, ready for use
 	 */
 	CompletionStage<NodeConnection> begin(NodeConnection connection) {
-		KeyTracking asked = this.told;
-		if (asked == null || !(connection.lettuce() instanceof StatefulRedisConnection<byte[], byte[]> server)) {
+		KeyTracking listener = this.listener;
+		if (listener == null || !(connection.lettuce() instanceof StatefulRedisConnection<byte[], byte[]> server)) {
 			return CompletableFuture.completedFuture(connection);
 		}
-		server.addListener((message) -> pushed(asked, message));
+		server.addListener((message) -> onPush(listener, message));
 		return connection.commands()
 			.clientTracking(TrackingArgs.Builder.enabled())
-			.handle((done, error) -> settle(connection, asked, error))
+			.handle((done, error) -> settle(connection, listener, error))
 			.thenCompose((settled) -> settled);
 	}
 
-	private CompletionStage<NodeConnection> settle(NodeConnection connection, KeyTracking asked,
+	private CompletionStage<NodeConnection> settle(NodeConnection connection, KeyTracking listener,
 			@Nullable Throwable error) {
 		if (error == null) {
-			asked.onConnected();
+			listener.onConnected();
 			return CompletableFuture.completedFuture(connection);
 		}
 		if (StaleConnectionKiller.refused(error)) {
@@ -71,28 +71,28 @@ final class RedisTracking {
 
 	/** Called when the connection is lost or abandoned. */
 	void ended() {
-		KeyTracking asked = this.told;
-		if (asked != null) {
-			asked.onDisconnected();
+		KeyTracking listener = this.listener;
+		if (listener != null) {
+			listener.onDisconnected();
 		}
 	}
 
-	private static void pushed(KeyTracking asked, PushMessage message) {
+	private static void onPush(KeyTracking listener, PushMessage message) {
 		if (!"invalidate".equals(message.getType())) {
 			return;
 		}
 		List<Object> content = message.getContent(RedisTracking::bytes);
 		Object keys = (content.size() > 1) ? content.get(1) : null;
 		if (!(keys instanceof List<?> changed)) {
-			asked.allChanged();
+			listener.allChanged();
 			return;
 		}
 		for (Object key : changed) {
 			if (key instanceof byte[] bytes) {
-				asked.changed(bytes);
+				listener.changed(bytes);
 			}
 			else {
-				asked.allChanged();
+				listener.allChanged();
 			}
 		}
 	}

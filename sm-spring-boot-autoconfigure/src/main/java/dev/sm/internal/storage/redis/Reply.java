@@ -37,14 +37,14 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 	}
 
 	@Override
-	public void accept(T answer, @Nullable Throwable error) {
+	public void accept(T response, @Nullable Throwable error) {
 		if (error != null) {
 			fail(error);
 			return;
 		}
 		this.connection.countResponse();
 		try {
-			complete(this.mapper.apply(answer));
+			complete(this.mapper.apply(response));
 		}
 		catch (RuntimeException ex) {
 			completeExceptionally(RedisErrors.unexpected(this.connections.node(), ex));

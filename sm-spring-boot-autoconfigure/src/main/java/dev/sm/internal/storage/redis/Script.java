@@ -37,7 +37,7 @@ final class Script {
 			return 1""");
 
 	/** Returns a value and its remaining TTL in milliseconds. */
-	static final Script LOOK = new Script(ScriptOutputType.MULTI,
+	static final Script GET_WITH_TTL = new Script(ScriptOutputType.MULTI,
 			"return {redis.call('GET', KEYS[1]), redis.call('PTTL', KEYS[1])}");
 
 	private final ScriptOutputType type;

@@ -58,7 +58,7 @@ final class SharedClientResources {
 	static synchronized ClientResources acquire() {
 		if (resources == null) {
 			resources = ClientResources.builder()
-				.threadFactoryProvider(AnswerThreads::new)
+				.threadFactoryProvider(ResponseThreads::new)
 				.nettyCustomizer(new BatchedWrites())
 				.commandLatencyRecorder(CommandLatencyRecorder.disabled())
 				.reconnectDelay(
@@ -92,9 +92,9 @@ final class SharedClientResources {
 	}
 
 	/** Factory of Netty threads that are marked as {@link ResponseThread}. */
-	private static final class AnswerThreads extends DefaultThreadFactory {
+	private static final class ResponseThreads extends DefaultThreadFactory {
 
-		private AnswerThreads(String name) {
+		private ResponseThreads(String name) {
 			super(name, true);
 		}
 

@@ -133,7 +133,8 @@ final class StaleConnectionKiller {
 	}
 
 	static boolean refused(Throwable error) {
-		return Futures.unwrap(error) instanceof RedisCommandExecutionException refusal && !RedisErrors.passing(refusal);
+		return Futures.unwrap(error) instanceof RedisCommandExecutionException refusal
+				&& !RedisErrors.isTemporary(refusal);
 	}
 
 	private static String run(String info) {

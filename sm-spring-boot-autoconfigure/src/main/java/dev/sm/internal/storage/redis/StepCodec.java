@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
+import dev.sm.internal.storage.ByteArrays;
 import dev.sm.internal.storage.DecimalNumbers;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencedOffException;
@@ -40,12 +41,12 @@ final class StepCodec {
 			keys.add(key);
 			keys.add((token != null) ? bytes(ReservedKeys.STAGE + token) : moved(key));
 			keys.add((fence != null) ? bytes(ReservedKeys.FENCE + fence.scope()) : key);
-			verb(operation.command(), arguments, (token != null) ? bytes(token) : NONE);
+			encode(operation.command(), arguments, (token != null) ? bytes(token) : NONE);
 			arguments.add((fence != null) ? DecimalNumbers.encode(fence.epoch()) : NONE);
 		}
 	}
 
-	private static void verb(NodeCommand<?> command, List<byte[]> arguments, byte[] token) {
+	private static void encode(NodeCommand<?> command, List<byte[]> arguments, byte[] token) {
 		if (command instanceof NodeCommand.Put put) {
 			add(arguments, "put", token, put.entries().get(0).value(), put.ttl());
 		}
@@ -65,7 +66,7 @@ final class StepCodec {
 			add(arguments, "cas", token, replacement(replace), replace.ttl());
 		}
 		else if (command instanceof NodeCommand.GetWithTtl) {
-			add(arguments, "look", token, NONE, null);
+			add(arguments, "getttl", token, NONE, null);
 		}
 		else {
 			add(arguments, "get", token, NONE, null);
@@ -88,25 +89,26 @@ final class StepCodec {
 		return all.array();
 	}
 
-	private static void add(List<byte[]> arguments, String verb, byte[] token, byte[] value, @Nullable Duration ttl) {
-		arguments.add(bytes(verb));
+	private static void add(List<byte[]> arguments, String operation, byte[] token, byte[] value,
+			@Nullable Duration ttl) {
+		arguments.add(bytes(operation));
 		arguments.add(token);
 		arguments.add(value);
 		arguments.add(DecimalNumbers.encode((ttl != null) ? TimeToLive.toMillis(ttl) : 0));
 	}
 
-	static List<StepResult> decode(String node, Step step, List<Object> answers) {
-		List<StepResult> decoded = new ArrayList<>(answers.size());
-		for (int i = 0; i < answers.size(); i++) {
-			decoded.add(decode(node, step.operations().get(i).command(), (List<?>) answers.get(i)));
+	static List<StepResult> decode(String node, Step step, List<Object> responses) {
+		List<StepResult> decoded = new ArrayList<>(responses.size());
+		for (int i = 0; i < responses.size(); i++) {
+			decoded.add(decode(node, step.operations().get(i).command(), (List<?>) responses.get(i)));
 		}
 		return decoded;
 	}
 
-	private static StepResult decode(String node, NodeCommand<?> command, List<?> answer) {
-		long kind = (Long) Objects.requireNonNull(answer.get(0));
-		byte[] text = (answer.size() > 1 && answer.get(1) instanceof byte[] bytes) ? bytes : null;
-		if (kind == MigrationScripts.GO) {
+	private static StepResult decode(String node, NodeCommand<?> command, List<?> response) {
+		long kind = (Long) Objects.requireNonNull(response.get(0));
+		byte[] text = (response.size() > 1 && response.get(1) instanceof byte[] bytes) ? bytes : null;
+		if (kind == MigrationScripts.REDIRECT) {
 			return StepResult.redirect((text != null) ? text(text) : null);
 		}
 		if (kind == MigrationScripts.FENCED) {
@@ -123,18 +125,14 @@ final class StepCodec {
 			return StepResult.done(Long.parseLong(text(Objects.requireNonNull(text))));
 		}
 		if (command instanceof NodeCommand.GetWithTtl) {
-			return StepResult.done(RedisCommands.looked((List<?>) Objects.requireNonNull(answer.get(1))));
+			return StepResult.done(RedisCommands.withTtl((List<?>) Objects.requireNonNull(response.get(1))));
 		}
-		Long number = (Long) Objects.requireNonNull(answer.get(1));
+		Long number = (Long) Objects.requireNonNull(response.get(1));
 		return StepResult.done((command instanceof NodeCommand.Delete) ? number : (Object) (number == 1));
 	}
 
 	static byte[] moved(byte[] key) {
-		byte[] prefix = bytes(ReservedKeys.MOVED);
-		byte[] all = new byte[prefix.length + key.length];
-		System.arraycopy(prefix, 0, all, 0, prefix.length);
-		System.arraycopy(key, 0, all, prefix.length, key.length);
-		return all;
+		return ByteArrays.concat(bytes(ReservedKeys.MOVED), key);
 	}
 
 	static byte[] bytes(String text) {

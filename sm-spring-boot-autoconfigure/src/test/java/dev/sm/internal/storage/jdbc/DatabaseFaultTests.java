@@ -119,7 +119,7 @@ abstract class DatabaseFaultTests {
 	}
 
 	@Test
-	void wrongPasswordIsToldWithoutIt() {
+	void wrongPasswordIsReportedWithoutIt() {
 		NodeStorage wrong = JdbcNodes.MAKING_TABLES.create(new NodeConfig("n1", this.server.url(),
 				this.server.username(), "wr0ng-one", Duration.ofSeconds(3), null));
 		try {

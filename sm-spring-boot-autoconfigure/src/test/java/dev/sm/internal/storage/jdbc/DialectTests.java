@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What each kind of database is told, above all where MySQL is not MariaDB.
+ * What sm sends to each kind of database, above all where MySQL is not MariaDB.
  */
 class DialectTests {
 
 	private static final Duration TIMEOUT = Duration.ofMillis(2500);
 
 	@Test
-	void mySqlIsToldNothingThatOnlyMariaDbKnows() {
+	void mySqlGetsNothingThatOnlyMariaDbKnows() {
 		assertThat(Dialect.MYSQL.session(TIMEOUT)).isEqualTo("set session time_zone = '+00:00',"
 				+ " innodb_lock_wait_timeout = 3 /*!50708 , max_execution_time = 2500 */");
 		assertThat(Dialect.MARIADB.session(TIMEOUT)).contains("max_statement_time = 2.5",
@@ -54,12 +54,12 @@ class DialectTests {
 	@CsvSource({ "jdbc:mysql://h/c, MYSQL", "JDBC:MySQL://h:3307/c?sslMode=VERIFY_IDENTITY, MYSQL",
 			"jdbc:mysql:loadbalance://a:3306/c, MYSQL", "jdbc:mariadb://h/c, MARIADB",
 			"jdbc:postgresql://h/c, POSTGRESQL", "jdbc:h2:mem:c, H2" })
-	void theUrlTellsTheKind(String url, Dialect dialect) {
+	void urlDeterminesTheDialect(String url, Dialect dialect) {
 		assertThat(JdbcUrl.of(config(url)).dialect()).isEqualTo(dialect);
 	}
 
 	@Test
-	void mySqlsDriverIsToldTheLimitsUnlessTheUrlHasThem() {
+	void mySqlsDriverGetsTheLimitsUnlessTheUrlHasThem() {
 		JdbcUrl url = JdbcUrl.of(config("jdbc:mysql://h/c?socketTimeout=9"));
 		assertThat(url.properties()).containsEntry("connectTimeout", "2500")
 			.containsEntry("useServerPrepStmts", "true")
@@ -75,7 +75,7 @@ class DialectTests {
 			"jdbc:mysql://h/c?connectTimeout=5000&a=b, 5", "jdbc:mariadb://h/c, 3", "jdbc:postgresql://h/c, 3",
 			"jdbc:postgresql://h/c?connectTimeout=7, 7", "jdbc:mysql://h/c?connectTimeout=soon, 0",
 			"jdbc:h2:mem:c, 0" })
-	void dataSourceTellsTheDriversLimitOfConnecting(String url, int seconds) {
+	void dataSourceReturnsTheDriversLimitOfConnecting(String url, int seconds) {
 		DriverDataSource source = new DriverDataSource("n", JdbcUrl.of(config(url)));
 		assertThat(source.getLoginTimeout()).isEqualTo(seconds);
 		source.setLoginTimeout(100);
@@ -84,7 +84,7 @@ class DialectTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1114, HY000", "1021, HY000", "0, 53100" })
-	void aDatabaseThatIsFullRefusesWritesAndIsNotAway(int code, String state) {
+	void fullDatabaseRefusesWritesAndStaysAvailable(int code, String state) {
 		assertThat(new JdbcErrors(config("jdbc:mariadb://h/c"))
 			.translate(new CompletionException(new SQLException("The table is full", state, code))))
 			.isInstanceOf(NodeFullException.class)

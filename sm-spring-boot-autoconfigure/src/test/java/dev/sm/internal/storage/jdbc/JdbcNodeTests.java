@@ -40,7 +40,7 @@ class JdbcNodeTests {
 
 	private final String url = "jdbc:h2:mem:" + UUID.randomUUID();
 
-	private NodeStorage node = node(new JdbcNodeFactory(), null);
+	private NodeStorage node = node(JdbcNodes.DEFAULT, null);
 
 	private NodeStorage node(JdbcNodeFactory factory, ConnectionGuard guard) {
 		return factory.create(new NodeConfig("n1", this.url, null, null, Duration.ofSeconds(20), null, guard));
@@ -86,7 +86,7 @@ class JdbcNodeTests {
 	}
 
 	@Test
-	void nodeWithoutTablesSaysWhatToDo() {
+	void nodeWithoutTablesExplainsWhatToDo() {
 		this.node.close();
 		this.node = node(new JdbcNodeFactory(new JdbcNodeFactory.Settings(false, 4, Duration.ofMinutes(1))), null);
 		assertFails(NodeUnavailableException.class, new NodeCommand.Ping(),
@@ -94,12 +94,12 @@ class JdbcNodeTests {
 	}
 
 	@Test
-	void whoeverIsCutOffIsAskedForAgain() {
+	void guardIsAskedAgainAfterConnectionsWereClosed() {
 		this.node.close();
 		Gate first = new Gate("sm:p:a");
 		Gate second = new Gate("sm:p:b");
-		this.node = node(new JdbcNodeFactory(), first);
-		NodeStorage other = node(new JdbcNodeFactory(), second);
+		this.node = node(JdbcNodes.DEFAULT, first);
+		NodeStorage other = node(JdbcNodes.DEFAULT, second);
 		try {
 			run(NodeCommand.Put.of(bytes("k"), bytes("v")));
 			run(other, new NodeCommand.Ping());
@@ -116,7 +116,7 @@ class JdbcNodeTests {
 			assertThat(first.seen).contains(new NodeRecord(3, NodeRecord.Stage.RUN, "f"));
 			assertThat(((JdbcOperations) other.nativeOperations())
 				.queryForObject("select count(*) from sm_writer_lease", Long.class))
-				.as("passes that were refused are gone")
+				.as("leases that were refused are gone")
 				.isEqualTo(2);
 			assertThat(run(other, new MigrationCommand.CloseConnections("sm:q:", Set.of()))).isZero();
 		}
@@ -128,15 +128,16 @@ class JdbcNodeTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "jdbc:oracle:thin:@x", "jdbc:h2:mem:", "jdbc:h2:mem:;MODE=MySQL" })
 	void urlThatCannotBeUsedIsRefused(String url) {
-		assertThatExceptionOfType(InvalidNodeException.class).isThrownBy(
-				() -> new JdbcNodeFactory().create(new NodeConfig("n1", url, null, null, Duration.ofSeconds(1), null)))
+		assertThatExceptionOfType(InvalidNodeException.class)
+			.isThrownBy(
+					() -> JdbcNodes.DEFAULT.create(new NodeConfig("n1", url, null, null, Duration.ofSeconds(1), null)))
 			.withMessageContaining("its URL must");
 	}
 
 	@Test
 	void tlsBundleIsRefused() {
 		assertThatExceptionOfType(InvalidNodeException.class)
-			.isThrownBy(() -> new JdbcNodeFactory()
+			.isThrownBy(() -> JdbcNodes.DEFAULT
 				.create(new NodeConfig("n1", this.url, null, null, Duration.ofSeconds(1), () -> null)))
 			.withMessageContaining("'ssl.bundle' must not be set");
 	}
@@ -144,10 +145,9 @@ class JdbcNodeTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "jdbc:mariadb://127.0.0.1:1/x?user=u&password=s3cret",
 			"jdbc:mysql://127.0.0.1:1/x?password=s3cret", "jdbc:postgresql://127.0.0.1:1/x?user=u&password=s3cret" })
-	void failureToConnectTellsNoSecret(String url) {
+	void failureToConnectContainsNoSecret(String url) {
 		this.node.close();
-		this.node = new JdbcNodeFactory()
-			.create(new NodeConfig("n1", url, null, "s3cret", Duration.ofSeconds(2), null));
+		this.node = JdbcNodes.DEFAULT.create(new NodeConfig("n1", url, null, "s3cret", Duration.ofSeconds(2), null));
 		assertThatExceptionOfType(NodeUnavailableException.class).isThrownBy(() -> run(new NodeCommand.Ping()))
 			.satisfies((ex) -> {
 				java.io.StringWriter trace = new java.io.StringWriter();

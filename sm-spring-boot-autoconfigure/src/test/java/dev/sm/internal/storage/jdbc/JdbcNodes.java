@@ -12,6 +12,9 @@ import dev.sm.storage.NodeStorage;
  */
 final class JdbcNodes {
 
+	static final JdbcNodeFactory DEFAULT = new JdbcNodeFactory(
+			new JdbcNodeFactory.Settings(null, 8, Duration.ofMinutes(1)));
+
 	static final JdbcNodeFactory MAKING_TABLES = new JdbcNodeFactory(
 			new JdbcNodeFactory.Settings(true, 8, Duration.ofMinutes(1)));
 
@@ -19,7 +22,7 @@ final class JdbcNodes {
 	}
 
 	static NodeStorage inMemory() {
-		return new JdbcNodeFactory()
+		return DEFAULT
 			.create(new NodeConfig("n1", "jdbc:h2:mem:" + UUID.randomUUID(), null, null, Duration.ofSeconds(20), null));
 	}
 

@@ -29,20 +29,20 @@ import org.springframework.data.redis.connection.lettuce.RedisCredentialsProvide
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is told first of servers that is not reachable; {@code MistakesTests} has more of
+ * The first error of a server that is not reachable; {@code MistakesTests} has more of
  * them.
  */
 @Timeout(120)
 class ConnectionFailuresTests {
 
-	private static final Duration PATIENT = Duration.ofSeconds(60);
+	private static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
 
 	private static final String WRONG = "WRONGPASS invalid username-password pair or user is disabled.";
 
 	@Test
 	void endThatOvertookTheReasonIsNotBelieved() throws Exception {
 		try (Scripted server = new Scripted(List.of("", "-" + WRONG + "\r\n"))) {
-			assertSays(node(server), "correct 'sm.cache.pools.*.nodes.n1.username'", "(WRONGPASS)");
+			assertMessageContains(node(server), "correct 'sm.cache.pools.*.nodes.n1.username'", "(WRONGPASS)");
 		}
 	}
 
@@ -63,19 +63,20 @@ class ConnectionFailuresTests {
 	@Test
 	void endWithoutAReasonNamesWhatMayBeOne() throws Exception {
 		try (Scripted server = new Scripted(List.of("", ""))) {
-			assertSays(node(server), "without a reason", "'maxclients'", "'sm.cache.pools.*.nodes.n1.password'",
+			assertMessageContains(node(server), "without a reason", "'maxclients'",
+					"'sm.cache.pools.*.nodes.n1.password'",
 					"'sm.cache.pools.*.nodes.n1.url' must begin with rediss://");
 		}
 	}
 
 	@Test
-	void serverWithAPasswordThatIsFullSaysThatItIsFull() throws Exception {
+	void fullServerWithAPasswordIsReportedAsFull() throws Exception {
 		try (RedisServerFixture server = RedisServerFixture.start("--maxclients", "1");
 				Socket taken = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
 			taken.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.UTF_8));
 			assertThat(taken.getInputStream().read()).isEqualTo('+');
 			for (int i = 0; i < 10; i++) {
-				assertSays(node(server.url().replace("//", "//:secret@")), "raise 'maxclients'");
+				assertMessageContains(node(server.url().replace("//", "//:secret@")), "raise 'maxclients'");
 			}
 		}
 	}
@@ -84,15 +85,15 @@ class ConnectionFailuresTests {
 	void wrongPasswordOfBootsFactoryNamesBootsProperty() {
 		try (RedisServerFixture server = RedisServerFixture.start("--requirepass", "right")) {
 			RedisStandaloneConfiguration standalone = new RedisStandaloneConfiguration("127.0.0.1", server.port());
-			assertSays(ofFactory(standalone, LettuceClientConfiguration.defaultConfiguration()),
+			assertMessageContains(ofFactory(standalone, LettuceClientConfiguration.defaultConfiguration()),
 					"set 'spring.data.redis.password'");
 			standalone.setPassword("wrong");
-			assertSays(ofFactory(standalone, LettuceClientConfiguration.defaultConfiguration()),
+			assertMessageContains(ofFactory(standalone, LettuceClientConfiguration.defaultConfiguration()),
 					"'spring.data.redis.password' (WRONGPASS)");
 			standalone.setUsername("default");
 			standalone.setPassword("right");
 			try (NodeStorage node = ofFactory(standalone, LettuceClientConfiguration.defaultConfiguration())) {
-				assertThat(node.execute(new NodeCommand.Ping()).toCompletableFuture()).succeedsWithin(PATIENT);
+				assertThat(node.execute(new NodeCommand.Ping()).toCompletableFuture()).succeedsWithin(LONG_TIMEOUT);
 			}
 		}
 	}
@@ -112,14 +113,14 @@ class ConnectionFailuresTests {
 			.build();
 		try (RedisServerFixture server = RedisServerFixture.start("--requirepass", "right")) {
 			for (int i = 0; i < 10; i++) {
-				assertSays(ofFactory(new RedisStandaloneConfiguration("127.0.0.1", server.port()), later),
+				assertMessageContains(ofFactory(new RedisStandaloneConfiguration("127.0.0.1", server.port()), later),
 						"'spring.data.redis.password'");
 			}
 		}
 	}
 
 	private static NodeStorage ofFactory(RedisStandaloneConfiguration server, LettuceClientConfiguration client) {
-		return RedisNodeFactory.ofConnectionFactory("n1", new LettuceConnectionFactory(server, client), PATIENT);
+		return RedisNodes.ofConnectionFactory(new LettuceConnectionFactory(server, client), LONG_TIMEOUT);
 	}
 
 	private static NodeStorage node(Scripted server) {
@@ -127,12 +128,12 @@ class ConnectionFailuresTests {
 	}
 
 	private static NodeStorage node(String url) {
-		return new RedisNodeFactory().create(new NodeConfig("n1", url, null, null, PATIENT, null));
+		return new RedisNodeFactory().create(new NodeConfig("n1", url, null, null, LONG_TIMEOUT, null));
 	}
 
-	private static void assertSays(NodeStorage node, String... words) {
+	private static void assertMessageContains(NodeStorage node, String... words) {
 		try (node) {
-			assertThat(node.execute(new NodeCommand.Ping()).toCompletableFuture()).failsWithin(PATIENT)
+			assertThat(node.execute(new NodeCommand.Ping()).toCompletableFuture()).failsWithin(LONG_TIMEOUT)
 				.withThrowableThat()
 				.withCauseInstanceOf(NodeUnavailableException.class)
 				.withMessageContaining("node 'n1' is not reachable")
@@ -145,13 +146,13 @@ class ConnectionFailuresTests {
 
 		private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 
-		Scripted(List<String> answers) throws IOException {
-			Thread thread = new Thread(() -> answers.forEach(this::answer), "scripted-redis");
+		Scripted(List<String> responses) throws IOException {
+			Thread thread = new Thread(() -> responses.forEach(this::respond), "scripted-redis");
 			thread.setDaemon(true);
 			thread.start();
 		}
 
-		private void answer(String text) {
+		private void respond(String text) {
 			try (Socket connection = this.socket.accept()) {
 				connection.getInputStream().read();
 				connection.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));

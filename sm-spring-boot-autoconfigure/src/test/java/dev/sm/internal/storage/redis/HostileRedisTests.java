@@ -36,7 +36,7 @@ class HostileRedisTests {
 
 	private static final long SEED = Long.getLong("test.fuzz.seed", 1);
 
-	private static final int ANSWERS = 40;
+	private static final int RESPONSES = 40;
 
 	private static final List<String> REPLIES = List.of("+OK\r\n", "-ERR no\r\n", "-\r\n", ":1\r\n",
 			":-9223372036854775808\r\n", ":99999999999999999999\r\n", ":x\r\n", "$-1\r\n", "$0\r\n\r\n",
@@ -46,7 +46,7 @@ class HostileRedisTests {
 			"HTTP/1.1 400 Bad Request\r\n\r\n", "\r\n", "\u0000", "");
 
 	@Test
-	void everyCommandEndsWithAnAnswerOrAnExceptionOfNodes() throws Exception {
+	void everyCommandEndsWithAResponseOrANodeException() throws Exception {
 		try (Server server = new Server(new Random(SEED));
 				NodeStorage node = new RedisNodeFactory()
 					.create(new NodeConfig("n1", "redis://127.0.0.1:" + server.socket.getLocalPort(), null, null,
@@ -55,15 +55,15 @@ class HostileRedisTests {
 			// while it is not connected, commands fail without being sent
 			Awaitility.await().atMost(Duration.ofSeconds(50)).pollInterval(Duration.ofMillis(5)).until(() -> {
 				ends(node, command(random));
-				return server.answered.get() >= ANSWERS;
+				return server.answered.get() >= RESPONSES;
 			});
 		}
 	}
 
 	private static void ends(NodeStorage node, NodeCommand<?> command) throws Exception {
-		CompletableFuture<?> answer = node.execute(command).toCompletableFuture();
+		CompletableFuture<?> response = node.execute(command).toCompletableFuture();
 		try {
-			answer.get(20, TimeUnit.SECONDS);
+			response.get(20, TimeUnit.SECONDS);
 		}
 		catch (ExecutionException ex) {
 			assertThat(ex.getCause()).as("%s, seed %s", command, SEED).isInstanceOf(NodeException.class);

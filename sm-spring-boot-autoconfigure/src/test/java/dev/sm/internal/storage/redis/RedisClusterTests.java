@@ -74,7 +74,7 @@ class RedisClusterTests {
 		servers.forEach((server) -> server.execute("FLUSHALL"));
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(
 				new RedisClusterConfiguration(List.of("127.0.0.1:" + servers.get(0).port())));
-		this.node = RedisNodeFactory.ofConnectionFactory("n1", factory, Duration.ofSeconds(10));
+		this.node = RedisNodes.ofConnectionFactory(factory, Duration.ofSeconds(10));
 	}
 
 	@AfterEach
@@ -104,14 +104,14 @@ class RedisClusterTests {
 			run(NodeCommand.Put.of(bytes("k" + i), bytes("v")));
 			keys.add("k" + i);
 		}
-		Set<String> told = new HashSet<>();
+		Set<String> reported = new HashSet<>();
 		ScanPage page = new ScanPage(ScanPage.START, List.of());
 		do {
 			page = run(new NodeCommand.Scan(page.cursor(), bytes("k"), 10));
-			page.keys().forEach((key) -> told.add(new String(key, StandardCharsets.UTF_8)));
+			page.keys().forEach((key) -> reported.add(new String(key, StandardCharsets.UTF_8)));
 		}
 		while (page.more());
-		assertThat(told).isEqualTo(keys);
+		assertThat(reported).isEqualTo(keys);
 	}
 
 	@Test
@@ -123,7 +123,7 @@ class RedisClusterTests {
 
 	/** Its URL leads to one server, which has some of the keys. */
 	@Test
-	void oneServerOfAClusterSaysWhatItIs() {
+	void oneServerOfAClusterIsReportedAsSuch() {
 		this.node.close();
 		this.node = new RedisNodeFactory()
 			.create(new NodeConfig("n1", servers.get(0).url(), null, null, Duration.ofSeconds(10), null));
@@ -148,7 +148,7 @@ class RedisClusterTests {
 	}
 
 	@Test
-	void commandsUnderWayWhenAConnectionIsCutAreNotSentAgain() {
+	void commandsInFlightWhenAConnectionIsCutAreNotSentAgain() {
 		try (RedisServerFixture server = RedisServerFixture.start("--cluster-enabled", "yes", "--cluster-port",
 				Integer.toString(RedisServerFixture.freePort()));
 				TcpProxyFixture network = TcpProxyFixture.start(server.port())) {
@@ -157,7 +157,7 @@ class RedisClusterTests {
 			server.execute("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
 			await().until(() -> server.execute("CLUSTER", "INFO").contains("cluster_state:ok"));
 			this.node.close();
-			this.node = RedisNodeFactory.ofConnectionFactory("n1",
+			this.node = RedisNodes.ofConnectionFactory(
 					new LettuceConnectionFactory(new RedisClusterConfiguration(List.of("127.0.0.1:" + network.port()))),
 					Duration.ofSeconds(20));
 			run(new NodeCommand.Increment(bytes("k"), 1, null));

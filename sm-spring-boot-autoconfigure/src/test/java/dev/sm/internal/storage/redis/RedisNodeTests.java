@@ -98,7 +98,7 @@ class RedisNodeTests {
 	}
 
 	@Test
-	void nodeClosesThoughItsGuardNeverAnswers() {
+	void nodeClosesThoughItsGuardNeverResponds() {
 		CompletableFuture<Void> asked = new CompletableFuture<>();
 		ConnectionGuard silent = new ConnectionGuard() {
 
@@ -202,7 +202,7 @@ class RedisNodeTests {
 	}
 
 	@Test
-	void commandsUnderWayWhenTheConnectionIsCutAreNotSentAgain() {
+	void commandsInFlightWhenTheConnectionIsCutAreNotSentAgain() {
 		try (TcpProxyFixture network = TcpProxyFixture.start(server.port())) {
 			NodeStorage node = node("redis://127.0.0.1:" + network.port(), Duration.ofSeconds(20));
 			run(node, new NodeCommand.Increment(bytes("k"), 1, null));
@@ -234,7 +234,7 @@ class RedisNodeTests {
 	}
 
 	@Test
-	void serverThatDoesNotAnswerCostsTheTimeoutAndANewConnection() {
+	void serverThatDoesNotRespondCostsTheTimeoutAndANewConnection() {
 		NodeStorage node = node(server.url(), Duration.ofMillis(500));
 		await().ignoreExceptions().untilAsserted(() -> put(node, "k", "v"));
 		String before = connections();
@@ -259,7 +259,7 @@ class RedisNodeTests {
 	}
 
 	@Test
-	void wrongPasswordIsToldWithoutShowingIt() {
+	void wrongPasswordIsReportedWithoutShowingIt() {
 		try (RedisServerFixture locked = RedisServerFixture.start("--requirepass", "open sesame")) {
 			NodeStorage node = node("redis://:opensesame1@127.0.0.1:" + locked.port());
 			assertThatExceptionOfType(NodeUnavailableException.class)
@@ -275,7 +275,7 @@ class RedisNodeTests {
 	}
 
 	@Test
-	void missingPasswordIsTold() {
+	void missingPasswordIsReported() {
 		try (RedisServerFixture locked = RedisServerFixture.start("--requirepass", "open sesame")) {
 			assertFails(node(locked.url()), NodeUnavailableException.class, new NodeCommand.Ping(), "NOAUTH");
 		}
@@ -302,7 +302,7 @@ class RedisNodeTests {
 	void connectionFactoryOfTheApplicationLeadsToItsServer() {
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(
 				new RedisStandaloneConfiguration("127.0.0.1", server.port()));
-		NodeStorage node = RedisNodeFactory.ofConnectionFactory("n1", factory, Duration.ofSeconds(10));
+		NodeStorage node = RedisNodes.ofConnectionFactory(factory, Duration.ofSeconds(10));
 		this.open.add(node);
 		put(node, "k", "v");
 		assertThat(server.execute("GET", "k")).isEqualTo("v");
@@ -312,8 +312,7 @@ class RedisNodeTests {
 	@Test
 	void connectionFactoryMustBeLettuces() {
 		assertThatExceptionOfType(InvalidNodeException.class)
-			.isThrownBy(() -> RedisNodeFactory.ofConnectionFactory("n1", mock(RedisConnectionFactory.class),
-					Duration.ofSeconds(1)))
+			.isThrownBy(() -> RedisNodes.ofConnectionFactory(mock(RedisConnectionFactory.class), Duration.ofSeconds(1)))
 			.withMessageContaining("LettuceConnectionFactory");
 	}
 
@@ -322,7 +321,7 @@ class RedisNodeTests {
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(
 				new RedisStaticMasterReplicaConfiguration("elsewhere", 7000));
 		assertThatExceptionOfType(InvalidNodeException.class)
-			.isThrownBy(() -> RedisNodeFactory.ofConnectionFactory("n1", factory, Duration.ofSeconds(1)))
+			.isThrownBy(() -> RedisNodes.ofConnectionFactory(factory, Duration.ofSeconds(1)))
 			.withMessageContaining("node 'n1'")
 			.withMessageContaining("was a fixed primary with replicas");
 	}

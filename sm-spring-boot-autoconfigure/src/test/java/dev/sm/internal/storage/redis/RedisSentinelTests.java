@@ -58,7 +58,7 @@ class RedisSentinelTests {
 	}
 
 	private static NodeStorage byConnectionFactory(int port) {
-		return RedisNodeFactory.ofConnectionFactory("n1",
+		return RedisNodes.ofConnectionFactory(
 				new LettuceConnectionFactory(new RedisSentinelConfiguration("main", Set.of("127.0.0.1:" + port))),
 				Duration.ofSeconds(10));
 	}

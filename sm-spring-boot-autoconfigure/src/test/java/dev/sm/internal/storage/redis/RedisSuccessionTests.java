@@ -128,7 +128,7 @@ class RedisSuccessionTests {
 	}
 
 	@Test
-	void nobodyIsWarnedWhereConnectionsAreEnded(CapturedOutput output) {
+	void nothingIsLoggedWhereConnectionsCanBeKilled(CapturedOutput output) {
 		open("redis://127.0.0.1:" + this.network.port(), TIMEOUT);
 		assertLastWriteStays("2");
 		assertThat(output).doesNotContain(WARNING);

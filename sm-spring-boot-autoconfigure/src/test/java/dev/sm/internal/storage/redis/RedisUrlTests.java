@@ -56,7 +56,7 @@ class RedisUrlTests {
 	}
 
 	@Test
-	void textTellsNoSecret() {
+	void textContainsNoSecret() {
 		assertThat(url("redis://me:secret@cache").toString()).doesNotContain("secret").contains("cache");
 	}
 

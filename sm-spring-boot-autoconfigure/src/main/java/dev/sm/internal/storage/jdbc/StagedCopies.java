@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Table of staged copies.
  */
-final class Staged {
+final class StagedCopies {
 
 	private final JdbcSession session;
 
@@ -23,7 +23,7 @@ final class Staged {
 
 	private final Entries entries;
 
-	Staged(JdbcSession session, String node, Entries entries) {
+	StagedCopies(JdbcSession session, String node, Entries entries) {
 		this.session = session;
 		this.node = node;
 		this.entries = entries;

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Table of the marks of keys that have moved.
  */
-final class Moved {
+final class MovedKeys {
 
 	private final JdbcSession session;
 
-	Moved(JdbcSession session) {
+	MovedKeys(JdbcSession session) {
 		this.session = session;
 	}
 

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Command that reads values and their remaining TTL in one write. The TTL is requested
  * first, so that the server tracks the key from then on and reports later changes.
  */
-final class TimedGet {
+final class GetWithTtlPipeline {
 
-	private TimedGet() {
+	private GetWithTtlPipeline() {
 	}
 
 	static CompletionStage<List<ValueWithTtl>> send(NodeConnection connection, List<byte[]> keys) {
@@ -41,30 +41,30 @@ final class TimedGet {
 					new ValueOutput<>(ByteArrayCodec.INSTANCE), arguments().addKey(keys.get(0))));
 			commands.add(value);
 			connection.lettuce().dispatch(commands);
-			return value.thenCombine(times.get(0), (found, time) -> List.of(looked(found, time)));
+			return value.thenCombine(times.get(0), (found, time) -> List.of(withTtl(found, time)));
 		}
 		AsyncCommand<byte[], byte[], List<byte[]>> values = new AsyncCommand<>(new Command<>(CommandType.MGET,
 				new ValueListOutput<>(ByteArrayCodec.INSTANCE), arguments().addKeys(keys)));
 		commands.add(values);
 		connection.lettuce().dispatch(commands);
 		return values.thenCombine(CompletableFuture.allOf(times.toArray(CompletableFuture<?>[]::new)),
-				(found, all) -> answer(found, times));
+				(found, all) -> response(found, times));
 	}
 
 	private static CommandArgs<byte[], byte[]> arguments() {
 		return new CommandArgs<>(ByteArrayCodec.INSTANCE);
 	}
 
-	private static List<ValueWithTtl> answer(List<byte @Nullable []> found,
+	private static List<ValueWithTtl> response(List<byte @Nullable []> found,
 			List<AsyncCommand<byte[], byte[], Long>> times) {
 		List<ValueWithTtl> all = new ArrayList<>(times.size());
 		for (int i = 0; i < times.size(); i++) {
-			all.add(looked(found.get(i), times.get(i).join()));
+			all.add(withTtl(found.get(i), times.get(i).join()));
 		}
 		return all;
 	}
 
-	private static ValueWithTtl looked(byte @Nullable [] value, long remaining) {
+	private static ValueWithTtl withTtl(byte @Nullable [] value, long remaining) {
 		return (value != null) ? new ValueWithTtl(value, (remaining == -1) ? KeyCopy.NEVER : Math.max(0, remaining))
 				: ValueWithTtl.ABSENT;
 	}
