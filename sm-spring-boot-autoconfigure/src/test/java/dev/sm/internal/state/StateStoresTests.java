@@ -61,8 +61,11 @@ class StateStoresTests {
 	}
 
 	private static void keepsAllIdsApart(StateStore store) throws IOException {
+		long epoch = AwkwardIds.ALL.size();
 		for (String id : AwkwardIds.ALL) {
-			store.put(TestShard.held(id), new ByteArrayInputStream(id.getBytes(StandardCharsets.UTF_8)));
+			// the epochs fall, so a shared fence would reject this owner
+			store.put(new TestShard("orders", id, epoch--, true),
+					new ByteArrayInputStream(id.getBytes(StandardCharsets.UTF_8)));
 		}
 		for (String id : AwkwardIds.ALL) {
 			try (InputStream state = store.get(TestShard.held(id))) {
