@@ -12,6 +12,12 @@ public class ShardNotHeldException extends IllegalStateException {
 
 	private final long epoch;
 
+	/**
+	 * Creates an exception.
+	 * @param service the name of the service
+	 * @param shardId the shard
+	 * @param epoch the epoch at which the shard is not held
+	 */
 	public ShardNotHeldException(String service, String shardId, long epoch) {
 		super("shard '" + shardId + "' of service '" + service + "' is not held here at epoch " + epoch);
 		this.service = service;

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * fit. The transaction compares every key that the decisions were based on. So stale
  * reads cause a rejected transaction and never two owners.
  */
-public final class AssignmentTransaction {
+final class AssignmentTransaction {
 
 	/** Operations for the term and the epoch, which are compared and written. */
-	private static final int FIXED = 3;
+	private static final int FIXED_OPERATIONS = 3;
 
 	/** Compares for a document and its registration. */
 	private static final int PER_DOCUMENT = 2;
@@ -43,7 +43,7 @@ public final class AssignmentTransaction {
 	 * The number of shards in a row that may not fit before the transaction counts as
 	 * full.
 	 */
-	private static final int REFUSED = 100;
+	private static final int MAX_REFUSED_SHARDS = 100;
 
 	private final ServiceState state;
 
@@ -70,11 +70,10 @@ public final class AssignmentTransaction {
 	private int refused;
 
 	/**
-	 * Starts a transaction.
 	 * @param term the revision of the controller key while this instance is controller
 	 * @param lastEpoch the last epoch that was assigned
 	 */
-	public AssignmentTransaction(ServiceState state, SafetyInvariants rules, long term, long lastEpoch) {
+	AssignmentTransaction(ServiceState state, SafetyInvariants rules, long term, long lastEpoch) {
 		this.state = state;
 		this.rules = rules;
 		this.term = term;
@@ -96,6 +95,8 @@ public final class AssignmentTransaction {
 		}
 		touched.add(participant);
 		Versioned<String> move = this.state.moves().get(shard);
+		// A request to move the shard elsewhere is removed, or the next plan would follow
+		// it.
 		boolean overruled = move != null && !move.value().equals(participant);
 		if (!fits(shard, touched, null, overruled ? 1 : 0)) {
 			return false;
@@ -161,6 +162,8 @@ public final class AssignmentTransaction {
 		Item taken = new Item(Mark.DROP, item.epoch(),
 				new NextOwner(nextOwner, sessionId, this.rules.reserved(this.epoch + 1)), 0);
 		if (!draft.hasRoomFor(shard, taken)) {
+			// Without a next owner the entry does not grow. The controller assigns the
+			// shard after the drop.
 			draft.set(shard, this.rules.taken(item));
 			return true;
 		}
@@ -172,7 +175,7 @@ public final class AssignmentTransaction {
 	/**
 	 * Orders an owner to drop a shard. The entry stays until the owner has dropped it.
 	 */
-	public boolean take(String shard, String participant) {
+	boolean take(String shard, String participant) {
 		Item item = this.state.item(participant, shard);
 		if (item == null || !fits(shard, Set.of(participant), null, 0)) {
 			return false;
@@ -205,7 +208,7 @@ public final class AssignmentTransaction {
 	 * Whether changes of a shard's entries fit into these documents and the transaction.
 	 */
 	private boolean fits(String shard, Set<String> touched, @Nullable String read, int moves) {
-		long size = FIXED + (long) PER_MOVE * (this.moves.size() + moves);
+		long size = FIXED_OPERATIONS + (long) PER_MOVE * (this.moves.size() + moves);
 		size += PER_READ * (this.read.size() + ((read != null && !this.read.contains(read)) ? 1L : 0L));
 		long bytes = 0;
 		for (String participant : touched) {
@@ -226,7 +229,7 @@ public final class AssignmentTransaction {
 
 	/** Whether the transaction has no room for more shards. */
 	boolean isFull() {
-		return this.refused >= REFUSED && !this.drafts.isEmpty();
+		return this.refused >= MAX_REFUSED_SHARDS && !this.drafts.isEmpty();
 	}
 
 	/**
@@ -241,7 +244,7 @@ public final class AssignmentTransaction {
 		return this.drafts.computeIfAbsent(participant, this.state::draft);
 	}
 
-	public @Nullable Transaction build() {
+	@Nullable Transaction build() {
 		if (this.drafts.values().stream().noneMatch(AssignmentDocumentBuilder::changed)) {
 			return null;
 		}

@@ -36,6 +36,7 @@ final class ChangedEntries {
 	 * Returns the shards whose entries have changed.
 	 * @return the shards; the caller may modify the set
 	 */
+	@SuppressWarnings("ReferenceEquality") // a changed document is another instance
 	Set<String> next() {
 		Set<String> touched = new HashSet<>();
 		this.state.assignments().forEach((id, document) -> {

@@ -32,15 +32,16 @@ import org.jspecify.annotations.Nullable;
 public final class ControllerStateMachine {
 
 	/** How long to wait for the watch event of a known write by another instance. */
-	private static final long OVERTAKEN = Duration.ofMillis(50).toNanos();
+	private static final Duration CONFLICT_EVENT_TIMEOUT = Duration.ofMillis(50);
 
-	private static final long LOAD_INTERVAL = Duration.ofSeconds(30).toNanos();
+	/** How often to plan although nothing but loads may have changed. */
+	private static final Duration REPLAN_INTERVAL = Duration.ofSeconds(30);
 
 	/**
 	 * Bits that the wall clock is shifted by. Milliseconds since 1970 times 1024 stay
 	 * below 2^53 until the year 2248.
 	 */
-	private static final int WALL_SHIFT = 10;
+	private static final int WALL_CLOCK_SHIFT = 10;
 
 	private final String id;
 
@@ -54,19 +55,19 @@ public final class ControllerStateMachine {
 
 	private final PlanRequestFactory planning;
 
-	private final RebalanceExecutor steps;
+	private final RebalanceExecutor executor;
 
 	private final ShardCountAgreement count;
 
-	private final RecoveryGracePeriod awaited;
+	private final RecoveryGracePeriod recoveryGrace;
 
 	private final Election election;
 
-	private final OrphanedRegistrations overwritten;
+	private final OrphanedRegistrations orphans;
 
 	private final StoreLossGuard storeLoss;
 
-	private final FirstAssignment first;
+	private final FirstAssignment firstAssignment;
 
 	private final Map<String, String> moved = new HashMap<>();
 
@@ -76,9 +77,9 @@ public final class ControllerStateMachine {
 
 	private boolean busy;
 
-	private long overtakenVersion = -1;
+	private long conflictVersion = -1;
 
-	private long overtakenUntil;
+	private long conflictUntil;
 
 	private @Nullable String session;
 
@@ -113,12 +114,12 @@ public final class ControllerStateMachine {
 		this.rules = rules;
 		this.planning = new PlanRequestFactory(service, state);
 		this.count = new ShardCountAgreement(state, rules, service.count());
-		this.awaited = new RecoveryGracePeriod(state, service.recoveryGrace().toNanos());
+		this.recoveryGrace = new RecoveryGracePeriod(state, service.recoveryGrace().toNanos());
 		this.election = new Election(state.keys().controller());
-		this.overwritten = new OrphanedRegistrations(state, rules);
+		this.orphans = new OrphanedRegistrations(state, rules);
 		this.storeLoss = new StoreLossGuard(state, rules);
-		this.first = new FirstAssignment(state);
-		this.steps = new RebalanceExecutor(state, rules, service.handlerTimeout().toNanos(),
+		this.firstAssignment = new FirstAssignment(state);
+		this.executor = new RebalanceExecutor(state, rules, service.handlerTimeout().toNanos(),
 				service.maxMovesInFlight());
 	}
 
@@ -129,7 +130,7 @@ public final class ControllerStateMachine {
 		this.wallAt = now;
 		long ttl = session.ttl().toNanos();
 		this.storeLoss.begin(ttl, session.afterLoss());
-		this.overwritten.begin(ttl * 5 / 2);
+		this.orphans.begin(ttl * 5 / 2);
 	}
 
 	public void end() {
@@ -144,7 +145,7 @@ public final class ControllerStateMachine {
 		this.planVersion = -1;
 		this.actedVersion = -1;
 		this.planning.forget();
-		this.steps.reset();
+		this.executor.reset();
 	}
 
 	/** Whether this instance is the controller, as far as it knows. */
@@ -165,13 +166,14 @@ public final class ControllerStateMachine {
 		if (this.election.see(this.state.controller())) {
 			termChanged(was);
 		}
-		if (this.busy || !this.cache.synced() || this.backoff.waiting(now) || overtaken(now)) {
+		if (this.busy || !this.cache.synced() || this.backoff.waiting(now) || awaitsConflictEvent(now)) {
 			return;
 		}
 		if (isController()) {
 			this.read |= this.election.isReadInTerm(this.cache.listRevision());
 			boolean due = this.dueAt.isPresent() && now - this.dueAt.getAsLong() >= 0;
-			boolean changed = this.actedVersion != this.state.version() && now - this.actedAt - this.steps.pause() >= 0;
+			boolean changed = this.actedVersion != this.state.version()
+					&& now - this.actedAt - this.executor.pause() >= 0;
 			if (this.read && (due || changed)) {
 				this.actedVersion = this.state.version();
 				this.actedAt = now;
@@ -206,7 +208,7 @@ public final class ControllerStateMachine {
 	}
 
 	private void control(long now) {
-		Transaction removal = this.overwritten.removal(term(), now);
+		Transaction removal = this.orphans.removal(term(), now);
 		if (removal != null) {
 			commit(removal);
 			return;
@@ -223,12 +225,12 @@ public final class ControllerStateMachine {
 			commit(count);
 			return;
 		}
-		if (this.first.waits(fixedShards(), now)) {
+		if (this.firstAssignment.waits(fixedShards(), now)) {
 			return;
 		}
 		replan(now);
 		AssignmentTransaction change = new AssignmentTransaction(this.state, this.rules, term(), lastEpoch(now));
-		this.steps.take(change, now);
+		this.executor.take(change, now);
 		Transaction transaction = change.build();
 		if (transaction != null) {
 			commit(transaction);
@@ -245,23 +247,23 @@ public final class ControllerStateMachine {
 
 	private OptionalLong dueAt(long now) {
 		NextDeadline due = new NextDeadline(now);
-		this.first.wake(due);
-		this.steps.wake(due, now);
-		this.awaited.wake(due, now);
-		this.overwritten.wake(due);
+		this.firstAssignment.wake(due);
+		this.executor.wake(due, now);
+		this.recoveryGrace.wake(due, now);
+		this.orphans.wake(due);
 		this.storeLoss.wake(due);
-		due.at(this.plannedAt + LOAD_INTERVAL);
+		due.at(this.plannedAt + REPLAN_INTERVAL.toNanos());
 		return due.get();
 	}
 
 	private void replan(long now) {
-		Set<String> missing = this.awaited.at(now);
+		Set<String> missing = this.recoveryGrace.at(now);
 		boolean stale = this.planVersion != this.state.planVersion() || !missing.equals(this.planAwaited)
-				|| now - this.plannedAt - LOAD_INTERVAL >= 0;
+				|| now - this.plannedAt - REPLAN_INTERVAL.toNanos() >= 0;
 		if (this.plan != null && !stale) {
 			if (this.followedVersion != this.state.assignmentVersion()) {
 				this.followedVersion = this.state.assignmentVersion();
-				this.steps.catchUp(missing);
+				this.executor.update(missing);
 			}
 			return;
 		}
@@ -298,7 +300,7 @@ public final class ControllerStateMachine {
 
 	private void follow(Plan plan, Set<String> missing) {
 		this.followedVersion = this.state.assignmentVersion();
-		this.steps.follow(plan, missing);
+		this.executor.follow(plan, missing);
 	}
 
 	/**
@@ -310,15 +312,16 @@ public final class ControllerStateMachine {
 	private long lastEpoch(long now) {
 		Long last = this.rules.lastEpoch(this.state);
 		long wall = this.wallMillis + Duration.ofNanos(now - this.wallAt).toMillis();
-		return Math.max(Math.max((last != null) ? last : 0, wall << WALL_SHIFT), this.rules.highestSeen(this.state));
+		return Math.max(Math.max((last != null) ? last : 0, wall << WALL_CLOCK_SHIFT),
+				this.rules.highestSeen(this.state));
 	}
 
 	private void report() {
 		Plan current = this.plan;
-		if (current == null || this.steps.pause() > 0) {
+		if (current == null || this.executor.pause() > 0) {
 			return;
 		}
-		Map<String, String> refused = new HashMap<>(this.steps.refused());
+		Map<String, String> refused = new HashMap<>(this.executor.refused());
 		this.planning.givenUp().forEach((shard, reason) -> {
 			if (current.unplaced().containsKey(shard)) {
 				refused.put(shard, reason);
@@ -331,13 +334,13 @@ public final class ControllerStateMachine {
 			commit(transaction.put(this.state.keys().report(), report.encode()).build());
 			return;
 		}
-		if (this.steps.isMoving()) {
+		if (this.executor.isMoving()) {
 			return;
 		}
-		Transaction leftovers = new StaleKeyCleanup(this.state, current.targets().keySet())
-			.transaction((transaction) -> this.rules.compareTerm(transaction, this.state.keys().controller(), term()));
-		if (leftovers != null) {
-			commit(leftovers);
+		Transaction cleanup = new StaleKeyCleanup(this.state, this.rules, current.targets().keySet())
+			.transaction(term());
+		if (cleanup != null) {
+			commit(cleanup);
 		}
 	}
 
@@ -347,15 +350,17 @@ public final class ControllerStateMachine {
 			this.busy = false;
 			this.actedVersion = -1;
 			this.dueAt = OptionalLong.of(now);
-			boolean again = this.overtakenVersion >= 0;
-			this.overtakenVersion = -1;
+			boolean again = this.conflictVersion >= 0;
+			this.conflictVersion = -1;
 			if (outcome == ActionQueue.Outcome.APPLIED) {
 				this.backoff.succeeded();
 				return;
 			}
 			if (outcome == ActionQueue.Outcome.REFUSED && !again) {
-				this.overtakenVersion = this.state.version();
-				this.overtakenUntil = now + OVERTAKEN;
+				// Another instance has written first. Its watch event is cheaper than
+				// listing all keys again, which follows only after a second rejection.
+				this.conflictVersion = this.state.version();
+				this.conflictUntil = now + CONFLICT_EVENT_TIMEOUT.toNanos();
 				return;
 			}
 			this.backoff.failed(now);
@@ -366,19 +371,19 @@ public final class ControllerStateMachine {
 	/**
 	 * Whether the watch event that explains a rejected transaction is still outstanding.
 	 */
-	private boolean overtaken(long now) {
-		return this.overtakenVersion == this.state.version() && now - this.overtakenUntil < 0;
+	private boolean awaitsConflictEvent(long now) {
+		return this.conflictVersion == this.state.version() && now - this.conflictUntil < 0;
 	}
 
 	public void wake(NextDeadline wakeUp, long now) {
 		this.backoff.wake(wakeUp, now);
-		if (this.overtakenVersion >= 0) {
-			wakeUp.at(this.overtakenUntil);
+		if (this.conflictVersion >= 0) {
+			wakeUp.at(this.conflictUntil);
 		}
 		if (this.read && !this.busy) {
 			this.dueAt.ifPresent(wakeUp::at);
 			if (this.actedVersion != this.state.version()) {
-				wakeUp.at(this.actedAt + this.steps.pause());
+				wakeUp.at(this.actedAt + this.executor.pause());
 			}
 		}
 	}

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class FirstAssignment {
 
-	/** The number of shards that move so quickly that nobody has to wait. */
-	private static final int FEW = 5000;
+	/** The number of shards that move so quickly that they need no delay. */
+	private static final int MAX_SHARDS_WITHOUT_DELAY = 5000;
 
 	/** How long to wait for a second instance. */
-	private static final long ALONE = Duration.ofSeconds(3).toNanos();
+	private static final Duration SECOND_INSTANCE_DELAY = Duration.ofSeconds(3);
 
 	/**
 	 * How long to wait for each further one, whose late start would move fewer shards.
 	 */
-	private static final long TOGETHER = Duration.ofMillis(250).toNanos();
+	private static final Duration FURTHER_INSTANCE_DELAY = Duration.ofMillis(250);
 
 	/** How long to wait at most if others keep joining. */
-	private static final long MAX = 2 * ALONE;
+	private static final Duration MAX_DELAY = Duration.ofSeconds(6);
 
 	private final ServiceState state;
 
@@ -43,7 +43,7 @@ final class FirstAssignment {
 	 * @param shards the number of shards to assign
 	 */
 	boolean waits(int shards, long now) {
-		if (shards <= FEW || isAssigned()) {
+		if (shards <= MAX_SHARDS_WITHOUT_DELAY || isAssigned()) {
 			this.since = null;
 			this.joinedAt = null;
 			return false;
@@ -55,11 +55,11 @@ final class FirstAssignment {
 			this.participants = this.state.registrations().size();
 			this.joinedAt = now;
 		}
-		return now - this.joinedAt - delay() < 0 && now - this.since - MAX < 0;
+		return now - this.joinedAt - delay() < 0 && now - this.since - MAX_DELAY.toNanos() < 0;
 	}
 
 	private long delay() {
-		return (this.participants > 1) ? TOGETHER : ALONE;
+		return (this.participants > 1) ? FURTHER_INSTANCE_DELAY.toNanos() : SECOND_INSTANCE_DELAY.toNanos();
 	}
 
 	/** Whether a running instance has shards already. */

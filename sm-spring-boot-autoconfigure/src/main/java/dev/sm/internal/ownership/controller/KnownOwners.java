@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * differences in the planner's terms. So the cost does not grow with the number of
  * shards.
  */
-public final class KnownOwners {
+final class KnownOwners {
 
 	private final ServiceState state;
 
@@ -30,19 +30,18 @@ public final class KnownOwners {
 
 	private final Map<String, Long> movedAt = new HashMap<>();
 
-	private Set<String> takers = Set.of();
+	private Set<String> active = Set.of();
 
 	private @Nullable Plan plan;
 
 	private final Set<String> differing = new HashSet<>();
 
-	public KnownOwners(ServiceState state) {
+	KnownOwners(ServiceState state) {
 		this.state = state;
 		this.changed = new ChangedEntries(state);
 	}
 
-	/** Updates the owners. */
-	public void look(Map<String, Participant> participants, long now) {
+	void refresh(Map<String, Participant> participants, long now) {
 		Set<String> touched = this.changed.next();
 		touchPrepared(touched, participants);
 		touched.forEach((shard) -> update(shard, participants, now));
@@ -53,15 +52,15 @@ public final class KnownOwners {
 	 * registered.
 	 */
 	private void touchPrepared(Set<String> touched, Map<String, Participant> participants) {
-		Set<String> taking = new HashSet<>();
+		Set<String> nowActive = new HashSet<>();
 		participants.forEach((id, participant) -> {
 			if (!participant.draining() && this.state.sessionId(id) != null) {
-				taking.add(id);
+				nowActive.add(id);
 			}
 		});
-		Set<String> changed = new HashSet<>(taking);
-		changed.addAll(this.takers);
-		changed.removeIf((id) -> taking.contains(id) && this.takers.contains(id));
+		Set<String> changed = new HashSet<>(nowActive);
+		changed.addAll(this.active);
+		changed.removeIf((id) -> nowActive.contains(id) && this.active.contains(id));
 		if (!changed.isEmpty()) {
 			this.state.assignments()
 				.values()
@@ -71,7 +70,7 @@ public final class KnownOwners {
 					}
 				}));
 		}
-		this.takers = taking;
+		this.active = nowActive;
 	}
 
 	private void update(String shard, Map<String, Participant> participants, long now) {
@@ -93,12 +92,12 @@ public final class KnownOwners {
 		String next = null;
 		for (String participant : this.state.index().participants(shard)) {
 			Item item = this.state.item(participant, shard);
-			if (item != null && item.mark() == Mark.PREPARE && this.takers.contains(participant)) {
+			if (item != null && item.mark() == Mark.PREPARE && this.active.contains(participant)) {
 				next = participant;
 			}
 			else if (owner == null && item != null && item.owns()) {
 				NextOwner named = item.nextOwner();
-				owner = (named != null && this.takers.contains(named.participant())) ? named.participant()
+				owner = (named != null && this.active.contains(named.participant())) ? named.participant()
 						: participant;
 			}
 		}
@@ -106,7 +105,7 @@ public final class KnownOwners {
 	}
 
 	/** Returns the owners for a plan request. */
-	public Map<String, String> owners() {
+	Map<String, String> owners() {
 		return (this.plan != null) ? this.plan.targetsBut(this.differing, this.owners) : this.owners;
 	}
 
@@ -114,7 +113,7 @@ public final class KnownOwners {
 	 * Returns the shards that have moved recently.
 	 * @param coolDown how long a move counts as recent
 	 */
-	public Set<String> resting(long coolDown, long now) {
+	Set<String> resting(long coolDown, long now) {
 		this.movedAt.values().removeIf((at) -> now - at - coolDown >= 0);
 		return this.movedAt.keySet();
 	}
@@ -123,7 +122,7 @@ public final class KnownOwners {
 	 * Stores the plan that was computed from these owners.
 	 * @param planned the plan, or {@code null} to start again
 	 */
-	public void planned(@Nullable Plan planned) {
+	void planned(@Nullable Plan planned) {
 		this.plan = planned;
 		this.differing.clear();
 		if (planned != null) {

@@ -16,16 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class MoveBudget {
 
-	private static final int MIN = 8;
+	private static final int MIN_DEFAULT = 8;
+
+	/** By default, one in so many shards of a small service moves at a time. */
+	private static final int SHARDS_PER_MOVE = 8;
 
 	/** The largest default, because each step looks at all handoffs in progress. */
-	private static final int MAX = 20_000;
+	private static final int MAX_DEFAULT = 20_000;
 
 	/**
 	 * The number of shards above which the participants limit their handler calls
 	 * themselves.
 	 */
-	private static final int MANY = 2000;
+	private static final int LARGE_SERVICE_SHARDS = 2000;
 
 	private final ServiceState state;
 
@@ -38,7 +41,6 @@ final class MoveBudget {
 	private int left;
 
 	/**
-	 * Creates a budget.
 	 * @param configured the limit, or {@code null} for one that grows with the shards
 	 * @param released whether a participant no longer holds a shard
 	 */
@@ -56,7 +58,8 @@ final class MoveBudget {
 	 * @param shards the number of all shards, fixed and added
 	 */
 	void count(Stream<String> started, int shards) {
-		int byDefault = (shards > MANY) ? Math.min(MAX, shards / 2) : Math.max(MIN, shards / MIN);
+		int byDefault = (shards > LARGE_SERVICE_SHARDS) ? Math.min(MAX_DEFAULT, shards / 2)
+				: Math.max(MIN_DEFAULT, shards / SHARDS_PER_MOVE);
 		this.left = this.rules.budget((this.configured != null) ? this.configured : byDefault);
 		use((int) started.filter(this::isMoving).count());
 	}
@@ -76,7 +79,7 @@ final class MoveBudget {
 			Item item = this.state.item(participant, shard);
 			if (item != null) {
 				held |= item.owns() && !this.released.test(participant, shard);
-				begun |= item.mark() == Mark.DROP || item.mark() == Mark.PREPARE && isAddressed(participant);
+				begun |= item.mark() == Mark.DROP || (item.mark() == Mark.PREPARE && isAddressed(participant));
 			}
 		}
 		return held && begun;

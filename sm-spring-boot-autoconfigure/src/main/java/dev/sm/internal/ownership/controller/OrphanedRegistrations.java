@@ -26,7 +26,7 @@ final class OrphanedRegistrations {
 
 	private final Map<String, Seen> seen = new HashMap<>();
 
-	private long patience;
+	private long timeout;
 
 	OrphanedRegistrations(ServiceState state, SafetyInvariants rules) {
 		this.state = state;
@@ -35,11 +35,11 @@ final class OrphanedRegistrations {
 
 	/**
 	 * Starts to watch.
-	 * @param patience the longest time that a session can last without a renewal, in
+	 * @param timeout the longest time that a session can last without a renewal, in
 	 * nanoseconds
 	 */
-	void begin(long patience) {
-		this.patience = patience;
+	void begin(long timeout) {
+		this.timeout = timeout;
 		this.seen.clear();
 	}
 
@@ -57,7 +57,7 @@ final class OrphanedRegistrations {
 				if (before == null || before.revision != revision) {
 					this.seen.put(id, new Seen(revision, now));
 				}
-				else if (now - before.since - this.patience >= 0 && !hasSession(id)) {
+				else if (now - before.since - this.timeout >= 0 && !hasSession(id)) {
 					return remove(id, revision, term);
 				}
 			}
@@ -86,7 +86,7 @@ final class OrphanedRegistrations {
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.seen.values().forEach((one) -> wakeUp.at(one.since + this.patience));
+		this.seen.values().forEach((one) -> wakeUp.at(one.since + this.timeout));
 	}
 
 	/**

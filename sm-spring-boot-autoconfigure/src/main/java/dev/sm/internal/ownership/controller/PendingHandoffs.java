@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingHandoffs {
 
-	private static final long MOMENT = Duration.ofMillis(50).toNanos();
+	private static final Duration BASE_HOLD_OFF = Duration.ofMillis(50);
 
 	/** What owners need longer where there are many shards. */
-	private static final long PER_SHARD = Duration.ofNanos(50_000).toNanos();
+	private static final Duration HOLD_OFF_PER_SHARD = Duration.ofNanos(50_000);
 
 	private final ServiceState state;
 
@@ -31,7 +31,7 @@ final class PendingHandoffs {
 
 	private final Set<String> busy = new HashSet<>();
 
-	private long moment = MOMENT;
+	private long holdOff = BASE_HOLD_OFF.toNanos();
 
 	PendingHandoffs(ServiceState state) {
 		this.state = state;
@@ -46,42 +46,42 @@ final class PendingHandoffs {
 	 * Updates the handoffs in progress.
 	 * @param shards the shards that are not on their planned owner
 	 */
-	void look(Collection<String> shards, long now) {
+	void refresh(Collection<String> shards, long now) {
 		this.busy.clear();
-		this.moment = MOMENT + PER_SHARD * this.state.index().shards().size();
-		Set<String> underWay = new HashSet<>();
+		this.holdOff = BASE_HOLD_OFF.toNanos() + HOLD_OFF_PER_SHARD.toNanos() * this.state.index().shards().size();
+		Set<String> inFlight = new HashSet<>();
 		for (String shard : shards) {
 			for (String participant : this.state.index().participants(shard)) {
 				AssignmentDocument.Item item = this.state.item(participant, shard);
 				NextOwner nextOwner = (item != null) ? item.nextOwner() : null;
 				if (nextOwner != null) {
-					underWay.add(shard);
-					if (now - this.since.computeIfAbsent(shard, (any) -> now) - this.moment < 0) {
+					inFlight.add(shard);
+					if (now - this.since.computeIfAbsent(shard, (any) -> now) - this.holdOff < 0) {
 						this.busy.add(participant);
 						this.busy.add(nextOwner.participant());
 					}
 				}
 			}
 		}
-		this.since.keySet().retainAll(underWay);
+		this.since.keySet().retainAll(inFlight);
 	}
 
 	/** Whether the controller can write documents without a conflict with an owner. */
-	boolean leaves(Collection<String> participants) {
+	boolean canWrite(Collection<String> participants) {
 		return participants.stream().noneMatch(this.busy::contains);
 	}
 
 	/** Whether the documents of all participants are about to be written. */
-	boolean leavesNone() {
+	boolean blocksAll() {
 		return !this.busy.isEmpty() && this.busy.containsAll(this.state.registrations().keySet());
 	}
 
-	boolean leaves(String owner, @Nullable String target) {
+	boolean canWrite(String owner, @Nullable String target) {
 		return !this.busy.contains(owner) && !this.busy.contains(target);
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.since.values().forEach((from) -> wakeUp.at(from + this.moment));
+		this.since.values().forEach((from) -> wakeUp.at(from + this.holdOff));
 	}
 
 }

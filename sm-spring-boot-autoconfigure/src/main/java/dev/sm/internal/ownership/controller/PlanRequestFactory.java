@@ -37,8 +37,8 @@ final class PlanRequestFactory {
 	 */
 	private static final int MAX_TRIED = 3;
 
-	/** How long a new controller may miss some loads: 30 s. */
-	private static final long LEARNING = Duration.ofSeconds(30).toNanos();
+	/** How long a new controller may miss some loads. */
+	private static final Duration LOAD_WARM_UP = Duration.ofSeconds(30);
 
 	private final ServiceSettings settings;
 
@@ -56,7 +56,7 @@ final class PlanRequestFactory {
 
 	private long specVersion = -1;
 
-	private OptionalLong learningUntil = OptionalLong.empty();
+	private OptionalLong warmUpUntil = OptionalLong.empty();
 
 	PlanRequestFactory(ServiceSettings settings, ServiceState state) {
 		this.settings = settings;
@@ -66,7 +66,6 @@ final class PlanRequestFactory {
 	}
 
 	/**
-	 * Computes a plan.
 	 * @param awaited participants that have left, but may come back
 	 * @return the planned owner of each shard; an awaited participant keeps its shards
 	 * and gets no others
@@ -75,7 +74,7 @@ final class PlanRequestFactory {
 		Map<String, String> kept = kept(awaited);
 		Map<String, Participant> participants = participants(awaited, kept.values());
 		List<ShardSpec> shards = specs();
-		this.owners.look(participants, now);
+		this.owners.refresh(participants, now);
 		Map<String, ShardLoad> loads = this.loads.at(now);
 		Plan plan = this.planner.plan(new PlanRequest(shards, List.copyOf(participants.values()), this.owners.owners(),
 				standbys(), preferred(kept), loads, resting(participants.values(), now), excluded(),
@@ -86,7 +85,7 @@ final class PlanRequestFactory {
 
 	/** Forgets everything, because another instance is the controller. */
 	void forget() {
-		this.learningUntil = OptionalLong.empty();
+		this.warmUpUntil = OptionalLong.empty();
 	}
 
 	/**
@@ -96,12 +95,12 @@ final class PlanRequestFactory {
 	 * without shards get some all the same.
 	 */
 	private Set<String> resting(Collection<Participant> participants, long now) {
-		if (this.learningUntil.isEmpty()) {
-			this.learningUntil = OptionalLong.of(now + LEARNING);
+		if (this.warmUpUntil.isEmpty()) {
+			this.warmUpUntil = OptionalLong.of(now + LOAD_WARM_UP.toNanos());
 		}
 		Map<String, String> owners = this.owners.owners();
-		boolean learning = now - this.learningUntil.getAsLong() < 0 && this.loads.arePartial();
-		return (learning && holdSomething(participants, owners)) ? owners.keySet()
+		boolean warmingUp = now - this.warmUpUntil.getAsLong() < 0 && this.loads.arePartial();
+		return (warmingUp && holdSomething(participants, owners)) ? owners.keySet()
 				: this.owners.resting(this.settings.loads().coolDown().toNanos(), now);
 	}
 
@@ -164,7 +163,7 @@ final class PlanRequestFactory {
 			.forEach((id, registration) -> participants.put(id,
 					registration.value().participant(id, this.state.drains().contains(id))));
 		this.lastSeen.putAll(participants);
-		this.lastSeen.keySet().retainAll(new HashSet<>(union(participants.keySet(), awaited)));
+		this.lastSeen.keySet().removeIf((id) -> !participants.containsKey(id) && !awaited.contains(id));
 		for (String id : awaited) {
 			participants.computeIfAbsent(id, (gone) -> full(gone, this.lastSeen.get(gone), keepers));
 		}
@@ -182,12 +181,6 @@ final class PlanRequestFactory {
 		}
 		return new Participant(gone, (known != null) ? known.zone() : "", (known != null) ? known.weight() : 1,
 				Collections.frequency(keepers, gone), (known != null) ? known.tags() : tags, false);
-	}
-
-	private static Set<String> union(Set<String> left, Set<String> right) {
-		Set<String> union = new HashSet<>(left);
-		union.addAll(right);
-		return union;
 	}
 
 	/**

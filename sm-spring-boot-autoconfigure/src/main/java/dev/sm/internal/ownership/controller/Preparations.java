@@ -42,7 +42,7 @@ final class Preparations {
 		return registration == null || registration.value().handoff().prepares();
 	}
 
-	/** Whether the owner may drop a shard that its next owner was told to prepare. */
+	/** Whether the owner may drop a shard that its next owner was ordered to prepare. */
 	boolean mayProceed(String shard, String owner, String target, long now) {
 		long waited = now - this.since.computeIfAbsent(shard, (any) -> now);
 		if (isRunningOutOfTime(owner, now)) {
@@ -52,7 +52,7 @@ final class Preparations {
 		if (prepared == null) {
 			return waited >= this.timeout;
 		}
-		return prepared || isShuttingDown(owner) && waited >= this.timeout / 2;
+		return prepared || (isShuttingDown(owner) && waited >= this.timeout / 2);
 	}
 
 	/**

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class RebalanceExecutor {
 
 	/** More shards than fit into one transaction. */
-	private static final int MANY = 1000;
+	private static final int MANY_SHARDS = 1000;
 
 	/** The time between steps for each handoff in progress, if there are many. */
-	private static final long PAUSE = Duration.ofNanos(30_000).toNanos();
+	private static final Duration PAUSE_PER_HANDOFF = Duration.ofNanos(30_000);
 
 	private final ServiceState state;
 
@@ -48,7 +48,7 @@ final class RebalanceExecutor {
 	private final Set<String> pending = new LinkedHashSet<>();
 
 	/** Those of them whose handoff has started. */
-	private final Set<String> underWay = new LinkedHashSet<>();
+	private final Set<String> inFlight = new LinkedHashSet<>();
 
 	/** The shards that another participant should own, and whose move has not started. */
 	private final Set<String> planned = new LinkedHashSet<>();
@@ -63,11 +63,11 @@ final class RebalanceExecutor {
 
 	private StandbyRegistry standbys;
 
-	RebalanceExecutor(ServiceState state, SafetyInvariants rules, long prepareBound, @Nullable Integer maxMoves) {
+	RebalanceExecutor(ServiceState state, SafetyInvariants rules, long prepareTimeout, @Nullable Integer maxMoves) {
 		this.state = state;
 		this.rules = rules;
 		this.changed = new ChangedEntries(state);
-		this.preparations = new Preparations(state, prepareBound);
+		this.preparations = new Preparations(state, prepareTimeout);
 		this.budget = new MoveBudget(state, rules, maxMoves, this::released);
 		this.handoffs = new PendingHandoffs(state);
 		this.standbys = new StandbyRegistry(state, Map.of());
@@ -76,7 +76,7 @@ final class RebalanceExecutor {
 	/** Forgets everything, because another instance may be the controller by now. */
 	void reset() {
 		this.pending.clear();
-		this.underWay.clear();
+		this.inFlight.clear();
 		this.planned.clear();
 		this.changed.reset();
 		this.preparations.retain(Set.of());
@@ -93,11 +93,11 @@ final class RebalanceExecutor {
 		this.targets = new LinkedHashMap<>(plan.targets());
 		this.standbys = new StandbyRegistry(this.state, plan.standbys());
 		this.pending.clear();
-		this.underWay.clear();
+		this.inFlight.clear();
 		this.planned.clear();
 		this.changed.next();
-		if (plan.moves().size() <= MANY) {
-			// in the order in which the plan makes sense
+		if (plan.moves().size() <= MANY_SHARDS) {
+			// The plan lists the most urgent moves first.
 			plan.moves().forEach((move) -> consider(move.shardId(), awaited));
 		}
 		this.targets.keySet().forEach((shard) -> consider(shard, awaited));
@@ -113,7 +113,7 @@ final class RebalanceExecutor {
 
 	/** Brings entries together that are written to the same chunks. */
 	private static void order(Set<String> shards) {
-		if (shards.size() > MANY) {
+		if (shards.size() > MANY_SHARDS) {
 			List<String> ordered = ShardChunks.ordered(shards);
 			shards.clear();
 			shards.addAll(ordered);
@@ -125,9 +125,9 @@ final class RebalanceExecutor {
 	 * @param awaited participants that have left, but may come back: they keep their
 	 * shards
 	 */
-	void catchUp(Set<String> awaited) {
+	void update(Set<String> awaited) {
 		Collection<String> shards = this.changed.next();
-		for (String shard : (shards.size() > MANY) ? ShardChunks.ordered(shards) : shards) {
+		for (String shard : (shards.size() > MANY_SHARDS) ? ShardChunks.ordered(shards) : shards) {
 			consider(shard, awaited);
 			if (!this.pending.contains(shard)) {
 				this.preparations.remove(shard);
@@ -142,7 +142,7 @@ final class RebalanceExecutor {
 		boolean move = open && target != null && isOwnedByAnother(shard, target);
 		put(this.planned, shard, move);
 		put(this.pending, shard, open && !move);
-		put(this.underWay, shard, open && !move && hasBegun(shard));
+		put(this.inFlight, shard, open && !move && hasBegun(shard));
 	}
 
 	private static void put(Set<String> shards, String shard, boolean in) {
@@ -188,8 +188,8 @@ final class RebalanceExecutor {
 	/** Adds all steps that are possible now. */
 	void take(AssignmentTransaction change, long now) {
 		this.refused.clear();
-		this.handoffs.look(this.underWay, now);
-		this.budget.count(this.underWay.stream().filter((shard) -> !this.preparations.isParked(shard)),
+		this.handoffs.refresh(this.inFlight, now);
+		this.budget.count(this.inFlight.stream().filter((shard) -> !this.preparations.isParked(shard)),
 				this.targets.size());
 		for (String shard : this.pending) {
 			if (change.isFull()) {
@@ -197,7 +197,7 @@ final class RebalanceExecutor {
 			}
 			step(shard, change, now);
 		}
-		if (this.handoffs.leavesNone()) {
+		if (this.handoffs.blocksAll()) {
 			return;
 		}
 		for (String shard : this.planned) {
@@ -237,10 +237,10 @@ final class RebalanceExecutor {
 			if (target != null && !owner.equals(target)) {
 				idle.remove(target);
 			}
-			if (!idle.isEmpty() && this.handoffs.leaves(idle)) {
+			if (!idle.isEmpty() && this.handoffs.canWrite(idle)) {
 				change.forget(shard, idle, owner);
 			}
-			if (!owner.equals(target) && this.handoffs.leaves(owner, target)) {
+			if (!owner.equals(target) && this.handoffs.canWrite(owner, target)) {
 				move(shard, owner, target, change, now);
 			}
 			else if (owner.equals(target)) {
@@ -383,12 +383,12 @@ final class RebalanceExecutor {
 	 * handoffs in progress.
 	 */
 	long pause() {
-		return (this.underWay.size() > MANY) ? PAUSE * this.underWay.size() : 0;
+		return (this.inFlight.size() > MANY_SHARDS) ? PAUSE_PER_HANDOFF.toNanos() * this.inFlight.size() : 0;
 	}
 
 	/** Whether a handoff has started, so that others write documents too. */
 	boolean isMoving() {
-		return !this.underWay.isEmpty();
+		return !this.inFlight.isEmpty();
 	}
 
 	/** Why shards cannot go to their planned owners. */

@@ -23,7 +23,6 @@ final class ShardCountAgreement {
 	private final int own;
 
 	/**
-	 * Creates an agreement.
 	 * @param own the number that this instance is configured with
 	 */
 	ShardCountAgreement(ServiceState state, SafetyInvariants rules, int own) {
@@ -55,18 +54,18 @@ final class ShardCountAgreement {
 		if (known.next() != null) {
 			return isDropped(known) ? new ShardCount(known.next(), null) : known;
 		}
-		Integer asked = asked();
-		return (asked == null || asked == known.count()) ? known : new ShardCount(known.count(), asked);
+		Integer configured = configured();
+		return (configured == null || configured == known.count()) ? known : new ShardCount(known.count(), configured);
 	}
 
 	/**
 	 * The number that all instances are configured with, or {@code null} if they differ,
 	 * or a registration cannot be read.
 	 */
-	private @Nullable Integer asked() {
-		Set<@Nullable Integer> asked = new HashSet<>();
-		this.state.registrations().values().forEach((registration) -> asked.add(registration.value().count()));
-		return (asked.size() == 1) ? asked.iterator().next() : null;
+	private @Nullable Integer configured() {
+		Set<@Nullable Integer> configured = new HashSet<>();
+		this.state.registrations().values().forEach((registration) -> configured.add(registration.value().count()));
+		return (configured.size() == 1) ? configured.iterator().next() : null;
 	}
 
 	private boolean isDropped(ShardCount changing) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * owner's value fades into that of the new one, which starts a new average, and expires
  * after the maximum age.
  */
-public final class ShardLoadTracker {
+final class ShardLoadTracker {
 
 	private final ServiceState state;
 
@@ -31,7 +31,7 @@ public final class ShardLoadTracker {
 
 	private Map<String, ShardLoad> loads = Map.of();
 
-	public ShardLoadTracker(ServiceState state, LoadTrackingSettings settings) {
+	ShardLoadTracker(ServiceState state, LoadTrackingSettings settings) {
 		this.state = state;
 		this.settings = settings;
 	}
@@ -40,23 +40,24 @@ public final class ShardLoadTracker {
 	 * Returns the current loads.
 	 * @return by shard, immutable; a shard without a load is absent
 	 */
-	public Map<String, ShardLoad> at(long now) {
+	@SuppressWarnings("ReferenceEquality") // a changed document is another instance
+	Map<String, ShardLoad> at(long now) {
 		boolean changed = false;
 		for (Map.Entry<String, Versioned<StatusDocument>> entry : this.state.statuses().entrySet()) {
 			Versioned<StatusDocument> before = this.seen.put(entry.getKey(), entry.getValue());
 			if (before != entry.getValue()) {
-				stood(entry.getKey(), before, now);
+				extendValidity(entry.getKey(), before, now);
 				changed |= take(entry.getKey(), entry.getValue().value(), now);
 			}
 		}
 		for (String gone : gone()) {
-			stood(gone, this.seen.remove(gone), now);
+			extendValidity(gone, this.seen.remove(gone), now);
 		}
-		changed |= this.known.entrySet().removeIf((load) -> isOver(load.getKey(), load.getValue(), now));
+		changed |= this.known.entrySet().removeIf((load) -> isExpired(load.getKey(), load.getValue(), now));
 		if (changed || this.known.values().stream().anyMatch(Known::fades)) {
 			Map<String, ShardLoad> current = new HashMap<>();
 			this.known.forEach((shard, load) -> current.put(shard, load.at(now, this.settings)));
-			this.loads = Collections.unmodifiableMap(new HashMap<>(current));
+			this.loads = Collections.unmodifiableMap(current);
 		}
 		return this.loads;
 	}
@@ -65,7 +66,7 @@ public final class ShardLoadTracker {
 	 * Whether some loads of held shards are still missing: a new owner has not measured
 	 * its shards yet, and only the previous controller knows the old values.
 	 */
-	public boolean arePartial() {
+	boolean arePartial() {
 		return !this.known.isEmpty() && this.state.statuses()
 			.values()
 			.stream()
@@ -81,7 +82,7 @@ public final class ShardLoadTracker {
 	}
 
 	/** A value in a document is valid until the document changes. */
-	private void stood(String participant, @Nullable Versioned<StatusDocument> document, long now) {
+	private void extendValidity(String participant, @Nullable Versioned<StatusDocument> document, long now) {
 		if (document != null) {
 			document.value()
 				.held()
@@ -119,7 +120,7 @@ public final class ShardLoadTracker {
 	 * Whether a load has expired. A constant load is reported once, and stays in the
 	 * document.
 	 */
-	private boolean isOver(String shard, Known load, long now) {
+	private boolean isExpired(String shard, Known load, long now) {
 		if (now - load.at - this.settings.maxAge().toNanos() < 0) {
 			return false;
 		}

@@ -7,6 +7,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.ownership.document.HandoffStateDocument;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.state.SafetyInvariants;
 import dev.sm.internal.ownership.state.ServiceState;
 import org.jspecify.annotations.Nullable;
 
@@ -20,19 +21,22 @@ final class StaleKeyCleanup {
 
 	private final ServiceState state;
 
+	private final SafetyInvariants rules;
+
 	private final Set<String> shards;
 
-	StaleKeyCleanup(ServiceState state, Set<String> shards) {
+	StaleKeyCleanup(ServiceState state, SafetyInvariants rules, Set<String> shards) {
 		this.state = state;
+		this.rules = rules;
 		this.shards = shards;
 	}
 
 	/**
 	 * Removes some of these keys.
-	 * @param condition adds the conditions of the transaction
+	 * @param term the revision of the controller key
 	 * @return the transaction, or {@code null} if there is nothing to remove
 	 */
-	@Nullable Transaction transaction(Condition condition) {
+	@Nullable Transaction transaction(long term) {
 		Transaction.Builder transaction = Transaction.builder();
 		this.state.resumes().keySet().forEach((shard) -> {
 			if (!isQuarantined(shard) && transaction.size() < MAX_AT_ONCE) {
@@ -57,7 +61,7 @@ final class StaleKeyCleanup {
 		if (transaction.size() == 0) {
 			return null;
 		}
-		condition.add(transaction);
+		this.rules.compareTerm(transaction, this.state.keys().controller(), term);
 		return transaction.build();
 	}
 
@@ -67,13 +71,6 @@ final class StaleKeyCleanup {
 			.stream()
 			.anyMatch((status) -> status.getValue().value().quarantined().containsKey(shard)
 					&& status.getValue().value().sessionId().equals(this.state.sessionId(status.getKey())));
-	}
-
-	/** Callback that adds conditions to a transaction. */
-	interface Condition {
-
-		void add(Transaction.Builder transaction);
-
 	}
 
 }

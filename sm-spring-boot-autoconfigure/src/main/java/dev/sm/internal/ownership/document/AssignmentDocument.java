@@ -31,7 +31,7 @@ public record AssignmentDocument(String sessionId, ShardMap<Item> entries, boole
 	/** An empty document's entries. */
 	public static final ShardMap<Item> NOTHING = ShardMap.empty(AssignmentDocument::bytes);
 
-	AssignmentDocument(String sessionId, Map<String, Item> entries) {
+	public AssignmentDocument(String sessionId, Map<String, Item> entries) {
 		this(sessionId, NOTHING.withAll(entries), true);
 	}
 
@@ -53,7 +53,7 @@ public record AssignmentDocument(String sessionId, ShardMap<Item> entries, boole
 		return (item.stateEpoch() != 0) ? bytes(shardId) : TabSeparatedFormat.bytes(shardId) + BYTES_OF_EPOCH;
 	}
 
-	String encode() {
+	public String encode() {
 		StringBuilder text = new StringBuilder(firstLine(this.sessionId));
 		lines(this.entries, "").forEach((line) -> text.append('\n').append(line));
 		return text.toString();

@@ -35,7 +35,6 @@ public final class AssignmentDocumentBuilder {
 	private @Nullable ShardChunks chunks;
 
 	/**
-	 * Starts from a document.
 	 * @param document the document, or {@code null} if there is none
 	 * @param stored the chunks that are in the store
 	 * @param maxBytes the maximum size of one key
@@ -84,6 +83,7 @@ public final class AssignmentDocumentBuilder {
 		change(shard, this.entries.with(shard, item));
 	}
 
+	@SuppressWarnings("ReferenceEquality") // a ShardMap returns itself if nothing changes
 	private void change(String shard, ShardMap<Item> entries) {
 		if (entries == this.entries) {
 			return;

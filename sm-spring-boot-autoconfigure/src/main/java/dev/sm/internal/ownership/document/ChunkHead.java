@@ -48,7 +48,6 @@ public record ChunkHead(String first, SortedMap<String, String> hashes) {
 	}
 
 	/**
-	 * Reads a head.
 	 * @throws CorruptDocumentException if it is not a head, or does not list all chunks
 	 * of a document
 	 */
@@ -77,8 +76,7 @@ public record ChunkHead(String first, SortedMap<String, String> hashes) {
 	}
 
 	/**
-	 * Returns the text of a chunk.
-	 * @return the text, {@code ""} if there are none
+	 * Returns the text of a chunk, or {@code ""} if it has no lines.
 	 */
 	public static String chunk(Collection<String> lines) {
 		return lines.isEmpty() ? "" : CHUNK + "\n" + String.join("\n", lines);

@@ -25,7 +25,7 @@ public final class DocumentCodec {
 	 */
 	private static final long MAX_EPOCH = (1L << 53) - (1L << 32);
 
-	private static final int MAX_REASON = 1000;
+	private static final int MAX_REASON_LENGTH = 1000;
 
 	private static final String NOT_MEASURED = "NaN";
 
@@ -73,7 +73,7 @@ public final class DocumentCodec {
 			return ShardLoad.of(Double.parseDouble(field));
 		}
 		Map<String, Double> metrics = new LinkedHashMap<>();
-		for (String metric : field.split(";")) {
+		for (String metric : field.split(";", -1)) {
 			int split = metric.indexOf('=');
 			metrics.put(metric.substring(0, split), Double.parseDouble(metric.substring(split + 1)));
 		}
@@ -82,7 +82,7 @@ public final class DocumentCodec {
 
 	/** Shortens a reason to the maximum length, without splitting a character. */
 	public static String reason(String text) {
-		String reason = text.substring(0, Math.min(MAX_REASON, text.length()));
+		String reason = text.substring(0, Math.min(MAX_REASON_LENGTH, text.length()));
 		return new String(reason.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
 	}
 

@@ -18,7 +18,7 @@ public final class PlacementIndex {
 	/** Notes the entry of a shard in a participant's document, or that there is none. */
 	public void set(String participant, String shard, @Nullable Item item) {
 		this.entries.compute(shard, (id, before) -> {
-			if (before == null || before.size() == 1 && before.containsKey(participant)) {
+			if (before == null || (before.size() == 1 && before.containsKey(participant))) {
 				return (item != null) ? Map.of(participant, item) : null;
 			}
 			Map<String, Item> after = new TreeMap<>(before);

@@ -17,7 +17,7 @@ public record ReportDocument(Map<String, String> reasons) {
 
 	static final int MAX_REASONS = 500;
 
-	private static final int MAX_LENGTH = 300;
+	private static final int MAX_REASON_LENGTH = 300;
 
 	public ReportDocument {
 		reasons = Collections.unmodifiableMap(new TreeMap<>(reasons));
@@ -39,8 +39,8 @@ public record ReportDocument(Map<String, String> reasons) {
 				}
 			});
 		}
-		kept.replaceAll(
-				(shard, reason) -> DocumentCodec.reason(reason.substring(0, Math.min(MAX_LENGTH, reason.length()))));
+		kept.replaceAll((shard, reason) -> DocumentCodec
+			.reason(reason.substring(0, Math.min(MAX_REASON_LENGTH, reason.length()))));
 		int[] bytes = { TabSeparatedFormat.VERSION.length() };
 		kept.entrySet()
 			.removeIf((entry) -> (bytes[0] += bytes(entry.getKey(), entry.getValue())) > Keys.MAX_VALUE_BYTES);

@@ -34,7 +34,6 @@ public final class ShardChunks {
 	private int puts;
 
 	/**
-	 * Creates the chunks of a document.
 	 * @param maxBytes the size above which a chunk is split
 	 * @param names the names of the existing chunks; none for a document of one key,
 	 * which is split now
@@ -78,7 +77,7 @@ public final class ShardChunks {
 		return covered == 1L << MAX_BITS;
 	}
 
-	/** Notes that the document has changed what it says of a shard. */
+	/** Notes that the document has changed the entry of a shard. */
 	public void change(String shard) {
 		change(chunk(shard));
 	}
@@ -126,7 +125,6 @@ public final class ShardChunks {
 		return this.chunks.values().stream().filter((chunk) -> chunk.changed).map((chunk) -> chunk.name).toList();
 	}
 
-	/** The number of chunks. */
 	int size() {
 		return this.chunks.size();
 	}
@@ -181,15 +179,12 @@ public final class ShardChunks {
 	}
 
 	/**
-	 * What a document says of some shards.
-	 *
-	 * @param bytes the size of what it says
+	 * Number and size of the entries of some shards in a document.
 	 */
 	public record Extent(int shards, int bytes) {
 
 	}
 
-	/** Chunk of a document. */
 	private static final class Chunk {
 
 		private final String name;

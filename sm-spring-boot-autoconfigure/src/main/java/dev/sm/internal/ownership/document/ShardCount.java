@@ -1,5 +1,7 @@
 package dev.sm.internal.ownership.document;
 
+import java.util.List;
+
 import dev.sm.internal.ownership.ServiceSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ public record ShardCount(int count, @Nullable Integer next) {
 	 * @return whether it is a number from 0 to {@code count - 1}
 	 */
 	public static boolean isFixed(String shard, int count) {
-		if (shard.isEmpty() || shard.length() > 6 || shard.charAt(0) == '0' && shard.length() > 1) {
+		if (shard.isEmpty() || shard.length() > 6 || (shard.charAt(0) == '0' && shard.length() > 1)) {
 			return false;
 		}
 		for (int i = 0; i < shard.length(); i++) {
@@ -59,7 +61,7 @@ public record ShardCount(int count, @Nullable Integer next) {
 
 	public static ShardCount decode(String text) {
 		return DocumentCodec.read(text, (lines) -> {
-			var fields = lines.get(0);
+			List<String> fields = lines.get(0);
 			return new ShardCount(Integer.parseInt(fields.get(1)),
 					(fields.size() > 2) ? Integer.valueOf(fields.get(2)) : null);
 		});

@@ -30,19 +30,16 @@ public final class ShardMap<V> extends AbstractMap<String, V> {
 	}
 
 	/**
-	 * Creates an empty map.
 	 * @param sizes returns the size of an entry in a document, in bytes
 	 */
 	public static <V> ShardMap<V> empty(ToIntBiFunction<String, V> sizes) {
 		return new ShardMap<>(sizes, ShardTree.of(List.of()));
 	}
 
-	/** Returns a map with this entry. */
 	public ShardMap<V> with(String shard, V value) {
 		return with(this.tree.with(line(shard, value), 0));
 	}
 
-	/** Returns a map without the entry of a shard. */
 	public ShardMap<V> without(String shard) {
 		return with(this.tree.without(shard, ShardChunks.path(shard), 0));
 	}

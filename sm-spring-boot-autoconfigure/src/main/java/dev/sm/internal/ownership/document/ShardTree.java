@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class ShardTree<V> {
 
 	/** The maximum number of shards in one leaf. */
-	private static final int LEAF = 16;
+	private static final int MAX_LEAF_SHARDS = 16;
 
 	final int shards;
 
@@ -42,7 +42,7 @@ abstract sealed class ShardTree<V> {
 	}
 
 	private static <V> ShardTree<V> split(List<Line<V>> lines, int depth) {
-		if (lines.size() <= LEAF || depth == ShardChunks.MAX_BITS) {
+		if (lines.size() <= MAX_LEAF_SHARDS || depth == ShardChunks.MAX_BITS) {
 			return leaf(List.copyOf(lines));
 		}
 		int zeros = 0;
@@ -275,7 +275,7 @@ abstract sealed class ShardTree<V> {
 		ShardTree<V> without(String shard, int path, int depth) {
 			ShardTree<V> next = isOne(path, depth) ? next(this.zero, this.one.without(shard, path, depth + 1))
 					: next(this.zero.without(shard, path, depth + 1), this.one);
-			return (next.shards > LEAF) ? next : leaf(next.lines());
+			return (next.shards > MAX_LEAF_SHARDS) ? next : leaf(next.lines());
 		}
 
 		private ShardTree<V> next(ShardTree<V> zero, ShardTree<V> one) {

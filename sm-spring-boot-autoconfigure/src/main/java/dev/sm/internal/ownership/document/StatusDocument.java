@@ -25,7 +25,7 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 	/** The number of bytes for a stage and an epoch. */
 	private static final int BYTES_OF_EPOCH = 21;
 
-	private static final int NO_LOAD = 3;
+	private static final int BYTES_OF_NO_LOAD = 3;
 
 	private static final String BLOCKED = "blocked";
 
@@ -73,7 +73,7 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 	}
 
 	private static int bytes(String shard, Held held) {
-		int load = held.load().isEmpty() ? NO_LOAD : DocumentCodec.load(held.load()).length();
+		int load = held.load().isEmpty() ? BYTES_OF_NO_LOAD : DocumentCodec.load(held.load()).length();
 		return TabSeparatedFormat.bytes(shard) + BYTES_OF_EPOCH + load;
 	}
 
@@ -95,7 +95,7 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 	}
 
 	/**
-	 * Finds the shards of which an earlier status says something else.
+	 * Finds the shards whose entries differ in an earlier status.
 	 * @param difference receives each of them, some several times
 	 */
 	public void differences(StatusDocument before, Consumer<String> difference) {

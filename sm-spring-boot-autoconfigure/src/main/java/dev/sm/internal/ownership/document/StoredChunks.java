@@ -19,7 +19,6 @@ public record StoredChunks(long revision, SortedMap<String, String> hashes, Map<
 
 	public static final StoredChunks NONE = new StoredChunks(0, Collections.emptySortedMap(), Map.of());
 
-	/** Whether the document has chunks. */
 	public boolean isChunked() {
 		return !this.hashes.isEmpty();
 	}
@@ -50,7 +49,7 @@ public record StoredChunks(long revision, SortedMap<String, String> hashes, Map<
 			@Nullable String session) {
 		SortedMap<String, String> next = new TreeMap<>();
 		chunks.forEach((name, text) -> {
-			if (text == null || !text.isEmpty() && has(name, text)) {
+			if (text == null || (!text.isEmpty() && has(name, text))) {
 				next.put(name, this.hashes.getOrDefault(name, ""));
 			}
 			else {

@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class AssignedShards {
 
-	private final EligibleParticipants takers;
+	private final EligibleParticipants eligible;
 
 	private final double[] sizes;
 
@@ -19,16 +19,16 @@ final class AssignedShards {
 
 	private final Comparator<Integer> largestFirst;
 
-	AssignedShards(Model model, Cohort cohort, EligibleParticipants takers) {
-		this.takers = takers;
+	AssignedShards(Model model, Cohort cohort, EligibleParticipants eligible) {
+		this.eligible = eligible;
 		this.sizes = model.sizes;
 		this.largestFirst = Comparator.<Integer>comparingDouble((shard) -> -model.sizes[shard])
 			.thenComparing(Comparator.naturalOrder());
-		for (int i = 0; i < takers.size(); i++) {
+		for (int i = 0; i < eligible.size(); i++) {
 			this.shards.add(new ArrayList<>());
 		}
 		for (int shard : cohort.shards()) {
-			int i = takers.givenTo(shard);
+			int i = eligible.givenTo(shard);
 			if (i >= 0 && !model.resting.get(shard)) {
 				this.shards.get(i).add(shard);
 			}
@@ -36,24 +36,24 @@ final class AssignedShards {
 		this.shards.forEach((list) -> list.sort(this.largestFirst));
 	}
 
-	List<Integer> of(int taker) {
-		return this.shards.get(taker);
+	List<Integer> of(int participant) {
+		return this.shards.get(participant);
 	}
 
-	double size(int taker, int at) {
-		return this.sizes[of(taker).get(at)];
+	double size(int participant, int at) {
+		return this.sizes[of(participant).get(at)];
 	}
 
 	/**
 	 * Returns the first of a participant's shards that is no larger than a limit.
 	 * @return its position in the list, or the length of the list
 	 */
-	int atMost(int taker, double limit) {
+	int atMost(int participant, double limit) {
 		int low = 0;
-		int high = of(taker).size();
+		int high = of(participant).size();
 		while (low < high) {
 			int middle = (low + high) >>> 1;
-			if (size(taker, middle) > limit) {
+			if (size(participant, middle) > limit) {
 				low = middle + 1;
 			}
 			else {
@@ -65,7 +65,7 @@ final class AssignedShards {
 
 	void move(int at, int from, int to) {
 		int shard = of(from).remove(at);
-		this.takers.move(shard, from, to);
+		this.eligible.move(shard, from, to);
 		of(to).add(-1 - Collections.binarySearch(of(to), shard, this.largestFirst), shard);
 	}
 

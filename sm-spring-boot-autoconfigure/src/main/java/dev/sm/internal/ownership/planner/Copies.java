@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Copies {
 
-	private static final int[] NOBODY = new int[0];
+	private static final int[] NO_PARTICIPANTS = new int[0];
 
 	private final int @Nullable [][] current;
 
@@ -24,7 +24,7 @@ final class Copies {
 		boolean any = asked.length > 0 || !model.request.standbys().isEmpty();
 		this.current = any ? current(model) : null;
 		this.planned = any ? new int[model.shards.length][] : null;
-		this.known = any ? known(asked) : NOBODY;
+		this.known = any ? known(asked) : NO_PARTICIPANTS;
 	}
 
 	private static int[][] current(Model model) {
@@ -58,7 +58,7 @@ final class Copies {
 	 * @return participants, the preferred next owner first
 	 */
 	int[] current(int shard) {
-		return (this.current != null && this.current[shard] != null) ? this.current[shard] : NOBODY;
+		return (this.current != null && this.current[shard] != null) ? this.current[shard] : NO_PARTICIPANTS;
 	}
 
 	/**
@@ -66,7 +66,7 @@ final class Copies {
 	 * @return participants, the preferred next owner first
 	 */
 	int[] planned(int shard) {
-		return (this.planned != null && this.planned[shard] != null) ? this.planned[shard] : NOBODY;
+		return (this.planned != null && this.planned[shard] != null) ? this.planned[shard] : NO_PARTICIPANTS;
 	}
 
 	void plan(int shard, int[] participants) {

@@ -13,37 +13,37 @@ final class CountBalance {
 
 	private final Cohort cohort;
 
-	private final EligibleParticipants takers;
+	private final EligibleParticipants eligible;
 
 	private final double[] base;
 
 	CountBalance(Model model, Cohort cohort) {
 		this.model = model;
 		this.cohort = cohort;
-		this.takers = new EligibleParticipants(model, cohort);
-		this.base = new double[this.takers.size()];
+		this.eligible = new EligibleParticipants(model, cohort);
+		this.base = new double[this.eligible.size()];
 		Arrays.setAll(this.base, (i) -> {
-			int p = this.takers.participants[i];
+			int p = this.eligible.participants[i];
 			return cohort.group().count(p) + cohort.group().later(p);
 		});
 	}
 
 	void place() {
-		int n = this.takers.size();
+		int n = this.eligible.size();
 		double[] room = new double[n];
 		int[] total = new int[n];
 		long space = 0;
 		for (int i = 0; i < n; i++) {
-			int free = this.takers.room(i);
+			int free = this.eligible.room(i);
 			room[i] = (free == Integer.MAX_VALUE) ? Double.POSITIVE_INFINITY : free;
-			total[i] = this.model.held[this.takers.participants[i]];
+			total[i] = this.model.held[this.eligible.participants[i]];
 			space += free;
 		}
 		int amount = (int) Math.min(this.cohort.shards().length, space);
-		double[] shares = EvenShares.of(amount, this.takers.weight, this.base, room);
-		int[] counts = new Rounding(shares, this.takers.current, total, this.takers.zone, this.takers.zones)
+		double[] shares = EvenShares.of(amount, this.eligible.weight, this.base, room);
+		int[] counts = new Rounding(shares, this.eligible.current, total, this.eligible.zone, this.eligible.zones)
 			.round(amount);
-		int[] loose = this.takers.toStandbys(keep(counts, shares), (i) -> counts[i] > 0, (i) -> counts[i]--);
+		int[] loose = this.eligible.toStandbys(keep(counts, shares), (i) -> counts[i] > 0, (i) -> counts[i]--);
 		if (this.cohort.isByCountOnly(this.model)) {
 			fill(counts, loose);
 		}
@@ -53,12 +53,12 @@ final class CountBalance {
 	}
 
 	private int[] keep(int[] counts, double[] shares) {
-		int[] loose = this.takers.keep(counts);
+		int[] loose = this.eligible.keep(counts);
 		for (int shard : loose) {
-			int i = this.takers.holder(shard);
+			int i = this.eligible.holder(shard);
 			if (i >= 0) {
-				this.model.why.put(shard, Reasons.balance(this.takers.name(i),
-						(int) Math.round(this.base[i]) + this.takers.current[i], this.base[i] + shares[i]));
+				this.model.moveReasons.put(shard, Reasons.balance(this.eligible.name(i),
+						(int) Math.round(this.base[i]) + this.eligible.current[i], this.base[i] + shares[i]));
 			}
 		}
 		return loose;
@@ -74,12 +74,12 @@ final class CountBalance {
 				return;
 			}
 			missing[i]--;
-			this.takers.give(shard, i);
+			this.eligible.give(shard, i);
 		}
 	}
 
 	private void fillByLoad(int[] missing, int[] loose) {
-		LeastLoaded least = new LeastLoaded(this.takers.load, this.takers.weight);
+		LeastLoaded least = new LeastLoaded(this.eligible.load, this.eligible.weight);
 		for (int i = 0; i < missing.length; i++) {
 			if (missing[i] > 0) {
 				least.push(i);
@@ -90,7 +90,7 @@ final class CountBalance {
 				return;
 			}
 			int i = least.top();
-			this.takers.give(shard, i);
+			this.eligible.give(shard, i);
 			if (--missing[i] == 0) {
 				least.pop();
 			}

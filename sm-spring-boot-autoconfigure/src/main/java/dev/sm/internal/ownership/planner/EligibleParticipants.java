@@ -196,8 +196,8 @@ final class EligibleParticipants {
 	/** Moves a shard to another participant for load balancing. */
 	void move(int shard, int from, int to) {
 		if (holder(shard) == from) {
-			this.model.why.putIfAbsent(shard, Reasons.load(name(from), this.model.sized.names()[0], this.load[from],
-					this.even[from], this.model.request.options().tolerance()));
+			this.model.moveReasons.putIfAbsent(shard, Reasons.load(name(from), this.model.sized.names()[0],
+					this.load[from], this.even[from], this.model.request.options().tolerance()));
 		}
 		this.model.take(shard);
 		this.cohort.group().remove(this.participants[from], this.model.sizes[shard]);
@@ -209,17 +209,17 @@ final class EligibleParticipants {
 	 * Records the metric that causes a move.
 	 * @param share the even share of the load
 	 */
-	void because(int shard, int from, double had, double share, int metric) {
+	void recordOverload(int shard, int from, double had, double share, int metric) {
 		if (holder(shard) == from) {
-			this.model.why.put(shard, Reasons.load(name(from), this.model.sized.names()[metric], had, share,
+			this.model.moveReasons.put(shard, Reasons.load(name(from), this.model.sized.names()[metric], had, share,
 					this.model.request.options().tolerance()));
 		}
 	}
 
 	/** Records that a shard moves in exchange for another. */
-	void because(int shard, int from, int other) {
-		if (holder(shard) == from) {
-			this.model.why.put(shard, Reasons.exchange(this.model.shards[other].id()));
+	void recordExchange(int moved, int from, int inExchangeFor) {
+		if (holder(moved) == from) {
+			this.model.moveReasons.put(moved, Reasons.exchange(this.model.shards[inExchangeFor].id()));
 		}
 	}
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupState {
 
 	/** The number of rounds, enough for every cohort to react to the others. */
-	private static final int ROUNDS = 16;
+	private static final int MAX_ROUNDS = 16;
 
 	private final int participants;
 
@@ -99,7 +99,7 @@ final class GroupState {
 			return;
 		}
 		boolean moved = true;
-		for (int round = 0; moved && round < ROUNDS; round++) {
+		for (int round = 0; moved && round < MAX_ROUNDS; round++) {
 			moved = false;
 			for (Cohort cohort : this.cohorts) {
 				moved |= even(model, cohort);
@@ -109,18 +109,19 @@ final class GroupState {
 	}
 
 	private static boolean even(Model model, Cohort cohort) {
-		EligibleParticipants takers = new EligibleParticipants(model, cohort);
+		EligibleParticipants eligible = new EligibleParticipants(model, cohort);
 		if (model.sized.several()) {
-			boolean welcomed = !cohort.counted() && OverloadRebalancer.needed(takers)
-					&& new OverloadRebalancer(takers, new AssignedShards(model, cohort, takers)).welcome();
-			return new MetricRelief(model, cohort, takers, new AssignedShards(model, cohort, takers)).run() || welcomed;
+			boolean filled = !cohort.counted() && OverloadRebalancer.needed(eligible)
+					&& new OverloadRebalancer(eligible, new AssignedShards(model, cohort, eligible)).fillEmpty();
+			return new MetricRelief(model, cohort, eligible, new AssignedShards(model, cohort, eligible)).run()
+					|| filled;
 		}
 		if (cohort.counted()) {
-			return ShardSwap.needed(takers)
-					&& new ShardSwap(model, takers, new AssignedShards(model, cohort, takers)).run();
+			return ShardSwap.needed(eligible)
+					&& new ShardSwap(model, eligible, new AssignedShards(model, cohort, eligible)).run();
 		}
-		return OverloadRebalancer.needed(takers)
-				&& new OverloadRebalancer(takers, new AssignedShards(model, cohort, takers)).run();
+		return OverloadRebalancer.needed(eligible)
+				&& new OverloadRebalancer(eligible, new AssignedShards(model, cohort, eligible)).run();
 	}
 
 }

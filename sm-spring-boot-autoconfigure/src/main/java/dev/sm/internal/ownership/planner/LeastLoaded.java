@@ -28,9 +28,9 @@ final class LeastLoaded {
 		return this.heap[0];
 	}
 
-	void push(int taker) {
+	void push(int participant) {
 		int at = this.size++;
-		this.heap[at] = taker;
+		this.heap[at] = participant;
 		while (at > 0 && before(this.heap[at], this.heap[(at - 1) / 2])) {
 			swap(at, (at - 1) / 2);
 			at = (at - 1) / 2;

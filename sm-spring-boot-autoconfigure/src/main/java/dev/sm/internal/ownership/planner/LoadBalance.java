@@ -13,18 +13,18 @@ final class LoadBalance {
 
 	private final Cohort cohort;
 
-	private final EligibleParticipants takers;
+	private final EligibleParticipants eligible;
 
 	LoadBalance(Model model, Cohort cohort) {
 		this.model = model;
 		this.cohort = cohort;
-		this.takers = new EligibleParticipants(model, cohort);
+		this.eligible = new EligibleParticipants(model, cohort);
 	}
 
 	void place() {
 		int[] loose = keep(this.model.largestFirst(this.cohort.shards()));
-		fill(this.takers.toStandbys(loose, (i) -> this.takers.room(i) > 0 && this.takers.load[i] < this.takers.even[i],
-				(i) -> {
+		fill(this.eligible.toStandbys(loose,
+				(i) -> this.eligible.room(i) > 0 && this.eligible.load[i] < this.eligible.even[i], (i) -> {
 				}));
 	}
 
@@ -32,9 +32,9 @@ final class LoadBalance {
 		int[] loose = new int[shards.length];
 		int count = 0;
 		for (int shard : shards) {
-			int i = this.takers.holder(shard);
-			if (i >= 0 && this.takers.room(i) > 0) {
-				this.takers.give(shard, i);
+			int i = this.eligible.holder(shard);
+			if (i >= 0 && this.eligible.room(i) > 0) {
+				this.eligible.give(shard, i);
 				continue;
 			}
 			loose[count++] = shard;
@@ -43,18 +43,18 @@ final class LoadBalance {
 	}
 
 	private void fill(int[] loose) {
-		LeastLoaded least = new LeastLoaded(this.takers.load, this.takers.weight);
-		for (int i = 0; i < this.takers.size(); i++) {
+		LeastLoaded least = new LeastLoaded(this.eligible.load, this.eligible.weight);
+		for (int i = 0; i < this.eligible.size(); i++) {
 			least.push(i);
 		}
 		for (int shard : loose) {
-			while (!least.isEmpty() && this.takers.room(least.top()) == 0) {
+			while (!least.isEmpty() && this.eligible.room(least.top()) == 0) {
 				least.pop();
 			}
 			if (least.isEmpty()) {
 				return;
 			}
-			this.takers.give(shard, least.top());
+			this.eligible.give(shard, least.top());
 			least.topGrew();
 		}
 	}

@@ -13,14 +13,14 @@ import java.util.stream.IntStream;
 final class MetricRelief {
 
 	/** The number of least loaded participants that are considered for a move. */
-	private static final int OTHERS = 8;
+	private static final int MAX_CANDIDATES = 8;
 
 	/** The minimum improvement of a step; less is noise. */
-	private static final double GAIN = 1e-4;
+	private static final double MIN_GAIN = 1e-4;
 
-	private final EligibleParticipants takers;
+	private final EligibleParticipants eligible;
 
-	private final AssignedShards holdings;
+	private final AssignedShards assigned;
 
 	private final Metrics metrics;
 
@@ -36,10 +36,10 @@ final class MetricRelief {
 
 	private double best;
 
-	MetricRelief(Model model, Cohort cohort, EligibleParticipants takers, AssignedShards holdings) {
-		this.takers = takers;
-		this.holdings = holdings;
-		this.metrics = new Metrics(model, cohort, takers);
+	MetricRelief(Model model, Cohort cohort, EligibleParticipants eligible, AssignedShards assigned) {
+		this.eligible = eligible;
+		this.assigned = assigned;
+		this.metrics = new Metrics(model, cohort, eligible);
 		this.counted = cohort.counted();
 		this.tolerance = model.request.options().tolerance();
 	}
@@ -63,7 +63,7 @@ final class MetricRelief {
 	}
 
 	private int[] byRatio() {
-		return IntStream.range(0, this.takers.size())
+		return IntStream.range(0, this.eligible.size())
 			.boxed()
 			.sorted(Comparator.comparingDouble((i) -> -this.metrics.ratio(i)))
 			.mapToInt(Integer::intValue)
@@ -72,33 +72,34 @@ final class MetricRelief {
 
 	private boolean step(int donor) {
 		int worst = this.metrics.worst(donor);
-		this.best = this.metrics.ratio(donor) - GAIN;
+		this.best = this.metrics.ratio(donor) - MIN_GAIN;
 		this.shard = Model.NONE;
-		IntStream.range(0, this.takers.size())
+		IntStream.range(0, this.eligible.size())
 			.filter((i) -> i != donor)
 			.boxed()
 			.sorted(Comparator.comparingDouble((i) -> this.metrics.ratio(worst, i)))
-			.limit(OTHERS)
+			.limit(MAX_CANDIDATES)
 			.forEach((candidate) -> consider(donor, candidate));
 		if (this.shard < 0) {
 			return false;
 		}
-		this.takers.because(this.shard, donor, this.metrics.load(worst, donor), this.metrics.even(worst, donor), worst);
+		this.eligible.recordOverload(this.shard, donor, this.metrics.load(worst, donor),
+				this.metrics.even(worst, donor), worst);
 		move(this.shard, donor, this.other);
 		if (this.back >= 0) {
-			this.takers.because(this.back, this.other, this.shard);
+			this.eligible.recordExchange(this.back, this.other, this.shard);
 			move(this.back, this.other, donor);
 		}
 		return true;
 	}
 
 	private void consider(int donor, int candidate) {
-		List<Integer> given = this.holdings.of(donor);
+		List<Integer> given = this.assigned.of(donor);
 		for (int some : given) {
-			if (!this.counted && this.takers.room(candidate) > 0) {
+			if (!this.counted && this.eligible.room(candidate) > 0) {
 				consider(donor, some, candidate, Model.NONE);
 			}
-			for (int exchanged : this.holdings.of(candidate)) {
+			for (int exchanged : this.assigned.of(candidate)) {
 				consider(donor, some, candidate, exchanged);
 			}
 		}
@@ -116,7 +117,7 @@ final class MetricRelief {
 
 	private void move(int some, int from, int to) {
 		this.metrics.move(some, from, to);
-		this.holdings.move(this.holdings.of(from).indexOf(some), from, to);
+		this.assigned.move(this.assigned.of(from).indexOf(some), from, to);
 	}
 
 }

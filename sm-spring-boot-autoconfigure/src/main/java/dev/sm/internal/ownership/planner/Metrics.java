@@ -10,16 +10,16 @@ final class Metrics {
 
 	private final Model model;
 
-	private final EligibleParticipants takers;
+	private final EligibleParticipants eligible;
 
 	private final double[][] load;
 
 	private final double[][] even;
 
-	Metrics(Model model, Cohort cohort, EligibleParticipants takers) {
+	Metrics(Model model, Cohort cohort, EligibleParticipants eligible) {
 		this.model = model;
-		this.takers = takers;
-		this.load = new double[model.sized.metrics().length][takers.size()];
+		this.eligible = eligible;
+		this.load = new double[model.sized.metrics().length][eligible.size()];
 		this.even = new double[this.load.length][];
 		for (int m = 0; m < this.load.length; m++) {
 			fill(m, cohort);
@@ -28,18 +28,18 @@ final class Metrics {
 
 	private void fill(int metric, Cohort cohort) {
 		double[] sizes = this.model.sized.metrics()[metric];
-		double[] base = new double[this.takers.size()];
+		double[] base = new double[this.eligible.size()];
 		double amount = 0;
 		int group = (cohort.shards().length > 0) ? this.model.layout.group[cohort.shards()[0]] : Model.NONE;
 		for (int s = 0; s < sizes.length; s++) {
-			int i = (this.model.layout.group[s] == group) ? this.takers.givenTo(s) : -1;
+			int i = (this.model.layout.group[s] == group) ? this.eligible.givenTo(s) : -1;
 			if (i >= 0) {
 				this.load[metric][i] += sizes[s];
 				base[i] += sizes[s];
 			}
 		}
 		for (int shard : cohort.shards()) {
-			int i = this.takers.givenTo(shard);
+			int i = this.eligible.givenTo(shard);
 			if (i >= 0 && !this.model.hot.get(shard)) {
 				base[i] = Math.max(0, base[i] - sizes[shard]);
 				amount += sizes[shard];
@@ -47,7 +47,7 @@ final class Metrics {
 		}
 		double[] room = new double[base.length];
 		Arrays.fill(room, Double.POSITIVE_INFINITY);
-		this.even[metric] = EvenShares.of(amount, this.takers.weight, base, room);
+		this.even[metric] = EvenShares.of(amount, this.eligible.weight, base, room);
 		for (int i = 0; i < base.length; i++) {
 			this.even[metric][i] += base[i];
 		}
@@ -62,20 +62,20 @@ final class Metrics {
 	}
 
 	/** Returns the metric by which a participant exceeds its even share most. */
-	int worst(int taker) {
+	int worst(int participant) {
 		int worst = 0;
 		for (int m = 1; m < this.load.length; m++) {
-			worst = (ratio(m, taker) > ratio(worst, taker)) ? m : worst;
+			worst = (ratio(m, participant) > ratio(worst, participant)) ? m : worst;
 		}
 		return worst;
 	}
 
-	double ratio(int metric, int taker) {
-		return this.load[metric][taker] / Math.max(this.even[metric][taker], Rounding.EPSILON);
+	double ratio(int metric, int participant) {
+		return this.load[metric][participant] / Math.max(this.even[metric][participant], Rounding.EPSILON);
 	}
 
-	double ratio(int taker) {
-		return ratio(worst(taker), taker);
+	double ratio(int participant) {
+		return ratio(worst(participant), participant);
 	}
 
 	/**
@@ -95,12 +95,12 @@ final class Metrics {
 		return worst;
 	}
 
-	double load(int metric, int taker) {
-		return this.load[metric][taker];
+	double load(int metric, int participant) {
+		return this.load[metric][participant];
 	}
 
-	double even(int metric, int taker) {
-		return this.even[metric][taker];
+	double even(int metric, int participant) {
+		return this.even[metric][participant];
 	}
 
 }

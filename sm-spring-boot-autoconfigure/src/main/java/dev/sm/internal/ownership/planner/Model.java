@@ -38,7 +38,7 @@ final class Model {
 	final int[] held;
 
 	/** The reasons of moves for which there was a choice. */
-	final Map<Integer, String> why;
+	final Map<Integer, String> moveReasons;
 
 	/** The total size of each shard. */
 	final double[] sizes;
@@ -52,7 +52,6 @@ final class Model {
 	/** The shards that load balancing must not move. */
 	final BitSet resting;
 
-	/** The copies of the shards. */
 	final Copies copies;
 
 	/** The shards that were assigned to a standby because their owner has left. */
@@ -75,7 +74,7 @@ final class Model {
 		this.owner = owners();
 		this.target = new int[this.shards.length];
 		Arrays.fill(this.target, NONE);
-		this.why = new HashMap<>();
+		this.moveReasons = new HashMap<>();
 		this.held = new int[this.participants.length];
 		this.sized = Sizes.of(this.layout, request);
 		this.sizes = this.sized.mean();
@@ -105,7 +104,7 @@ final class Model {
 		this.owner = before.target;
 		this.target = new int[this.shards.length];
 		Arrays.fill(this.target, NONE);
-		this.why = new HashMap<>();
+		this.moveReasons = new HashMap<>();
 		this.held = new int[this.participants.length];
 		this.sizes = before.sizes;
 		this.sized = before.sized;
@@ -136,7 +135,7 @@ final class Model {
 	 */
 	void follow(Model later) {
 		System.arraycopy(later.target, 0, this.target, 0, this.target.length);
-		later.why.forEach(this.why::putIfAbsent);
+		later.moveReasons.forEach(this.moveReasons::putIfAbsent);
 	}
 
 	private static Participant[] distinctParticipants(PlanRequest request) {
@@ -194,8 +193,7 @@ final class Model {
 	}
 
 	/**
-	 * Orders shards by size.
-	 * @return the same shards, the largest first
+	 * Returns the same shards, the largest first.
 	 */
 	int[] largestFirst(int[] some) {
 		return Arrays.stream(some).boxed().sorted((a, b) -> {

@@ -32,10 +32,10 @@ final class MoveCycleElimination {
 			this.leaving.add(new ArrayDeque<>());
 		}
 		for (Cohort cohort : cohorts) {
-			EligibleParticipants takers = new EligibleParticipants(model, cohort);
+			EligibleParticipants eligible = new EligibleParticipants(model, cohort);
 			for (int shard : cohort.shards()) {
 				int target = model.target[shard];
-				if (takers.holder(shard) >= 0 && target >= 0 && target != model.owner[shard]) {
+				if (eligible.holder(shard) >= 0 && target >= 0 && target != model.owner[shard]) {
 					this.leaving.get(model.owner[shard]).add(shard);
 				}
 			}
@@ -72,20 +72,20 @@ final class MoveCycleElimination {
 		}
 	}
 
-	private void stay(List<Integer> circle) {
-		for (int shard : circle) {
+	private void stay(List<Integer> cycle) {
+		for (int shard : cycle) {
 			int owner = this.model.owner[shard];
 			int target = this.model.target[shard];
 			this.group.remove(target, this.model.sizes[shard]);
 			this.group.add(owner, this.model.sizes[shard]);
 			this.model.take(shard);
 			this.model.place(shard, owner);
-			this.model.why.remove(shard);
+			this.model.moveReasons.remove(shard);
 		}
-		for (int shard : circle.subList(1, circle.size())) {
+		for (int shard : cycle.subList(1, cycle.size())) {
 			this.onPath[this.model.owner[shard]] = -1;
 		}
-		circle.clear();
+		cycle.clear();
 	}
 
 }

@@ -13,73 +13,78 @@ import java.util.stream.IntStream;
 final class OverloadRebalancer {
 
 	/** The number of passes, enough for each to use the results of the one before. */
-	private static final int PASSES = 64;
+	private static final int MAX_PASSES = 64;
 
-	private final EligibleParticipants takers;
+	private final EligibleParticipants eligible;
 
-	private final AssignedShards holdings;
+	private final AssignedShards assigned;
 
-	OverloadRebalancer(EligibleParticipants takers, AssignedShards holdings) {
-		this.takers = takers;
-		this.holdings = holdings;
+	OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned) {
+		this.eligible = eligible;
+		this.assigned = assigned;
 	}
 
 	/**
-	 * Whether rebalancing is needed.
-	 * @return whether one is overloaded, or has no shards
+	 * Whether a participant is overloaded, or has no shards.
 	 */
-	static boolean needed(EligibleParticipants takers) {
-		return IntStream.range(0, takers.size()).anyMatch((i) -> takers.load[i] == 0 || takers.overloaded(i));
+	static boolean needed(EligibleParticipants eligible) {
+		return IntStream.range(0, eligible.size()).anyMatch((i) -> eligible.load[i] == 0 || eligible.overloaded(i));
 	}
 
 	boolean run() {
 		int passes = 0;
-		while ((welcome() | pass()) && passes < PASSES) {
+		while (round() && passes < MAX_PASSES) {
 			passes++;
 		}
 		return passes > 0;
 	}
 
+	private boolean round() {
+		boolean filled = fillEmpty();
+		boolean relieved = pass();
+		return filled || relieved;
+	}
+
 	/**
 	 * Gives participants without shards the surplus of the others above the even share.
 	 */
-	boolean welcome() {
+	boolean fillEmpty() {
 		boolean moved = false;
-		for (int i = 0; i < this.takers.size(); i++) {
-			if (this.takers.load[i] == 0) {
-				welcome(i);
-				moved |= this.takers.load[i] > 0;
+		for (int i = 0; i < this.eligible.size(); i++) {
+			if (this.eligible.load[i] == 0) {
+				fillEmpty(i);
+				moved |= this.eligible.load[i] > 0;
 			}
 		}
 		return moved;
 	}
 
-	private void welcome(int newcomer) {
-		IntStream.range(0, this.takers.size())
-			.filter((i) -> this.takers.load[i] > this.takers.even[i])
+	private void fillEmpty(int newcomer) {
+		IntStream.range(0, this.eligible.size())
+			.filter((i) -> this.eligible.load[i] > this.eligible.even[i])
 			.boxed()
-			.sorted(Comparator.comparingDouble((i) -> -this.takers.load[i] / this.takers.weight[i]))
+			.sorted(Comparator.comparingDouble((i) -> -this.eligible.load[i] / this.eligible.weight[i]))
 			.forEach((donor) -> {
-				int at = fitting(donor, newcomer, this.takers.even[newcomer]);
-				while (at < this.holdings.of(donor).size() && this.takers.room(newcomer) > 0) {
-					this.holdings.move(at, donor, newcomer);
-					at = fitting(donor, newcomer, this.takers.even[newcomer]);
+				int at = fitting(donor, newcomer, this.eligible.even[newcomer]);
+				while (at < this.assigned.of(donor).size() && this.eligible.room(newcomer) > 0) {
+					this.assigned.move(at, donor, newcomer);
+					at = fitting(donor, newcomer, this.eligible.even[newcomer]);
 				}
 			});
 	}
 
 	private boolean pass() {
-		LeastLoaded least = new LeastLoaded(this.takers.load, this.takers.weight);
+		LeastLoaded least = new LeastLoaded(this.eligible.load, this.eligible.weight);
 		List<Integer> donors = new ArrayList<>();
-		for (int i = 0; i < this.takers.size(); i++) {
-			if (this.takers.overloaded(i)) {
+		for (int i = 0; i < this.eligible.size(); i++) {
+			if (this.eligible.overloaded(i)) {
 				donors.add(i);
 			}
-			else if (this.takers.room(i) > 0) {
+			else if (this.eligible.room(i) > 0) {
 				least.push(i);
 			}
 		}
-		donors.sort(Comparator.comparingDouble((i) -> -this.takers.load[i] / this.takers.weight[i]));
+		donors.sort(Comparator.comparingDouble((i) -> -this.eligible.load[i] / this.eligible.weight[i]));
 		boolean moved = false;
 		for (int donor : donors) {
 			moved |= relieve(donor, least);
@@ -89,14 +94,14 @@ final class OverloadRebalancer {
 
 	private boolean relieve(int donor, LeastLoaded least) {
 		boolean moved = false;
-		while (this.takers.load[donor] > this.takers.goal(donor) && !least.isEmpty()) {
+		while (this.eligible.load[donor] > this.eligible.goal(donor) && !least.isEmpty()) {
 			int to = least.top();
 			int at = choose(donor, to);
 			if (at < 0) {
 				break;
 			}
-			this.holdings.move(at, donor, to);
-			if (this.takers.room(to) == 0) {
+			this.assigned.move(at, donor, to);
+			if (this.eligible.room(to) == 0) {
 				least.pop();
 			}
 			else {
@@ -112,20 +117,20 @@ final class OverloadRebalancer {
 	 * helps.
 	 */
 	private int choose(int donor, int to) {
-		int at = fitting(donor, to, this.takers.goal(to));
-		int last = this.holdings.of(donor).size() - 1;
+		int at = fitting(donor, to, this.eligible.goal(to));
+		int last = this.assigned.of(donor).size() - 1;
 		if (at <= last) {
 			return at;
 		}
-		boolean helps = last >= 0 && this.takers.overloaded(donor)
-				&& (this.takers.load[to] + this.holdings.size(donor, last)) / this.takers.weight[to]
-						+ Rounding.EPSILON < this.takers.load[donor] / this.takers.weight[donor];
+		boolean helps = last >= 0 && this.eligible.overloaded(donor)
+				&& (this.eligible.load[to] + this.assigned.size(donor, last)) / this.eligible.weight[to]
+						+ Rounding.EPSILON < this.eligible.load[donor] / this.eligible.weight[donor];
 		return helps ? last : -1;
 	}
 
 	private int fitting(int donor, int to, double limit) {
-		double spare = this.takers.load[donor] - this.takers.even[donor];
-		return this.holdings.atMost(donor, Math.min(spare, limit - this.takers.load[to]));
+		double spare = this.eligible.load[donor] - this.eligible.even[donor];
+		return this.assigned.atMost(donor, Math.min(spare, limit - this.eligible.load[to]));
 	}
 
 }

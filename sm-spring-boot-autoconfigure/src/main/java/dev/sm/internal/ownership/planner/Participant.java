@@ -1,5 +1,6 @@
 package dev.sm.internal.ownership.planner;
 
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -27,7 +28,7 @@ public record Participant(String id, String zone, double weight, @Nullable Integ
 			throw new IllegalArgumentException(
 					"'max-shards' of participant '" + id + "' must not be negative (was " + maxShards + ")");
 		}
-		tags = java.util.Collections.unmodifiableSet(new TreeSet<>(tags));
+		tags = Collections.unmodifiableSet(new TreeSet<>(tags));
 	}
 
 }

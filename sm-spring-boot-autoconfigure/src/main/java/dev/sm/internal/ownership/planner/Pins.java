@@ -52,7 +52,7 @@ final class Pins {
 		}
 		this.model.place(shard, participant);
 		String id = this.model.participants[participant].id();
-		this.model.why.put(shard, (this.model.shards[shard].pin() != null) ? "pinned to '" + id + "'"
+		this.model.moveReasons.put(shard, (this.model.shards[shard].pin() != null) ? "pinned to '" + id + "'"
 				: "moved to '" + id + "' by request");
 	}
 

@@ -40,15 +40,6 @@ public record Plan(Map<String, String> targets, Map<String, List<String>> standb
 	}
 
 	/**
-	 * Creates a plan without standbys and notes.
-	 * @param targets the participant that should own each shard
-	 * @param unplaced why a shard has no target
-	 */
-	public Plan(Map<String, String> targets, List<Move> moves, Map<String, String> unplaced) {
-		this(targets, Map.of(), moves, List.of(), unplaced, Map.of(), Map.of(), Map.of());
-	}
-
-	/**
 	 * Returns the targets, with the values of another map for some shards. If they are
 	 * the owners of the next request for the same list of shards, planning is fastest.
 	 * @param others the other map; shards that it lacks are removed

@@ -73,8 +73,8 @@ final class PlanAssembler {
 	private void order() {
 		Comparator<Urgent> order = Comparator.comparingInt(Urgent::rank);
 		if (this.moves.stream().anyMatch((move) -> move.rank == BALANCE)) {
-			MoveBenefit usefulness = new MoveBenefit(this.model);
-			order = order.thenComparingDouble((move) -> (move.rank == BALANCE) ? -usefulness.of(move.shard) : 0);
+			MoveBenefit benefit = new MoveBenefit(this.model);
+			order = order.thenComparingDouble((move) -> (move.rank == BALANCE) ? -benefit.of(move.shard) : 0);
 		}
 		this.moves.sort(order);
 	}
@@ -100,7 +100,7 @@ final class PlanAssembler {
 	private void moves(int shard, @Nullable String to) {
 		int owner = this.model.owner[shard];
 		String from = (owner >= 0) ? this.model.participants[owner].id() : null;
-		String why = this.model.why.get(shard);
+		String why = this.model.moveReasons.get(shard);
 		boolean free = owner >= 0 && !this.model.participants[owner].draining();
 		String reason = (why != null && free) ? why : this.reasons.left(shard);
 		this.moves.add(

@@ -1,6 +1,5 @@
 package dev.sm.internal.ownership.planner;
 
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,21 +42,11 @@ public record PlanRequest(List<ShardSpec> shards, List<Participant> participants
 	}
 
 	/**
-	 * Not {@link Map#copyOf}: that looks for ids which are many numbers in a row a
-	 * hundred times as long.
+	 * Not {@link Map#copyOf}: its lookups take a hundred times as long if the ids are
+	 * consecutive numbers.
 	 */
 	private static <T> Map<String, T> copy(Map<String, T> map) {
 		return Collections.unmodifiableMap(new HashMap<>(map));
-	}
-
-	/**
-	 * Creates a request without standbys, preferences, loads and exclusions.
-	 * @param owners the current owner of each shard, by shard id
-	 */
-	public static PlanRequest of(Collection<ShardSpec> shards, Collection<Participant> participants,
-			Map<String, String> owners) {
-		return new PlanRequest(List.copyOf(shards), List.copyOf(participants), owners, Map.of(), Map.of(), Map.of(),
-				Set.of(), Map.of(), PlanOptions.defaults());
 	}
 
 }

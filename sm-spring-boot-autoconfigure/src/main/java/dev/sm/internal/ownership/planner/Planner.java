@@ -18,13 +18,12 @@ import java.util.List;
 public final class Planner {
 
 	/** The maximum number of rounds, enough for cohorts that affect each other. */
-	private static final int ROUNDS = 8;
+	private static final int MAX_ROUNDS = 8;
 
-	/** Computes a plan. */
 	public Plan plan(PlanRequest request) {
 		Model model = new Model(request);
 		boolean settled = place(model);
-		for (int round = 0; !settled && round < ROUNDS; round++) {
+		for (int round = 0; !settled && round < MAX_ROUNDS; round++) {
 			Model later = model.after();
 			place(later);
 			settled = Arrays.equals(later.target, model.target);
@@ -45,8 +44,23 @@ public final class Planner {
 		for (Cohort cohort : cohorts) {
 			cohort.group().place(model, cohort);
 		}
-		new UnmovableShards(model).place();
+		keepUnmovable(model);
 		return cohorts.size() <= 1;
+	}
+
+	/**
+	 * Leaves shards without another target on a draining owner, which is better than
+	 * none.
+	 */
+	private static void keepUnmovable(Model model) {
+		int shards = model.target.length;
+		for (int shard = 0; shard < shards && model.placed < shards; shard++) {
+			int owner = model.owner[shard];
+			if (model.target[shard] < 0 && owner >= 0 && model.participants[owner].draining()
+					&& model.suits(shard, owner)) {
+				model.place(shard, owner);
+			}
+		}
 	}
 
 }

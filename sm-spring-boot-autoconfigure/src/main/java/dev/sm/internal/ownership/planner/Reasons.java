@@ -116,10 +116,10 @@ final class Reasons {
 			return "pinned to '" + spec.pin() + "', " + pinned(shard, this.model.participant(spec.pin()));
 		}
 		return this.known.computeIfAbsent(List.of(spec.tags(), this.model.excluded(shard)),
-				(any) -> nobody(spec, this.model.excluded(shard)));
+				(any) -> noEligibleParticipant(spec, this.model.excluded(shard)));
 	}
 
-	private String nobody(ShardSpec spec, Set<String> excluded) {
+	private String noEligibleParticipant(ShardSpec spec, Set<String> excluded) {
 		Participant[] all = this.model.participants;
 		int tagged = 0;
 		int weighty = 0;

@@ -26,7 +26,6 @@ final class Rounding {
 	private final int[] counts;
 
 	/**
-	 * Prepares the rounding.
 	 * @param current the number of the cohort's shards that each participant currently
 	 * holds
 	 * @param total the number of shards of all cohorts that each participant has so far;

@@ -103,14 +103,15 @@ final class ShardLayout {
 	}
 
 	private static List<Kind> kinds(ShardSpec[] shards, int[] group) {
-		Map<Asked, IntStream.Builder> members = new LinkedHashMap<>();
-		Asked asked = null;
+		Map<Requirement, IntStream.Builder> members = new LinkedHashMap<>();
+		Requirement required = null;
 		IntStream.@Nullable Builder last = null;
 		for (int s = 0; s < shards.length; s++) {
 			if (shards[s].pin() == null) {
-				if (asked == null || last == null || asked.group != group[s] || !asked.tags.equals(shards[s].tags())) {
-					asked = new Asked(group[s], shards[s].tags());
-					last = members.computeIfAbsent(asked, (any) -> IntStream.builder());
+				if (required == null || last == null || required.group != group[s]
+						|| !required.tags.equals(shards[s].tags())) {
+					required = new Requirement(group[s], shards[s].tags());
+					last = members.computeIfAbsent(required, (any) -> IntStream.builder());
 				}
 				last.add(s);
 			}
@@ -130,7 +131,7 @@ final class ShardLayout {
 	}
 
 	/** Group and required tags of a shard. */
-	private record Asked(int group, Set<String> tags) {
+	private record Requirement(int group, Set<String> tags) {
 
 	}
 

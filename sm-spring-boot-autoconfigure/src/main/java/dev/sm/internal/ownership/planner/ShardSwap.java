@@ -11,23 +11,22 @@ import java.util.stream.IntStream;
 final class ShardSwap {
 
 	/** The number of least loaded participants that are considered for an exchange. */
-	private static final int OTHERS = 4;
+	private static final int MAX_CANDIDATES = 4;
 
 	private final Model model;
 
-	private final EligibleParticipants takers;
+	private final EligibleParticipants eligible;
 
-	private final AssignedShards holdings;
+	private final AssignedShards assigned;
 
-	ShardSwap(Model model, EligibleParticipants takers, AssignedShards holdings) {
+	ShardSwap(Model model, EligibleParticipants eligible, AssignedShards assigned) {
 		this.model = model;
-		this.takers = takers;
-		this.holdings = holdings;
+		this.eligible = eligible;
+		this.assigned = assigned;
 	}
 
-	/** Whether an exchange is needed. */
-	static boolean needed(EligibleParticipants takers) {
-		return IntStream.range(0, takers.size()).anyMatch(takers::overloaded);
+	static boolean needed(EligibleParticipants eligible) {
+		return IntStream.range(0, eligible.size()).anyMatch(eligible::overloaded);
 	}
 
 	boolean run() {
@@ -36,8 +35,8 @@ final class ShardSwap {
 		boolean exchanged = true;
 		while (exchanged && left > 0) {
 			exchanged = false;
-			for (int donor : byLoad().filter(this.takers::overloaded).toArray()) {
-				while (this.takers.load[donor] > this.takers.goal(donor) && left > 0 && exchange(donor)) {
+			for (int donor : byLoad().filter(this.eligible::overloaded).toArray()) {
+				while (this.eligible.load[donor] > this.eligible.goal(donor) && left > 0 && exchange(donor)) {
 					exchanged = true;
 					left--;
 				}
@@ -47,15 +46,15 @@ final class ShardSwap {
 	}
 
 	private IntStream byLoad() {
-		return IntStream.range(0, this.takers.size())
+		return IntStream.range(0, this.eligible.size())
 			.boxed()
-			.sorted(Comparator.comparingDouble((i) -> -this.takers.load[i] / this.takers.weight[i]))
+			.sorted(Comparator.comparingDouble((i) -> -this.eligible.load[i] / this.eligible.weight[i]))
 			.mapToInt(Integer::intValue);
 	}
 
 	private boolean exchange(int donor) {
 		int[] all = byLoad().toArray();
-		for (int i = all.length - 1; i >= Math.max(0, all.length - OTHERS); i--) {
+		for (int i = all.length - 1; i >= Math.max(0, all.length - MAX_CANDIDATES); i--) {
 			if (all[i] != donor && exchange(donor, all[i])) {
 				return true;
 			}
@@ -68,16 +67,16 @@ final class ShardSwap {
 	 * side.
 	 */
 	private boolean exchange(int donor, int other) {
-		double fits = Math.min(this.takers.load[donor] - this.takers.even[donor],
-				this.takers.goal(other) - this.takers.load[other]);
-		List<Integer> light = this.holdings.of(other);
+		double fits = Math.min(this.eligible.load[donor] - this.eligible.even[donor],
+				this.eligible.goal(other) - this.eligible.load[other]);
+		List<Integer> light = this.assigned.of(other);
 		double best = Rounding.EPSILON;
 		int heavyAt = -1;
 		int lightAt = -1;
-		for (int at = 0; at < this.holdings.of(donor).size(); at++) {
-			double heavy = this.holdings.size(donor, at);
+		for (int at = 0; at < this.assigned.of(donor).size(); at++) {
+			double heavy = this.assigned.size(donor, at);
 			int smallest = lastAtLeast(other, heavy - fits);
-			double difference = (smallest >= 0) ? heavy - this.holdings.size(other, smallest) : 0;
+			double difference = (smallest >= 0) ? heavy - this.assigned.size(other, smallest) : 0;
 			if (difference > best) {
 				best = difference;
 				heavyAt = at;
@@ -88,17 +87,17 @@ final class ShardSwap {
 			return false;
 		}
 		int shard = light.get(lightAt);
-		int heavy = this.holdings.of(donor).get(heavyAt);
-		this.holdings.move(heavyAt, donor, other);
-		this.takers.because(shard, other, heavy);
-		this.holdings.move(light.indexOf(shard), other, donor);
+		int heavy = this.assigned.of(donor).get(heavyAt);
+		this.assigned.move(heavyAt, donor, other);
+		this.eligible.recordExchange(shard, other, heavy);
+		this.assigned.move(light.indexOf(shard), other, donor);
 		return true;
 	}
 
 	/** The smallest of a participant's shards that is no smaller than a limit. */
-	private int lastAtLeast(int taker, double limit) {
-		int at = this.holdings.atMost(taker, limit);
-		boolean exact = at < this.holdings.of(taker).size() && this.holdings.size(taker, at) == limit;
+	private int lastAtLeast(int participant, double limit) {
+		int at = this.assigned.atMost(participant, limit);
+		boolean exact = at < this.assigned.of(participant).size() && this.assigned.size(participant, at) == limit;
 		return exact ? at : at - 1;
 	}
 

@@ -18,7 +18,7 @@ import dev.sm.shard.ShardSpec;
 record Sizes(double[] mean, double[][] metrics, String[] names) {
 
 	/** The minimum size, because an idle shard may become busy again. */
-	private static final double SMALLEST = 0.01;
+	private static final double MIN_FRACTION_OF_WEIGHT = 0.01;
 
 	/**
 	 * Computes the sizes. Each metric is scaled so that the total of the measured shards
@@ -56,7 +56,8 @@ record Sizes(double[] mean, double[][] metrics, String[] names) {
 		for (int s = 0; s < sizes.length && total > 0; s++) {
 			ShardLoad load = load(request, layout.shards[s]);
 			if (!load.isEmpty()) {
-				sizes[s] = Math.max(load.metrics().getOrDefault(metric, 0.0) * (weight / total), sizes[s] * SMALLEST);
+				sizes[s] = Math.max(load.metrics().getOrDefault(metric, 0.0) * (weight / total),
+						sizes[s] * MIN_FRACTION_OF_WEIGHT);
 			}
 		}
 		return sizes;

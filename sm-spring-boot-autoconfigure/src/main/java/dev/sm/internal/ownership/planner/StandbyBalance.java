@@ -95,9 +95,9 @@ final class StandbyBalance {
 	private boolean relieve(int donor, int shard) {
 		double size = this.model.sizes[shard];
 		for (int to : order((p) -> this.load[p] < this.even[p], 1)) {
-			boolean asked = this.relieved[donor] && this.load[donor] > this.even[donor] * (1 + this.tolerance / 2)
-					|| this.filled[to] && this.load[to] < this.even[to] * (1 - this.tolerance / 2);
-			if (asked && (this.load[to] + size) / weight(to) + Rounding.EPSILON < this.load[donor] / weight(donor)
+			boolean needed = (this.relieved[donor] && this.load[donor] > this.even[donor] * (1 + this.tolerance / 2))
+					|| (this.filled[to] && this.load[to] < this.even[to] * (1 - this.tolerance / 2));
+			if (needed && (this.load[to] + size) / weight(to) + Rounding.EPSILON < this.load[donor] / weight(donor)
 					&& fits(shard, donor, to)) {
 				int[] planned = this.model.copies.planned(shard).clone();
 				Arrays.setAll(planned, (i) -> (planned[i] == donor) ? to : planned[i]);

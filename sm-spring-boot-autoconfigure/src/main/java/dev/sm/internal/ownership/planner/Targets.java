@@ -133,7 +133,6 @@ final class Targets extends AbstractMap<String, String> {
 		};
 	}
 
-	/** Iterator over the entries. */
 	private final class Entries implements Iterator<Map.Entry<String, String>> {
 
 		private int next = advance(0);

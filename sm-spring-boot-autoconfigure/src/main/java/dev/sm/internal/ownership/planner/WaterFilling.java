@@ -3,7 +3,6 @@ package dev.sm.internal.ownership.planner;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Computation of even shares for a group whose cohorts have different eligible
@@ -14,19 +13,18 @@ import java.util.Map;
  */
 final class WaterFilling {
 
-	private static final int PASSES = 100;
+	private static final int MAX_PASSES = 100;
 
-	private static final double STILL = 1e-6;
+	private static final double CONVERGED_FLOW = 1e-6;
 
 	private final Model model;
 
 	private final GroupState group;
 
-	private final Map<Cohort, double[]> shares = new IdentityHashMap<>();
+	private final IdentityHashMap<Cohort, double[]> shares = new IdentityHashMap<>();
 
 	private final double[] later;
 
-	/** Computes the shares. */
 	WaterFilling(Model model, GroupState group, List<Cohort> cohorts) {
 		this.model = model;
 		this.group = group;
@@ -37,7 +35,7 @@ final class WaterFilling {
 		}
 		int passes = 0;
 		double flow = Double.MAX_VALUE;
-		while (flow > STILL && passes++ < PASSES) {
+		while (flow > CONVERGED_FLOW && passes++ < MAX_PASSES) {
 			flow = 0;
 			for (Cohort cohort : cohorts) {
 				flow = Math.max(flow, pour(cohort));

@@ -32,9 +32,9 @@ final class ChunkedDocument {
 
 	private String fault = "";
 
-	private String doubt = "";
+	private String suspectedFault = "";
 
-	private String verdict = "";
+	private String confirmedFault = "";
 
 	void head(@Nullable Entry head) {
 		this.head = head;
@@ -130,11 +130,11 @@ final class ChunkedDocument {
 		return chunk;
 	}
 
-	/** Whether keys have to be read again to confirm a defect. */
-	boolean doubts(String fault) {
-		String met = met(fault);
-		boolean first = !met.equals(this.doubt);
-		this.doubt = met;
+	/** Notes a defect, and returns whether keys have to be read again to confirm it. */
+	boolean suspect(String fault) {
+		String current = atRevision(fault);
+		boolean first = !current.equals(this.suspectedFault);
+		this.suspectedFault = current;
 		return first;
 	}
 
@@ -142,19 +142,19 @@ final class ChunkedDocument {
 	 * Whether a defect is confirmed, and not caused by a watch event that is still
 	 * outstanding.
 	 */
-	boolean isJudged(String fault) {
-		return met(fault).equals(this.verdict);
+	boolean isConfirmed(String fault) {
+		return atRevision(fault).equals(this.confirmedFault);
 	}
 
-	boolean isDoubted(String fault) {
-		return met(fault).equals(this.doubt);
+	boolean isSuspected(String fault) {
+		return atRevision(fault).equals(this.suspectedFault);
 	}
 
-	void judge(String fault) {
-		this.verdict = met(fault);
+	void confirm(String fault) {
+		this.confirmedFault = atRevision(fault);
 	}
 
-	private String met(String fault) {
+	private String atRevision(String fault) {
 		return ((this.head != null) ? this.head.revision() : 0) + ": " + fault;
 	}
 

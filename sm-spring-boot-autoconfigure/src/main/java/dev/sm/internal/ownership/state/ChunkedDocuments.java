@@ -96,20 +96,19 @@ public final class ChunkedDocuments {
 			catch (CorruptDocumentException ex) {
 				String fault = String.valueOf(ex.getMessage());
 				Entry head = document.head();
-				if (head != null && (document.isJudged(fault) || synced && document.isDoubted(fault))) {
-					document.judge(fault);
+				if (head != null && (document.isConfirmed(fault) || (synced && document.isSuspected(fault)))) {
+					document.confirm(fault);
 					this.unsettled.remove(key);
 					unreadable.accept(head, fault);
 				}
 				else {
-					again |= document.doubts(fault);
+					again |= document.suspect(fault);
 				}
 			}
 		}
 		return again;
 	}
 
-	/** The stored chunks of a document. */
 	StoredChunks stored(String key) {
 		ChunkedDocument document = this.documents.get(key);
 		return (document != null) ? document.stored() : StoredChunks.NONE;

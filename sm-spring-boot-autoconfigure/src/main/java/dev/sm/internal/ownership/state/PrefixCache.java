@@ -54,7 +54,6 @@ final class PrefixCache {
 	private long watchId;
 
 	/**
-	 * Creates a cache with known keys.
 	 * @param known keys below the prefix that the listener knows already
 	 * @param knownRevision the highest revision that it may know of them
 	 */
@@ -175,7 +174,7 @@ final class PrefixCache {
 			}
 			this.written.remove(key);
 			if (revision == own) {
-				// it was taken when the write was answered
+				// The listener got this change with the response to the write.
 				return;
 			}
 		}

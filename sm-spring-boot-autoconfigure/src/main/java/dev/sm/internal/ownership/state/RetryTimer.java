@@ -9,16 +9,16 @@ import dev.sm.internal.concurrent.ExponentialBackoff;
  */
 public final class RetryTimer {
 
-	private static final long BASE = Duration.ofMillis(100).toNanos();
+	private static final Duration INITIAL_DELAY = Duration.ofMillis(100);
 
-	private static final long CAP = Duration.ofSeconds(5).toNanos();
+	private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
 	private int failures;
 
 	private long until;
 
 	public void failed(long now) {
-		this.until = now + ExponentialBackoff.delay(BASE, CAP, this.failures);
+		this.until = now + ExponentialBackoff.delay(INITIAL_DELAY.toNanos(), MAX_DELAY.toNanos(), this.failures);
 		this.failures++;
 	}
 

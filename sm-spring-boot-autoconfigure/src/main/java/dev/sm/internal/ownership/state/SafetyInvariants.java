@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public class SafetyInvariants {
 
+	private static final int MAX_SHARDS_WITH_EMPTY_PREPARE = 2000;
+
 	/**
 	 * Whether a document is meant for this session, and not for an earlier one of the
 	 * same participant.
@@ -199,7 +201,7 @@ public class SafetyInvariants {
 	 * are many shards.
 	 */
 	public boolean skipsEmptyPrepare(int shards) {
-		return shards > 2000;
+		return shards > MAX_SHARDS_WITH_EMPTY_PREPARE;
 	}
 
 }

@@ -34,15 +34,15 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * Request to list all keys of a prefix, answered with {@link ServiceEvent.Listed} or
-	 * {@link ServiceEvent.ListFailed}.
+	 * Request to list all keys of a prefix. The response is {@link ServiceEvent.Listed}
+	 * or {@link ServiceEvent.ListFailed}.
 	 */
 	record ListKeys(long requestId, String prefix) implements ServiceAction {
 
 	}
 
 	/**
-	 * Request to commit a transaction, answered with {@link ServiceEvent.Committed} or,
+	 * Request to commit a transaction. The response is {@link ServiceEvent.Committed} or,
 	 * after any failure, {@link ServiceEvent.CommitFailed}.
 	 */
 	record Commit(long requestId, Transaction transaction) implements ServiceAction {
@@ -50,7 +50,7 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * Request to watch a prefix, answered with {@link ServiceEvent.Watched} and
+	 * Request to watch a prefix. The response is {@link ServiceEvent.Watched} and
 	 * {@link ServiceEvent.Gap}.
 	 *
 	 * @param watchId the id for the events of the watch
@@ -60,14 +60,13 @@ public sealed interface ServiceAction {
 
 	}
 
-	/** Request to close a watch. */
 	record Unwatch(long watchId) implements ServiceAction {
 
 	}
 
 	/**
-	 * Request to call the handler, answered with {@link ServiceEvent.InvocationDone} when
-	 * it has returned, however late. Each shard has at most one call at a time.
+	 * Request to call the handler. The response is {@link ServiceEvent.InvocationDone}
+	 * when it has returned, however late. Each shard has at most one call at a time.
 	 *
 	 * @param shard the shard that the handler receives
 	 * @param state to add: the state of the last owner, or {@code null}; to keep: the
@@ -89,8 +88,8 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * Request to measure the loads of shards, answered with
-	 * {@link ServiceEvent.LoadsMeasured}, or not at all.
+	 * Request to measure the loads of shards. The response is
+	 * {@link ServiceEvent.LoadsMeasured}, if there is one.
 	 */
 	record MeasureLoads(List<Shard> shards) implements ServiceAction {
 
@@ -115,15 +114,6 @@ public sealed interface ServiceAction {
 	 * @param level the log level: {@code WARN} if an operator should see it
 	 */
 	record Notify(String message, Level level) implements ServiceAction {
-
-		/**
-		 * Whether an operator should see the message.
-		 * @return whether it is a warning or an error
-		 */
-		public boolean warning() {
-			return this.level == Level.WARN || this.level == Level.ERROR;
-		}
-
 	}
 
 	/**

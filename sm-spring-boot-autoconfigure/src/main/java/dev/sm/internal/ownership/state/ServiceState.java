@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -66,7 +65,11 @@ public final class ServiceState implements ServiceDocuments {
 
 	private @Nullable Entry controller;
 
-	private final EpochCounter epochs = new EpochCounter();
+	private @Nullable Long lastEpoch;
+
+	private long epochRevision;
+
+	private long highestEpoch;
 
 	private long generation;
 
@@ -77,12 +80,13 @@ public final class ServiceState implements ServiceDocuments {
 	private long version;
 
 	/**
-	 * Creates an empty state.
 	 * @param documentBytes the maximum size of one key
 	 */
 	public ServiceState(ServiceKeys keys, SafetyInvariants rules, int documentBytes) {
 		this.keys = keys;
 		this.chunked = new ChunkedDocuments(rules);
+		// The sizes of entries leave out the first line of a document, which needs room
+		// too.
 		this.maxBytes = documentBytes - documentBytes / 40;
 	}
 
@@ -93,6 +97,7 @@ public final class ServiceState implements ServiceDocuments {
 	public void apply(String key, @Nullable Entry entry) {
 		ServiceKeys.Path path = this.keys.path(key);
 		String name = path.name();
+		// Every cron run writes its log. That must not wake the controller.
 		this.version += path.kind().equals("runs") ? 0 : 1;
 		this.corrupt.remove(key);
 		switch (path.kind()) {
@@ -166,11 +171,11 @@ public final class ServiceState implements ServiceDocuments {
 	}
 
 	private void registration(String id, @Nullable Entry entry) {
-		Versioned<Registration> after = versioned(entry, Registration::decode, (unreadable, reason) -> Registration
+		Versioned<Registration> after = versioned(entry, Registration::decode, (unreadable) -> Registration
 			.unreadable(Objects.toString(unreadable.sessionId(), Registration.UNKNOWN)));
 		replan(this.registrations, id, after);
 		if (after != null) {
-			this.epochs.seen(after.value().seenEpoch());
+			sawEpoch(after.value().seenEpoch());
 		}
 	}
 
@@ -184,7 +189,7 @@ public final class ServiceState implements ServiceDocuments {
 				.held()
 				.differences((before != null) ? before.value().held() : StatusDocument.NONE_HELD, (shard, was, is) -> {
 					if (is != null) {
-						this.epochs.seen(is.epoch());
+						sawEpoch(is.epoch());
 					}
 				});
 		}
@@ -198,12 +203,12 @@ public final class ServiceState implements ServiceDocuments {
 		Versioned<AssignmentDocument> after = versioned(
 				entry, (text) -> ChunkedDocument.read(text, chunks, AssignmentDocument.class,
 						AssignmentDocument::decode, AssignmentDocument::together),
-				(unreadable, reason) -> AssignmentDocument.unreadable());
+				(unreadable) -> AssignmentDocument.unreadable());
 		Versioned<AssignmentDocument> before = put(this.assignments, id, after);
 		entries(after).differences(entries(before), (shard, was, is) -> {
 			this.index.set(id, shard, is);
 			if (is != null) {
-				this.epochs.seen(is.epoch());
+				sawEpoch(is.epoch());
 			}
 		});
 		if (!Objects.equals((before != null) ? before.value() : null, (after != null) ? after.value() : null)) {
@@ -238,7 +243,15 @@ public final class ServiceState implements ServiceDocuments {
 
 	private void epoch(@Nullable Entry entry) {
 		Versioned<Long> read = versioned(entry, DocumentCodec::readEpoch, null);
-		this.epochs.read((read != null) ? read.value() : null, (entry != null) ? entry.revision() : 0);
+		this.lastEpoch = (read != null) ? read.value() : null;
+		this.epochRevision = (entry != null) ? entry.revision() : 0;
+		if (read != null) {
+			sawEpoch(read.value());
+		}
+	}
+
+	private void sawEpoch(long epoch) {
+		this.highestEpoch = Math.max(this.highestEpoch, epoch);
 	}
 
 	private <T> void replan(Map<String, Versioned<T>> map, String name, @Nullable Versioned<T> after) {
@@ -253,7 +266,7 @@ public final class ServiceState implements ServiceDocuments {
 	}
 
 	private <T> @Nullable Versioned<T> versioned(@Nullable Entry entry, Function<String, T> decode,
-			@Nullable BiFunction<Entry, String, T> unreadable) {
+			@Nullable Function<Entry, T> unreadable) {
 		if (entry == null) {
 			return null;
 		}
@@ -262,9 +275,7 @@ public final class ServiceState implements ServiceDocuments {
 		}
 		catch (CorruptDocumentException ex) {
 			this.corrupt.put(entry.key(), String.valueOf(ex.getMessage()));
-			return (unreadable != null)
-					? new Versioned<>(unreadable.apply(entry, String.valueOf(ex.getMessage())), entry.revision())
-					: null;
+			return (unreadable != null) ? new Versioned<>(unreadable.apply(entry), entry.revision()) : null;
 		}
 	}
 
@@ -385,16 +396,16 @@ public final class ServiceState implements ServiceDocuments {
 
 	/** The last assigned epoch, or {@code null} if there is none that can be read. */
 	@Nullable Long epoch() {
-		return this.epochs.last();
+		return this.lastEpoch;
 	}
 
 	public long epochRevision() {
-		return this.epochs.revision();
+		return this.epochRevision;
 	}
 
 	/** The highest epoch that was ever seen, also in a store that has been lost since. */
 	public long highestEpoch() {
-		return this.epochs.highest();
+		return this.highestEpoch;
 	}
 
 	public long generation() {

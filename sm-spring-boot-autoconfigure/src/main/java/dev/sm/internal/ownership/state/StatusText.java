@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatusText {
 
 	/** The maximum size of one transaction, in full keys. */
-	private static final int FULL_KEYS = 3;
+	private static final int MAX_FULL_KEYS = 3;
 
 	private static final int MAX_PUTS = 20;
 
@@ -108,7 +108,8 @@ public final class StatusText {
 
 	private boolean takes(String text) {
 		int size = Keys.bytes(text) + 1;
-		boolean fits = this.puts == 1 || this.bytes + size <= FULL_KEYS * this.state.maxBytes() && this.puts < MAX_PUTS;
+		boolean fits = this.puts == 1
+				|| (this.bytes + size <= MAX_FULL_KEYS * this.state.maxBytes() && this.puts < MAX_PUTS);
 		if (fits) {
 			this.bytes += size;
 			this.puts++;

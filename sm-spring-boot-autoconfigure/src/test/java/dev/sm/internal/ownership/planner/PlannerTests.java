@@ -1,5 +1,6 @@
 package dev.sm.internal.ownership.planner;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -25,7 +26,8 @@ class PlannerTests {
 
 	@Test
 	void placesNothingWhenThereIsNothing() {
-		assertThat(this.given.plan()).isEqualTo(new Plan(Map.of(), java.util.List.of(), Map.of()));
+		assertThat(this.given.plan())
+			.isEqualTo(new Plan(Map.of(), Map.of(), List.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of()));
 	}
 
 	@Test

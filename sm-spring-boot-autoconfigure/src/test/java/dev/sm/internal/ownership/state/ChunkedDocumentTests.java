@@ -59,7 +59,7 @@ class ChunkedDocumentTests {
 	@Test
 	void oneChangeWritesOneChunk() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		p1.said().clear();
+		p1.actions().clear();
 		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
 		assertThat(p1.heldShards()).contains("s9");
 		assertThat(writes(p1, "/sm/orders/assignments/p1/")).hasSizeBetween(1, 2);
@@ -71,7 +71,7 @@ class ChunkedDocumentTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
 		this.cluster.pass(Duration.ofSeconds(1));
-		p1.said().clear();
+		p1.actions().clear();
 		this.cluster.delete("specs/s9");
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(p1.heldShards()).hasSize(SHARDS);
@@ -112,7 +112,7 @@ class ChunkedDocumentTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		this.cluster.trace();
 		this.cluster.delete(this.cluster.keys("assignments/p1").get(1));
-		assertThat(warnings(p1)).anyMatch((warning) -> warning.contains("is missing"));
+		assertThat(p1.warnings()).anyMatch((warning) -> warning.contains("is missing"));
 		assertThat(this.cluster.trace()).hasSize(2 * SHARDS).contains("p1 DROP 0", "p1 ADD 0 held");
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(p1.heldShards()).hasSize(SHARDS);
@@ -133,7 +133,7 @@ class ChunkedDocumentTests {
 		}
 		int held = p1.heldShards().size();
 		this.cluster.write(chunk, before);
-		assertThat(warnings(p1)).anyMatch((warning) -> warning.contains("is not the one that it lists"));
+		assertThat(p1.warnings()).anyMatch((warning) -> warning.contains("is not the one that it lists"));
 		this.cluster.pass(Duration.ofSeconds(2));
 		assertThat(p1.heldShards()).hasSize(held);
 		assertThat(p1.machine().unreadableKeys()).isEmpty();
@@ -143,10 +143,10 @@ class ChunkedDocumentTests {
 	void keysAreReadAgainOnceAndNotForEver() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		p1.holdBack("DROP 7");
-		p1.said().clear();
+		p1.actions().clear();
 		this.cluster.write(this.cluster.keys("assignments/p1").get(1), "rubbish");
 		this.cluster.pass(Duration.ofSeconds(5));
-		assertThat(p1.said()).filteredOn(ServiceAction.ListKeys.class::isInstance).hasSize(1);
+		assertThat(p1.actions()).filteredOn(ServiceAction.ListKeys.class::isInstance).hasSize(1);
 	}
 
 	@Test
@@ -195,17 +195,9 @@ class ChunkedDocumentTests {
 		return held.size() == SHARDS && once.size() == SHARDS;
 	}
 
-	private static List<String> warnings(ScriptedCluster.Member member) {
-		return member.said()
-			.stream()
-			.filter((said) -> said instanceof ServiceAction.Notify notify && notify.warning())
-			.map((said) -> ((ServiceAction.Notify) said).message())
-			.toList();
-	}
-
 	private static List<Operation.Put> writes(ScriptedCluster.Member member, String prefix) {
 		List<Operation.Put> writes = new ArrayList<>();
-		for (ServiceAction action : member.said()) {
+		for (ServiceAction action : member.actions()) {
 			if (action instanceof ServiceAction.Commit commit) {
 				Transaction transaction = commit.transaction();
 				for (Operation operation : transaction.operations()) {

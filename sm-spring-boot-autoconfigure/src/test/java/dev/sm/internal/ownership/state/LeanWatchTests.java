@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Who is told what: an instance that neither routes nor computes the assignment needs
- * little, however many others there are.
+ * What each instance receives: an instance that neither routes nor computes the
+ * assignment needs little, however many others there are.
  */
 class LeanWatchTests {
 
@@ -27,33 +27,33 @@ class LeanWatchTests {
 	private final ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 4 * PARTICIPANTS));
 
 	@Test
-	void participantIsToldOfItselfOnly() {
+	void participantReceivesOnlyItsOwnChanges() {
 		List<ScriptedCluster.Member> lean = join();
-		ScriptedCluster.Member looker = this.cluster.start("looker", true);
-		long before = sum(lean, ScriptedCluster.Member::eventsTold);
-		long beforeBytes = sum(lean, ScriptedCluster.Member::bytesTold);
-		long all = looker.eventsTold();
-		long allBytes = looker.bytesTold();
+		ScriptedCluster.Member observer = this.cluster.start("observer", true);
+		long before = sum(lean, ScriptedCluster.Member::eventsReceived);
+		long beforeBytes = sum(lean, ScriptedCluster.Member::bytesReceived);
+		long all = observer.eventsReceived();
+		long allBytes = observer.bytesReceived();
 		this.cluster.endSession(lean.get(2).crash());
 		this.cluster.pass(Duration.ofSeconds(1));
 		double others = PARTICIPANTS - 1;
-		double told = (sum(lean, ScriptedCluster.Member::eventsTold) - before) / others;
-		long toldAll = looker.eventsTold() - all;
+		double received = (sum(lean, ScriptedCluster.Member::eventsReceived) - before) / others;
+		long receivedByObserver = observer.eventsReceived() - all;
 		logger.info("a crash among {} participants: {} events of {} bytes to one that looks at all, {} of {} to others",
-				PARTICIPANTS, toldAll, looker.bytesTold() - allBytes, told,
-				(sum(lean, ScriptedCluster.Member::bytesTold) - beforeBytes) / others);
-		assertThat(told).isLessThan(toldAll / 4.0);
-		assertThat(looker.machine().assignment().owners()).hasSize(4 * PARTICIPANTS);
+				PARTICIPANTS, receivedByObserver, observer.bytesReceived() - allBytes, received,
+				(sum(lean, ScriptedCluster.Member::bytesReceived) - beforeBytes) / others);
+		assertThat(received).isLessThan(receivedByObserver / 4.0);
+		assertThat(observer.machine().assignment().owners()).hasSize(4 * PARTICIPANTS);
 		assertThat(lean.get(1).machine().isFullySynced()).isFalse();
 	}
 
 	@Test
-	void startIsToldInProportionToParticipantsAndNotToTheirSquare() {
-		long lean = sum(join(), ScriptedCluster.Member::eventsTold);
+	void startCausesEventsInProportionToParticipantsAndNotToTheirSquare() {
+		long lean = sum(join(), ScriptedCluster.Member::eventsReceived);
 		ScriptedCluster.Member controller = this.cluster.members().get(0);
 		logger.info("{} participants start: {} events to the controller, {} to each other one on average", PARTICIPANTS,
-				controller.eventsTold(), lean / (PARTICIPANTS - 1));
-		assertThat(lean).isLessThan(controller.eventsTold() * 3);
+				controller.eventsReceived(), lean / (PARTICIPANTS - 1));
+		assertThat(lean).isLessThan(controller.eventsReceived() * 3);
 	}
 
 	@Test
@@ -73,7 +73,7 @@ class LeanWatchTests {
 	@Test
 	void whoAsksKnowsAllFromThenOn() {
 		List<ScriptedCluster.Member> members = join();
-		members.get(3).tell(new ServiceEvent.WatchAll());
+		members.get(3).deliver(new ServiceEvent.WatchAll());
 		this.cluster.run();
 		assertThat(members.get(3).machine().isFullySynced()).isTrue();
 		assertThat(members.get(3).machine().assignment().owners()).hasSize(4 * PARTICIPANTS);

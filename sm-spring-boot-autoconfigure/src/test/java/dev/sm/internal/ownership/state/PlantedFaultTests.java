@@ -49,7 +49,7 @@ class PlantedFaultTests {
 					.of(Named.of("current registrations, if they are compared", new Lagging(SafetyInvariants::new))),
 
 				Arguments.of(Named.of("compares of the term", planted(PlantedRules::termNotCompared))),
-				Arguments.of(Named.of("reading anew after the election", planted(PlantedRules::earlyReadCompared))));
+				Arguments.of(Named.of("reading again after the election", planted(PlantedRules::earlyReadCompared))));
 	}
 
 	/**
@@ -79,14 +79,15 @@ class PlantedFaultTests {
 				rules("entry deleted instead of drop", PlantedRules::entryDeleted, "O1"),
 				rules("passed on before it is dropped", PlantedRules::passedOnBeforeDrop, "O1"),
 				rules("passed on by an order that was changed", PlantedRules::orderNotCompared, "O1|O2"),
-				rules("heir's epoch used twice", PlantedRules::heirsEpochUsedTwice, "O2"),
+				rules("next owner's epoch used twice", PlantedRules::nextOwnersEpochUsedTwice, "O2"),
 				rules("taken before it is prepared", PlantedRules::takenBeforePrepared, "O5"),
-				rules("given to an heir that prepares no longer", PlantedRules::heirsDocumentNotCompared, "O5"),
+				rules("given to a next owner that prepares no longer", PlantedRules::nextOwnersDocumentNotCompared,
+						"O5"),
 				rules("more moves than the budget allows", PlantedRules::budgetIgnored, "O6"),
 				rules("a standby takes itself for the owner", PlantedRules::standbyOwns, "O1|O2|O3"),
 				rules("hung drop is handed over and held on", PlantedRules::hungDropIsHeldOn, "O1"),
 				rules("shards outlive the session", PlantedRules::heldBeyondTheSession, "O1"),
-				rules("said to be dropped while the handler drops", PlantedRules::droppingNotTold, "O1"),
+				rules("reported as dropped while the handler drops", PlantedRules::droppingNotReported, "O1"),
 				rules("what a watch has missed is not read", PlantedRules::gapIgnored, "O3|O4"),
 				rules("what any owner left is handed on", PlantedRules::anyStateIsHandedOn, "state"),
 				rules("neither term nor what was read is compared", PlantedRules::nothingCompared, "O1|O2"),
@@ -100,7 +101,7 @@ class PlantedFaultTests {
 				fault("part of a status is taken for the whole", chunked(PlantedRules::partTakenForWhole), "O1|O2"),
 				rules("registration overwrites", PlantedRules::registrationOverwrites, "O1|O2"),
 				rules("a store that has lost sessions is used at once", PlantedRules::lossNotNoticed, "O1"),
-				fault("renewals count from their answer", countedFromAnswer(), "O1"),
+				fault("renewals count from their response", countedFromAnswer(), "O1"),
 				fault("no margin", margin(-0.02), "O1"));
 	}
 

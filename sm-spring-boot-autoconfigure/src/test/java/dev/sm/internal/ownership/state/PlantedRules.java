@@ -73,8 +73,8 @@ final class PlantedRules {
 		};
 	}
 
-	/** The heir's epoch is the one that was handed out last. */
-	static SafetyInvariants heirsEpochUsedTwice() {
+	/** The next owner's epoch is the one that was handed out last. */
+	static SafetyInvariants nextOwnersEpochUsedTwice() {
 		return new SafetyInvariants() {
 			@Override
 			public long reserved(long epoch) {
@@ -128,7 +128,7 @@ final class PlantedRules {
 		};
 	}
 
-	static SafetyInvariants droppingNotTold() {
+	static SafetyInvariants droppingNotReported() {
 		return new SafetyInvariants() {
 			@Override
 			public boolean reportsDropping() {
@@ -195,7 +195,7 @@ final class PlantedRules {
 	}
 
 	/** An order to give is written though the heir may be to prepare no longer. */
-	static SafetyInvariants heirsDocumentNotCompared() {
+	static SafetyInvariants nextOwnersDocumentNotCompared() {
 		return new SafetyInvariants() {
 			@Override
 			public void compareRead(Transaction.Builder transaction, String key, long revision) {

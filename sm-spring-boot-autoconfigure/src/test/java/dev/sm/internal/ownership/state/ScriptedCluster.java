@@ -26,10 +26,11 @@ import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.shard.Shard;
+import org.slf4j.event.Level;
 
 /**
- * A few instances over a store that answers at once, and a trace of what their handlers
- * are told. Time stands still unless a test lets it pass.
+ * A few instances over a store that responds at once, and a trace of the calls of their
+ * handlers. Time stands still unless a test lets it pass.
  */
 public final class ScriptedCluster {
 
@@ -79,9 +80,9 @@ public final class ScriptedCluster {
 		Member member = new Member(id, settings);
 		this.members.put(id, member);
 		if (looking) {
-			member.tell(new ServiceEvent.WatchAll());
+			member.deliver(new ServiceEvent.WatchAll());
 		}
-		member.tell(new ServiceEvent.Start());
+		member.deliver(new ServiceEvent.Start());
 		member.openSession();
 		run();
 		return member;
@@ -94,8 +95,8 @@ public final class ScriptedCluster {
 		member.openSession();
 		String first = member.session().id();
 		member.session.on(new SessionEvent.Lost(first), this.now);
-		member.tell(new ServiceEvent.SessionEnded(first, "lost"));
-		member.tell(new ServiceEvent.Start());
+		member.deliver(new ServiceEvent.SessionEnded(first, "lost"));
+		member.deliver(new ServiceEvent.Start());
 		member.reopenSession();
 		run();
 		return member;
@@ -120,7 +121,7 @@ public final class ScriptedCluster {
 		while (this.now < until) {
 			this.now = Math.min(until, this.now + 50_000_000L);
 			this.members.values().forEach(Member::keepAlive);
-			this.members.values().forEach((member) -> member.tell(new ServiceEvent.Tick()));
+			this.members.values().forEach((member) -> member.deliver(new ServiceEvent.Tick()));
 			run();
 		}
 	}
@@ -176,9 +177,9 @@ public final class ScriptedCluster {
 		for (Member member : this.members.values()) {
 			if (!member.cutOff) {
 				member.alive = false;
-				member.tell(new ServiceEvent.SessionEnded(member.session().id(), "wiped"));
+				member.deliver(new ServiceEvent.SessionEnded(member.session().id(), "wiped"));
 				List.copyOf(member.watches.keySet())
-					.forEach((watch) -> member.tell(new ServiceEvent.Gap(watch, "wiped")));
+					.forEach((watch) -> member.deliver(new ServiceEvent.Gap(watch, "wiped")));
 				member.watches.clear();
 			}
 		}
@@ -236,15 +237,15 @@ public final class ScriptedCluster {
 
 		private final List<String> failing = new ArrayList<>();
 
-		private final List<ServiceAction> said = new ArrayList<>();
+		private final List<ServiceAction> actions = new ArrayList<>();
 
 		private final List<Shard> given = new ArrayList<>();
 
 		private SessionStateMachine session = new SessionStateMachine(Duration.ofSeconds(2));
 
-		private long eventsTold;
+		private long eventsReceived;
 
-		private long bytesTold;
+		private long bytesReceived;
 
 		private boolean alive;
 
@@ -278,7 +279,7 @@ public final class ScriptedCluster {
 			String id = "s" + ++ScriptedCluster.this.lastSession;
 			this.session.on(new SessionEvent.Opened(id, Duration.ofSeconds(2), now()), now());
 			this.alive = true;
-			tell(new ServiceEvent.SessionBegan(session(), 1000));
+			deliver(new ServiceEvent.SessionBegan(session(), 1000));
 		}
 
 		String id() {
@@ -293,7 +294,7 @@ public final class ScriptedCluster {
 			return ScriptedCluster.this.now;
 		}
 
-		/** Stands for a renewal that is answered at once. */
+		/** Stands for a renewal that succeeds at once. */
 		private void keepAlive() {
 			if (this.alive && !this.cutOff) {
 				this.session.on(new SessionEvent.Renewed(session().id(), now()), now());
@@ -302,34 +303,35 @@ public final class ScriptedCluster {
 				for (SessionAction action : this.session.on(new SessionEvent.Tick(), now())) {
 					if (action instanceof SessionAction.Ended ended) {
 						this.alive = false;
-						tell(new ServiceEvent.SessionEnded(ended.incarnation().id(), ended.reason()));
+						deliver(new ServiceEvent.SessionEnded(ended.incarnation().id(), ended.reason()));
 					}
 				}
 			}
 		}
 
 		private void count(List<WatchEvent> events) {
-			this.eventsTold += events.size();
+			this.eventsReceived += events.size();
 			for (WatchEvent event : events) {
-				this.bytesTold += event.key().length() + ((event.entry() != null) ? event.entry().value().length() : 0);
+				this.bytesReceived += event.key().length()
+						+ ((event.entry() != null) ? event.entry().value().length() : 0);
 			}
 		}
 
-		/** How many changes its watches have told it. */
-		long eventsTold() {
-			return this.eventsTold;
+		/** How many changes its watches have delivered. */
+		long eventsReceived() {
+			return this.eventsReceived;
 		}
 
 		/** How many bytes of keys and values these had. */
-		long bytesTold() {
-			return this.bytesTold;
+		long bytesReceived() {
+			return this.bytesReceived;
 		}
 
 		public void cutOff(boolean cutOff) {
 			this.cutOff = cutOff;
 		}
 
-		/** What is written from now on arrives late, and is not answered before. */
+		/** What is written from now on arrives late, and gets no response before. */
 		void writeLate() {
 			this.commitsLate = true;
 		}
@@ -341,10 +343,10 @@ public final class ScriptedCluster {
 
 		private void watched(ServiceEvent.Watched event) {
 			if (this.watchesLate) {
-				this.late.add(() -> tell(event));
+				this.late.add(() -> deliver(event));
 			}
 			else {
-				tell(event);
+				deliver(event);
 			}
 		}
 
@@ -365,7 +367,7 @@ public final class ScriptedCluster {
 		}
 
 		public void stop(Duration budget) {
-			tell(new ServiceEvent.StopRequested(budget));
+			deliver(new ServiceEvent.StopRequested(budget));
 			run();
 		}
 
@@ -390,13 +392,24 @@ public final class ScriptedCluster {
 
 		public void letReturn(String call) {
 			this.heldBack.remove(call);
-			tell(new ServiceEvent.InvocationDone(this.held.remove(call), null,
+			deliver(new ServiceEvent.InvocationDone(this.held.remove(call), null,
 					call.startsWith("DROP") ? left(ServiceAction.Call.DROP) : null));
 			run();
 		}
 
-		public List<ServiceAction> said() {
-			return this.said;
+		public List<ServiceAction> actions() {
+			return this.actions;
+		}
+
+		/** The warnings and errors that it has logged. */
+		public List<String> warnings() {
+			List<String> warnings = new ArrayList<>();
+			for (ServiceAction action : this.actions) {
+				if (action instanceof ServiceAction.Notify notify && notify.level().toInt() >= Level.WARN.toInt()) {
+					warnings.add(notify.message());
+				}
+			}
+			return warnings;
 		}
 
 		List<Shard> given() {
@@ -411,14 +424,14 @@ public final class ScriptedCluster {
 			return this.machine;
 		}
 
-		void tell(ServiceEvent event) {
+		void deliver(ServiceEvent event) {
 			ScriptedCluster.this.todo.add(() -> this.machine.on(event, now()).forEach(this::act));
 		}
 
 		private void act(ServiceAction action) {
-			this.said.add(action);
+			this.actions.add(action);
 			if (action instanceof ServiceAction.ListKeys list) {
-				tell(new ServiceEvent.Listed(list.requestId(),
+				deliver(new ServiceEvent.Listed(list.requestId(),
 						new Snapshot(ScriptedCluster.this.revision,
 								ScriptedCluster.this.store.values()
 									.stream()
@@ -432,13 +445,14 @@ public final class ScriptedCluster {
 				this.watches.remove(unwatch.watchId());
 			}
 			else if (action instanceof ServiceAction.Commit commit && this.commitsLate) {
-				this.late.add(() -> tell(new ServiceEvent.Committed(commit.requestId(), commit(commit.transaction()))));
+				this.late
+					.add(() -> deliver(new ServiceEvent.Committed(commit.requestId(), commit(commit.transaction()))));
 			}
 			else if (action instanceof ServiceAction.Commit commit && !this.cutOff) {
-				tell(new ServiceEvent.Committed(commit.requestId(), commit(commit.transaction())));
+				deliver(new ServiceEvent.Committed(commit.requestId(), commit(commit.transaction())));
 			}
 			else if (action instanceof ServiceAction.Commit commit) {
-				tell(new ServiceEvent.CommitFailed(commit.requestId(), "cut off"));
+				deliver(new ServiceEvent.CommitFailed(commit.requestId(), "cut off"));
 			}
 			else if (action instanceof ServiceAction.Invoke invoke) {
 				invoke(invoke);
@@ -478,7 +492,7 @@ public final class ScriptedCluster {
 				this.held.put(call, invoke.invocationId());
 			}
 			else {
-				tell(new ServiceEvent.InvocationDone(invoke.invocationId(),
+				deliver(new ServiceEvent.InvocationDone(invoke.invocationId(),
 						this.failing.contains(call) ? "IllegalStateException: planted" : null, left(invoke.call()),
 						this.blocking && this.failing.contains(call)));
 			}

@@ -25,7 +25,7 @@ class ShutdownBesideStartTests {
 		assertThat(this.old.heldShards()).containsExactly("0");
 		this.old.arrive();
 		assertThat(this.cluster.trace()).contains("p2 ADD 0 held with state of p1");
-		assertThat(this.old.said()).contains(new ServiceAction.Stopped());
+		assertThat(this.old.actions()).contains(new ServiceAction.Stopped());
 	}
 
 	@Test
@@ -35,7 +35,7 @@ class ShutdownBesideStartTests {
 		this.old.stop(BUDGET);
 		this.cluster.endSession(next.crash());
 		this.old.arrive();
-		assertThat(this.old.said()).contains(new ServiceAction.Stopped());
+		assertThat(this.old.actions()).contains(new ServiceAction.Stopped());
 	}
 
 	@Test
@@ -44,7 +44,7 @@ class ShutdownBesideStartTests {
 		this.old.stop(BUDGET);
 		ScriptedCluster.Member next = this.cluster.start("p2");
 		this.old.letReturn("DROP 0");
-		assertThat(this.old.said()).contains(new ServiceAction.Stopped());
+		assertThat(this.old.actions()).contains(new ServiceAction.Stopped());
 		assertThat(next.heldShards()).containsExactly("0");
 	}
 
@@ -53,7 +53,7 @@ class ShutdownBesideStartTests {
 		this.old.watchLate();
 		this.cluster.write("participants/stranger", "garbage");
 		this.old.stop(BUDGET);
-		assertThat(this.old.said()).contains(new ServiceAction.Stopped());
+		assertThat(this.old.actions()).contains(new ServiceAction.Stopped());
 	}
 
 }

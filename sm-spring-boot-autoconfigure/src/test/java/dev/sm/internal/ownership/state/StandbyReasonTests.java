@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What people are told of where copies of a shard are.
+ * The reasons that explain where the copies of a shard are.
  */
 class StandbyReasonTests {
 

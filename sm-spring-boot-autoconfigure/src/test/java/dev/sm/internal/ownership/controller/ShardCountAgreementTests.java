@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership.document;
+package dev.sm.internal.ownership.controller;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.internal.ownership.state.ScriptedCluster;
 import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.shard.ShardSpec;
@@ -17,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Instances that are configured with different numbers of fixed shards.
  */
-class ShardCountTests {
+class ShardCountAgreementTests {
 
 	private final ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 4));
 

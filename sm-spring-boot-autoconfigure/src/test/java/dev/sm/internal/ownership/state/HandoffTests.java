@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership.document;
+package dev.sm.internal.ownership.state;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
-import dev.sm.internal.ownership.state.ScriptedCluster;
-import dev.sm.internal.ownership.state.ServiceAction;
+import dev.sm.internal.ownership.document.HandoffStateDocument;
+import dev.sm.internal.ownership.document.NextOwner;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class HandoffTests {
 	private final ScriptedCluster.Member p1 = this.cluster.start("p1");
 
 	@Test
-	void heirIsNamedWhenTheShardIsTaken() {
+	void nextOwnerIsNamedWhenTheShardIsTaken() {
 		List.of("0", "1").forEach((shard) -> this.p1.holdBack("DROP " + shard));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		Item order = AssignmentDocument.decode(this.cluster.read("assignments/p1"))
@@ -60,7 +61,7 @@ class HandoffTests {
 	}
 
 	@Test
-	void heirThatDiedMeanwhileGetsNothing() {
+	void nextOwnerThatDiedMeanwhileGetsNothing() {
 		List.of("0", "1").forEach((shard) -> this.p1.holdBack("DROP " + shard));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		String shard = dropping();
@@ -107,8 +108,7 @@ class HandoffTests {
 		this.p1.leaveStates();
 		List.of("0", "1").forEach((shard) -> this.p1.fail("KEEP " + shard));
 		this.p1.stop(Duration.ofSeconds(5));
-		assertThat(this.p1.said()).anyMatch((said) -> said instanceof ServiceAction.Notify notify && notify.warning()
-				&& notify.message().contains("is lost: no participant can take over"));
+		assertThat(this.p1.warnings()).anyMatch((warning) -> warning.contains("is lost: no participant can take over"));
 	}
 
 	@Test
@@ -117,7 +117,7 @@ class HandoffTests {
 		this.cluster.trace();
 		this.p1.stop(Duration.ofSeconds(5));
 		assertThat(this.cluster.trace()).contains("p1 KEEP 0 with state of p1", "p1 KEEP 1 with state of p1");
-		assertThat(this.p1.said()).noneMatch((said) -> said instanceof ServiceAction.Notify notify && notify.warning());
+		assertThat(this.p1.warnings()).isEmpty();
 	}
 
 	@Test

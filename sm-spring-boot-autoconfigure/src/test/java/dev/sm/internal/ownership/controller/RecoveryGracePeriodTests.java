@@ -1,9 +1,11 @@
-package dev.sm.internal.ownership.document;
+package dev.sm.internal.ownership.controller;
 
 import java.time.Duration;
 import java.util.List;
 
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.internal.ownership.state.ScriptedCluster;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
@@ -15,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * What becomes of the shards of a participant that is lost and may come back.
  */
-class RecoveryGraceTests {
+class RecoveryGracePeriodTests {
 
 	private static final Duration GRACE = Duration.ofSeconds(30);
 

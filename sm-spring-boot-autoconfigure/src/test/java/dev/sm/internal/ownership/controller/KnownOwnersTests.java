@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership.document;
+package dev.sm.internal.ownership.controller;
 
 import java.time.Duration;
 import java.util.List;
@@ -9,11 +9,14 @@ import java.util.TreeMap;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.internal.ownership.HandoffSupport;
-import dev.sm.internal.ownership.controller.KnownOwners;
+import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.document.Registration;
+import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.planner.Participant;
 import dev.sm.internal.ownership.planner.Plan;
+import dev.sm.internal.ownership.planner.PlanOptions;
 import dev.sm.internal.ownership.planner.PlanRequest;
 import dev.sm.internal.ownership.planner.Planner;
 import dev.sm.internal.ownership.state.SafetyInvariants;
@@ -107,8 +110,9 @@ class KnownOwnersTests {
 	void afterAPlanOnlyWhatDiffersFromItIsNew() {
 		assign("p1", Map.of("a", OWN, "b", OWN));
 		Map<String, String> before = look(0);
-		Plan plan = new Planner()
-			.plan(PlanRequest.of(List.of(ShardSpec.of("a"), ShardSpec.of("b")), this.participants.values(), before));
+		Plan plan = new Planner().plan(
+				new PlanRequest(List.of(ShardSpec.of("a"), ShardSpec.of("b")), List.copyOf(this.participants.values()),
+						before, Map.of(), Map.of(), Map.of(), Set.of(), Map.of(), PlanOptions.defaults()));
 		this.owners.planned(plan);
 		assertThat(plan.moves()).hasSize(1);
 		assertThat(look(0)).isEqualTo(before);
@@ -118,7 +122,7 @@ class KnownOwnersTests {
 	}
 
 	private Map<String, String> look(long now) {
-		this.owners.look(this.participants, now);
+		this.owners.refresh(this.participants, now);
 		return new TreeMap<>(this.owners.owners());
 	}
 

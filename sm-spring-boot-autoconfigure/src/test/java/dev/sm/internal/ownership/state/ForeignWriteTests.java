@@ -1,11 +1,13 @@
-package dev.sm.internal.ownership.document;
+package dev.sm.internal.ownership.state;
 
 import java.time.Duration;
 import java.util.Set;
 
 import dev.sm.internal.ownership.HandoffSupport;
 import dev.sm.internal.ownership.ServiceSettings;
-import dev.sm.internal.ownership.state.ScriptedCluster;
+import dev.sm.internal.ownership.document.DocumentCodec;
+import dev.sm.internal.ownership.document.Registration;
+import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Keys that somebody else has overwritten or deleted.
+ * Keys that a foreign client has overwritten or deleted.
  */
-class StrangerTests {
+class ForeignWriteTests {
 
 	private static final long HIGH = 5_000_000_000L;
 

@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership.document;
+package dev.sm.internal.ownership.controller;
 
 import java.time.Duration;
 import java.util.Map;
@@ -6,7 +6,8 @@ import java.util.Map;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.internal.ownership.LoadTrackingSettings;
-import dev.sm.internal.ownership.controller.ShardLoadTracker;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.state.SafetyInvariants;
 import dev.sm.internal.ownership.state.ServiceState;
 import dev.sm.shard.ShardLoad;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class KnownLoadsTests {
+class ShardLoadTrackerTests {
 
 	private final ServiceState state = new ServiceState(new ServiceKeys("/sm/orders"), new SafetyInvariants(),
 			Keys.MAX_VALUE_BYTES);
@@ -25,27 +26,27 @@ class KnownLoadsTests {
 
 	@Test
 	void loadsThatOwnersTellAreKnown() {
-		tell("p1", 5, ShardLoad.of("cpu", 3));
+		report("p1", 5, ShardLoad.of("cpu", 3));
 		assertThat(this.loads.at(0)).isEqualTo(Map.of("7", ShardLoad.of("cpu", 3)));
 		assertThat(this.loads.at(1)).isSameAs(this.loads.at(2));
 	}
 
 	@Test
 	void loadOutlivesTheMoveOfItsShardAndFades() {
-		tell("p1", 5, ShardLoad.of(100));
+		report("p1", 5, ShardLoad.of(100));
 		this.loads.at(0);
 		this.state.apply(this.state.keys().status("p1"), null);
 		assertThat(this.loads.at(minutes(1))).isEqualTo(Map.of("7", ShardLoad.of(100)));
-		tell("p2", 6, ShardLoad.of(200));
+		report("p2", 6, ShardLoad.of(200));
 		assertThat(this.loads.at(minutes(1))).isEqualTo(Map.of("7", ShardLoad.of(100)));
 		assertThat(this.loads.at(minutes(3))).isEqualTo(Map.of("7", ShardLoad.of(150)));
 	}
 
 	@Test
-	void loadThatIsNotToldAnyMoreIsForgotten() {
-		tell("p1", 5, ShardLoad.of(100));
+	void loadThatIsNoLongerReportedIsForgotten() {
+		report("p1", 5, ShardLoad.of(100));
 		this.loads.at(0);
-		tell("p1", 5, ShardLoad.none());
+		report("p1", 5, ShardLoad.none());
 		this.loads.at(0);
 		assertThat(this.loads.at(minutes(5) - 1)).hasSize(1);
 		assertThat(this.loads.at(minutes(5))).isEmpty();
@@ -53,7 +54,7 @@ class KnownLoadsTests {
 
 	@Test
 	void loadThatStaysTheSameIsNotForgotten() {
-		tell("p1", 5, ShardLoad.of(100));
+		report("p1", 5, ShardLoad.of(100));
 		this.loads.at(0);
 		assertThat(this.loads.at(minutes(50))).isEqualTo(Map.of("7", ShardLoad.of(100)));
 		this.state.apply(this.state.keys().status("p1"), null);
@@ -63,24 +64,24 @@ class KnownLoadsTests {
 	}
 
 	@Test
-	void loadsArePartialWhereSomeAreNotTold() {
+	void loadsArePartialWhereSomeAreNotReported() {
 		assertThat(this.loads.arePartial()).isFalse();
-		tell("p1", 5, ShardLoad.none());
+		report("p1", 5, ShardLoad.none());
 		this.loads.at(0);
-		assertThat(this.loads.arePartial()).as("nobody tells any").isFalse();
-		tell("p2", "8", 6, ShardLoad.of(1));
+		assertThat(this.loads.arePartial()).as("no load is reported").isFalse();
+		report("p2", "8", 6, ShardLoad.of(1));
 		this.loads.at(0);
 		assertThat(this.loads.arePartial()).isTrue();
-		tell("p1", 5, ShardLoad.of(1));
+		report("p1", 5, ShardLoad.of(1));
 		this.loads.at(0);
 		assertThat(this.loads.arePartial()).isFalse();
 	}
 
-	private void tell(String participant, long epoch, ShardLoad load) {
-		tell(participant, "7", epoch, load);
+	private void report(String participant, long epoch, ShardLoad load) {
+		report(participant, "7", epoch, load);
 	}
 
-	private void tell(String participant, String shard, long epoch, ShardLoad load) {
+	private void report(String participant, String shard, long epoch, ShardLoad load) {
 		StatusDocument status = new StatusDocument("session", 1,
 				StatusDocument.NONE_HELD.with(shard, new StatusDocument.Held(StatusDocument.Stage.HELD, epoch, load)),
 				StatusDocument.NONE_PREPARED, StatusDocument.NONE_QUARANTINED);

@@ -1,20 +1,21 @@
-package dev.sm.internal.ownership.document;
+package dev.sm.internal.ownership.controller;
 
 import java.util.TreeMap;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
-import dev.sm.internal.ownership.controller.AssignmentTransaction;
+import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
+import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.state.SafetyInvariants;
 import dev.sm.internal.ownership.state.ServiceState;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class ChangeTests {
+class AssignmentTransactionTests {
 
 	@Test
 	void takesNoMoreDocumentsThanTheirBytesAllow() {

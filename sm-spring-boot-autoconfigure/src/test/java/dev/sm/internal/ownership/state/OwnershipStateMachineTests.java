@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class ServiceMachineTests {
+class OwnershipStateMachineTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -33,7 +33,7 @@ class ServiceMachineTests {
 		assertThat(this.cluster.trace()).containsExactly("p1 ADD 0 held", "p1 ADD 1 held");
 		assertThat(p1.machine().describe().controller()).isEqualTo("p1");
 		assertThat(p1.machine().describe().shards()).allMatch((shard) -> shard.state() == ShardState.HELD);
-		assertThat(p1.said()).contains(new ServiceAction.Ready());
+		assertThat(p1.actions()).contains(new ServiceAction.Ready());
 	}
 
 	@Test
@@ -102,13 +102,13 @@ class ServiceMachineTests {
 	}
 
 	@Test
-	void liveDuplicateIsTold() {
+	void liveDuplicateIsReported() {
 		this.cluster.start("p1").crash();
 		ScriptedCluster.Member twin = this.cluster.start("p1");
 		this.cluster.pass(Duration.ofSeconds(20));
-		assertThat(twin.said()).isNotEmpty().doesNotContain(new ServiceAction.Duplicate());
+		assertThat(twin.actions()).isNotEmpty().doesNotContain(new ServiceAction.Duplicate());
 		this.cluster.pass(Duration.ofSeconds(6));
-		assertThat(twin.said()).contains(new ServiceAction.Duplicate());
+		assertThat(twin.actions()).contains(new ServiceAction.Duplicate());
 	}
 
 	@Test
@@ -128,7 +128,7 @@ class ServiceMachineTests {
 		p1.heldShards().forEach((shard) -> p1.holdBack("DROP " + shard));
 		p1.cutOff(true);
 		this.cluster.pass(Duration.ofSeconds(25));
-		assertThat(p1.said()).filteredOn(ServiceAction.Interrupt.class::isInstance).hasSize(1000);
+		assertThat(p1.actions()).filteredOn(ServiceAction.Interrupt.class::isInstance).hasSize(1000);
 	}
 
 	@Test
@@ -216,7 +216,7 @@ class ServiceMachineTests {
 		List.of("0", "1").forEach((shard) -> p1.holdBack("DROP " + shard));
 		this.cluster.start("p2");
 		this.cluster.pass(TIMEOUT.plusMillis(200));
-		assertThat(p1.said()).filteredOn(ServiceAction.Exit.class::isInstance).hasSize(1);
+		assertThat(p1.actions()).filteredOn(ServiceAction.Exit.class::isInstance).hasSize(1);
 	}
 
 	@Test
@@ -225,7 +225,7 @@ class ServiceMachineTests {
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		p1.stop(Duration.ofSeconds(10));
 		assertThat(p2.heldShards()).containsExactly("0", "1");
-		assertThat(p1.said()).last().isEqualTo(new ServiceAction.Stopped());
+		assertThat(p1.actions()).last().isEqualTo(new ServiceAction.Stopped());
 		assertThat(p2.machine().describe().controller()).isEqualTo("p2");
 	}
 
@@ -234,9 +234,9 @@ class ServiceMachineTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		SessionValidity session = p1.session();
 		p1.stop(Duration.ofSeconds(10));
-		p1.tell(new ServiceEvent.SessionEnded(session.id(), "this instance stops"));
+		p1.deliver(new ServiceEvent.SessionEnded(session.id(), "this instance stops"));
 		this.cluster.run();
-		assertThat(p1.said()).noneMatch((said) -> said instanceof ServiceAction.Notify notify && notify.warning());
+		assertThat(p1.warnings()).isEmpty();
 	}
 
 	@Test
@@ -245,7 +245,7 @@ class ServiceMachineTests {
 		this.cluster.trace();
 		p1.stop(Duration.ofSeconds(10));
 		assertThat(this.cluster.trace()).containsExactly("p1 DROP 0 held", "p1 DROP 1 held");
-		assertThat(p1.said()).last().isEqualTo(new ServiceAction.Stopped());
+		assertThat(p1.actions()).last().isEqualTo(new ServiceAction.Stopped());
 		assertThat(this.cluster.read("participants/p1")).isEmpty();
 	}
 
@@ -254,9 +254,9 @@ class ServiceMachineTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		p1.holdBack("DROP 0");
 		p1.stop(Duration.ofMillis(300));
-		assertThat(p1.said()).isNotEmpty().doesNotContain(new ServiceAction.Stopped());
+		assertThat(p1.actions()).isNotEmpty().doesNotContain(new ServiceAction.Stopped());
 		this.cluster.pass(Duration.ofMillis(400));
-		assertThat(p1.said()).contains(new ServiceAction.Stopped());
+		assertThat(p1.actions()).contains(new ServiceAction.Stopped());
 	}
 
 	@Test
@@ -282,7 +282,7 @@ class ServiceMachineTests {
 	}
 
 	@Test
-	void movedShardGoesWhereItWasWished() {
+	void movedShardGoesWhereItWasRequested() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		this.cluster.write("moves/0", UserRequests.move("p2"));
