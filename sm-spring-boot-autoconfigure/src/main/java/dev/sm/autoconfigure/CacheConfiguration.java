@@ -1,13 +1,20 @@
 package dev.sm.autoconfigure;
 
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.cache.CacheCodec;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.cache.json.JsonCacheCodec;
+import dev.sm.internal.cache.near.CaffeineNearCaching;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.ApplicationContext;
@@ -16,22 +23,28 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
-/** Configuration of the pools of the sharded cache. */
+/**
+ * Configuration of the pools of the sharded cache. Their beans are lazy, so that an
+ * application that neither configures nor injects a pool opens no connection. The
+ * template of a configured pool is not, so mistakes in its properties fail the start.
+ */
 @Configuration(proxyBeanMethods = false)
 @Import(ShardedTemplateRegistrar.class)
 class CacheConfiguration {
 
-	@Bean(destroyMethod = "close")
+	@Bean
+	@Lazy
 	@ConditionalOnMissingBean(ShardedTemplates.class)
-	Pools shardedTemplates(SmProperties properties, CoordinationStore coordinationStore, ApplicationContext context) {
-		return new PoolsFactory(properties, coordinationStore, context).create();
+	Pools shardedTemplates(SmProperties properties, CoordinationStore store, ApplicationContext context) {
+		return new PoolsFactory(properties, store, context).create();
 	}
 
 	@Bean
+	@Lazy
 	@ConditionalOnSingleCandidate(Pools.class)
 	@ConditionalOnMissingBean
-	PoolMigrations poolMigrations(Pools shardedTemplates) {
-		return shardedTemplates.migrations();
+	PoolMigrations poolMigrations(Pools pools) {
+		return pools.migrations();
 	}
 
 	@Bean
@@ -40,6 +53,33 @@ class CacheConfiguration {
 	@ConditionalOnMissingBean
 	PoolRefresh poolRefresh(Pools pools, ApplicationContext context, CoordinationStore store) {
 		return new ConfiguredPoolRefresh(pools, context, !(store instanceof LocalCoordinationStore));
+	}
+
+	/** Configuration of the JSON codec. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(JsonMapper.class)
+	static class JsonCodecConfiguration {
+
+		@Bean
+		@Lazy
+		@ConditionalOnMissingBean
+		CacheCodec cacheCodec(ObjectProvider<JsonMapper> mapper) {
+			return new JsonCacheCodec(mapper.getIfAvailable(() -> JsonMapper.builder().build()));
+		}
+
+	}
+
+	/** Configuration of near caches. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = "com.github.benmanes.caffeine.cache.Caffeine")
+	static class NearCacheConfiguration {
+
+		@Bean
+		@ConditionalOnMissingBean
+		NearCache.Factory nearCaching() {
+			return CaffeineNearCaching::new;
+		}
+
 	}
 
 }

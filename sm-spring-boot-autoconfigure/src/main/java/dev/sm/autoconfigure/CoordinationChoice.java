@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
@@ -87,18 +88,14 @@ public record CoordinationChoice(CoordinationType type, boolean explicit, String
 		return Optional.empty();
 	}
 
-	/**
-	 * Returns the name of a store for messages.
-	 * @param store the store
-	 * @param context has the configuration and the beans
-	 * @return the name of its type, or of its class if the application defines it
-	 */
-	public static String describe(CoordinationStore store, ApplicationContext context) {
+	static StoreDescription describe(CoordinationStore store, ApplicationContext context) {
 		if (store instanceof LocalCoordinationStore) {
-			return text(CoordinationType.LOCAL);
+			return new StoreDescription(text(CoordinationType.LOCAL), true);
 		}
 		CoordinationType type = of(context).type();
-		return (type != CoordinationType.LOCAL) ? text(type) : store.getClass().getSimpleName();
+		// another store where local is selected is the application's own bean
+		return new StoreDescription((type != CoordinationType.LOCAL) ? text(type) : store.getClass().getSimpleName(),
+				false);
 	}
 
 	/**

@@ -2,17 +2,15 @@ package dev.sm.autoconfigure;
 
 import java.util.UUID;
 
-import dev.sm.autoconfigure.properties.PropertyChecks;
-import dev.sm.autoconfigure.properties.SmProperties;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Default names of the service and of this instance.
+ * Default name of this instance.
  */
-public final class Identity {
+final class Identity {
 
 	private static final String APPLICATION = "application";
 
@@ -21,40 +19,8 @@ public final class Identity {
 	private Identity() {
 	}
 
-	/**
-	 * Returns the service whose shards the application owns.
-	 * @param properties the configuration
-	 * @param environment has the application's name
-	 * @return {@code sm.service}, else the application's name
-	 */
-	public static String service(SmProperties properties, Environment environment) {
-		String service = properties.service();
-		if (StringUtils.hasText(service)) {
-			return service;
-		}
-		String name = applicationName(environment);
-		PropertyChecks.checkService("spring.application.name", name);
-		return name;
-	}
-
-	/**
-	 * Whether neither the service nor the application has a configured name.
-	 * @param properties the configuration
-	 * @param environment has the application's name
-	 * @return whether it uses the default name of all unnamed applications
-	 */
-	public static boolean isUnnamed(SmProperties properties, Environment environment) {
-		return !StringUtils.hasText(properties.service())
-				&& !StringUtils.hasText(environment.getProperty("spring.application.name"));
-	}
-
-	/**
-	 * Returns the unique id of this instance.
-	 * @param configured {@code sm.participant.id}
-	 * @param environment has the application's name
-	 * @return the configured id, else the application's name and a random part
-	 */
-	public static String participantId(@Nullable String configured, Environment environment) {
+	/** The configured id, else the application's name and a random part. */
+	static String participantId(@Nullable String configured, Environment environment) {
 		if (StringUtils.hasText(configured)) {
 			return configured;
 		}

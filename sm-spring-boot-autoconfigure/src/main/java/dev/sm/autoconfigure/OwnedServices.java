@@ -27,12 +27,12 @@ import org.springframework.context.ConfigurableApplicationContext;
  * @param settings the settings of each service
  * @param refreshIntervals how often each handler is asked for its shards, by service
  */
-public record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refreshIntervals) {
+record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refreshIntervals) {
 
 	static OwnedServices of(SmProperties properties, ConfigurableApplicationContext context) {
 		ShardsProperties own = properties.shards();
 		List<ServiceSettings> services = new ArrayList<>();
-		String name = Identity.service(properties, context.getEnvironment());
+		String name = properties.determineService(context.getEnvironment());
 		Set<String> named = ShardHandlers.servicesWithNamedShards(context.getBeanFactory(), name);
 		services.add(service(name, own, ShardsProperties.Service.NONE, properties.balance(), named));
 		if (properties.pushgateway().enabled()) {
@@ -69,16 +69,6 @@ public record OwnedServices(List<ServiceSettings> settings, Map<String, Duration
 				balance.tolerance(), balance.recoveryGrace(), balance.zoneSpread(),
 				new LoadTrackingSettings(balance.loadHalfLife(), balance.loadMaxAge(), balance.coolDown()))
 			.withMaxRemoval(Optional.ofNullable(service.maxRemoval()).orElse(own.maxRemoval()));
-	}
-
-	/** The names of the services. */
-	public List<String> names() {
-		return this.settings.stream().map(ServiceSettings::service).toList();
-	}
-
-	/** The number of fixed shards of each service, by its name. */
-	public Map<String, Integer> counts() {
-		return this.settings.stream().collect(Collectors.toMap(ServiceSettings::service, ServiceSettings::count));
 	}
 
 }

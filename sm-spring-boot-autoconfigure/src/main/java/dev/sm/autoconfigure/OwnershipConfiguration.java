@@ -7,6 +7,7 @@ import dev.sm.autoconfigure.properties.ProgramChecks;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.StoreDecorator;
+import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.ownership.OwnershipSettings;
@@ -27,15 +28,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/**
- * Configuration of shard ownership and of the router to the owners. Its beans are lazy:
- * {@link OwnershipLifecycle} creates them if the application uses ownership.
- */
+/** Configuration of shard ownership and of the router to the owners. */
 @Configuration(proxyBeanMethods = false)
-@Lazy
 @Import(StatesConfiguration.class)
 class OwnershipConfiguration {
 
@@ -45,9 +41,17 @@ class OwnershipConfiguration {
 
 	private final ConfigurableApplicationContext context;
 
+	private final String service;
+
 	OwnershipConfiguration(SmProperties properties, ConfigurableApplicationContext context) {
 		this.properties = properties;
 		this.context = context;
+		this.service = properties.determineService(context.getEnvironment());
+	}
+
+	@Bean
+	StoreDescription storeDescription(CoordinationStore store) {
+		return CoordinationChoice.describe(store, this.context);
 	}
 
 	@Bean
@@ -65,60 +69,48 @@ class OwnershipConfiguration {
 		return OwnedServices.of(this.properties, this.context);
 	}
 
-	@Bean(destroyMethod = "close")
+	@Bean
 	@ConditionalOnMissingBean
-	ShardingRuntime ownershipDriver(CoordinationStore coordinationStore, OwnershipSettings ownershipSettings,
-			OwnedServices ownedServices, ObjectProvider<StoreDecorator> decorators,
-			OwnershipLifecycle ownershipLifecycle, Environment environment) {
-		CoordinationStore decorated = decorators.stream()
-			.reduce(coordinationStore, (inner, outer) -> outer.decorate(inner), (one, other) -> other);
-		ShardingRuntime driver = new ShardingRuntime(decorated, ownershipSettings, ownedServices.settings(),
-				HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
-		ownershipLifecycle.created(driver);
-		return driver;
+	ShardingRuntime shardingRuntime(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
+			ObjectProvider<StoreDecorator> decorator, Environment environment) {
+		return new ShardingRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store), settings,
+				services.settings(), HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
 	}
 
 	@Bean
-	ShardScheduling shardScheduling(ShardingRuntime ownershipDriver, OwnershipSettings ownershipSettings,
-			OwnedServices ownedServices, ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
+	ShardScheduling shardScheduling(ShardingRuntime runtime, OwnedServices services,
+			ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
 			ObjectProvider<ObservationRegistry> observations) {
-		ShardScheduling scheduling = new ShardScheduling(ownershipDriver, ownedServices, builders, observations);
-		ownedServices.refreshIntervals()
-			.forEach((service, interval) -> ownershipDriver
-				.addListener(new ShardRefreshTimer(ownershipDriver.manager(service), ownershipSettings.participantId(),
-						interval, scheduling::scheduler)));
+		ShardScheduling scheduling = new ShardScheduling(runtime, services, builders, observations);
+		services.refreshIntervals()
+			.forEach((service, interval) -> runtime.addListener(new ShardRefreshTimer(runtime.manager(service),
+					runtime.participantId(), interval, scheduling::scheduler)));
 		return scheduling;
 	}
 
 	@Bean
-	@Lazy(false)
-	OwnershipLifecycle ownershipLifecycle(ObjectProvider<ShardCallInterceptor> interceptors) {
-		return new OwnershipLifecycle(this.properties, this.context, () -> callbacks(interceptors));
-	}
-
-	private ShardCallbacks callbacks(ObjectProvider<ShardCallInterceptor> interceptors) {
-		String service = Identity.service(this.properties, this.context.getEnvironment());
-		return new ShardCallbacks(this.context.getBeanFactory(), service, interceptors,
-				this.context.getBean(ShardScheduling.class), this.context.getBean(ShardStates.class),
-				ProgramChecks.urls(this.properties.shards(), service));
+	OwnershipLifecycle ownershipLifecycle(ShardingRuntime runtime, ShardStates states, ShardScheduling scheduling,
+			ObjectProvider<ShardCallInterceptor> interceptors) {
+		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors,
+				scheduling, states, ProgramChecks.urls(this.properties.shards(), this.service));
+		return new OwnershipLifecycle(this.properties, this.context, runtime, states, callbacks);
 	}
 
 	@Bean
-	@Lazy(false)
-	PreStopDelay stopDelay(ObjectProvider<ApplicationAvailability> availability) {
+	PreStopDelay preStopDelay(ObjectProvider<ApplicationAvailability> availability) {
 		return new PreStopDelay(this.properties.participant().stopDelay(), this.context, availability);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ShardManager shardManager(ShardingRuntime ownershipDriver, Environment environment) {
-		return ownershipDriver.manager(Identity.service(this.properties, environment));
+	ShardManager shardManager(ShardingRuntime runtime) {
+		return runtime.manager(this.service);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean(ShardRouter.class)
-	DefaultShardRouter shardRouter(ShardManager shardManager, OwnedServices ownedServices) {
-		return new DefaultShardRouter(shardManager, ownedServices.counts());
+	DefaultShardRouter shardRouter(ShardManager manager, ShardingRuntime runtime) {
+		return new DefaultShardRouter(manager, runtime.configuredCounts());
 	}
 
 }

@@ -6,6 +6,7 @@ import dev.sm.internal.cache.bootstrap.Pools;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -24,10 +25,10 @@ class PoolRefreshConfiguration {
 	private static final Logger logger = LoggerFactory.getLogger(PoolRefresh.class);
 
 	@Bean
-	ApplicationListener<EnvironmentChangeEvent> poolRefreshListener(PoolRefresh refresh) {
+	ApplicationListener<EnvironmentChangeEvent> poolRefreshListener(ObjectProvider<PoolRefresh> refresh) {
 		return (event) -> {
 			if (event.getKeys().stream().anyMatch(PoolRefreshConfiguration::concerns)) {
-				refresh(refresh);
+				refresh(refresh.getObject());
 			}
 		};
 	}

@@ -59,7 +59,7 @@ final class ShardCallbacks {
 	}
 
 	/** Returns whether there is any, so that this instance may own shards. */
-	boolean registerWith(ShardingRuntime driver) {
+	boolean registerWith(ShardingRuntime runtime) {
 		ShardHandlers handlers = ShardHandlers.of(this.beanFactory, this.defaultService, this.scheduling::of,
 				this.states);
 		this.scheduling.show(handlers.scheduledTasks());
@@ -71,21 +71,21 @@ final class ShardCallbacks {
 				throw new DuplicateShardHandlerException(service, List.of(handler.toString(), program.toString()));
 			}
 		});
-		driver.services()
+		runtime.services()
 			.stream()
 			.filter((service) -> !callbacks.containsKey(service))
 			.filter((service) -> callbacks.isEmpty() || !service.equals(this.defaultService))
 			.forEach(ShardCallbacks::logNoHandler);
 		callbacks.forEach((service, callback) -> {
-			if (!driver.services().contains(service)) {
-				throw new UnknownServiceException(service, callback, driver.services());
+			if (!runtime.services().contains(service)) {
+				throw new UnknownServiceException(service, callback, runtime.services());
 			}
-			driver.register(service, intercepted(callback));
+			runtime.register(service, intercepted(callback));
 		});
 		return !callbacks.isEmpty();
 	}
 
-	static void logNoHandler(String service) {
+	private static void logNoHandler(String service) {
 		logger.info("Service '{}' has no @ShardHandler bean in this application, so "
 				+ "this instance owns none of its shards", service);
 	}

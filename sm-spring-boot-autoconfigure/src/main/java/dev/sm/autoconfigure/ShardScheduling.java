@@ -30,7 +30,7 @@ import org.springframework.scheduling.config.Task;
  */
 final class ShardScheduling implements ScheduledTaskHolder, DisposableBean {
 
-	private final ShardingRuntime driver;
+	private final ShardingRuntime runtime;
 
 	private final OwnedServices services;
 
@@ -42,10 +42,10 @@ final class ShardScheduling implements ScheduledTaskHolder, DisposableBean {
 
 	private @Nullable SimpleAsyncTaskScheduler scheduler;
 
-	ShardScheduling(ShardingRuntime driver, OwnedServices services,
+	ShardScheduling(ShardingRuntime runtime, OwnedServices services,
 			ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
 			ObjectProvider<ObservationRegistry> observations) {
-		this.driver = driver;
+		this.runtime = runtime;
 		this.services = services;
 		this.builders = builders;
 		this.observations = observations;
@@ -73,7 +73,7 @@ final class ShardScheduling implements ScheduledTaskHolder, DisposableBean {
 			.findFirst()
 			.orElseThrow();
 		return new Scheduling(scheduler(), this.observations.getIfUnique(() -> ObservationRegistry.NOOP),
-				this.driver.runs(service), timeout.multipliedBy(9).dividedBy(10));
+				this.runtime.runs(service), timeout.multipliedBy(9).dividedBy(10));
 	}
 
 	void show(List<Task> scheduled) {

@@ -8,6 +8,7 @@ import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -42,7 +43,9 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 		Set<String> pools = new LinkedHashSet<>(
 				Binder.get(this.environment).bind("sm.cache.pools", POOLS).orElse(Map.of()).keySet());
 		if (pools.isEmpty()) {
-			register(DefaultPool.NAME, true, true, registry);
+			boolean connected = ((ListableBeanFactory) this.beanFactory)
+				.getBeanNamesForType(NodeConnectionDetails.class, true, false).length > 0;
+			register(DefaultPool.NAME, true, !connected, registry);
 		}
 		for (String pool : pools) {
 			boolean unqualified = pools.size() == 1 || DefaultPool.NAME.equals(pool)

@@ -5,14 +5,15 @@ import java.util.Set;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.Ordered;
@@ -22,20 +23,23 @@ import org.springframework.core.Ordered;
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration
-@Conditional(OnEnabledCondition.class)
+// matches every value but "false", so that a typing error fails the start and does not
+// disable sm
+@ConditionalOnProperty(name = "sm.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(SmProperties.class)
 @Import({ UnknownPropertiesRegistrar.class, LocalCoordinationConfiguration.class, JdbcCoordinationConfiguration.class,
 		RedisCoordinationConfiguration.class, EtcdCoordinationConfiguration.class,
 		ConsulCoordinationConfiguration.class, RaftCoordinationConfiguration.class, OwnershipConfiguration.class,
-		JsonCodecConfiguration.class, NearCacheConfiguration.class, RedisNodesConfiguration.class,
-		JdbcNodesConfiguration.class, CacheConfiguration.class, PoolRefreshConfiguration.class })
+		RedisNodesConfiguration.class, JdbcNodesConfiguration.class, CacheConfiguration.class,
+		PoolRefreshConfiguration.class })
 @ImportRuntimeHints(SmRuntimeHints.class)
 public final class SmAutoConfiguration {
 
-	/**
-	 * Fails the start if Spring Cloud LoadBalancer is missing for configured services.
-	 */
 	SmAutoConfiguration(SmProperties properties, ApplicationContext context) {
+		if (!properties.enabled()) {
+			throw InvalidPropertyException.of("sm.enabled", context.getEnvironment().getProperty("sm.enabled"),
+					"true or false");
+		}
 		Set<String> services = properties.routing().services().keySet();
 		if (!services.isEmpty() && !ClientLibrary.LOAD_BALANCER.isPresent(context.getClassLoader())) {
 			throw ClientLibrary.LOAD_BALANCER.missing("sm.routing.services", services.iterator().next());

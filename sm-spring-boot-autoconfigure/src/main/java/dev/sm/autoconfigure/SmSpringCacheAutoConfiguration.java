@@ -5,7 +5,9 @@ import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.cache.CacheCodec;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.cache.spring.ShardedCacheManager;
 import dev.sm.internal.operations.metrics.ShardedCacheMeters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -59,8 +61,8 @@ public final class SmSpringCacheAutoConfiguration {
 		CacheProperties cache = properties.cache();
 		List<String> own = AutoConfigurationPackages.has(beanFactory) ? AutoConfigurationPackages.get(beanFactory)
 				: List.of();
-		LazyTypedCodec codec = new LazyTypedCodec(() -> mapper.getIfAvailable(() -> JsonMapper.builder().build()), own,
-				cache.spring().trustedPackages());
+		CacheCodec codec = JsonCacheCodec.typed(mapper.getIfAvailable(() -> JsonMapper.builder().build()),
+				Stream.concat(own.stream(), cache.spring().trustedPackages().stream()).toList());
 		return new SpringCaches(cache, templates, environment).manager(codec);
 	}
 

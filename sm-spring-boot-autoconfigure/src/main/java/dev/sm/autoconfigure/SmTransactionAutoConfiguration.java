@@ -9,7 +9,7 @@ import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
 import dev.sm.internal.ownership.ShardCallInterceptor;
-import dev.sm.shard.Shard;
+import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -39,16 +39,15 @@ import org.springframework.transaction.PlatformTransactionManager;
 @ConditionalOnBean({ SmProperties.class, PlatformTransactionManager.class })
 public final class SmTransactionAutoConfiguration {
 
-	/**
-	 * Created when another bean injects it. Like JDBC templates, it waits for the scripts
-	 * that create tables.
-	 */
+	/** Lazy, so that its table is created only if a bean injects it. */
 	@Bean
 	@Lazy
+
 	@ConditionalOnSingleCandidate(DataSource.class)
 	@ConditionalOnMissingBean(FencedTransactions.class)
 	JdbcFencedTransactions fencedTransactions(DataSource dataSource, PlatformTransactionManager transactionManager,
 			ObjectProvider<JdbcOperations> templates, SmProperties properties) {
+		// Boot runs schema scripts before it creates a JDBC template
 		templates.stream().forEach((template) -> {
 		});
 		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(
@@ -62,15 +61,8 @@ public final class SmTransactionAutoConfiguration {
 	 */
 	@Bean
 	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beanFactory) {
-		return ShardCallInterceptor.beforeAdd((shard) -> raise(beanFactory, shard));
-	}
-
-	private static void raise(ConfigurableListableBeanFactory beanFactory, Shard shard) {
-		for (String name : beanFactory.getBeanNamesForType(JdbcFencedTransactions.class, true, false)) {
-			if (beanFactory.containsSingleton(name)) {
-				beanFactory.getBean(name, JdbcFencedTransactions.class).raise(shard);
-			}
-		}
+		return ShardCallInterceptor.beforeAdd((shard) -> CreatedBeans.of(beanFactory, JdbcFencedTransactions.class)
+			.forEach((transactions) -> transactions.raise(shard)));
 	}
 
 }

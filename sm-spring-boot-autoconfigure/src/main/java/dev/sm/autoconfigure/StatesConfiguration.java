@@ -43,7 +43,6 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Configuration of the transfer of a shard's state from one owner to the next. */
 @Configuration(proxyBeanMethods = false)
-@Lazy
 class StatesConfiguration {
 
 	private static final String STORE = "sm.shards.state-store";
@@ -84,11 +83,14 @@ class StatesConfiguration {
 		return new PoolStates(() -> pools.get(place));
 	}
 
-	/** Of a general type, so that its HTTP library loads only when it is used. */
+	/**
+	 * Lazy and of a general type, so that its HTTP library loads only without a web
+	 * server.
+	 */
 	@Bean(SERVER)
-	AutoCloseable shardStateServer(ShardStates shardStates, SmProperties properties, Environment environment) {
-		return new StateServer(shardStates,
-				() -> ParticipantAddress.host(properties.participant().address(), environment));
+	@Lazy
+	AutoCloseable shardStateServer(ShardStates states, SmProperties properties, Environment environment) {
+		return new StateServer(states, () -> ParticipantAddress.host(properties.participant().address(), environment));
 	}
 
 	static boolean usesWebServer(@Nullable URI address, ApplicationContext context) {

@@ -7,7 +7,6 @@ import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.near.CaffeineNearCaching;
-import dev.sm.internal.operations.metrics.PoolMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
@@ -35,7 +34,7 @@ class NearCacheWiringTests {
 					ShardedTemplates pools = context.getBean(ShardedTemplates.class);
 					pools.get("p").set("k", "v");
 					MeterRegistry registry = context.getBean(MeterRegistry.class);
-					context.getBean(PoolMetrics.class).bindTo(registry);
+
 					await().until(() -> {
 						pools.get("p").get("k", String.class);
 						return registry.get("sm.cache.near.reads").tag("result", "hit").functionCounter().count() > 0;

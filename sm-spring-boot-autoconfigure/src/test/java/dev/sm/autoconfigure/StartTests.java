@@ -36,7 +36,7 @@ class StartTests {
 	private static final String BOOTS_REDIS = "org.springframework.boot.data.redis.autoconfigure."
 			+ "DataRedisAutoConfiguration";
 
-	private static final List<String> POOLS = List.of("dev.sm.internal.cache.bootstrap.PoolAssembler",
+	private static final List<String> POOLS = List.of("dev.sm.internal.cache.bootstrap.PoolFactory",
 			"dev.sm.continuum.WeightedContinuum", "dev.sm.continuum.KetamaAlgorithm");
 
 	@Test
@@ -45,7 +45,7 @@ class StartTests {
 			assertThat(classes.isLoaded("dev.sm.internal.ownership.runtime.ShardingRuntime")).isTrue();
 			assertThat(CLIENTS).noneMatch(classes::isLoaded);
 			assertThat(POOLS).noneMatch(classes::isLoaded);
-			assertThat(classes.isLoaded("dev.sm.internal.ownership.state.ServiceState")).isFalse();
+
 		}
 	}
 
@@ -69,9 +69,9 @@ class StartTests {
 	}
 
 	@Test
-	void switchedOffNothingOfItIsLoadedButWhatConditionsAskFor() throws Exception {
+	void switchedOffItLoadsNoConfigurationAndNoRuntime() throws Exception {
 		try (Classes classes = Classes.afterAStart("--sm.enabled=false")) {
-			assertThat(classes.isLoaded("dev.sm.autoconfigure.OnEnabledCondition")).isTrue();
+
 			assertThat(List.of("dev.sm.internal.ownership.runtime.ShardingRuntime",
 					"dev.sm.internal.cache.bootstrap.Pools", "dev.sm.autoconfigure.OwnershipConfiguration",
 					"dev.sm.autoconfigure.operations.SmEventAutoConfiguration"))

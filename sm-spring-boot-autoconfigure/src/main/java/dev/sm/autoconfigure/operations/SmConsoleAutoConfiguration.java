@@ -8,15 +8,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-import dev.sm.autoconfigure.CoordinationChoice;
-import dev.sm.autoconfigure.Identity;
-import dev.sm.autoconfigure.Managers;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.coordination.CoordinationStore;
 import dev.sm.event.OperatorLog;
+import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.operations.console.ConsoleAddress;
 import dev.sm.internal.operations.console.ConsoleController;
@@ -43,7 +40,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -75,14 +71,14 @@ public final class SmConsoleAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ConsoleSource consoleSource(ShardingRuntime driver, OwnershipSettings settings, CoordinationStore store,
-			ApplicationContext context, ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations,
-			Timeline timeline, NodeTraffic traffic, SmProperties properties) {
-		String type = CoordinationChoice.describe(store, context);
+	ConsoleSource consoleSource(ShardingRuntime driver, OwnershipSettings settings, StoreDescription store,
+			ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations, Timeline timeline,
+			NodeTraffic traffic, SmProperties properties) {
+		String type = store.type();
 		boolean affinity = properties.shards().ownership() == OwnershipMode.AFFINITY;
 		Supplier<SessionState> session = () -> session(driver.status(), settings.participantId(), type, affinity);
-		return new LiveSource(session, () -> Managers.of(driver), templates, migrations.getIfAvailable(), timeline,
-				traffic, addresses(properties), System::currentTimeMillis);
+		return new LiveSource(session, driver::managers, templates, migrations.getIfAvailable(), timeline, traffic,
+				addresses(properties), System::currentTimeMillis);
 	}
 
 	/**
@@ -111,7 +107,7 @@ public final class SmConsoleAutoConfiguration {
 	ConsoleDriver consoleDriver(ConsoleSource source, SmProperties properties, Environment environment) {
 		Map<String, Object> hello = new LinkedHashMap<>();
 		hello.put("application", environment.getProperty("spring.application.name", "application"));
-		hello.put("service", Identity.service(properties, environment));
+		hello.put("service", properties.determineService(environment));
 		hello.put("readOnly", properties.console().readOnly());
 		return new ConsoleDriver(source, hello, Clock.systemUTC());
 	}
@@ -135,7 +131,7 @@ public final class SmConsoleAutoConfiguration {
 	ConsoleController consoleController(ConsoleDriver console, ShardingRuntime driver, ShardedTemplates templates,
 			ShardRouter router, ObjectProvider<PoolMigrations> migrations, SmProperties properties,
 			ObjectProvider<OperatorLog> log, Timeline timeline) {
-		Supplier<Map<String, ShardManager>> services = () -> Managers.of(driver);
+		Supplier<Map<String, ShardManager>> services = driver::managers;
 		Operations operations = properties.console().readOnly() ? null
 				: new Operations(services, migrations.getIfAvailable(), log.getIfAvailable(() -> OperatorLog.NONE));
 		boolean secured = ClassUtils.isPresent(SECURITY, getClass().getClassLoader());

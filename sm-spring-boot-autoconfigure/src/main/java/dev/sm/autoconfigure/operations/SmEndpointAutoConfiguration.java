@@ -2,7 +2,6 @@ package dev.sm.autoconfigure.operations;
 
 import java.time.Instant;
 
-import dev.sm.autoconfigure.Managers;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
@@ -52,7 +51,7 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ContinuumEndpoint continuumEndpoint(ShardedTemplates templates) {
+	ContinuumEndpoint continuumEndpoint(@Lazy ShardedTemplates templates) {
 		return new ContinuumEndpoint(templates);
 	}
 
@@ -66,8 +65,8 @@ public final class SmEndpointAutoConfiguration {
 			Long since = (seen != null) ? seen.since(service, shard) : null;
 			return (since != null) ? Instant.ofEpochMilli(since) : null;
 		}, (service, key) -> shardFor(router.getObject().forService(service), key));
-		return new ShardsEndpoint(() -> Managers.of(driver), log.getIfAvailable(() -> OperatorLog.NONE),
-				operators(properties), knowledge);
+		return new ShardsEndpoint(driver::managers, log.getIfAvailable(() -> OperatorLog.NONE), operators(properties),
+				knowledge);
 	}
 
 	private static String shardFor(ShardRouter router, String key) {
@@ -83,7 +82,7 @@ public final class SmEndpointAutoConfiguration {
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnBean(PoolMigrations.class)
 	@ConditionalOnMissingBean
-	MigrationEndpoint migrationEndpoint(ShardedTemplates templates, PoolMigrations migrations,
+	MigrationEndpoint migrationEndpoint(@Lazy ShardedTemplates templates, @Lazy PoolMigrations migrations,
 			ObjectProvider<OperatorLog> log, SmProperties properties) {
 		return new MigrationEndpoint(templates::names, migrations, log.getIfAvailable(() -> OperatorLog.NONE),
 				operators(properties));

@@ -4,9 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import dev.sm.autoconfigure.DriverWiring;
-import dev.sm.autoconfigure.Managers;
-import dev.sm.autoconfigure.OwnershipLifecycle;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.event.OperatorLog;
@@ -19,7 +16,7 @@ import dev.sm.internal.operations.event.PoolEvents;
 import dev.sm.internal.operations.event.PublishedOperatorLog;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.observation.ObservedHandoffs;
-import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -40,7 +37,6 @@ import org.springframework.util.ClassUtils;
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = { SmAutoConfiguration.class, SmObservationAutoConfiguration.class })
 @ConditionalOnBean(SmProperties.class)
-@Lazy
 public final class SmEventAutoConfiguration {
 
 	private static final String AUDIT = "org.springframework.boot.actuate.audit.AuditEvent";
@@ -60,17 +56,16 @@ public final class SmEventAutoConfiguration {
 		return new Timeline(System::currentTimeMillis);
 	}
 
+	/** Never lazy, because nothing injects it. */
 	@Bean
+	@Lazy(false)
 	@ConditionalOnMissingBean
-	OwnershipEvents ownershipEvents(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
-			AsyncEventPublisher smEvents, Timeline smTimeline, ObjectProvider<HandoffListener> listeners) {
-		return new OwnershipEvents(ownershipSettings.participantId(), () -> Managers.of(ownershipLifecycle.driver()),
-				smEvents, smTimeline, System::currentTimeMillis, listeners.orderedStream().toList());
-	}
-
-	@Bean
-	DriverWiring ownershipEventsWiring(OwnershipEvents ownershipEvents) {
-		return (driver) -> driver.addListener(ownershipEvents::changed);
+	OwnershipEvents ownershipEvents(ShardingRuntime runtime, AsyncEventPublisher publisher, Timeline timeline,
+			ObjectProvider<HandoffListener> listeners) {
+		OwnershipEvents events = new OwnershipEvents(runtime.participantId(), runtime::managers, publisher, timeline,
+				System::currentTimeMillis, listeners.orderedStream().toList());
+		runtime.addListener(events::changed);
+		return events;
 	}
 
 	@Bean

@@ -1,18 +1,16 @@
 package dev.sm.autoconfigure.operations;
 
-import dev.sm.autoconfigure.CoordinationChoice;
-import dev.sm.autoconfigure.Managers;
-import dev.sm.autoconfigure.OwnershipLifecycle;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.operations.health.SmCacheHealthIndicator;
 import dev.sm.internal.operations.health.SmHealthIndicator;
-import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.lifecycle.CreatedBeans;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.ShardStates;
 
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -22,7 +20,6 @@ import org.springframework.boot.data.redis.health.DataRedisHealthIndicator;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -44,18 +41,15 @@ public final class SmHealthAutoConfiguration {
 	@Bean
 	@ConditionalOnEnabledHealthIndicator("sm")
 	@ConditionalOnMissingBean(name = "smHealthIndicator")
-	SmHealthIndicator smHealthIndicator(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
-			CoordinationStore coordinationStore, ObjectProvider<ShardStates> states, ApplicationContext context) {
-		return new SmHealthIndicator(CoordinationChoice.describe(coordinationStore, context),
-				ownershipSettings.participantId(), () -> ownershipLifecycle.driver().status(),
-				() -> Managers.of(ownershipLifecycle.driver()), () -> states.getObject().details());
+	SmHealthIndicator smHealthIndicator(StoreDescription store, ShardingRuntime runtime, ShardStates states) {
+		return new SmHealthIndicator(store, runtime, states);
 	}
 
 	@Bean
 	@ConditionalOnEnabledHealthIndicator("sm-cache")
 	@ConditionalOnMissingBean(name = "smCacheHealthIndicator")
-	SmCacheHealthIndicator smCacheHealthIndicator(ShardedTemplates shardedTemplates) {
-		return new SmCacheHealthIndicator(shardedTemplates);
+	SmCacheHealthIndicator smCacheHealthIndicator(ConfigurableListableBeanFactory beans) {
+		return new SmCacheHealthIndicator(() -> CreatedBeans.of(beans, ShardedTemplates.class).stream().findFirst());
 	}
 
 	/**

@@ -1,12 +1,12 @@
 package dev.sm.autoconfigure.operations;
 
-import dev.sm.autoconfigure.OwnedServices;
-import dev.sm.autoconfigure.OwnershipLifecycle;
+import java.util.List;
+
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
-import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.operations.metrics.CacheMetrics;
 import dev.sm.internal.operations.metrics.HandlerMetrics;
@@ -15,12 +15,13 @@ import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.operations.metrics.PoolMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
 import dev.sm.internal.operations.metrics.StoreMetrics;
-import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -28,7 +29,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /**
@@ -44,11 +44,8 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	OwnershipMetrics ownershipMetrics(OwnershipLifecycle ownershipLifecycle, OwnershipSettings ownershipSettings,
-			OwnedServices ownedServices) {
-		return new OwnershipMetrics(ownershipSettings.participantId(), ownedServices.names(),
-				() -> ownershipLifecycle.driver().status(), (service) -> ownershipLifecycle.driver().manager(service),
-				(service) -> ownershipLifecycle.driver().lateDrops(service));
+	OwnershipMetrics ownershipMetrics(ShardingRuntime runtime) {
+		return new OwnershipMetrics(runtime);
 	}
 
 	@Bean
@@ -63,16 +60,30 @@ public final class SmMetricsAutoConfiguration {
 		return new CacheMetrics();
 	}
 
+	/**
+	 * Binds the meters of pools when their lazy bean is created. A binder bean would
+	 * create it.
+	 */
 	@Bean
-	@ConditionalOnMissingBean
-	PoolMetrics poolMetrics(ShardedTemplates shardedTemplates, ObjectProvider<PoolMigrations> migrations) {
-		return new PoolMetrics(shardedTemplates, migrations.getIfAvailable());
+	static BeanPostProcessor poolMetricsPostProcessor(ObjectProvider<MeterRegistry> registry) {
+		return new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				if (bean instanceof ShardedTemplates templates) {
+					registry.ifUnique(new PoolMetrics(templates,
+							(bean instanceof Pools pools) ? pools.migrations() : null)::bindTo);
+				}
+				return bean;
+			}
+
+		};
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	HandoffMetrics handoffMetrics(OwnedServices ownedServices) {
-		return new HandoffMetrics(ownedServices.names());
+	HandoffMetrics handoffMetrics(ShardingRuntime runtime) {
+		return new HandoffMetrics(List.copyOf(runtime.services()));
 	}
 
 	@Bean
@@ -82,9 +93,8 @@ public final class SmMetricsAutoConfiguration {
 	}
 
 	@Bean
-	@Lazy
-	StoreDecorator timedStore(StoreMetrics storeMetrics) {
-		return storeMetrics::timed;
+	StoreDecorator timedStore(StoreMetrics metrics) {
+		return metrics::timed;
 	}
 
 	/**

@@ -13,7 +13,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /**
@@ -25,25 +24,24 @@ import org.springframework.core.Ordered;
 		afterName = "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration")
 @ConditionalOnClass(ObservationRegistry.class)
 @ConditionalOnBean({ SmProperties.class, ObservationRegistry.class })
-@Lazy
 public final class SmObservationAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedNodes observedNodes(ObservationRegistry observationRegistry) {
-		return new ObservedNodes(observationRegistry);
+	ObservedNodes observedNodes(ObservationRegistry registry) {
+		return new ObservedNodes(registry);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedHandlers observedHandlers(ObservationRegistry observationRegistry) {
-		return new ObservedHandlers(observationRegistry);
+	ObservedHandlers observedHandlers(ObservationRegistry registry) {
+		return new ObservedHandlers(registry);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedHandoffs observedHandoffs(ObservationRegistry observationRegistry) {
-		return new ObservedHandoffs(observationRegistry);
+	ObservedHandoffs observedHandoffs(ObservationRegistry registry) {
+		return new ObservedHandoffs(registry);
 	}
 
 }

@@ -29,7 +29,4 @@ public record BalanceProperties(@Nullable Integer maxMovesInFlight, @DefaultValu
 		@DefaultValue("2m") Duration loadHalfLife, @DefaultValue("5m") Duration loadMaxAge,
 		@DefaultValue("5m") Duration coolDown) {
 
-	static final BalanceProperties DEFAULTS = new BalanceProperties(null, 0.1, Duration.ZERO, true,
-			Duration.ofMinutes(2), Duration.ofMinutes(5), Duration.ofMinutes(5));
-
 }

@@ -27,10 +27,6 @@ import org.springframework.util.unit.DataSize;
 public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultValue Spring spring,
 		@DefaultValue Map<String, Cache> caches, @DefaultValue Jdbc jdbc) {
 
-	static final CacheProperties DEFAULTS = new CacheProperties(Map.of(),
-			new Spring(null, null, null, true, true, false, List.of()), Map.of(),
-			new Jdbc(null, 8, Duration.ofMinutes(1)));
-
 	/**
 	 * Settings of database nodes.
 	 *

@@ -21,8 +21,6 @@ public record ConsoleProperties(@DefaultValue("false") boolean enabled, @Default
 
 	private static final Pattern PATH = Pattern.compile("(/[\\p{Alnum}._~-]+)+");
 
-	static final ConsoleProperties DEFAULTS = new ConsoleProperties(false, "/sm/console", true, "SM_OPERATOR");
-
 	public ConsoleProperties {
 		if (!PATH.matcher(path).matches()) {
 			throw InvalidPropertyException.of("sm.console.path", path,

@@ -24,11 +24,6 @@ public record CoordinationProperties(@Nullable CoordinationType type, @DefaultVa
 		@DefaultValue("10s") Duration sessionTtl, @DefaultValue("60s") Duration startTimeout, @DefaultValue Jdbc jdbc,
 		@DefaultValue Etcd etcd, @DefaultValue Raft raft) {
 
-	static final CoordinationProperties DEFAULTS = new CoordinationProperties(null, "/sm", Duration.ofSeconds(10),
-			Duration.ofSeconds(60), new Jdbc(null, CacheProperties.InitializeSchema.EMBEDDED, "SM_", null),
-			new Etcd(List.of("http://localhost:2379"), null, null, new Ssl(null)), new Raft(null, "localhost:7400",
-					List.of("localhost:7400"), null, new Ssl(null), false, new Http(false, null)));
-
 	/**
 	 * Coordination through a relational database.
 	 *

@@ -30,7 +30,4 @@ public record ParticipantProperties(@DefaultValue("true") boolean enabled, @Null
 		@Nullable String address, @DefaultValue("") String zone, @DefaultValue("1") double weight,
 		@Nullable Integer maxShards, @DefaultValue Set<String> tags, @DefaultValue("0s") Duration stopDelay) {
 
-	static final ParticipantProperties DEFAULTS = new ParticipantProperties(true, null, null, "", 1, null, Set.of(),
-			Duration.ZERO);
-
 }

@@ -34,10 +34,6 @@ public record PushgatewayProperties(@DefaultValue("false") boolean enabled, @Def
 		@DefaultValue("10s") Duration timeout, @DefaultValue("1s") Duration probeInterval,
 		@DefaultValue("3s") Duration stabilizationWindow) {
 
-	static final PushgatewayProperties DEFAULTS = new PushgatewayProperties(false, "pushgateway", List.of(), true,
-			Duration.ofSeconds(5), Mode.PROXY, OnFailure.FAIL, "weighted", Duration.ofSeconds(10),
-			Duration.ofSeconds(1), Duration.ofSeconds(3));
-
 	static final String PREFIX = "sm.pushgateway.";
 
 	private static final Pattern GATEWAY = Pattern.compile("([\\p{Alnum}.\\-]+|\\[[\\p{XDigit}:]+]):\\d{1,5}");

@@ -15,10 +15,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 public record RoutingProperties(@DefaultValue Map<String, Service> services, @DefaultValue Forward forward) {
 
-	static final RoutingProperties DEFAULTS = new RoutingProperties(Map.of(),
-			new Forward(true, Duration.ofSeconds(10), Duration.ofMinutes(1), Duration.ofSeconds(1), 3,
-					Duration.ofSeconds(5), Duration.ofSeconds(10), false, new Ssl(null), Map.of()));
-
 	/**
 	 * Forwarding of requests to the owner of their shard.
 	 *

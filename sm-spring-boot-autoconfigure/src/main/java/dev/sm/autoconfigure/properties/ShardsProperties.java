@@ -40,9 +40,6 @@ public record ShardsProperties(@DefaultValue("64") int count, @DefaultValue("exc
 		@Nullable String stateStore, @DefaultValue("0s") Duration snapshotInterval,
 		@DefaultValue Map<String, Service> services, @Nullable Program program) {
 
-	static final ShardsProperties DEFAULTS = new ShardsProperties(64, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(20),
-			DropTimeoutPolicy.FENCE, Duration.ofSeconds(30), 0.5, null, Duration.ZERO, Map.of(), null);
-
 	/**
 	 * Further service. The application's own settings are the defaults.
 	 *

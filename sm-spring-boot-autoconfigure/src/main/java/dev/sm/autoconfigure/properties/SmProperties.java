@@ -1,12 +1,12 @@
 package dev.sm.autoconfigure.properties;
 
-import java.util.Objects;
-
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /**
  * Configuration of sm. Immutable; checked as a whole when it is bound.
@@ -26,40 +26,39 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("sm")
 public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable String service,
-		@NestedConfigurationProperty CoordinationProperties coordination,
-		@NestedConfigurationProperty ParticipantProperties participant,
-		@NestedConfigurationProperty ShardsProperties shards, @NestedConfigurationProperty BalanceProperties balance,
-		@NestedConfigurationProperty CacheProperties cache,
-		@NestedConfigurationProperty TransactionProperties transaction,
-		@NestedConfigurationProperty RoutingProperties routing,
-		@NestedConfigurationProperty PushgatewayProperties pushgateway,
-		@NestedConfigurationProperty ConsoleProperties console) {
+		@NestedConfigurationProperty @DefaultValue CoordinationProperties coordination,
+		@NestedConfigurationProperty @DefaultValue ParticipantProperties participant,
+		@NestedConfigurationProperty @DefaultValue ShardsProperties shards,
+		@NestedConfigurationProperty @DefaultValue BalanceProperties balance,
+		@NestedConfigurationProperty @DefaultValue CacheProperties cache,
+		@NestedConfigurationProperty @DefaultValue TransactionProperties transaction,
+		@NestedConfigurationProperty @DefaultValue RoutingProperties routing,
+		@NestedConfigurationProperty @DefaultValue PushgatewayProperties pushgateway,
+		@NestedConfigurationProperty @DefaultValue ConsoleProperties console) {
 
 	public SmProperties {
-		// Boot needs far longer to create groups without settings from their annotations
-		coordination = Objects.requireNonNullElse(coordination, CoordinationProperties.DEFAULTS);
-		participant = Objects.requireNonNullElse(participant, ParticipantProperties.DEFAULTS);
-		shards = Objects.requireNonNullElse(shards, ShardsProperties.DEFAULTS);
-		balance = Objects.requireNonNullElse(balance, BalanceProperties.DEFAULTS);
-		cache = Objects.requireNonNullElse(cache, CacheProperties.DEFAULTS);
-		transaction = Objects.requireNonNullElse(transaction, TransactionProperties.DEFAULTS);
-		routing = Objects.requireNonNullElse(routing, RoutingProperties.DEFAULTS);
-		pushgateway = Objects.requireNonNullElse(pushgateway, PushgatewayProperties.DEFAULTS);
-		console = Objects.requireNonNullElse(console, ConsoleProperties.DEFAULTS);
+
 		PropertyChecks.check(service, coordination, participant, shards, balance);
 		PoolPropertyChecks.check(cache);
 		RoutingPropertyChecks.check(routing);
 	}
 
 	/**
-	 * Whether any property of coordination, ownership or routing is set, even to its
-	 * default value.
-	 * @return whether one is set
+	 * Returns the service whose shards the application owns.
+	 * @param environment has the application's name
+	 * @return {@code sm.service}, else {@code spring.application.name}, else
+	 * {@code application}
 	 */
-	public boolean configuresOwnership() {
-		return this.coordination != CoordinationProperties.DEFAULTS
-				|| this.participant != ParticipantProperties.DEFAULTS || this.shards != ShardsProperties.DEFAULTS
-				|| this.balance != BalanceProperties.DEFAULTS || this.routing != RoutingProperties.DEFAULTS;
+	public String determineService(Environment environment) {
+		if (StringUtils.hasText(this.service)) {
+			return this.service;
+		}
+		String name = environment.getProperty("spring.application.name");
+		if (!StringUtils.hasText(name)) {
+			return "application";
+		}
+		PropertyChecks.checkService("spring.application.name", name);
+		return name;
 	}
 
 }

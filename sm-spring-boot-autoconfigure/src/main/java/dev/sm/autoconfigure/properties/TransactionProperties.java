@@ -11,6 +11,4 @@ import org.jspecify.annotations.Nullable;
  */
 public record TransactionProperties(CacheProperties.@Nullable InitializeSchema initializeSchema) {
 
-	static final TransactionProperties DEFAULTS = new TransactionProperties(null);
-
 }

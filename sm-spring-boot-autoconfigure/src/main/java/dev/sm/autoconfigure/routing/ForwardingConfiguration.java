@@ -1,51 +1,188 @@
 package dev.sm.autoconfigure.routing;
 
-import java.util.function.Supplier;
+import java.util.ArrayList;
+import java.util.List;
 
+import javax.net.ssl.SSLContext;
+
+import dev.sm.autoconfigure.properties.RoutingProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Keys;
+import dev.sm.internal.coordination.session.SharedSecret;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.SslBundleCheck;
 import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.lifecycle.CreatedBeans;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.RoutingChanges;
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.ShutdownGracePeriod;
 import dev.sm.internal.routing.ShutdownNotice;
+import dev.sm.internal.routing.forward.ForwardSettings;
+import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
+import dev.sm.internal.routing.forward.ForwardingSigner;
+import dev.sm.internal.routing.forward.KeyRoute;
+import dev.sm.internal.routing.forward.OpenStreams;
+import dev.sm.internal.routing.forward.PathRoute;
+import dev.sm.internal.routing.forward.TargetResolver;
+import dev.sm.internal.routing.forward.TargetResolver.Presence;
+import dev.sm.internal.routing.key.RequestKey;
+import dev.sm.manager.ParticipantState;
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.ApplicationContext;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
-import org.springframework.util.function.SingletonSupplier;
+import org.springframework.util.StringUtils;
 
-/**
- * Configuration of request forwarding that does not depend on the kind of web server.
- */
+/** Configuration of request forwarding that does not depend on the kind of web server. */
 @Configuration(proxyBeanMethods = false)
 class ForwardingConfiguration {
 
-	@Bean
-	@Lazy(false)
-	Forwarding smForwarding(SmProperties properties, CoordinationStore coordinationStore, ApplicationContext context) {
-		return new Forwarding(properties, coordinationStore, context);
+	private static final int MAX_HANDSHAKES = 32;
+
+	private final RoutingProperties.Forward properties;
+
+	private final String service;
+
+	private final RoutingChanges changes = new RoutingChanges();
+
+	ForwardingConfiguration(SmProperties properties, Environment environment) {
+		this.properties = properties.routing().forward();
+		this.service = properties.determineService(environment);
 	}
 
 	@Bean
-	ForwardingHeaderReader hopReader(ObjectProvider<Forwarding> provider, ObjectProvider<OwnershipSettings> settings) {
-		Supplier<Forwarding> forwarding = SingletonSupplier.of(provider::getObject);
-		return new ForwardingHeaderReader(() -> forwarding.get().marks,
-				SingletonSupplier.of(() -> settings.getObject().participantId()));
+	OpenStreams openStreams() {
+		return new OpenStreams();
 	}
 
 	@Bean
-	@Lazy(false)
-	ShutdownGracePeriod shutdownGracePeriod(SmProperties properties, Environment environment, Forwarding smForwarding) {
-		return new ShutdownGracePeriod(properties.routing().forward().shutdownGracePeriod(), environment,
-				smForwarding::leave);
+	ServedShards servedShards(OpenStreams streams) {
+		ServedShards served = new ServedShards(this.changes, System::nanoTime,
+				this.properties.drainTimeout().toNanos());
+		served.whenLeaving(streams);
+		return served;
 	}
 
 	@Bean
-	ShutdownNotice shutdownNotice(ShutdownGracePeriod shutdownGracePeriod) {
-		return new ShutdownNotice(shutdownGracePeriod);
+	SharedSecret forwardingSecret(CoordinationStore store, OwnershipSettings settings) {
+		return new SharedSecret(store, Keys.child(Keys.child(settings.prefix(), this.service), "secret"));
+	}
+
+	@Bean
+	ForwardingSigner forwardingSigner(SharedSecret secret) {
+		return new ForwardingSigner(secret::secrets, System::currentTimeMillis);
+	}
+
+	@Bean
+	ForwardingHeaderReader forwardingHeaderReader(ForwardingSigner signer, OwnershipSettings settings) {
+		return new ForwardingHeaderReader(() -> signer, settings::participantId);
+	}
+
+	@Bean
+	TargetResolver targetResolver(ShardingRuntime runtime, ShardManager manager, ShardRouter router) {
+		return new TargetResolver(runtime.participantId(), this.service, router, runtime.configuredCounts(),
+				(service, shard) -> exists(manager.forService(service), shard),
+				(service, participant) -> presence(manager.forService(service), participant));
+	}
+
+	private static boolean exists(ShardManager manager, String shard) {
+		return manager.describe().shards().stream().anyMatch((each) -> each.id().equals(shard));
+	}
+
+	private static Presence presence(ShardManager manager, String participant) {
+		return manager.describe()
+			.participants()
+			.stream()
+			.filter((each) -> each.id().equals(participant))
+			.findFirst()
+			.map((each) -> each.state() == ParticipantState.DRAINING ? Presence.LEAVING : Presence.LIVE)
+			.orElse(Presence.GONE);
+	}
+
+	/**
+	 * Lazy, because it loads an HTTP library and starts threads that a single instance
+	 * never needs.
+	 */
+	@Bean
+	@Lazy
+	Forwarder shardForwarder(TargetResolver targets, ServedShards served, ForwardingSigner signer,
+			Environment environment, ObjectProvider<SslBundles> sslBundles,
+			ObjectProvider<ObservationRegistry> observations) {
+		RoutingProperties.Forward forward = this.properties;
+		// leaves most threads of the web server free
+		int threads = environment.getProperty("server.tomcat.threads.max", Integer.class, 200);
+		int handshakes = Math.max(1, Math.min(MAX_HANDSHAKES, threads / 4));
+		ForwardSettings settings = new ForwardSettings(forward.enabled(), forward.ownerWait(), forward.timeout(),
+				forward.connectTimeout(), forward.maxHops(), handshakes, forward.exposeOwner());
+		return new Forwarder(targets, served, this.changes, signer, settings, tls(sslBundles),
+				observations.getIfUnique(() -> ObservationRegistry.NOOP));
+	}
+
+	private @Nullable SSLContext tls(ObjectProvider<SslBundles> sslBundles) {
+		String bundle = this.properties.ssl().bundle();
+		return StringUtils.hasText(bundle)
+				? SslBundleCheck.requireBundle("sm.routing.forward.ssl.bundle", bundle, sslBundles.getIfAvailable())
+					.getBundle(bundle)
+					.createSslContext()
+				: null;
+	}
+
+	/**
+	 * Runs outside the creation of the web server's filters, where a new thread would
+	 * inherit Tomcat's class loader and be reported as a leak.
+	 */
+	@Bean
+	SmartInitializingSingleton forwardingInitializer(ShardingRuntime runtime, SharedSecret secret,
+			ObjectProvider<SslBundles> sslBundles) {
+		return () -> {
+			// lazy beans use these two, but a mistake in them must fail the start
+			routes(this.properties);
+			tls(sslBundles);
+			secret.start();
+			runtime.addListener(this.changes::changed);
+			// makes the runtime read the whole service, so that no request has to wait
+			// for it
+			runtime.manager(this.service).describe();
+		};
+	}
+
+	@Bean
+	ShutdownGracePeriod shutdownGracePeriod(Environment environment, ConfigurableListableBeanFactory beans) {
+		return new ShutdownGracePeriod(this.properties.shutdownGracePeriod(), environment,
+				() -> CreatedBeans.of(beans, Forwarder.class).forEach(Forwarder::leave));
+	}
+
+	@Bean
+	ShutdownNotice shutdownNotice(ShutdownGracePeriod gracePeriod) {
+		return new ShutdownNotice(gracePeriod);
+	}
+
+	static List<PathRoute> routes(RoutingProperties.Forward properties) {
+		List<PathRoute> routes = new ArrayList<>();
+		properties.routes().forEach((name, route) -> {
+			KeyRoute keyRoute = new KeyRoute(route.service(), RequestKey.parse(String.valueOf(route.key())),
+					route.shardId(), false, route.idempotencyKey());
+			try {
+				routes.add(PathRoute.of(String.valueOf(route.path()), keyRoute));
+			}
+			catch (IllegalArgumentException ex) {
+				throw InvalidPropertyException.of("sm.routing.forward.routes." + name + ".path", route.path(),
+						"a pattern such as '/carts/{id}'");
+			}
+		});
+		return routes;
 	}
 
 }

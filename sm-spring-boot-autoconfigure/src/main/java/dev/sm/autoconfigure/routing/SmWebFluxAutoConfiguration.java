@@ -3,9 +3,13 @@ package dev.sm.autoconfigure.routing;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.routing.BootEndpoints;
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.ShutdownNotice;
+import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.forward.OpenStreams;
+import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.reactive.ForwardingHandler;
 import dev.sm.internal.routing.reactive.HeaderLimit;
 import dev.sm.internal.routing.reactive.OwnerFilter;
@@ -31,6 +35,7 @@ import org.springframework.core.annotation.Order;
 import org.springframework.http.server.reactive.HttpHandlerDecoratorFactory;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.reactive.DispatcherHandler;
 import org.springframework.web.reactive.HandlerMapping;
@@ -51,9 +56,10 @@ public final class SmWebFluxAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	ReactiveKeyFinder keyLookup(Forwarding forwarding, ApplicationContext context,
+	ReactiveKeyFinder reactiveKeyFinder(SmProperties properties, ApplicationContext context,
 			ObjectProvider<HandlerMapping> mappings) {
-		return new ReactiveKeyFinder(context, mappings.orderedStream().toList(), forwarding.routes());
+		return new ReactiveKeyFinder(context, mappings.orderedStream().toList(),
+				ForwardingConfiguration.routes(properties.routing().forward()));
 	}
 
 	@Bean
@@ -65,16 +71,18 @@ public final class SmWebFluxAutoConfiguration {
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
-			Forwarding forwarding, ForwardingHeaderReader reader, HeaderLimit limit, ShutdownNotice notice) {
+			ObjectProvider<Forwarder> forwarder, ServedShards served, OpenStreams streams,
+			ForwardingHeaderReader reader, HeaderLimit limit, ShutdownNotice notice) {
 		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
 				// the port for management has a context of its own
-				? next : new ForwardingHandler(next, keys::getObject, forwarding::forwarder, reader, limit,
-						forwarding.served, forwarding.streams, (request, response) -> note(notice, request, response));
+				? next : new ForwardingHandler(next, keys::getObject, SingletonSupplier.of(forwarder::getObject),
+						reader, limit, served, streams, (request, response) -> note(notice, request, response));
 	}
 
 	@Bean
-	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, Forwarding forwarding, ShutdownNotice notice) {
-		return new OwnerFilter(keys::getObject, forwarding::services, forwarding.served,
+	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, ObjectProvider<TargetResolver> targets,
+			ServedShards served, ShutdownNotice notice) {
+		return new OwnerFilter(keys::getObject, SingletonSupplier.of(targets::getObject), served,
 				(exchange) -> exchange.getResponse().beforeCommit(() -> Mono.fromRunnable(() -> {
 					if (!isEndpoint(exchange)) {
 						note(notice, exchange.getRequest(), exchange.getResponse());
@@ -101,7 +109,7 @@ public final class SmWebFluxAutoConfiguration {
 		 * order, so that it follows the customizers for the application's own settings.
 		 */
 		@Bean
-		WebServerFactoryCustomizer<NettyReactiveWebServerFactory> hopHeaders(HeaderLimit limit) {
+		WebServerFactoryCustomizer<NettyReactiveWebServerFactory> headerLimitCustomizer(HeaderLimit limit) {
 			return (factory) -> factory.addServerCustomizers((server) -> {
 				HttpRequestDecoderSpec own = server.configuration().decoder();
 				limit.set(own.maxHeaderSize());

@@ -5,9 +5,13 @@ import java.util.List;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.ShutdownNotice;
+import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.forward.OpenStreams;
+import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
 import dev.sm.internal.routing.servlet.ForwardingFilter;
 import dev.sm.internal.routing.servlet.KeyFinder;
@@ -32,6 +36,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.HiddenHttpMethodFilter;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.HandlerMapping;
@@ -51,17 +56,19 @@ public final class SmWebRoutingAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	KeyFinder keyFinder(Forwarding forwarding, ApplicationContext context, ObjectProvider<HandlerMapping> mappings,
+	KeyFinder keyFinder(SmProperties properties, ApplicationContext context, ObjectProvider<HandlerMapping> mappings,
 			ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
-		return new KeyFinder(context, mappings.orderedStream().toList(), forwarding.routes(),
+		return new KeyFinder(context, mappings.orderedStream().toList(),
+				ForwardingConfiguration.routes(properties.routing().forward()),
 				hiddenMethods.stream().findAny().isPresent());
 	}
 
 	@Bean
-	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys, Forwarding smForwarding,
-			ForwardingHeaderReader hopReader, OwnerRoutingStep ownerRoutingStep) {
-		ForwardingFilter filter = new ForwardingFilter(keys::getObject, smForwarding::forwarder, hopReader,
-				smForwarding.served, smForwarding.streams, ownerRoutingStep::requested);
+	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys,
+			ObjectProvider<Forwarder> forwarder, ServedShards served, OpenStreams streams,
+			ForwardingHeaderReader reader, OwnerRoutingStep step) {
+		ForwardingFilter filter = new ForwardingFilter(keys::getObject, SingletonSupplier.of(forwarder::getObject),
+				reader, served, streams, step::requested);
 		// only the filter for states of shards comes before
 		EarlyFilterRegistration<ForwardingFilter> registration = new EarlyFilterRegistration<>(filter, 1);
 		registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
@@ -69,10 +76,10 @@ public final class SmWebRoutingAutoConfiguration {
 	}
 
 	@Bean
-	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, Forwarding smForwarding,
-			ShutdownNotice shutdownNotice) {
-		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, smForwarding::services, smForwarding.served),
-				shutdownNotice);
+	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, ObjectProvider<TargetResolver> targets,
+			ServedShards served, ShutdownNotice notice) {
+		return new OwnerRoutingStep(
+				new OwnerInterceptor(keys::getObject, SingletonSupplier.of(targets::getObject), served), notice);
 	}
 
 	/**
@@ -80,8 +87,8 @@ public final class SmWebRoutingAutoConfiguration {
 	 * some ignore configurers.
 	 */
 	@Bean
-	MappedInterceptor ownerRoutingInterceptor(OwnerRoutingStep ownerRoutingStep) {
-		return new MappedInterceptor(null, ownerRoutingStep);
+	MappedInterceptor ownerRoutingInterceptor(OwnerRoutingStep step) {
+		return new MappedInterceptor(null, step);
 	}
 
 	/** Configuration of Tomcat that restores the original request at the owner. */
@@ -94,9 +101,10 @@ public final class SmWebRoutingAutoConfiguration {
 		 * settings.
 		 */
 		@Bean
-		WebServerFactoryCustomizer<TomcatServletWebServerFactory> hopValve(ForwardingHeaderReader hopReader) {
+		WebServerFactoryCustomizer<TomcatServletWebServerFactory> originalClientValveCustomizer(
+				ForwardingHeaderReader reader) {
 			return (factory) -> {
-				OriginalClientValve valve = new OriginalClientValve(hopReader);
+				OriginalClientValve valve = new OriginalClientValve(reader);
 				List<Valve> valves = new ArrayList<>(factory.getEngineValves());
 				valves.add(0, valve);
 				factory.setEngineValves(valves);

@@ -80,11 +80,6 @@ public final class ShardHandlers {
 		return new ShardHandlers(callbacks, scheduledTasks);
 	}
 
-	/** Whether there is a handler, without creating a bean. */
-	public static boolean anyIn(ListableBeanFactory beanFactory) {
-		return !new ShardHandlerBeans(beanFactory).names().isEmpty();
-	}
-
 	/**
 	 * Whether a handler defines the shards, so that its service has no fixed ones.
 	 * @return whether it has a method with {@link ShardIds}

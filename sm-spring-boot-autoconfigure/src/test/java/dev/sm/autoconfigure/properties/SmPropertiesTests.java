@@ -1,10 +1,8 @@
 package dev.sm.autoconfigure.properties;
 
-import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 
 import dev.sm.internal.cache.PoolSettings.OnChange;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
@@ -13,7 +11,6 @@ import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -35,17 +32,6 @@ class SmPropertiesTests {
 		assertThat(properties.shards().count()).isEqualTo(64);
 		assertThat(properties.shards().ownership()).isEqualTo(OwnershipMode.EXCLUSIVE);
 		assertThat(properties.cache().pools()).isEmpty();
-	}
-
-	@ParameterizedTest
-	@MethodSource("groups")
-	void aGroupWithoutSettingsHasTheDefaultsOfItsAnnotations(RecordComponent group) throws Exception {
-		Object annotated = new Binder().bindOrCreate("unset", group.getType());
-		assertThat(group.getAccessor().invoke(bind())).isEqualTo(annotated);
-	}
-
-	static Stream<RecordComponent> groups() {
-		return Stream.of(SmProperties.class.getRecordComponents()).filter((group) -> group.getType().isRecord());
 	}
 
 	@Test

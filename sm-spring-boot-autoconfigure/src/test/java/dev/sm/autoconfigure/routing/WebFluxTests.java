@@ -1,6 +1,7 @@
 package dev.sm.autoconfigure.routing;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.reactive.OwnerFilter;
 import dev.sm.internal.routing.reactive.ReactiveKeyFinder;
 import dev.sm.routing.web.ShardKey;
@@ -48,7 +49,7 @@ class WebFluxTests {
 				assertThat(context.getBean(HttpHandler.class).getClass().getName()).contains("ForwardingHandler");
 				// created with the first request
 				assertThat(context.getBean(ReactiveKeyFinder.class)).isNotNull();
-				assertThat(context.getBean(Forwarding.class).forwarder()).isNotNull();
+				assertThat(context.getBean(Forwarder.class)).isNotNull();
 			});
 	}
 
@@ -59,7 +60,7 @@ class WebFluxTests {
 			.withClassLoader(new FilteredClassLoader("reactor", "org.springframework.web.reactive", "io.netty"))
 			.run((context) -> assertThat(context).hasNotFailed()
 				.doesNotHaveBean(OwnerFilter.class)
-				.hasSingleBean(Forwarding.class));
+				.hasSingleBean(Forwarder.class));
 	}
 
 	@Test

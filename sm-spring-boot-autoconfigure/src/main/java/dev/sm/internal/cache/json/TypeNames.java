@@ -78,10 +78,9 @@ final class TypeNames extends ClassNameIdResolver {
 		}
 		Class<?> written = publicType(value, type);
 		if (!this.trusted.trusted(written)) {
-			throw refused(written,
-					written.getName().startsWith("java.")
-							? "cannot be cached: return a record, a list or a map with its relevant data"
-							: "is not trusted: its package must be a trusted one");
+			throw refused(written, written.getName().startsWith("java.")
+					? "cannot be cached: return a record, a list or a map with its relevant data"
+					: "is not trusted: its package must be a trusted one. Add it to 'sm.cache.spring.trusted-packages'");
 		}
 		return super.idFromValueAndType(context, value, written);
 	}

@@ -87,7 +87,7 @@ final class TypedJsonCodec implements CacheCodec {
 			if (cause instanceof InvalidTypeIdException type) {
 				String id = String.valueOf(type.getTypeId());
 				return "type '" + id.substring(0, Math.min(200, id.length()))
-						+ "' does not exist or is not trusted: its package must be a trusted one";
+						+ "' does not exist or is not trusted: its package must be a trusted one. Add it to 'sm.cache.spring.trusted-packages'";
 			}
 		}
 		// contains types, but never a value

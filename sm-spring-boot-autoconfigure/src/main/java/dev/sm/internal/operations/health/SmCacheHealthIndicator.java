@@ -3,9 +3,11 @@ package dev.sm.internal.operations.health;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeInfo;
@@ -25,27 +27,34 @@ public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 
 	private static final long PROBE_SECONDS = 5;
 
-	private final ShardedTemplates templates;
+	private final Supplier<Optional<ShardedTemplates>> created;
 
-	public SmCacheHealthIndicator(ShardedTemplates templates) {
+	/**
+	 * @param created supplies the pools once the application uses them; a health check
+	 * must not create them
+	 */
+	public SmCacheHealthIndicator(Supplier<Optional<ShardedTemplates>> created) {
 		super("Could not read the state of the pools");
-		this.templates = templates;
+		this.created = created;
 	}
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
-
-		Map<String, CompletableFuture<PoolDescription>> probes = new LinkedHashMap<>();
-		for (String name : new TreeSet<>(this.templates.names())) {
-			probes.put(name, probe(this.templates.get(name)));
-		}
 		builder.up();
+		this.created.get().ifPresent((templates) -> check(templates, builder));
+	}
+
+	private static void check(ShardedTemplates templates, Health.Builder builder) {
+		Map<String, CompletableFuture<PoolDescription>> probes = new LinkedHashMap<>();
+		for (String name : new TreeSet<>(templates.names())) {
+			probes.put(name, probe(templates.get(name)));
+		}
 		probes.forEach((name, probe) -> {
 			PoolDescription pool = probe.join();
 			if (pool.unserved() > 0) {
 				builder.down();
 			}
-			builder.withDetail(name, details(pool, problems(name)));
+			builder.withDetail(name, details(pool, problems(templates, name)));
 		});
 	}
 
@@ -55,8 +64,8 @@ public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 			.exceptionally((any) -> template.describe());
 	}
 
-	private List<String> problems(String pool) {
-		return (this.templates instanceof Pools pools) ? pools.problems(pool) : List.of();
+	private static List<String> problems(ShardedTemplates templates, String pool) {
+		return (templates instanceof Pools pools) ? pools.problems(pool) : List.of();
 	}
 
 	private static Map<String, Object> details(PoolDescription pool, List<String> problems) {

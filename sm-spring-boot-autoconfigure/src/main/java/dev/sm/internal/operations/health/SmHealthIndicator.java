@@ -3,10 +3,11 @@ package dev.sm.internal.operations.health;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Supplier;
 
+import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.session.MembershipStatus;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.ShardStates;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -26,43 +27,29 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 	/** The maximum number of ids in the details. */
 	private static final int MAX_LISTED = 20;
 
-	private final String coordination;
+	private final StoreDescription store;
 
-	private final String participantId;
+	private final ShardingRuntime runtime;
 
-	private final Supplier<MembershipStatus> membership;
+	private final ShardStates states;
 
-	private final Supplier<Map<String, ShardManager>> services;
-
-	private final Supplier<Map<String, Object>> states;
-
-	/**
-	 * Creates the indicator.
-	 * @param coordination the type of the coordination store, such as {@code local}
-	 * @param membership supplies the status of its session
-	 * @param services supplies the managers of its services by name
-	 * @param states supplies the details about the state of shards
-	 */
-	public SmHealthIndicator(String coordination, String participantId, Supplier<MembershipStatus> membership,
-			Supplier<Map<String, ShardManager>> services, Supplier<Map<String, Object>> states) {
+	public SmHealthIndicator(StoreDescription store, ShardingRuntime runtime, ShardStates states) {
 		super("Could not read the state of ownership");
-		this.coordination = coordination;
-		this.participantId = participantId;
-		this.membership = membership;
-		this.services = services;
+		this.store = store;
+		this.runtime = runtime;
 		this.states = states;
 	}
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
-		MembershipStatus status = this.membership.get();
+		MembershipStatus status = this.runtime.status();
 		builder.status(status.valid() ? "UP" : "DOWN");
-		builder.withDetail("coordination", this.coordination);
-		if (this.coordination.equals("local")) {
+		builder.withDetail("coordination", this.store.type());
+		if (this.store.local()) {
 			builder.withDetail("warning",
-					"coordination is local to this JVM: " + "other instances would own the same shards");
+					"coordination is local to this JVM: other instances would own the same shards");
 		}
-		builder.withDetail("participant", this.participantId);
+		builder.withDetail("participant", this.runtime.participantId());
 		builder.withDetail("session", status.valid() ? "valid" : "not valid");
 		if (status.lastError() != null) {
 			builder.withDetail("lastError", status.lastError());
@@ -70,10 +57,9 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 		if (!status.valid() && status.silence() != null) {
 			builder.withDetail("storeAnswered", status.silence().toSeconds() + " s ago");
 		}
-		builder.withDetails(this.states.get());
+		builder.withDetails(this.states.details());
 		Map<String, Object> details = new LinkedHashMap<>();
-		new TreeMap<>(this.services.get())
-			.forEach((name, manager) -> details.put(name, details(manager, status.valid())));
+		this.runtime.managers().forEach((name, manager) -> details.put(name, details(manager, status.valid())));
 		builder.withDetail("services", details);
 	}
 

@@ -1,12 +1,9 @@
 package dev.sm.internal.operations.metrics;
 
-import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-import dev.sm.internal.coordination.session.MembershipStatus;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
@@ -29,38 +26,19 @@ public class OwnershipMetrics implements MeterBinder {
 	 */
 	static final String SERVICE = "sm.service";
 
-	private final String participantId;
+	private final ShardingRuntime runtime;
 
-	private final Supplier<MembershipStatus> membership;
-
-	private final List<String> services;
-
-	private final Function<String, ShardManager> managers;
-
-	private final ToDoubleFunction<String> lateDrops;
-
-	/**
-	 * Creates the metrics; nothing is measured before they are bound.
-	 * @param membership supplies the status of its session
-	 * @param managers returns the manager of a service
-	 * @param lateDrops returns how many shards of a service were dropped too late
-	 */
-	public OwnershipMetrics(String participantId, List<String> services, Supplier<MembershipStatus> membership,
-			Function<String, ShardManager> managers, ToDoubleFunction<String> lateDrops) {
-		this.participantId = participantId;
-		this.membership = membership;
-		this.services = List.copyOf(services);
-		this.managers = managers;
-		this.lateDrops = lateDrops;
+	public OwnershipMetrics(ShardingRuntime runtime) {
+		this.runtime = runtime;
 	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		Gauge.builder("sm.session.valid", this.membership, (membership) -> membership.get().valid() ? 1 : 0)
+		Gauge.builder("sm.session.valid", this.runtime, (runtime) -> runtime.status().valid() ? 1 : 0)
 			.description("Whether the session of this instance is valid: 1 or 0")
 			.strongReference(true)
 			.register(registry);
-		this.services.forEach((name) -> new Service(registry, name).bind());
+		this.runtime.services().forEach((name) -> new Service(registry, name).bind());
 	}
 
 	/** Metrics of one service. */
@@ -80,7 +58,7 @@ public class OwnershipMetrics implements MeterBinder {
 
 		private void bind() {
 			gauge("sm.shards.held", "Shards that this instance owns", (manager) -> manager.held().size());
-			FunctionCounter.builder("sm.shards.dropped.late", this.name, OwnershipMetrics.this.lateDrops)
+			FunctionCounter.builder("sm.shards.dropped.late", this.name, OwnershipMetrics.this.runtime::lateDrops)
 				.description("Shards that this instance dropped so late that another instance may have owned them")
 				.tags(this.tags)
 				.register(this.registry);
@@ -114,17 +92,17 @@ public class OwnershipMetrics implements MeterBinder {
 		}
 
 		private boolean isCurrent() {
-			return OwnershipMetrics.this.membership.get().valid();
+			return OwnershipMetrics.this.runtime.status().valid();
 		}
 
 		private boolean isController(ServiceDescription service) {
-			return OwnershipMetrics.this.participantId.equals(service.controller());
+			return OwnershipMetrics.this.runtime.participantId().equals(service.controller());
 		}
 
 		private void gauge(String name, String description, ToDoubleFunction<ShardManager> value) {
 			Gauge
 				.builder(name, this.name,
-						(service) -> value.applyAsDouble(OwnershipMetrics.this.managers.apply(service)))
+						(service) -> value.applyAsDouble(OwnershipMetrics.this.runtime.manager(service)))
 				.description(description)
 				.tags(this.tags)
 				.strongReference(true)

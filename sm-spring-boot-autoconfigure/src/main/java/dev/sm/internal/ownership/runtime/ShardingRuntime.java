@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.StoreAccessException;
@@ -314,6 +315,24 @@ public final class ShardingRuntime implements AutoCloseable {
 			throw new ShardManagerException(Kind.NOT_FOUND, notInService(service));
 		}
 		return manager;
+	}
+
+	/** The managers of all services, sorted by name. */
+	public Map<String, ShardManager> managers() {
+		return Collections.unmodifiableMap(this.managers);
+	}
+
+	/**
+	 * The number of fixed shards that each service is configured with on this instance.
+	 */
+	public Map<String, Integer> configuredCounts() {
+		return this.services.values()
+			.stream()
+			.collect(Collectors.toMap(ServiceSettings::service, ServiceSettings::count));
+	}
+
+	public String participantId() {
+		return this.settings.participantId();
 	}
 
 	/** Returns the services in which this instance participates. */

@@ -1,6 +1,7 @@
 package dev.sm.internal.operations.health;
 
 import java.util.Map;
+import java.util.Optional;
 
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.NodeSettingsBuilder;
@@ -28,7 +29,7 @@ class SmCacheHealthIndicatorTests {
 				.node(NodeSettingsBuilder.of("spare", "switched:", 0))
 				.build());
 
-	private final SmCacheHealthIndicator indicator = new SmCacheHealthIndicator(this.pools);
+	private final SmCacheHealthIndicator indicator = new SmCacheHealthIndicator(() -> Optional.of(this.pools));
 
 	@AfterEach
 	void close() {

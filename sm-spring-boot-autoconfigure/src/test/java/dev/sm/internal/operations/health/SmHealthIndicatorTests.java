@@ -3,8 +3,10 @@ package dev.sm.internal.operations.health;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.ownership.RecordingShardManager;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardState;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +14,8 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for {@link SmHealthIndicator}.
@@ -23,7 +27,7 @@ class SmHealthIndicatorTests {
 
 	private MembershipStatus status = new MembershipStatus(true, "1", null);
 
-	private String coordination = "etcd";
+	private StoreDescription store = new StoreDescription("etcd", false);
 
 	@Test
 	void upWithASession() {
@@ -54,22 +58,24 @@ class SmHealthIndicatorTests {
 
 	@Test
 	void localCoordinationSaysWhatItIs() {
-		this.coordination = "local";
+		this.store = new StoreDescription("local", true);
 		assertThat(health().getDetails()).containsEntry("coordination", "local").containsKey("warning");
 	}
 
 	@Test
 	void neverThrows() {
-		Health health = new SmHealthIndicator("etcd", "p1", () -> {
-			throw new IllegalStateException("broken");
-		}, Map::of, Map::of).health();
+		ShardingRuntime broken = mock();
+		given(broken.status()).willThrow(new IllegalStateException("broken"));
+		Health health = new SmHealthIndicator(this.store, broken, mock()).health();
 		assertThat(health.getStatus()).isEqualTo(Status.DOWN);
 	}
 
 	private Health health() {
-		return new SmHealthIndicator(this.coordination, "p1", () -> this.status, () -> Map.of("orders", this.orders),
-				() -> Map.of("states", "kept"))
-			.health();
+		ShardingRuntime runtime = mock();
+		given(runtime.participantId()).willReturn("p1");
+		given(runtime.status()).willAnswer((call) -> this.status);
+		given(runtime.managers()).willReturn(Map.of("orders", this.orders));
+		return new SmHealthIndicator(this.store, runtime, mock()).health();
 	}
 
 }

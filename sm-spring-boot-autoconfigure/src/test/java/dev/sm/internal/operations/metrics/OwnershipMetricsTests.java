@@ -1,9 +1,10 @@
 package dev.sm.internal.operations.metrics;
 
-import java.util.List;
+import java.util.Set;
 
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.ownership.RecordingShardManager;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardState;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for {@link OwnershipMetrics}.
@@ -64,9 +67,13 @@ class OwnershipMetricsTests {
 	}
 
 	private void bind(String participantId) {
-		new OwnershipMetrics(participantId, List.of("orders"), () -> this.status, (service) -> this.orders,
-				(service) -> 3)
-			.bindTo(this.registry);
+		ShardingRuntime runtime = mock();
+		given(runtime.participantId()).willReturn(participantId);
+		given(runtime.status()).willAnswer((call) -> this.status);
+		given(runtime.services()).willReturn(Set.of("orders"));
+		given(runtime.manager("orders")).willReturn(this.orders);
+		given(runtime.lateDrops("orders")).willReturn(3L);
+		new OwnershipMetrics(runtime).bindTo(this.registry);
 	}
 
 }

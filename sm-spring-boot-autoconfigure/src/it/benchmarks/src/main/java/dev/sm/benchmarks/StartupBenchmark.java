@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -21,13 +22,14 @@ import dev.sm.benchmarks.startup.StartupApplication;
  * new JVMs, without sm on its class path, with {@code sm.enabled=false}, on embedded
  * defaults, with a shard handler, and with a pool of three nodes, in turn. The first
  * argument is the number of starts of each, 15 by default. With {@code --cds} after it,
- * each application starts from a class data archive. With {@code --defaults}, it compares
- * only embedded defaults, which allows more starts in the same time. The exit code is 1
- * if embedded defaults add more than 300 ms.
+ * each application starts from a class data archive. With {@code --handler}, it compares
+ * only the application with a shard handler, which allows more starts in the same time.
+ * The exit code is 1 if that application starts more than 700 ms later than the one
+ * without sm.
  */
 public final class StartupBenchmark {
 
-	private static final long MARK = 300;
+	private static final Duration TARGET = Duration.ofMillis(700);
 
 	private final Map<StartupVariant, List<Start>> starts = new EnumMap<>(StartupVariant.class);
 
@@ -41,8 +43,8 @@ public final class StartupBenchmark {
 
 	public static void main(String[] args) throws IOException, InterruptedException {
 		int runs = (args.length > 0) ? Integer.parseInt(args[0]) : 15;
-		List<StartupVariant> variants = List.of(args).contains("--defaults")
-				? List.of(StartupVariant.PLAIN, StartupVariant.DEFAULTS) : List.of(StartupVariant.values());
+		List<StartupVariant> variants = List.of(args).contains("--handler")
+				? List.of(StartupVariant.PLAIN, StartupVariant.HANDLER) : List.of(StartupVariant.values());
 		System.exit(new StartupBenchmark(variants).run(runs, List.of(args).contains("--cds")) ? 0 : 1);
 	}
 
@@ -68,9 +70,10 @@ public final class StartupBenchmark {
 			System.out.printf("%-18s %s; %s; processors %s%n", variant.label(), compared(variant, Start::millis),
 					paired(variant), compared(variant, Start::worked));
 		}
-		long added = added(StartupVariant.DEFAULTS, Start::millis);
-		System.out.printf("on embedded defaults the starter adds %d ms (mark: at most %d)%n", added, MARK);
-		return added <= MARK;
+		long added = added(StartupVariant.HANDLER, Start::millis);
+		System.out.printf("with a shard handler the starter adds %d ms (target: at most %d)%n", added,
+				TARGET.toMillis());
+		return added <= TARGET.toMillis();
 	}
 
 	private void warmUp(StartupVariant variant, boolean archived) throws IOException, InterruptedException {

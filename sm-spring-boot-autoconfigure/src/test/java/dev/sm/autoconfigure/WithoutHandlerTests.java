@@ -14,13 +14,10 @@ import dev.sm.autoconfigure.operations.SmHealthAutoConfiguration;
 import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebFluxAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
-import dev.sm.coordination.CoordinationStore;
 import dev.sm.event.ParticipantEvent;
 import dev.sm.handler.ShardHandler;
-import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.health.SmHealthIndicator;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
-import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.manager.ShardManager;
@@ -39,7 +36,6 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.reactor.netty.autoconfigure.NettyReactiveWebServerAutoConfiguration;
-import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.webflux.autoconfigure.HttpHandlerAutoConfiguration;
@@ -59,15 +55,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for applications that do not use ownership during their start. Ownership starts
- * on its first use.
+ * Tests for applications that have no handler and configure nothing.
  */
 @Timeout(60)
-class UnusedOwnershipTests {
+class WithoutHandlerTests {
 
 	private static final HttpClient client = HttpClient.newHttpClient();
 
-	/** The local store is shared, and a prefix of its own would configure ownership. */
 	private final String name = "spring.application.name=" + UUID.randomUUID();
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -77,57 +71,9 @@ class UnusedOwnershipTests {
 		.withPropertyValues(this.name);
 
 	@Test
-	void doesNotStart() {
+	void ownershipStartsWithTheApplication() {
 		this.runner.run((context) -> {
-			context.getBean(OwnershipMetrics.class).bindTo(context.getBean(MeterRegistry.class));
-			assertThat(hasDriver(context)).isFalse();
-		});
-	}
-
-	@Test
-	void startsWithAHandler() {
-		assertStartsWithApplication(this.runner.withBean(Handler.class));
-	}
-
-	@Test
-	void startsWithALazyHandler() {
-		assertStartsWithApplication(this.runner.withBean(Handler.class)
-			.withInitializer((context) -> context
-				.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor())));
-	}
-
-	@Test
-	void startsWithABeanThatInjectsIt() {
-		assertStartsWithApplication(this.runner.withBean(User.class));
-	}
-
-	@Test
-	void startsWithTheStoreOfTheApplication() {
-		assertStartsWithApplication(this.runner.withBean(CoordinationStore.class,
-				() -> new ForwardingStore(LocalCoordinationStore.shared("unused"))));
-	}
-
-	@ParameterizedTest
-	@ValueSource(strings = { "coordination.type=local", "participant.zone=a", "shards.count=64",
-			"balance.tolerance=0.2", "routing.forward.max-hops=3" })
-	void startsWithAProperty(String property) {
-		assertStartsWithApplication(this.runner.withPropertyValues("sm." + property));
-	}
-
-	@Test
-	void startsIfAnEarlierLifecycleAsksForIt() {
-		assertStartsWithApplication(this.runner.withBean(EarlyUser.class));
-	}
-
-	@Test
-	void aHealthCheckStartsIt() {
-		this.runner.run((context) -> assertThat(context.getBean(SmHealthIndicator.class).health().getStatus())
-			.isEqualTo(Status.UP));
-	}
-
-	@Test
-	void aGaugeStartsIt() {
-		this.runner.run((context) -> {
+			assertThat(context.getBean(SmHealthIndicator.class).health().getStatus()).isEqualTo(Status.UP);
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			context.getBean(OwnershipMetrics.class).bindTo(registry);
 			assertThat(registry.get("sm.session.valid").gauge().value()).isOne();
@@ -135,7 +81,19 @@ class UnusedOwnershipTests {
 	}
 
 	@Test
-	void afterALateStartItOwnsShardsPublishesEventsAndStopsWithTheApplication() {
+	void lazyInitializationChangesNothing() {
+		this.runner
+			.withInitializer(
+					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+			.run((context) -> {
+				assertThat(context.getBean(ShardingRuntime.class).status().valid()).isTrue();
+				assertThat(context.getBeanFactory().containsSingleton("ownershipEvents")).isTrue();
+				assertThat(context.getBeanFactory().containsSingleton("preStopDelay")).isTrue();
+			});
+	}
+
+	@Test
+	void itOwnsShardsOnceAskedPublishesEventsAndStopsWithTheApplication() {
 		this.runner.withBean(Events.class).run((context) -> {
 			ShardRouter router = context.getBean(ShardRouter.class);
 			await().until(() -> router.isOwner("key"));
@@ -148,37 +106,15 @@ class UnusedOwnershipTests {
 		});
 	}
 
-	@Test
-	void itsThreadsDoNotInheritTheClassLoaderOfTheFirstCaller() {
-		this.runner.run((context) -> {
-			ClassLoader ofServer = new FilteredClassLoader("unused");
-			Thread caller = new Thread(() -> context.getBean(ShardManager.class));
-			caller.setContextClassLoader(ofServer);
-			caller.start();
-			caller.join();
-			assertThat(hasDriver(context)).isTrue();
-			assertThat(Thread.getAllStackTraces().keySet()).filteredOn((thread) -> thread != caller)
-				.noneMatch((thread) -> thread.getContextClassLoader() == ofServer);
-		});
-	}
-
-	@Test
-	void doesNotStartAfterTheApplicationHasStopped() {
-		this.runner.run((context) -> {
-			context.stop();
-			assertThat(context.getBean(ShardingRuntime.class).status().valid()).isFalse();
-		});
-	}
-
 	@ParameterizedTest
 	@ValueSource(classes = { ServletApplication.class, ReactiveApplication.class })
-	void onlyARequestWithAKeyStartsIt(Class<?> application) throws Exception {
+	void onlyARequestWithAKeyCreatesTheForwarder(Class<?> application) throws Exception {
 		try (ConfigurableApplicationContext owner = start(application, Handler.class);
 				ConfigurableApplicationContext unused = start(application)) {
 			await().until(() -> owner.getBean(ShardManager.class).held().size() == 64);
 			assertThat(get(unused, "/port")).isEqualTo(port(unused));
 			assertThat(get(unused, "/port", ForwardingInfo.HEADER, "for.ged")).isEqualTo(port(unused));
-			assertThat(hasDriver(unused)).isFalse();
+			assertThat(unused.getBeanFactory().containsSingleton("shardForwarder")).isFalse();
 			assertThat(get(unused, "/port/key")).isEqualTo(port(owner));
 		}
 	}
@@ -203,43 +139,8 @@ class UnusedOwnershipTests {
 		return context.getEnvironment().getRequiredProperty("local.server.port");
 	}
 
-	private static void assertStartsWithApplication(ApplicationContextRunner runner) {
-		runner.run((context) -> {
-			assertThat(hasDriver(context)).isTrue();
-			assertThat(context.getBean(ShardingRuntime.class).status().valid()).isTrue();
-		});
-	}
-
-	private static boolean hasDriver(ConfigurableApplicationContext context) {
-		return context.getBeanFactory().containsSingleton("ownershipDriver");
-	}
-
 	@ShardHandler
 	static class Handler {
-
-	}
-
-	record User(ShardManager manager) {
-
-	}
-
-	static class EarlyUser extends UnpausedLifecycle {
-
-		private final ApplicationContext context;
-
-		EarlyUser(ApplicationContext context) {
-			this.context = context;
-		}
-
-		@Override
-		public void start() {
-			this.context.getBean(ShardManager.class);
-		}
-
-		@Override
-		public int getPhase() {
-			return 0;
-		}
 
 	}
 
