@@ -66,9 +66,9 @@ final class PlanRequestFactory {
 	}
 
 	/**
+	 * Computes a plan in which an awaited participant keeps its shards and gets no
+	 * others.
 	 * @param awaited participants that have left, but may come back
-	 * @return the planned owner of each shard; an awaited participant keeps its shards
-	 * and gets no others
 	 */
 	Plan plan(Set<String> awaited, long now) {
 		Map<String, String> kept = kept(awaited);

@@ -48,6 +48,7 @@ public record ChunkHead(String first, SortedMap<String, String> hashes) {
 	}
 
 	/**
+	 * Parses the text of a head.
 	 * @throws CorruptDocumentException if it is not a head, or does not list all chunks
 	 * of a document
 	 */

@@ -30,6 +30,7 @@ public final class ShardMap<V> extends AbstractMap<String, V> {
 	}
 
 	/**
+	 * Creates an empty map that knows the size of its entries.
 	 * @param sizes returns the size of an entry in a document, in bytes
 	 */
 	public static <V> ShardMap<V> empty(ToIntBiFunction<String, V> sizes) {
