@@ -9,14 +9,13 @@ import java.util.TreeMap;
  * also an application event, published on the thread of the request. Immutable.
  *
  * @param who the name of the user, an address, or {@code anonymous}
- * @param where the interface: {@code shards}, {@code migration}, {@code console} or
- * {@code raft}
+ * @param where the interface that received the request
  * @param action the operation, such as {@code drain}
  * @param details its parameters: service, shard, participant, pool and others
  * @param outcome the outcome
  * @param reason why it was not executed, or {@code ""}
  */
-public record OperatorAction(String who, String where, String action, Map<String, String> details, Outcome outcome,
+public record OperatorAction(String who, Source where, String action, Map<String, String> details, Outcome outcome,
 		String reason) {
 
 	private static final int MAX_LENGTH = 200;
@@ -36,6 +35,23 @@ public record OperatorAction(String who, String where, String action, Map<String
 	private static String clean(String text) {
 		String printable = text.replaceAll("\\p{Cntrl}", "?");
 		return (printable.length() > MAX_LENGTH) ? printable.substring(0, MAX_LENGTH) + "..." : printable;
+	}
+
+	/** Interface that receives requests. */
+	public enum Source {
+
+		/** The actuator endpoint {@code shards}. */
+		SHARDS,
+
+		/** The actuator endpoint {@code migration}. */
+		MIGRATION,
+
+		/** The console. */
+		CONSOLE,
+
+		/** The HTTP API for the members of the Raft group. */
+		RAFT
+
 	}
 
 	/** Outcome of a request. */

@@ -1,5 +1,6 @@
 package dev.sm.event;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -12,7 +13,7 @@ import java.util.TreeMap;
 public record PoolEvent(String pool, Map<String, Integer> weights) implements SmEvent {
 
 	public PoolEvent {
-		weights = java.util.Collections.unmodifiableMap(new TreeMap<>(weights));
+		weights = Collections.unmodifiableMap(new TreeMap<>(weights));
 	}
 
 }

@@ -2,7 +2,7 @@
 import { h, svg, byId, put, count, amount, percent, duration, list } from './dom.js';
 import { model, now } from './model.js';
 import { part } from './verdict.js';
-import { rights, finish, takeBack } from './operations.js';
+import { permissions, finish, takeBack } from './operations.js';
 
 const MAX_NODES = 200;
 
@@ -95,7 +95,7 @@ function moving(one, migration) {
     flow(moves, !done),
     remaining === null ? null : h('div', { class: 'done', role: 'progressbar', 'aria-valuenow': Math.round(100 * progress(migration)), 'aria-label': 'Keys moved' }, h('i', { css: { width: `${100 * progress(migration)}%` } })),
     h('div', { class: 'row' }, h('p', { class: 'soft' }, next),
-      rights.operator ? [h('button', { 'data-back': one.name }, 'Take back'), h('button', { class: 'main', 'data-finish': one.name, disabled: !done && !passive, title: done || passive ? null : 'When all keys have moved' }, 'Finish')] : null));
+      permissions.operator ? [h('button', { 'data-back': one.name }, 'Take back'), h('button', { class: 'main', 'data-finish': one.name, disabled: !done && !passive, title: done || passive ? null : 'When all keys have moved' }, 'Finish')] : null));
 }
 
 const WIDE = 620;

@@ -1,17 +1,17 @@
 // One shard or one participant: what a pointer shows, and what a click opens.
 import { h, byId, facts, amount, clock, duration, dialog, closeButton, say, shards as some, count } from './dom.js';
 import { model, now, chosen, color, isServed } from './model.js';
-import { rights, drain, resume, move, tryNow } from './operations.js';
+import { permissions, drain, resume, move, tryNow } from './operations.js';
 
 const STATES = { H: 'served', A: 'arriving', D: 'about to leave', U: 'has no owner', Q: 'cannot be opened', S: 'not known' };
 
 const since = new Map();
 
-async function askSince(service, shard) {
+async function loadSince(service, shard) {
   const key = `${service.name}/${shard.id}/${shard.epoch}`;
   if (!since.has(key)) {
-    const answer = await fetch(`api/shard?service=${encodeURIComponent(service.name)}&shard=${encodeURIComponent(shard.id)}`).catch(() => null);
-    since.set(key, answer?.ok ? (await answer.json()).since : null);
+    const response = await fetch(`api/shard?service=${encodeURIComponent(service.name)}&shard=${encodeURIComponent(shard.id)}`).catch(() => null);
+    since.set(key, response?.ok ? (await response.json()).since : null);
   }
   return since.get(key);
 }
@@ -47,7 +47,7 @@ export function prepareTip(place, find) {
     tip.dataset.shard = id;
     fill(null);
     tip.classList.add('shown');
-    const at = await askSince(service, shard);
+    const at = await loadSince(service, shard);
     if (at && tip.dataset.shard === id) {
       fill(at);
     }
@@ -64,12 +64,12 @@ export async function openShard(service, shard) {
   const others = service.participants.filter((one) => one.id !== shard.owner && one.state !== 'DRAINING');
   const target = h('select', { 'aria-label': 'Move to' }, others.map((one) => h('option', {}, one.id)));
   const copy = h('button', { class: 'plain', title: 'Copy', onclick: () => navigator.clipboard?.writeText(String(shard.epoch)).then(() => say('Epoch copied')) }, String(shard.epoch));
-  const at = await askSince(service, shard);
+  const at = await loadSince(service, shard);
   dialog(`Shard ${shard.id} of ${service.name}`,
     facts({ owner: shard.owner ?? 'none', ...about(service, shard, at), epoch: shard.epoch ? copy : null }),
     h('div', { class: 'acts end' },
-      rights.operator && shard.state === 'Q' ? h('button', { class: 'main', onclick: () => { byId('dialog').close(); tryNow(service.name, [shard.id]); } }, 'Try now') : null,
-      rights.operator && shard.owner && others.length > 0 ? [h('span', {}, 'Move to'), target, h('button', { class: 'main', onclick: () => move(service, shard, target.value) }, 'Move')] : null,
+      permissions.operator && shard.state === 'Q' ? h('button', { class: 'main', onclick: () => { byId('dialog').close(); tryNow(service.name, [shard.id]); } }, 'Try now') : null,
+      permissions.operator && shard.owner && others.length > 0 ? [h('span', {}, 'Move to'), target, h('button', { class: 'main', onclick: () => move(service, shard, target.value) }, 'Move')] : null,
       closeButton()));
 }
 
@@ -89,6 +89,6 @@ export function openParticipant(service, id) {
     shards.length > 200 ? h('span', {}, `and ${some(shards.length - 200)} more`) : null) : null,
   h('div', { class: 'acts end' },
     !here && /^https?:/.test(participant.address ?? '') ? h('a', { href: new URL(location.pathname, participant.address).href }, 'Its console') : null,
-    rights.operator ? h('button', { class: 'main', onclick: () => (drains ? resume : drain)(service, participant) }, drains ? 'Resume' : 'Drain') : null,
+    permissions.operator ? h('button', { class: 'main', onclick: () => (drains ? resume : drain)(service, participant) }, drains ? 'Resume' : 'Drain') : null,
     closeButton()));
 }

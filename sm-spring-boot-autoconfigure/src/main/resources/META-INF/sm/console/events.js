@@ -54,9 +54,9 @@ function text(entry, moves) {
 }
 
 async function open(number) {
-  const answer = await fetch(`api/timeline?entry=${number}`).catch(() => null);
+  const response = await fetch(`api/timeline?entry=${number}`).catch(() => null);
   const entry = model.timeline.get(number);
-  const moves = answer?.ok ? (await answer.json()).moves : [];
+  const moves = response?.ok ? (await response.json()).moves : [];
   dialog(entry.title, h('p', { class: 'soft' }, text(entry, false)),
     facts({ began: clock(entry.at, true), 'was over': entry.until ? clock(entry.until, true) : 'it goes on', 'longest gap': entry.gap ? duration(entry.gap) : null }),
     moves.length > 0 ? h('table', {}, h('thead', {}, h('tr', {}, ['Shard', 'From', 'To', 'Gap'].map((head) => h('th', { scope: 'col' }, head)))),

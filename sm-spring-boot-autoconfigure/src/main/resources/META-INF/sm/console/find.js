@@ -14,7 +14,7 @@ let timer = 0;
 export function prepareFind() {
   byId('find').addEventListener('input', () => {
     clearTimeout(timer);
-    timer = setTimeout(ask, PAUSE);
+    timer = setTimeout(lookUp, PAUSE);
     showFound();
   });
   byId('find').addEventListener('focus', () => showFound());
@@ -36,15 +36,15 @@ export function prepareFind() {
   });
 }
 
-async function ask() {
+async function lookUp() {
   const key = byId('find').value;
   if (!key) {
     found = null;
     return;
   }
-  const answer = await fetch(`api/key?key=${encodeURIComponent(key)}`).catch(() => null);
-  if (answer?.ok && byId('find').value === key) {
-    found = { ...await answer.json(), pools_at: model.pools, migrations_at: model.migrations.map((one) => one.phase).join() };
+  const response = await fetch(`api/key?key=${encodeURIComponent(key)}`).catch(() => null);
+  if (response?.ok && byId('find').value === key) {
+    found = { ...await response.json(), pools_at: model.pools, migrations_at: model.migrations.map((one) => one.phase).join() };
     showFound();
   }
 }
@@ -59,7 +59,7 @@ export function showFound() {
     return;
   }
   if (found?.key === text && found.migrations_at !== model.migrations.map((one) => one.phase).join()) {
-    ask();
+    lookUp();
   }
   const participants = matches(text);
   const shards = services().filter((service) => service.shards.has(text)).map((service) => [service, service.shards.get(text)]);
@@ -69,7 +69,7 @@ export function showFound() {
     participants.map(([service, one]) => [h('p', { class: 'soft' }, `Participant of ${service.name}`), h('div', { class: 'path' }, owner(service, one.id), h('span', {}, some(service.held.get(one.id)?.length ?? 0)))]),
     shards.map(([service, shard]) => [h('p', { class: 'soft' }, `Shard of ${service.name}`), path(service, shard, [])]),
     key ? inServices(key, text) : null, key ? inPools(key) : null, key ? why(key, open) : h('p', { class: 'soft' }, 'Looking'));
-  ring([...shards.map(([service]) => `${service.name}/${text}`), ...(key && shards.length === 0 ? key.services.map((one) => `${one.service}/${one.shard}`) : [])]);
+  ring([...shards.map(([service]) => `${service.name}/${text}`), ...(key && shards.length === 0 ? Object.entries(key.services).map(([service, one]) => `${service}/${one.shard}`) : [])]);
 }
 
 const matches = (text) => services().flatMap((service) => service.participants.filter((one) => text.length > 1 && one.id.toLowerCase().includes(text.toLowerCase())).map((one) => [service, one])).slice(0, MAX_MATCHES);
@@ -83,17 +83,17 @@ function path(service, shard, before) {
 
 function inServices(key, text) {
   return services().map((service) => {
-    const one = key.services.find((each) => each.service === service.name);
-    return one ? [h('p', { class: 'soft' }, `A request for this key${key.services.length > 1 ? ` of ${service.name}` : ''} goes to`), path(service, service.shards.get(one.shard), [text])] : null;
+    const one = Object.hasOwn(key.services, service.name) ? key.services[service.name] : null;
+    return one ? [h('p', { class: 'soft' }, `A request for this key${Object.keys(key.services).length > 1 ? ` of ${service.name}` : ''} goes to`), path(service, service.shards.get(one.shard), [text])] : null;
   });
 }
 
 function inPools(key) {
-  const { pools } = key;
+  const pools = Object.entries(key.pools);
   return pools.length === 0 ? null : [h('p', { class: 'soft' }, 'Its cached value is on'),
-    pools.map((one) => h('div', { class: 'path' }, h('span', {}, `pool ${one.pool}`), h('span', { class: 'to' }, '\u2192'), h('span', { class: 'node' }, one.node)))];
+    pools.map(([pool, one]) => h('div', { class: 'path' }, h('span', {}, `pool ${pool}`), h('span', { class: 'to' }, '\u2192'), h('span', { class: 'node' }, one.node)))];
 }
 
 const why = (key, open) => h('details', { open }, h('summary', {}, 'Why'),
-  key.services.map((one) => facts({ service: one.service, shard: one.shard, reason: one.reason, standbys: one.standbys.join(', ') })),
-  key.pools.map((one) => facts({ pool: one.pool, 'then on': one.nodes.slice(1).join(', '), ...one.why })));
+  Object.entries(key.services).map(([service, one]) => facts({ service, shard: one.shard, reason: one.reason, standbys: one.standbys.join(', ') })),
+  Object.entries(key.pools).map(([pool, one]) => facts({ pool, 'then on': one.nodes.slice(1).join(', '), ...one.why })));

@@ -1,12 +1,12 @@
 // Connects, and shows what has changed, at most once a frame.
 import { byId, clock } from './dom.js';
-import { model, told, forget, index } from './model.js';
+import { model, handlers, forget, index } from './model.js';
 import { showVerdict } from './verdict.js';
 import { showOwners, prepareOwners } from './owners.js';
 import { showEvents, prepareEvents } from './events.js';
 import { showCache } from './cache.js';
 import { prepareFind, showFound } from './find.js';
-import { askRights } from './operations.js';
+import { loadPermissions } from './operations.js';
 
 const SILENCE = 5000;
 
@@ -71,14 +71,14 @@ function cut() {
 function connect() {
   source?.close();
   source = new EventSource('api/events');
-  for (const name of Object.keys(told)) {
+  for (const name of Object.keys(handlers)) {
     source.addEventListener(name, (event) => {
       heard = performance.now();
       if (name === 'hello') {
         // a new connection sends everything again
         forget();
       }
-      told[name](JSON.parse(event.data));
+      handlers[name](JSON.parse(event.data));
       later(name);
     });
   }
@@ -155,5 +155,5 @@ prepareEvents();
 prepareFind();
 prepareParts();
 prepareTheme();
-await askRights();
+await loadPermissions();
 connect();

@@ -39,7 +39,7 @@ export function missing(target) {
 
 export const color = (target, participant) => `var(--o${target.colors.get(participant) ?? PALETTE - 1})`;
 
-// Everybody keeps the colour that he has; who is new gets one that is rare.
+// A participant keeps its color; a new one gets the rarest.
 function paint(target) {
   const ids = target.participants.map((participant) => participant.id);
   const used = Array(PALETTE).fill(0);
@@ -51,7 +51,7 @@ function paint(target) {
   }
 }
 
-// Who has what, in the order of the shards; built anew once a frame when something has changed.
+// Who has what, in the order of the shards; rebuilt once a frame when something has changed.
 export function index() {
   model.services.forEach((target) => target.dirty && build(target));
 }
@@ -90,7 +90,7 @@ function update(target, known, row, at) {
   target.shards.set(row.id, row);
 }
 
-export const told = {
+export const handlers = {
   hello(data) {
     model.hello = data;
   },
@@ -142,7 +142,8 @@ export const told = {
   migrations(data) {
     const before = new Map(model.migrations.map((migration) => [migration.pool, migration]));
     const at = performance.now();
-    model.migrations = data.map((migration) => {
+    model.migrations = data.map(({ pool, status, flows }) => {
+      const migration = { ...status, pool, flows, startedAt: status.startedAt && Date.parse(status.startedAt) };
       const known = before.get(migration.pool);
       const seen = [...(known && known.startedAt === migration.startedAt ? known.seen : []), { at, moved: migration.moved }].filter((one, place, all) => at - one.at < 10000 || place === all.length - 2);
       const seconds = (at - seen[0].at) / 1000;

@@ -1,32 +1,32 @@
-// What whoever looks may do, and the questions before it is done.
+// What the user may do, and the questions before it is done.
 import { h, say, dialog, closeButton, shards as some, duration, byId } from './dom.js';
 import { model } from './model.js';
 
-export const rights = { operator: false };
+export const permissions = { operator: false };
 
-export async function askRights() {
-  const answer = await fetch('api/rights').catch(() => null);
-  if (answer?.ok) {
-    Object.assign(rights, await answer.json());
+export async function loadPermissions() {
+  const response = await fetch('api/permissions').catch(() => null);
+  if (response?.ok) {
+    Object.assign(permissions, await response.json());
   }
 }
 
-async function send(order) {
+async function send(request) {
   const headers = { 'Content-Type': 'application/json', 'X-Sm-Console': '1' };
-  if (rights.csrfHeader) {
-    headers[rights.csrfHeader] = rights.csrfToken;
+  if (permissions.csrfHeader) {
+    headers[permissions.csrfHeader] = permissions.csrfToken;
   }
-  const answer = await fetch('api/operations', { method: 'POST', headers, body: JSON.stringify(order) }).catch(() => null);
-  if (!answer?.ok) {
-    const body = await answer?.json().catch(() => null);
-    throw new Error(body?.error ?? (answer ? `status ${answer.status}` : 'no answer'));
+  const response = await fetch('api/operations', { method: 'POST', headers, body: JSON.stringify(request) }).catch(() => null);
+  if (!response?.ok) {
+    const body = await response?.json().catch(() => null);
+    throw new Error(body?.error ?? (response ? `status ${response.status}` : 'no response'));
   }
 }
 
-async function operate(order, done) {
+async function operate(request, done) {
   byId('dialog').close();
   try {
-    await send(order);
+    await send(request);
     say(done);
   }
   catch (error) {
@@ -34,8 +34,8 @@ async function operate(order, done) {
   }
 }
 
-function ask(title, text, verb, order, done) {
-  dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton('Cancel'), h('button', { class: 'main', onclick: () => operate(order, done) }, verb)));
+function confirmFirst(title, text, label, request, done) {
+  dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton('Cancel'), h('button', { class: 'main', onclick: () => operate(request, done) }, label)));
 }
 
 // How long a shard took in the last moves that were seen.
@@ -49,15 +49,15 @@ export function drain(service, participant) {
   const number = service.held.get(participant.id)?.length ?? 0;
   const text = others === 0 ? 'No other participant can take its shards. They stay here until one starts.'
     : `Its ${some(number)} ${number === 1 ? 'goes' : 'go'} to ${others === 1 ? 'the other participant' : `${others} others`}${guess(number)}. It gets none until you resume it.`;
-  ask(`Drain ${participant.id}?`, text, 'Drain', { action: 'drain', service: service.name, participant: participant.id }, `Draining ${participant.id}`);
+  confirmFirst(`Drain ${participant.id}?`, text, 'Drain', { action: 'drain', service: service.name, participant: participant.id }, `Draining ${participant.id}`);
 }
 
 export function resume(service, participant) {
-  ask(`Resume ${participant.id}?`, 'It gets its share of the shards again.', 'Resume', { action: 'resume', service: service.name, participant: participant.id }, `${participant.id} takes shards again`);
+  confirmFirst(`Resume ${participant.id}?`, 'It gets its share of the shards again.', 'Resume', { action: 'resume', service: service.name, participant: participant.id }, `${participant.id} takes shards again`);
 }
 
 export function move(service, shard, participant) {
-  ask(`Move shard ${shard.id} to ${participant}?`, `${participant} prepares it first. ${shard.owner ? `Then ${shard.owner} drops it and` : 'Then'} ${participant} adds it. It stays there if possible.`, 'Move',
+  confirmFirst(`Move shard ${shard.id} to ${participant}?`, `${participant} prepares it first. ${shard.owner ? `Then ${shard.owner} drops it and` : 'Then'} ${participant} adds it. It stays there if possible.`, 'Move',
     { action: 'move', service: service.name, shard: shard.id, participant }, `Shard ${shard.id} moves to ${participant}`);
 }
 
@@ -74,9 +74,9 @@ export async function tryNow(service, ids) {
 }
 
 export function finish(pool) {
-  ask(`Finish moving keys of pool ${pool}?`, 'The new shares become final. Keys are no longer read from their old nodes.', 'Finish', { action: 'end', pool }, `Pool ${pool} has its new shares`);
+  confirmFirst(`Finish moving keys of pool ${pool}?`, 'The new shares become final. Keys are no longer read from their old nodes.', 'Finish', { action: 'end', pool }, `Pool ${pool} has its new shares`);
 }
 
 export function takeBack(pool) {
-  ask(`Take back the move of pool ${pool}?`, 'Keys that have moved go back to where they were. All of them can be read meanwhile.', 'Take back', { action: 'abort', pool }, `Keys of pool ${pool} go back`);
+  confirmFirst(`Take back the move of pool ${pool}?`, 'Keys that have moved go back to where they were. All of them can be read meanwhile.', 'Take back', { action: 'abort', pool }, `Keys of pool ${pool} go back`);
 }

@@ -1,7 +1,7 @@
 // Is everything served? One sentence, the causes if not, and the last 15 minutes in three figures.
 import { h, svg, byId, put, count, clock, duration, list, percent, shards as some, dialog, facts, closeButton } from './dom.js';
 import { model, services, now, missing, HANDOFF } from './model.js';
-import { rights, tryNow } from './operations.js';
+import { permissions, tryNow } from './operations.js';
 
 const MAX_ISSUES = 3;
 
@@ -104,7 +104,7 @@ function byReason(service, unserved) {
       soft: [since < Infinity ? `Since ${duration(now() - since)}.` : '', retry ?? (failed ? 'Retried automatically.' : '')].join(' ').trim(),
       details: () => dialog(`${service.name}: ${some(shards.length)} not served`, h('p', {}, h('code', {}, reason || 'no reason is known yet')),
         facts({ shards: list(shards.map((shard) => shard.id), 200) }), h('div', { class: 'acts end' }, closeButton())),
-      act: failed && rights.operator ? () => tryNow(service.name, shards.map((shard) => shard.id)) : null, actText: 'Try now',
+      act: failed && permissions.operator ? () => tryNow(service.name, shards.map((shard) => shard.id)) : null, actText: 'Try now',
     };
   });
 }

@@ -12,25 +12,21 @@ import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.operations.console.ConsoleAddress;
+import dev.sm.internal.operations.console.ConsoleBroadcaster;
 import dev.sm.internal.operations.console.ConsoleController;
-import dev.sm.internal.operations.console.ConsoleDriver;
 import dev.sm.internal.operations.console.ConsoleSource;
-import dev.sm.internal.operations.console.KeyLookup;
-import dev.sm.internal.operations.console.LiveSource;
-import dev.sm.internal.operations.console.NodeFigures;
+import dev.sm.internal.operations.console.LiveConsoleSource;
+import dev.sm.internal.operations.console.NodeMetrics;
 import dev.sm.internal.operations.console.NodeTraffic;
-import dev.sm.internal.operations.console.Operations;
 import dev.sm.internal.operations.console.SessionState;
 import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.OwnershipMode;
-import dev.sm.manager.ShardManager;
-import dev.sm.routing.ShardRouter;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -46,7 +42,6 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 import org.springframework.web.servlet.DispatcherServlet;
 
 /**
@@ -58,10 +53,8 @@ import org.springframework.web.servlet.DispatcherServlet;
 @ConditionalOnClass(DispatcherServlet.class)
 @ConditionalOnBean(SmProperties.class)
 @ConditionalOnProperty("sm.console.enabled")
-@Import(BodyLimitConfiguration.class)
+@Import({ BodyLimitConfiguration.class, OperatorConfiguration.class })
 public final class SmConsoleAutoConfiguration {
-
-	static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
 
 	@Bean
 	@ConditionalOnMissingBean
@@ -77,8 +70,8 @@ public final class SmConsoleAutoConfiguration {
 		String type = store.type();
 		boolean affinity = properties.shards().ownership() == OwnershipMode.AFFINITY;
 		Supplier<SessionState> session = () -> session(driver.status(), settings.participantId(), type, affinity);
-		return new LiveSource(session, driver::managers, templates, migrations.getIfAvailable(), timeline, traffic,
-				addresses(properties), System::currentTimeMillis);
+		return new LiveConsoleSource(session, driver::managers, templates, migrations.getIfAvailable(), timeline,
+				traffic, addresses(properties), System::currentTimeMillis);
 	}
 
 	/**
@@ -98,18 +91,18 @@ public final class SmConsoleAutoConfiguration {
 			.pools()
 			.forEach((pool, settings) -> settings.nodes()
 				.forEach((id, node) -> addresses.put(pool + "/" + id,
-						NodeFigures.address(Objects.requireNonNullElse(node.url(), "")))));
+						NodeMetrics.address(Objects.requireNonNullElse(node.url(), "")))));
 		return addresses;
 	}
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	ConsoleDriver consoleDriver(ConsoleSource source, SmProperties properties, Environment environment) {
+	ConsoleBroadcaster consoleBroadcaster(ConsoleSource source, SmProperties properties, Environment environment) {
 		Map<String, Object> hello = new LinkedHashMap<>();
 		hello.put("application", environment.getProperty("spring.application.name", "application"));
 		hello.put("service", properties.determineService(environment));
 		hello.put("readOnly", properties.console().readOnly());
-		return new ConsoleDriver(source, hello, Clock.systemUTC());
+		return new ConsoleBroadcaster(source, hello, Clock.systemUTC());
 	}
 
 	@Bean
@@ -122,21 +115,15 @@ public final class SmConsoleAutoConfiguration {
 	 * in progress.
 	 */
 	@Bean
-	ApplicationListener<ContextClosedEvent> consoleStop(ConsoleDriver driver) {
-		return (event) -> driver.close();
+	ApplicationListener<ContextClosedEvent> consoleStop(ConsoleBroadcaster broadcaster) {
+		return (event) -> broadcaster.close();
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ConsoleController consoleController(ConsoleDriver console, ShardingRuntime driver, ShardedTemplates templates,
-			ShardRouter router, ObjectProvider<PoolMigrations> migrations, SmProperties properties,
-			ObjectProvider<OperatorLog> log, Timeline timeline) {
-		Supplier<Map<String, ShardManager>> services = driver::managers;
-		Operations operations = properties.console().readOnly() ? null
-				: new Operations(services, migrations.getIfAvailable(), log.getIfAvailable(() -> OperatorLog.NONE));
-		boolean secured = ClassUtils.isPresent(SECURITY, getClass().getClassLoader());
-		return new ConsoleController(console, new KeyLookup(services, templates, router), timeline, operations,
-				secured ? properties.console().operatorRole() : null);
+	ConsoleController consoleController(ConsoleBroadcaster broadcaster, OperatorService operator, Timeline timeline,
+			SmProperties properties) {
+		return new ConsoleController(broadcaster, operator, timeline, properties.console().readOnly());
 	}
 
 }

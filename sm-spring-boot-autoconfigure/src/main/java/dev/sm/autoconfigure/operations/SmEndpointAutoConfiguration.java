@@ -1,27 +1,18 @@
 package dev.sm.autoconfigure.operations;
 
-import java.time.Instant;
-
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
-import dev.sm.cache.ShardedTemplates;
-import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
-import dev.sm.internal.operations.endpoint.Knowledge;
 import dev.sm.internal.operations.endpoint.MigrationEndpoint;
-import dev.sm.internal.operations.endpoint.Operators;
 import dev.sm.internal.operations.endpoint.PushgatewayEndpoint;
-import dev.sm.internal.operations.endpoint.SecretSettings;
+import dev.sm.internal.operations.endpoint.SecretSanitizer;
 import dev.sm.internal.operations.endpoint.ShardsEndpoint;
-import dev.sm.internal.operations.event.Timeline;
-import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.internal.services.pushgateway.PushgatewayRouter;
-import dev.sm.routing.ShardRouter;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -34,7 +25,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
-import org.springframework.util.ClassUtils;
 
 /**
  * Auto-configuration of the actuator endpoints for pools, shards and migrations.
@@ -45,58 +35,34 @@ import org.springframework.util.ClassUtils;
 @ConditionalOnClass({ Endpoint.class, ConditionalOnAvailableEndpoint.class })
 @ConditionalOnBean(SmProperties.class)
 @Lazy
-@Import(BodyLimitConfiguration.class)
+@Import({ BodyLimitConfiguration.class, OperatorConfiguration.class })
 public final class SmEndpointAutoConfiguration {
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ContinuumEndpoint continuumEndpoint(@Lazy ShardedTemplates templates) {
-		return new ContinuumEndpoint(templates);
+	ContinuumEndpoint continuumEndpoint(OperatorService operator) {
+		return new ContinuumEndpoint(operator);
 	}
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ShardsEndpoint shardsEndpoint(ShardingRuntime driver, ObjectProvider<OperatorLog> log, SmProperties properties,
-			ObjectProvider<ShardRouter> router, ObjectProvider<Timeline> timeline) {
-		Knowledge knowledge = new Knowledge(driver::status, (service, shard) -> {
-			Timeline seen = timeline.getIfAvailable();
-			Long since = (seen != null) ? seen.since(service, shard) : null;
-			return (since != null) ? Instant.ofEpochMilli(since) : null;
-		}, (service, key) -> shardFor(router.getObject().forService(service), key));
-		return new ShardsEndpoint(driver::managers, log.getIfAvailable(() -> OperatorLog.NONE), operators(properties),
-				knowledge);
-	}
-
-	private static String shardFor(ShardRouter router, String key) {
-		try {
-			return router.shardFor(key);
-		}
-		catch (IllegalStateException ex) {
-			throw new IllegalArgumentException(ex.getMessage(), ex);
-		}
+	ShardsEndpoint shardsEndpoint(OperatorService operator) {
+		return new ShardsEndpoint(operator);
 	}
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnBean(PoolMigrations.class)
 	@ConditionalOnMissingBean
-	MigrationEndpoint migrationEndpoint(@Lazy ShardedTemplates templates, @Lazy PoolMigrations migrations,
-			ObjectProvider<OperatorLog> log, SmProperties properties) {
-		return new MigrationEndpoint(templates::names, migrations, log.getIfAvailable(() -> OperatorLog.NONE),
-				operators(properties));
+	MigrationEndpoint migrationEndpoint(OperatorService operator) {
+		return new MigrationEndpoint(operator);
 	}
 
-	/** The settings for secrets, as in Boot's endpoints that show properties. */
 	@Bean
-	SecretSettings secretSettings() {
-		return new SecretSettings();
-	}
-
-	private static Operators operators(SmProperties properties) {
-		boolean secured = ClassUtils.isPresent(SmConsoleAutoConfiguration.SECURITY, null);
-		return secured ? new Operators(properties.console().operatorRole()) : Operators.ANYBODY;
+	SecretSanitizer smSecretSanitizer() {
+		return new SecretSanitizer();
 	}
 
 	@Bean

@@ -66,7 +66,7 @@ class SecretsTests {
 			"/actuator/continuum/p?key=k", "/actuator/continuum/q?key=k", "/actuator/shards", "/actuator/migration",
 			"/actuator/metrics", "/actuator/configprops", "/actuator/env", "/actuator/beans", "/actuator/conditions",
 			"/actuator/mappings", "/actuator/scheduledtasks", "/actuator/threaddump", "/actuator/info",
-			"/actuator/loggers", "/sm/console/", "/sm/console/api/key?key=k", "/sm/console/api/rights", "/sm/raft",
+			"/actuator/loggers", "/sm/console/", "/sm/console/api/key?key=k", "/sm/console/api/permissions", "/sm/raft",
 			"/sm/kv/a", "/nothing");
 
 	private static final List<String> WISHES = List.of(

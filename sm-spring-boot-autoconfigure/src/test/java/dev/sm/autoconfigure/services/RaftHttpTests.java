@@ -240,8 +240,8 @@ class RaftHttpTests {
 		post(1, "/sm/raft/join", "{\"id\":\"x\",\"raftAddr\":\"nonsense\"}", "application/json");
 		post(1, "/sm/raft/leave", "{\"id\":\"nobody\"}", "application/json");
 		assertThat(kept).extracting("who", "where", "action", "details")
-			.containsExactly(tuple("127.0.0.1", "raft", "join", Map.of("member", "x@nonsense")),
-					tuple("127.0.0.1", "raft", "leave", Map.of("member", "nobody")));
+			.containsExactly(tuple("127.0.0.1", OperatorAction.Source.RAFT, "join", Map.of("member", "x@nonsense")),
+					tuple("127.0.0.1", OperatorAction.Source.RAFT, "leave", Map.of("member", "nobody")));
 		assertThat(kept.get(0).outcome()).isEqualTo(OperatorAction.Outcome.REFUSED);
 		assertThat(kept.get(0).reason()).contains("must be 'host:port'");
 	}

@@ -2,13 +2,16 @@ package dev.sm.internal.operations.console;
 
 import java.security.Principal;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
-import dev.sm.cache.MigrationRefusedException;
-import dev.sm.internal.operations.console.Operations.Order;
+import dev.sm.event.OperatorAction.Source;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.event.TimelineEntry;
-import dev.sm.manager.ShardManagerException;
+import dev.sm.internal.operations.operator.OperatorRequest;
+import dev.sm.internal.operations.operator.OperatorService;
+import dev.sm.internal.operations.operator.OperatorService.KeyLocations;
+import dev.sm.internal.operations.operator.RequestFailedException;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +25,6 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
@@ -35,31 +37,29 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 @RequestMapping("${sm.console.path:/sm/console}")
 public final class ConsoleController {
 
+	/** The request attribute in which Spring Security offers its token. */
 	private static final String CSRF = "_csrf";
 
-	private final ConsoleDriver driver;
+	private static final String CONSOLE_HEADER = "X-Sm-Console";
 
-	private final KeyLookup lookup;
+	private static final List<String> ACTIONS = List.of("drain", "resume", "move", "end", "abort");
+
+	private static final int MAX_KEY_LENGTH = 1024;
+
+	private final ConsoleBroadcaster broadcaster;
+
+	private final OperatorService operator;
 
 	private final Timeline timeline;
 
-	private final @Nullable Operations operations;
+	private final boolean readOnly;
 
-	private final @Nullable String role;
-
-	/**
-	 * Creates the controller.
-	 * @param driver sends the current state to browsers
-	 * @param operations the allowed operations, or {@code null} for none
-	 * @param role the required role, or {@code null} for none
-	 */
-	public ConsoleController(ConsoleDriver driver, KeyLookup lookup, Timeline timeline, @Nullable Operations operations,
-			@Nullable String role) {
-		this.driver = driver;
-		this.lookup = lookup;
+	public ConsoleController(ConsoleBroadcaster broadcaster, OperatorService operator, Timeline timeline,
+			boolean readOnly) {
+		this.broadcaster = broadcaster;
+		this.operator = operator;
 		this.timeline = timeline;
-		this.operations = operations;
-		this.role = role;
+		this.readOnly = readOnly;
 	}
 
 	/**
@@ -91,85 +91,71 @@ public final class ConsoleController {
 			// some proxies buffer responses otherwise
 			.header("X-Accel-Buffering", "no")
 			.contentType(MediaType.TEXT_EVENT_STREAM)
-			.body(this.driver.open());
+			.body(this.broadcaster.open());
 	}
 
 	@GetMapping("/api/key")
-	ResponseEntity<KeyLookup.Found> key(@RequestParam String key) {
-		return ResponseEntity.ok().cacheControl(CacheControl.noStore()).body(this.lookup.find(key));
+	ResponseEntity<KeyLocations> key(@RequestParam String key) {
+		if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
+			throw RequestFailedException
+				.invalid("'key' must have 1 to " + MAX_KEY_LENGTH + " characters (had " + key.length() + ")");
+		}
+		return uncached(this.operator.locate(key));
 	}
 
 	@GetMapping("/api/shard")
-	ResponseEntity<ShardAnswer> shard(@RequestParam String service, @RequestParam String shard) {
-		return ResponseEntity.ok()
-			.cacheControl(CacheControl.noStore())
-			.body(new ShardAnswer(service, shard, this.timeline.since(service, shard)));
+	ResponseEntity<Map<String, Long>> shard(@RequestParam String service, @RequestParam String shard) {
+		Long since = this.timeline.since(service, shard);
+		return uncached((since != null) ? Map.of("since", since) : Map.of());
 	}
 
 	@GetMapping("/api/timeline")
 	ResponseEntity<TimelineEntry.Details> moves(@RequestParam long entry) {
 		TimelineEntry.Details details = this.timeline.details(entry);
-		return (details != null) ? ResponseEntity.ok().cacheControl(CacheControl.noStore()).body(details)
-				: ResponseEntity.notFound().build();
+		return (details != null) ? uncached(details) : ResponseEntity.notFound().build();
 	}
 
 	/** The permissions of the current user, and the required request headers. */
-	@GetMapping("/api/rights")
-	ResponseEntity<Map<String, Object>> rights(HttpServletRequest request) {
-		Map<String, Object> rights = new LinkedHashMap<>();
-		rights.put("operator", mayOperate(request));
+	@GetMapping("/api/permissions")
+	ResponseEntity<Map<String, Object>> permissions(HttpServletRequest request) {
+		Map<String, Object> permissions = new LinkedHashMap<>();
+		permissions.put("operator", !this.readOnly && this.operator.mayOperate(request::isUserInRole));
 		Object token = request.getAttribute(CSRF);
 		if (token != null) {
+			// By reflection, because sm is not compiled against Spring Security.
 			BeanWrapperImpl csrf = new BeanWrapperImpl(token);
-			rights.put("csrfHeader", csrf.getPropertyValue("headerName"));
-			rights.put("csrfToken", csrf.getPropertyValue("token"));
+			permissions.put("csrfHeader", csrf.getPropertyValue("headerName"));
+			permissions.put("csrfToken", csrf.getPropertyValue("token"));
 		}
-		return ResponseEntity.ok().cacheControl(CacheControl.noStore()).body(rights);
+		return uncached(permissions);
 	}
 
 	@PostMapping(path = "/api/operations", consumes = MediaType.APPLICATION_JSON_VALUE)
-	ResponseEntity<Map<String, Object>> operate(@RequestBody Order order,
-			@RequestHeader(name = "X-Sm-Console", required = false) @Nullable String mark, HttpServletRequest request) {
-		// pages of other sites cannot send that header
-		if (this.operations == null || mark == null || !mayOperate(request)) {
-			if (this.operations != null) {
-				this.operations.refused(order, who(request));
-			}
-			return error(HttpStatus.FORBIDDEN,
-					(this.operations == null)
-							? "the console is read-only; set 'sm.console.read-only' to false to change this"
-							: "you may not operate the console; this requires the role '" + this.role + "'");
+	Object operate(@RequestBody Map<String, @Nullable String> body, HttpServletRequest http) {
+		if (this.readOnly) {
+			throw RequestFailedException
+				.forbidden("the console is read-only; set 'sm.console.read-only' to false to change this");
 		}
-		this.operations.run(order, who(request));
-		return ResponseEntity.ok(Map.of("done", order.toString()));
-	}
-
-	private static String who(HttpServletRequest request) {
-		Principal user = request.getUserPrincipal();
-		return (user != null) ? String.valueOf(user.getName()) : String.valueOf(request.getRemoteAddr());
-	}
-
-	private boolean mayOperate(HttpServletRequest request) {
-		return this.operations != null && (this.role == null || request.isUserInRole(this.role));
-	}
-
-	@ExceptionHandler
-	ResponseEntity<Map<String, Object>> invalid(IllegalArgumentException ex) {
-		return error(HttpStatus.BAD_REQUEST, String.valueOf(ex.getMessage()));
+		Principal user = http.getUserPrincipal();
+		OperatorRequest request = new OperatorRequest(
+				String.valueOf((user != null) ? user.getName() : http.getRemoteAddr()), Source.CONSOLE,
+				body.get("action"), body);
+		// Pages of other sites cannot send this header.
+		if (http.getHeader(CONSOLE_HEADER) == null) {
+			throw this.operator.forbid(request, "this requires the header '" + CONSOLE_HEADER + "'");
+		}
+		return this.operator.execute(request, ACTIONS, http::isUserInRole);
 	}
 
 	@ExceptionHandler
-	ResponseEntity<Map<String, Object>> tooMany(TooManyViewersException ex) {
-		return error(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(ex.getMessage()));
+	ResponseEntity<Map<String, String>> failed(RequestFailedException failure) {
+		return ResponseEntity.status(failure.status())
+			.contentType(MediaType.APPLICATION_JSON)
+			.body(Map.of("error", String.valueOf(failure.getMessage())));
 	}
 
-	@ExceptionHandler({ ShardManagerException.class, MigrationRefusedException.class })
-	ResponseEntity<Map<String, Object>> refused(RuntimeException ex) {
-		return error(HttpStatus.CONFLICT, String.valueOf(ex.getMessage()));
-	}
-
-	private static ResponseEntity<Map<String, Object>> error(HttpStatus status, String message) {
-		return ResponseEntity.status(status).contentType(MediaType.APPLICATION_JSON).body(Map.of("error", message));
+	private static <T> ResponseEntity<T> uncached(T body) {
+		return ResponseEntity.ok().cacheControl(CacheControl.noStore()).body(body);
 	}
 
 }

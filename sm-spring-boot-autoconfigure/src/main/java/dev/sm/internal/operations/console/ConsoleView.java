@@ -21,7 +21,7 @@ import dev.sm.manager.ServiceDescription;
  * @param handoffs the number and the longest gap of handoffs
  */
 public record ConsoleView(SessionState session, Map<String, ServiceDescription> services,
-		Map<String, PoolDescription> pools, Map<String, MigrationStatus> migrations, List<NodeFigures> nodes,
+		Map<String, PoolDescription> pools, Map<String, MigrationStatus> migrations, List<NodeMetrics> nodes,
 		List<TimelineEntry> timeline, Handoffs handoffs) {
 
 	/** A view without data. */

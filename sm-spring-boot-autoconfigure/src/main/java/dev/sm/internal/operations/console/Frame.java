@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
+import dev.sm.internal.operations.console.MigrationFlows.MigrationFlow;
 import dev.sm.internal.operations.console.Samples.Sample;
 import dev.sm.internal.operations.event.TimelineEntry;
 

@@ -3,7 +3,6 @@ package dev.sm.internal.operations.console;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 import dev.sm.cache.MigrationStatus;
@@ -12,6 +11,7 @@ import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumDiff;
 import dev.sm.continuum.ContinuumDiff.Move;
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.internal.operations.operator.MigrationView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,33 +20,30 @@ import org.jspecify.annotations.Nullable;
  */
 final class MigrationFlows {
 
-	private Map<Change, List<Move>> known = new HashMap<>();
+	private Map<Change, List<Move>> cached = new HashMap<>();
 
 	List<MigrationFlow> of(ConsoleView view) {
-		Map<Change, List<Move>> kept = new HashMap<>();
+		Map<Change, List<Move>> inUse = new HashMap<>();
 		List<MigrationFlow> flows = new ArrayList<>();
-		view.migrations().forEach((pool, status) -> flows.add(of(pool, status, view.pools().get(pool), kept)));
-		this.known = kept;
+		view.migrations().forEach((pool, status) -> flows.add(of(pool, status, view.pools().get(pool), inUse)));
+		this.cached = inUse;
 		return flows;
 	}
 
 	private MigrationFlow of(String pool, MigrationStatus status, @Nullable PoolDescription description,
-			Map<Change, List<Move>> kept) {
-		String mode = (status.mode() != null) ? status.mode().name().toLowerCase(Locale.ROOT) : null;
-		Long startedAt = (status.startedAt() != null) ? status.startedAt().toEpochMilli() : null;
+			Map<Change, List<Move>> inUse) {
 		Change change = new Change(status.from(), status.to());
 		// only for the default algorithm do the weights determine the pairs; for others,
 		// the page shows the total flow of each node
-		boolean told = mode != null && !status.from().equals(status.to()) && description != null
+		boolean pairsKnown = status.mode() != null && !status.from().equals(status.to()) && description != null
 				&& description.algorithm().equals("weighted");
-		return new MigrationFlow(pool, status.phase().name(), mode, status.from(), status.to(), status.moved(),
-				status.remaining(), status.share(), startedAt,
-				told ? kept.computeIfAbsent(change, this::flows) : List.of());
+		return new MigrationFlow(pool, MigrationView.of(status),
+				pairsKnown ? inUse.computeIfAbsent(change, this::flows) : List.of());
 	}
 
 	private List<Move> flows(Change change) {
-		List<Move> known = this.known.get(change);
-		return (known != null) ? known
+		List<Move> cached = this.cached.get(change);
+		return (cached != null) ? cached
 				: ContinuumDiff.between(continuum(change.from()), continuum(change.to())).moves();
 	}
 
@@ -56,6 +53,13 @@ final class MigrationFlows {
 			spec = spec.with(node.getKey(), node.getValue());
 		}
 		return Continuum.of(spec);
+	}
+
+	/**
+	 * @param flows the flow between each pair of nodes; empty if that is unknown
+	 */
+	record MigrationFlow(String pool, MigrationView status, List<Move> flows) {
+
 	}
 
 	/** Change of weights by a migration. */

@@ -1,80 +1,46 @@
 package dev.sm.internal.operations.endpoint;
 
-import java.util.Collection;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import dev.sm.cache.MigrationRefusedException;
-import dev.sm.manager.ShardManagerException;
+import com.fasterxml.jackson.annotation.JsonValue;
+import dev.sm.internal.operations.operator.RequestFailedException;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Factory for the endpoints' responses: the requested data, or a status with an error.
+ * Translation between the actuator's types and those of the operator service.
  */
 final class EndpointResponses {
-
-	private static final int STATUS_FORBIDDEN = 403;
-
-	private static final int STATUS_CONFLICT = 409;
 
 	private EndpointResponses() {
 	}
 
-	/** Returns the data of a supplier, or the error for its exception. */
-	static WebEndpointResponse<OperationResponseBody> of(Supplier<OperationResponseBody> answer) {
+	/** Returns the view of a supplier, or the status and error for its exception. */
+	static WebEndpointResponse<OperationResponseBody> of(Supplier<Object> view) {
 		try {
-			return new WebEndpointResponse<>(answer.get());
+			return new WebEndpointResponse<>(new Body(view.get()));
 		}
-		catch (Operators.NotAllowedException ex) {
-			return error(STATUS_FORBIDDEN, ex);
+		catch (RuntimeException ex) {
+			RequestFailedException failure = RequestFailedException.of(ex);
+			return new WebEndpointResponse<>(new Body(Map.of("error", String.valueOf(failure.getMessage()))),
+					failure.status());
 		}
-		catch (UnknownNameException ex) {
-			return error(WebEndpointResponse.STATUS_NOT_FOUND, ex);
-		}
-		catch (IllegalArgumentException ex) {
-			return error(WebEndpointResponse.STATUS_BAD_REQUEST, ex);
-		}
-		catch (ShardManagerException ex) {
-			return error(switch (ex.getKind()) {
-				case NOT_FOUND -> WebEndpointResponse.STATUS_NOT_FOUND;
-				case CONFLICT -> STATUS_CONFLICT;
-				case UNAVAILABLE -> WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
-			}, ex);
-		}
-		catch (MigrationRefusedException ex) {
-			return error(ex.isUnknownPool() ? WebEndpointResponse.STATUS_NOT_FOUND : STATUS_CONFLICT, ex);
-		}
+	}
+
+	/** JMX has no roles, but access rules of its own. */
+	static Predicate<String> roles(SecurityContext user) {
+		return (role) -> SecurityContext.NONE.equals(user) || user.isUserInRole(role);
 	}
 
 	/**
-	 * Creates the exception for an unknown name.
-	 * @param what the type of the name, such as {@code pool}
+	 * Makes the actuator write a view with its own JSON mapper, not the application's.
+	 * The views cannot implement the interface, because the console needs no actuator.
 	 */
-	static IllegalArgumentException unknown(String what, String name, Collection<String> known) {
-		return new UnknownNameException(
-				"there is no " + what + " '" + name + "' (there is " + new TreeSet<>(known) + ")");
-	}
-
-	private static WebEndpointResponse<OperationResponseBody> error(int status, RuntimeException ex) {
-		String message = ex.getMessage();
-		return new WebEndpointResponse<>(new ErrorBody((message != null) ? message : ex.getClass().getSimpleName()),
-				status);
-	}
-
-	/** Response for a failed request. */
-	record ErrorBody(String error) implements OperationResponseBody {
-
-	}
-
-	/** Thrown when a request names something that does not exist. */
-	@SuppressWarnings("serial")
-	private static final class UnknownNameException extends IllegalArgumentException {
-
-		private UnknownNameException(String message) {
-			super(message);
-		}
+	record Body(@JsonValue Object view) implements OperationResponseBody {
 
 	}
 

@@ -9,12 +9,12 @@ import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoint;
 import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 
 /**
- * Finder of sm's own endpoints. It needs the actuator, so only requests to endpoints may
- * use it.
+ * Finder of sm's own endpoints that take a body. It needs the actuator, so only requests
+ * to endpoints may use it.
  */
 final class OwnEndpoints {
 
-	private static final String PACKAGE = "dev.sm.internal.operations.endpoint";
+	private static final Set<Class<?>> WITH_BODIES = Set.of(ShardsEndpoint.class, MigrationEndpoint.class);
 
 	private OwnEndpoints() {
 	}
@@ -25,7 +25,7 @@ final class OwnEndpoints {
 			.stream()
 			.flatMap(PathMappedEndpoints::stream)
 			.filter((endpoint) -> endpoint instanceof DiscoveredEndpoint<?> discovered
-					&& discovered.getEndpointBean().getClass().getPackageName().equals(PACKAGE))
+					&& WITH_BODIES.stream().anyMatch((type) -> type.isInstance(discovered.getEndpointBean())))
 			.map(PathMappedEndpoint::getRootPath)
 			.collect(Collectors.toSet());
 	}

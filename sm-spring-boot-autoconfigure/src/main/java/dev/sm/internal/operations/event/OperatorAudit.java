@@ -1,6 +1,7 @@
 package dev.sm.internal.operations.event;
 
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 
 import dev.sm.event.OperatorAction;
@@ -32,7 +33,7 @@ public final class OperatorAudit implements OperatorLog {
 	public void record(OperatorAction action) {
 		this.delegate.record(action);
 		Map<String, Object> data = new LinkedHashMap<>(action.details());
-		data.put("where", action.where());
+		data.put("where", action.where().name().toLowerCase(Locale.ROOT));
 		data.put("action", action.action());
 		data.put("outcome", action.outcome().name());
 		if (!action.reason().isEmpty()) {

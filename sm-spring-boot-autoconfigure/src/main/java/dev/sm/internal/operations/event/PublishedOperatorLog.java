@@ -1,5 +1,7 @@
 package dev.sm.internal.operations.event;
 
+import java.util.Locale;
+
 import dev.sm.event.OperatorAction;
 import dev.sm.event.OperatorLog;
 import org.slf4j.Logger;
@@ -24,8 +26,9 @@ public final class PublishedOperatorLog implements OperatorLog {
 	@Override
 	public void record(OperatorAction action) {
 		logger.atLevel((action.outcome() == OperatorAction.Outcome.DONE) ? Level.INFO : Level.WARN)
-			.log("Operator '{}' by {}: {} {}: {}{}", action.who(), action.where(), action.action(), action.details(),
-					action.outcome(), action.reason().isEmpty() ? "" : ": " + action.reason());
+			.log("Operator '{}' by {}: {} {}: {}{}", action.who(), action.where().name().toLowerCase(Locale.ROOT),
+					action.action(), action.details(), action.outcome(),
+					action.reason().isEmpty() ? "" : ": " + action.reason());
 		this.publisher.publishEvent(action);
 	}
 

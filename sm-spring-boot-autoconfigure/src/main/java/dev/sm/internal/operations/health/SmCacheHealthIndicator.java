@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.health;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.springframework.boot.health.contributor.Health;
  */
 public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 
-	private static final long PROBE_SECONDS = 5;
+	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
 	private final Supplier<Optional<ShardedTemplates>> created;
 
@@ -60,7 +61,7 @@ public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 
 	private static CompletableFuture<PoolDescription> probe(ShardedTemplate template) {
 		return template.probe()
-			.completeOnTimeout(template.describe(), PROBE_SECONDS, TimeUnit.SECONDS)
+			.completeOnTimeout(template.describe(), PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
 			.exceptionally((any) -> template.describe());
 	}
 

@@ -14,7 +14,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
  */
 public class CacheMetrics implements CacheListener, MeterBinder {
 
-	private final Registries<Command> timers = new Registries<>(CacheMetrics::timer);
+	private final Timers<Command> timers = new Timers<>(CacheMetrics::timer);
 
 	private final EventCounters<NodeEvent> events = new EventCounters<>(CacheMetrics::counter);
 

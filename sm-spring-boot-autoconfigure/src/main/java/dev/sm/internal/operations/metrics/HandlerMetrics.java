@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class HandlerMetrics implements MeterBinder, ShardCallInterceptor {
 
-	private final Registries<TimedCall> timers = new Registries<>(HandlerMetrics::timer);
+	private final Timers<TimedCall> timers = new Timers<>(HandlerMetrics::timer);
 
 	@Override
 	public void bindTo(MeterRegistry registry) {

@@ -13,7 +13,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
  */
 public class HandoffMetrics implements HandoffListener, MeterBinder {
 
-	private final Registries<String> gaps = new Registries<>(HandoffMetrics::timer);
+	private final Timers<String> gaps = new Timers<>(HandoffMetrics::timer);
 
 	private final EventCounters<String> losses = new EventCounters<>(HandoffMetrics::counter);
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class StoreMetrics implements MeterBinder {
 
-	private final Registries<Request> timers = new Registries<>(StoreMetrics::timer);
+	private final Timers<Request> timers = new Timers<>(StoreMetrics::timer);
 
 	@Override
 	public void bindTo(MeterRegistry registry) {

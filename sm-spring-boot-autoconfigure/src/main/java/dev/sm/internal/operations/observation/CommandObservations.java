@@ -37,7 +37,7 @@ final class CommandObservations {
 	}
 
 	<R> CompletionStage<R> observe(NodeCommand<R> command, Function<NodeCommand<R>, CompletionStage<R>> node) {
-		String verb = this.registry.isNoop() ? null : CommandVerbs.of(command);
+		String verb = this.registry.isNoop() ? null : CommandNames.of(command);
 		Observation observation = (verb != null) ? Observation.createNotStarted(NAME, this.registry) : Observation.NOOP;
 		if (verb == null || observation.isNoop()) {
 			return node.apply(command);

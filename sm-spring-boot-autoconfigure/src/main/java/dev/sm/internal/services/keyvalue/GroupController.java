@@ -81,8 +81,8 @@ public final class GroupController extends GuardedController {
 			throw ex;
 		}
 		finally {
-			this.log
-				.record(new OperatorAction(who(request), "raft", action, Map.of("member", member), outcome, reason));
+			this.log.record(new OperatorAction(who(request), OperatorAction.Source.RAFT, action,
+					Map.of("member", member), outcome, reason));
 		}
 		return show();
 	}

@@ -11,6 +11,7 @@ import dev.sm.cache.PoolDescription;
 import dev.sm.continuum.ContinuumDiff;
 import dev.sm.internal.operations.console.Changes.AllShards;
 import dev.sm.internal.operations.console.Changes.ShardChanges;
+import dev.sm.internal.operations.console.MigrationFlows.MigrationFlow;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardState;
 import org.junit.jupiter.api.Test;

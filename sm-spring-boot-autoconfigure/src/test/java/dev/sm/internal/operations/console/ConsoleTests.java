@@ -10,8 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.cache.ShardedTemplates;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.console.ConsoleApplication.Nothing;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.operator.OperatorService;
+import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ShardManager;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
@@ -39,7 +43,7 @@ class ConsoleTests {
 					dev.sm.autoconfigure.operations.SmConsoleAutoConfiguration.class))
 			.run((context) -> assertThat(context).hasNotFailed()
 				.doesNotHaveBean(ConsoleController.class)
-				.doesNotHaveBean(ConsoleDriver.class));
+				.doesNotHaveBean(ConsoleBroadcaster.class));
 	}
 
 	@Test
@@ -91,7 +95,7 @@ class ConsoleTests {
 	void refusesTooManyBrowsers() {
 		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class)) {
 			List<HttpResponse<?>> open = new ArrayList<>();
-			for (int i = 0; i < ConsoleDriver.MAX_VIEWERS; i++) {
+			for (int i = 0; i < ConsoleBroadcaster.MAX_VIEWERS; i++) {
 				open.add(application.stream("/sm/console/api/events"));
 			}
 			assertThat(open).allMatch((answer) -> answer.statusCode() == 200);
@@ -107,8 +111,8 @@ class ConsoleTests {
 				"spring.config.import=classpath:docs/console.yml")) {
 			Awaitility.await().until(() -> application.bean(ShardManager.class).held().size() == 7);
 			String found = application.get("/sm/console/api/key?key=caf%C3%A9%20%3Cb%3E").body();
-			assertThat(found).contains("\"key\":\"café <b>\"", "\"service\":\"orders\"", "\"owner\":\"me\"",
-					"\"pool\":\"default\"", "\"algorithm\":\"weighted\"");
+			assertThat(found).contains("\"key\":\"café <b>\"", "\"services\":{\"orders\":", "\"owner\":\"me\"",
+					"\"pools\":{\"default\":", "\"algorithm\":\"weighted\"");
 			assertThat(application.get("/sm/console/api/key?key=").statusCode()).isEqualTo(400);
 			assertThat(application.get("/sm/console/api/key?key=" + "x".repeat(1025)).body())
 				.contains("'key' must have");
@@ -122,7 +126,7 @@ class ConsoleTests {
 					"{\"action\":\"drain\",\"service\":\"orders\",\"participant\":\"me\"}", "X-Sm-Console", "1");
 			assertThat(refused.statusCode()).isEqualTo(403);
 			assertThat(refused.body()).contains("sm.console.read-only");
-			assertThat(application.get("/sm/console/api/rights").body()).contains("\"operator\":false");
+			assertThat(application.get("/sm/console/api/permissions").body()).contains("\"operator\":false");
 		}
 	}
 
@@ -130,7 +134,7 @@ class ConsoleTests {
 	void operatesWhereThatIsAllowed() {
 		String drain = "{\"action\":\"drain\",\"service\":\"orders\",\"participant\":\"me\"}";
 		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class, "sm.console.read-only=false")) {
-			assertThat(application.get("/sm/console/api/rights").body()).contains("\"operator\":true");
+			assertThat(application.get("/sm/console/api/permissions").body()).contains("\"operator\":true");
 			// as another site's page would
 			assertThat(application.post("/sm/console/api/operations", drain).statusCode()).isEqualTo(403);
 			assertThat(application.post("/sm/console/api/operations", drain, "X-Sm-Console", "1").statusCode())
@@ -140,9 +144,9 @@ class ConsoleTests {
 					.describe()
 					.participants()
 					.get(0)
-					.state()
-					.equals("DRAINING"));
-			for (String bad : List.of("{}", "{\"action\":\"dance\"}", "{\"action\":\"drain\",\"service\":\"x\"}",
+					.state() == ParticipantState.DRAINING);
+			for (String bad : List.of("{}", "{\"action\":\"dance\"}",
+					"{\"action\":\"remove\",\"service\":\"orders\",\"shard\":\"1\"}",
 					"{\"action\":\"move\",\"service\":\"orders\",\"shard\":\"1\"}", "{\"action\":\"abort\"}", "[]")) {
 				assertThat(application.post("/sm/console/api/operations", bad, "X-Sm-Console", "1").statusCode())
 					.as(bad)
@@ -150,15 +154,21 @@ class ConsoleTests {
 			}
 			assertThat(application.post("/sm/console/api/operations",
 					"{\"action\":\"resume\",\"service\":\"orders\",\"participant\":\"nobody\"}", "X-Sm-Console", "1")
+				.statusCode()).isEqualTo(404);
+			assertThat(application
+				.post("/sm/console/api/operations", "{\"action\":\"drain\",\"service\":\"x\"}", "X-Sm-Console", "1")
+				.statusCode()).isEqualTo(404);
+			assertThat(application
+				.post("/sm/console/api/operations", "{\"action\":\"end\",\"pool\":\"default\"}", "X-Sm-Console", "1")
 				.statusCode()).isEqualTo(409);
 		}
 	}
 
 	@Test
 	void asksForARole() {
-		try (ConsoleApplication application = ConsoleApplication.start(Roles.class)) {
+		try (ConsoleApplication application = ConsoleApplication.start(Roles.class, "sm.console.read-only=false")) {
 			String drain = "{\"action\":\"drain\"}";
-			assertThat(application.get("/sm/console/api/rights").body()).contains("\"operator\":false",
+			assertThat(application.get("/sm/console/api/permissions").body()).contains("\"operator\":false",
 					"\"csrfHeader\":\"X-CSRF\"", "\"csrfToken\":\"t0ken\"");
 			assertThat(application.post("/sm/console/api/operations", drain, "X-Sm-Console", "1", "X-Role", "ADMIN")
 				.statusCode()).isEqualTo(403);
@@ -200,11 +210,9 @@ class ConsoleTests {
 		}
 
 		@Bean
-		ConsoleController consoleController(ConsoleDriver driver, ShardManager manager,
-				dev.sm.cache.ShardedTemplates templates, dev.sm.routing.ShardRouter router,
-				dev.sm.internal.operations.event.Timeline timeline) {
-			return new ConsoleController(driver, new KeyLookup(() -> Map.of("orders", manager), templates, router),
-					timeline, new Operations(() -> Map.of("orders", manager), null, OperatorLog.NONE), "SM_OPERATOR");
+		OperatorService operatorService(ShardManager manager, ShardedTemplates templates, Timeline timeline) {
+			return new OperatorService(Map.of("orders", manager), null, null, timeline, templates, null,
+					OperatorLog.NONE, "SM_OPERATOR");
 		}
 
 	}

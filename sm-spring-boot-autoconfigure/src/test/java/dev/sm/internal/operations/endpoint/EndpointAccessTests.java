@@ -23,8 +23,9 @@ class EndpointAccessTests {
 		RecordingShardManager orders = new RecordingShardManager("orders");
 		try (Pools pools = new SwitchedNodes().open(CacheListener.NONE,
 				PoolSettingsBuilder.named("default").node(NodeSettingsBuilder.of("n1", "switched:", 1)).build());
-				EndpointServer server = new EndpointServer(List.of(new ShardsEndpoint(() -> Map.of("orders", orders)),
-						new MigrationEndpoint(pools::names, pools.migrations())))) {
+				EndpointServer server = new EndpointServer(
+						List.of(new ShardsEndpoint(OperatorServices.ofShards(Map.of("orders", orders))),
+								new MigrationEndpoint(OperatorServices.ofPools(pools, pools.migrations()))))) {
 			assertThat(server.post("shards/orders", "{\"action\":\"remove\",\"shard\":\"1\"}").status()).isEqualTo(405);
 			assertThat(server.post("migration/default", "{\"action\":\"end\"}").status()).isIn(404, 405);
 			assertThat(server.get("shards").status()).isEqualTo(200);

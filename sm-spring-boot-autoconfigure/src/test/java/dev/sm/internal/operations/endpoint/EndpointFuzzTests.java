@@ -10,6 +10,8 @@ import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.fuzz.FuzzTarget;
 import dev.sm.fuzz.Fuzzing;
@@ -39,13 +41,13 @@ public class EndpointFuzzTests {
 	 * @return the targets
 	 */
 	public static List<FuzzTarget> targets() {
-		MigrationEndpoint migration = new MigrationEndpoint(() -> Set.of("p"), new Refusing());
+		MigrationEndpoint migration = new MigrationEndpoint(OperatorServices.ofPools(new OnePool(), new Refusing()));
 		return List.of(FuzzTarget.text("wish of shards", Set.of(), (text) -> {
 			RecordingShardManager manager = new RecordingShardManager("orders");
-			ShardsEndpoint shards = new ShardsEndpoint(() -> Map.of("orders", manager));
+			ShardsEndpoint shards = new ShardsEndpoint(OperatorServices.ofShards(Map.of("orders", manager)));
 			String[] fields = fields(text, 9);
-			answered(shards.userRequest(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1],
-					fields[2], fields[3], fields[4], fields[5], fields[6], fields[7], fields[8]));
+			answered(shards.execute(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1], fields[2],
+					fields[3], fields[4], fields[5], fields[6], fields[7], fields[8]));
 			manager.wishes.stream().filter(ShardSpec.class::isInstance).forEach((wish) -> {
 				ShardSpec spec = (ShardSpec) wish;
 				assertThat(spec.toBuilder().build()).isEqualTo(spec);
@@ -55,7 +57,7 @@ public class EndpointFuzzTests {
 				"orders|resume|s9||||||", "orders|update|s9|||-1|||"),
 				FuzzTarget.text("migration", Set.of(), (text) -> {
 					String[] fields = fields(text, 6);
-					answered(migration.steer(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1],
+					answered(migration.execute(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1],
 							fields[2], fields[3], fields[4], fields[5]));
 				}, "p|plan|n1=100,n2=150|||", "p|begin|n1=1|passive|jump|fnv1a_64", "p|end||||", "x|abort||||"));
 	}
@@ -72,6 +74,20 @@ public class EndpointFuzzTests {
 	private static void answered(WebEndpointResponse<?> response) {
 		assertThat(response.getStatus()).isIn(200, 400, 404, 409);
 		assertThat(response.getBody().toString().length()).isLessThan(1 << 18);
+	}
+
+	private static final class OnePool implements ShardedTemplates {
+
+		@Override
+		public Set<String> names() {
+			return Set.of("p");
+		}
+
+		@Override
+		public ShardedTemplate get(String pool) {
+			throw new UnsupportedOperationException();
+		}
+
 	}
 
 	/** Refuses whatever is well-formed. */

@@ -31,7 +31,7 @@ class OperatorLogTests {
 		List<OperatorAction> kept = new CopyOnWriteArrayList<>();
 		RecordingShardManager orders = new RecordingShardManager("orders");
 		try (EndpointServer server = new EndpointServer(
-				List.of(new ShardsEndpoint(() -> Map.of("orders", orders), kept::add, Operators.ANYBODY)),
+				List.of(new ShardsEndpoint(OperatorServices.ofShards(Map.of("orders", orders), kept::add))),
 				"management.endpoint.shards.access=unrestricted")) {
 			server.post("shards/orders", "{\"action\":\"add\",\"shard\":\"s9\",\"task\":\"password\"}");
 			server.post("shards/orders", "{\"action\":\"move\",\"shard\":\"s9\"}");
@@ -40,7 +40,7 @@ class OperatorLogTests {
 		}
 		assertThat(kept).extracting(OperatorAction::outcome)
 			.containsExactly(Outcome.DONE, Outcome.REFUSED, Outcome.REFUSED);
-		assertThat(kept.get(0)).hasToString("OperatorAction[who=anonymous, where=shards, action=add, "
+		assertThat(kept.get(0)).hasToString("OperatorAction[who=anonymous, where=SHARDS, action=add, "
 				+ "details={service=orders, shard=s9}, outcome=DONE, reason=]");
 		assertThat(kept.get(1).reason()).contains("participant");
 		assertThat(kept.get(2).details()).containsEntry("participant", "p?1");
@@ -54,8 +54,8 @@ class OperatorLogTests {
 			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmEventAutoConfiguration.class))
 			.withBean(AuditListener.class, () -> new AuditListener(repository))
 			.run((context) -> context.getBean(OperatorLog.class)
-				.record(new OperatorAction("ann", "migration", "begin", Map.of("pool", "default"), Outcome.REFUSED,
-						"one runs already")));
+				.record(new OperatorAction("ann", OperatorAction.Source.MIGRATION, "begin", Map.of("pool", "default"),
+						Outcome.REFUSED, "one runs already")));
 		List<AuditEvent> events = repository.find("ann", null, OperatorAudit.TYPE);
 		assertThat(events).hasSize(1);
 		assertThat(events.get(0).getData()).isEqualTo(Map.of("pool", "default", "where", "migration", "action", "begin",

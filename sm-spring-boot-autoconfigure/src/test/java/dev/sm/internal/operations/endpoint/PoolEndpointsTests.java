@@ -39,7 +39,8 @@ class PoolEndpointsTests {
 					.node(NodeSettingsBuilder.of("n2", "switched:", 300))
 					.build());
 		server = new EndpointServer(
-				List.of(new ContinuumEndpoint(pools), new MigrationEndpoint(pools::names, pools.migrations())),
+				List.of(new ContinuumEndpoint(OperatorServices.ofPools(pools, null)),
+						new MigrationEndpoint(OperatorServices.ofPools(pools, pools.migrations()))),
 				"management.endpoint.migration.access=unrestricted");
 	}
 

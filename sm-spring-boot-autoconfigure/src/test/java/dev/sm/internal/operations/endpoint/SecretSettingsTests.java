@@ -26,7 +26,7 @@ class SecretSettingsTests {
 	}
 
 	private static Object shown(String key, String value) {
-		return new SecretSettings().apply(new SanitizableData(null, key, value)).getValue();
+		return new SecretSanitizer().apply(new SanitizableData(null, key, value)).getValue();
 	}
 
 }

@@ -48,7 +48,8 @@ class ShardsEndpointTests {
 		for (int i = 0; i < 1001; i++) {
 			large.shard("" + i, ShardState.HELD);
 		}
-		server = new EndpointServer(List.of(new ShardsEndpoint(() -> Map.of("orders", orders, "large", large))),
+		server = new EndpointServer(
+				List.of(new ShardsEndpoint(OperatorServices.ofShards(Map.of("orders", orders, "large", large)))),
 				"management.endpoint.shards.access=unrestricted");
 	}
 
@@ -81,6 +82,13 @@ class ShardsEndpointTests {
 		assertThat(server.get("shards/orders").body())
 			.isEqualTo("{\"generation\":3,\"controller\":\"p1\",\"outdated\":null," + PARTICIPANTS + ",\"shards\":["
 					+ HELD + "," + UNPLACED + "],\"total\":2}");
+	}
+
+	@Test
+	void ownerOfAKeyIsShownExactly() {
+		assertThat(server.get("shards/orders?key=k").body())
+			.isEqualTo("{\"key\":\"k\",\"shard\":\"0\",\"owner\":\"p1\",\"address\":\"http://localhost:8080\","
+					+ "\"since\":null,\"epoch\":7,\"state\":\"HELD\",\"standbys\":[],\"reason\":\"\"}");
 	}
 
 	@Test

@@ -156,8 +156,8 @@ class TimelineTests {
 	@Test
 	void requestOfAnOperatorIsAnEntryIfItWasDone() {
 		for (Outcome outcome : Outcome.values()) {
-			this.timeline
-				.operator(new OperatorAction("anna", "console", "drain", Map.of("participant", "p2"), outcome, ""));
+			this.timeline.operator(new OperatorAction("anna", OperatorAction.Source.CONSOLE, "drain",
+					Map.of("participant", "p2"), outcome, ""));
 		}
 		assertThat(settled()).extracting(TimelineEntry::title, TimelineEntry::who)
 			.containsExactly(tuple("Drain p2", "anna"));

@@ -82,7 +82,7 @@ class AccessTests {
 	@ParameterizedTest
 	@ValueSource(
 			strings = { "/actuator/shards", "/actuator/shards/orders", "/actuator/migration", "/actuator/continuum",
-					"/actuator/continuum/default?key=k", "/sm/console/", "/sm/console/api/rights", "/sm/raft" })
+					"/actuator/continuum/default?key=k", "/sm/console/", "/sm/console/api/permissions", "/sm/raft" })
 	void whoeverHasANameMayRead(String path) {
 		assertThat(as(null).get(path).statusCode()).isEqualTo(401);
 		assertThat(as("viewer").get(path).statusCode()).isEqualTo(200);
@@ -149,10 +149,10 @@ class AccessTests {
 	@Test
 	void theConsoleTakesTheRoleTheTokenAndThePagesHeader() throws IOException {
 		Visitor operator = as("operator");
-		JsonNode rights = rights(operator);
-		assertThat(rights.path("operator").asBoolean()).isTrue();
-		String header = rights.path("csrfHeader").asString();
-		String token = rights.path("csrfToken").asString();
+		JsonNode permissions = permissions(operator);
+		assertThat(permissions.path("operator").asBoolean()).isTrue();
+		String header = permissions.path("csrfHeader").asString();
+		String token = permissions.path("csrfToken").asString();
 		assertThat(token).isNotEmpty();
 		String path = "/sm/console/api/operations";
 		assertThat(as(null).post(path, ORDER, "X-Sm-Console", "1").statusCode()).isIn(401, 403);
@@ -162,7 +162,7 @@ class AccessTests {
 		assertThat(done.statusCode()).as(done.body()).isEqualTo(200);
 		assertThat(operator.post("/actuator/shards/orders", RESUME).statusCode()).isEqualTo(200);
 		Visitor viewer = as("viewer");
-		JsonNode less = rights(viewer);
+		JsonNode less = permissions(viewer);
 		assertThat(less.path("operator").asBoolean()).isFalse();
 		assertThat(viewer
 			.post(path, ORDER, less.path("csrfHeader").asString(), less.path("csrfToken").asString(), "X-Sm-Console",
@@ -170,8 +170,8 @@ class AccessTests {
 			.statusCode()).isEqualTo(403);
 	}
 
-	private static JsonNode rights(Visitor visitor) {
-		return JsonMapper.shared().readTree(visitor.get("/sm/console/api/rights").body());
+	private static JsonNode permissions(Visitor visitor) {
+		return JsonMapper.shared().readTree(visitor.get("/sm/console/api/permissions").body());
 	}
 
 	@Test
@@ -195,11 +195,11 @@ class AccessTests {
 		assertThat(operator.get("/actuator/shards").statusCode()).isEqualTo(200);
 		assertThat(operator.post("/actuator/shards/orders", DRAIN).statusCode()).isEqualTo(405);
 		assertThat(operator.post("/actuator/migration/default", "{\"action\":\"abort\"}").statusCode()).isIn(404, 405);
-		JsonNode rights = rights(operator);
-		assertThat(rights.path("operator").asBoolean()).isFalse();
+		JsonNode permissions = permissions(operator);
+		assertThat(permissions.path("operator").asBoolean()).isFalse();
 		assertThat(operator
-			.post("/sm/console/api/operations", ORDER, rights.path("csrfHeader").asString(),
-					rights.path("csrfToken").asString(), "X-Sm-Console", "1")
+			.post("/sm/console/api/operations", ORDER, permissions.path("csrfHeader").asString(),
+					permissions.path("csrfToken").asString(), "X-Sm-Console", "1")
 			.body()).contains("the console is read-only; set 'sm.console.read-only' to false");
 		assertThat(operator.send("PUT", "/sm/kv/a", "b").statusCode()).isIn(404, 405);
 	}

@@ -1,7 +1,8 @@
-package dev.sm.internal.operations.endpoint;
+package dev.sm.internal.operations.operator;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,7 +19,6 @@ final class RequestValidator {
 	private RequestValidator() {
 	}
 
-	/** Checks a required field. */
 	static String required(String name, @Nullable String value, String action) {
 		if (value == null || value.isBlank()) {
 			throw new IllegalArgumentException("'" + name + "' is required for the action '" + action + "'");
@@ -27,10 +27,6 @@ final class RequestValidator {
 		return value;
 	}
 
-	/**
-	 * Parses a number.
-	 * @param value its value, or {@code null}
-	 */
 	static double number(String name, @Nullable String value, double otherwise) {
 		try {
 			return (value != null) ? Double.parseDouble(value.strip()) : otherwise;
@@ -40,10 +36,6 @@ final class RequestValidator {
 		}
 	}
 
-	/**
-	 * Parses a whole number in a range.
-	 * @param value its value, or {@code null}
-	 */
 	static int integer(String name, @Nullable String value, int otherwise, int min, int max) {
 		if (value == null) {
 			return otherwise;
@@ -62,10 +54,6 @@ final class RequestValidator {
 		}
 	}
 
-	/**
-	 * Parses comma-separated names.
-	 * @param value the names, or {@code null} for none
-	 */
 	static Set<String> names(@Nullable String value) {
 		Set<String> names = new TreeSet<>();
 		if (value != null && !value.isBlank()) {
@@ -76,11 +64,7 @@ final class RequestValidator {
 		return names;
 	}
 
-	/**
-	 * Parses weights of nodes.
-	 * @param value the weights, such as {@code n1=100,n2=150}
-	 * @return the weight of each node, in the given order
-	 */
+	/** Parses weights such as {@code n1=100,n2=150}, and keeps their order. */
 	static Map<String, Integer> weights(String value) {
 		Map<String, Integer> weights = new LinkedHashMap<>();
 		for (String part : value.split(",", -1)) {
@@ -98,16 +82,16 @@ final class RequestValidator {
 		return Collections.unmodifiableMap(weights);
 	}
 
-	/** Checks that there is an action. */
-	static String action(@Nullable String value, String known) {
+	static String action(@Nullable String value, List<String> known) {
 		if (value == null || value.isBlank()) {
-			throw new IllegalArgumentException("'action' is required: one of " + known);
+			throw new IllegalArgumentException("'action' is required: one of " + String.join(", ", known));
 		}
-		return value.strip();
-	}
-
-	static IllegalArgumentException unknownAction(String value, String known) {
-		return new IllegalArgumentException("'action' must be one of " + known + " (was '" + shortened(value) + "')");
+		String action = value.strip();
+		if (!known.contains(action)) {
+			throw new IllegalArgumentException(
+					"'action' must be one of " + String.join(", ", known) + " (was '" + shortened(action) + "')");
+		}
+		return action;
 	}
 
 	private static String shortened(@Nullable String value) {

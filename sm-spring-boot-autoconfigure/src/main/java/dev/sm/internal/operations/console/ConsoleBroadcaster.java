@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.operations.operator.RequestFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,12 +22,12 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  * browsers. Each browser has a thread that compares the last sent state with the current
  * one. So a slow browser gets fewer updates and does not delay others. Thread-safe.
  */
-public final class ConsoleDriver implements AutoCloseable {
+public final class ConsoleBroadcaster implements AutoCloseable {
 
 	/** The maximum number of connected browsers. */
 	static final int MAX_VIEWERS = 20;
 
-	private static final Logger logger = LoggerFactory.getLogger(ConsoleDriver.class);
+	private static final Logger logger = LoggerFactory.getLogger(ConsoleBroadcaster.class);
 
 	private static final long KEEP_ALIVE_MILLIS = 10_000;
 
@@ -58,7 +59,7 @@ public final class ConsoleDriver implements AutoCloseable {
 	 * @param hello the first message to a browser, for JSON
 	 * @param clock supplies the time of the samples
 	 */
-	public ConsoleDriver(ConsoleSource source, Object hello, Clock clock) {
+	public ConsoleBroadcaster(ConsoleSource source, Object hello, Clock clock) {
 		this.source = source;
 		this.hello = hello;
 		this.clock = clock;
@@ -85,7 +86,7 @@ public final class ConsoleDriver implements AutoCloseable {
 
 	/**
 	 * Starts to send updates to a browser: first the whole state, then changes.
-	 * @throws TooManyViewersException if there are too many browsers, or the application
+	 * @throws RequestFailedException if there are too many browsers, or the application
 	 * is stopping
 	 */
 	SseEmitter open() {
@@ -93,7 +94,7 @@ public final class ConsoleDriver implements AutoCloseable {
 		this.viewers.add(viewer);
 		if (this.viewers.size() > MAX_VIEWERS || this.closed) {
 			this.viewers.remove(viewer);
-			throw new TooManyViewersException(this.closed ? "the application is stopping"
+			throw RequestFailedException.unavailable(this.closed ? "the application is stopping"
 					: "at most " + MAX_VIEWERS + " browsers can use the console at the same time");
 		}
 		viewer.onCompletion(() -> this.viewers.remove(viewer));

@@ -14,13 +14,13 @@ import io.micrometer.core.instrument.Timer;
  * Set of timers in all bound registries, which looks up each timer only once per
  * registry. Thread-safe.
  */
-final class Registries<K> {
+final class Timers<K> {
 
 	private final BiFunction<K, MeterRegistry, Timer> factory;
 
 	private final List<Bound<K>> all = new CopyOnWriteArrayList<>();
 
-	Registries(BiFunction<K, MeterRegistry, Timer> factory) {
+	Timers(BiFunction<K, MeterRegistry, Timer> factory) {
 		this.factory = factory;
 	}
 

@@ -11,7 +11,7 @@ import org.springframework.boot.actuate.endpoint.SanitizingFunction;
  * Sanitizing function that masks passwords and tokens in sm's properties, and URLs that
  * may contain them. It applies even if the endpoints show values.
  */
-public final class SecretSettings implements SanitizingFunction {
+public final class SecretSanitizer implements SanitizingFunction {
 
 	private static final Set<String> SECRETS = Set.of("password", "token");
 

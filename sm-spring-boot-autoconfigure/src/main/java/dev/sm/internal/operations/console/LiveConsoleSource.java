@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Source that reads the state of the running application. It checks the nodes in the
  * background, and returns their last result meanwhile. Not thread-safe.
  */
-public final class LiveSource implements ConsoleSource {
+public final class LiveConsoleSource implements ConsoleSource {
 
 	/** The interval at which commands are counted: 5 s. */
 	private static final long STEP = 5000;
@@ -48,7 +48,7 @@ public final class LiveSource implements ConsoleSource {
 
 	private final Map<String, PoolDescription> answers = new HashMap<>();
 
-	private List<NodeFigures> nodes = List.of();
+	private List<NodeMetrics> nodes = List.of();
 
 	private long countedAt;
 
@@ -60,7 +60,7 @@ public final class LiveSource implements ConsoleSource {
 	 * @param addresses the address of each node, by {@code pool/node}, without secrets
 	 * @param clock supplies the time in milliseconds since 1970
 	 */
-	public LiveSource(Supplier<SessionState> session, Supplier<Map<String, ShardManager>> services,
+	public LiveConsoleSource(Supplier<SessionState> session, Supplier<Map<String, ShardManager>> services,
 			ShardedTemplates templates, @Nullable PoolMigrations migrations, Timeline timeline, NodeTraffic traffic,
 			Map<String, String> addresses, LongSupplier clock) {
 		this.session = session;
@@ -116,11 +116,11 @@ public final class LiveSource implements ConsoleSource {
 		if (seconds < STEP / 1000.0) {
 			return;
 		}
-		List<NodeFigures> nodes = new ArrayList<>();
+		List<NodeMetrics> nodes = new ArrayList<>();
 		pools.forEach((pool, description) -> description.nodes().forEach((node) -> {
 			NodeTraffic.Taken taken = this.traffic.take(pool, node.name());
 			double rate = (this.countedAt == 0) ? 0 : taken.commands() / seconds;
-			nodes.add(new NodeFigures(pool, node.name(), this.addresses.get(pool + "/" + node.name()), null,
+			nodes.add(new NodeMetrics(pool, node.name(), this.addresses.get(pool + "/" + node.name()), null,
 					Math.round(rate * 10) / 10.0, taken.slow()));
 		}));
 		this.countedAt = now;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param slow the 99th percentile of the command duration, in milliseconds; {@code null}
  * without commands
  */
-public record NodeFigures(String pool, String node, @Nullable String address, @Nullable Long keys, double commands,
+public record NodeMetrics(String pool, String node, @Nullable String address, @Nullable Long keys, double commands,
 		@Nullable Double slow) {
 
 	private static final Pattern ADDRESS = Pattern.compile("//(?:[^/@]*@)?([^/?;@]+)");

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Names of the observed commands. Internal commands, such as probes and batches of
  * migrations, have no name, so that they do not hide the others.
  */
-final class CommandVerbs {
+final class CommandNames {
 
 	private static final Map<Class<?>, String> VERBS = Map.of(NodeCommand.Get.class, "get",
 			NodeCommand.MultiGetWithTtl.class, "get", NodeCommand.GetWithTtl.class, "get", NodeCommand.Put.class, "set",
@@ -18,7 +18,7 @@ final class CommandVerbs {
 			NodeCommand.Increment.class, "increment", NodeCommand.Expire.class, "expire", NodeCommand.Replace.class,
 			"replace", NodeCommand.RaiseFence.class, "raiseFence");
 
-	private CommandVerbs() {
+	private CommandNames() {
 	}
 
 	static @Nullable String of(NodeCommand<?> command) {

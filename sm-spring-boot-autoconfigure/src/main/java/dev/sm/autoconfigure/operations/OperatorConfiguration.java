@@ -1,0 +1,39 @@
+package dev.sm.autoconfigure.operations;
+
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.event.OperatorLog;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.operator.OperatorService;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.routing.ShardRouter;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.util.ClassUtils;
+
+/** Configuration of what the endpoints and the console share. */
+@Configuration(proxyBeanMethods = false)
+@Lazy
+class OperatorConfiguration {
+
+	private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
+
+	@Bean
+	@ConditionalOnMissingBean
+	OperatorService smOperatorService(ShardingRuntime runtime, ObjectProvider<ShardRouter> router,
+			ObjectProvider<Timeline> timeline, @Lazy ShardedTemplates templates,
+			ObjectProvider<PoolMigrations> migrations, ObjectProvider<OperatorLog> log, SmProperties properties) {
+		// Without Spring Security, no user has a role.
+		boolean secured = ClassUtils.isPresent(SECURITY, getClass().getClassLoader());
+		return new OperatorService(runtime.managers(), runtime::status, router::getObject,
+				timeline.getIfAvailable(() -> new Timeline(System::currentTimeMillis)), templates,
+				migrations::getIfAvailable, log.getIfAvailable(() -> OperatorLog.NONE),
+				secured ? properties.console().operatorRole() : null);
+	}
+
+}

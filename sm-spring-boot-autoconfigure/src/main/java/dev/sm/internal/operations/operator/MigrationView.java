@@ -1,0 +1,37 @@
+package dev.sm.internal.operations.operator;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.sm.cache.MigrationPhase;
+import dev.sm.cache.MigrationPlan;
+import dev.sm.cache.MigrationStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link MigrationStatus} as operators see it.
+ */
+@JsonInclude(JsonInclude.Include.ALWAYS)
+public record MigrationView(MigrationPhase phase, @Nullable String mode, Map<String, Integer> from,
+		Map<String, Integer> to, long moved, @Nullable Long remaining, double share, @Nullable String startedAt) {
+
+	public static MigrationView of(MigrationStatus status) {
+		String mode = (status.mode() != null) ? status.mode().name().toLowerCase(Locale.ROOT) : null;
+		String startedAt = (status.startedAt() != null) ? status.startedAt().toString() : null;
+		return new MigrationView(status.phase(), mode, status.from(), status.to(), status.moved(), status.remaining(),
+				status.share(), startedAt);
+	}
+
+	/** A {@link MigrationPlan} whose unknown figures show as {@code null}. */
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record Plan(double share, @Nullable Long keys, @Nullable Long bytes, List<MigrationPlan.Move> moves) {
+
+		static Plan of(MigrationPlan plan) {
+			return new Plan(plan.share(), plan.keys(), plan.bytes(), plan.moves());
+		}
+
+	}
+
+}

@@ -1,0 +1,49 @@
+package dev.sm.internal.operations.operator;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import dev.sm.event.OperatorAction;
+import dev.sm.event.OperatorAction.Outcome;
+import dev.sm.event.OperatorAction.Source;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Request of an operator, as the client has sent it. Nothing in it is checked yet.
+ *
+ * @param parameters the fields of the request by name; a missing one may be {@code null}
+ */
+public record OperatorRequest(String who, Source source, @Nullable String action,
+		Map<String, @Nullable String> parameters) {
+
+	/** Not the task of a shard, which may be secret. */
+	private static final List<String> LOGGED = List.of("service", "shard", "participant", "pool", "nodes", "mode",
+			"continuum", "hash");
+
+	public OperatorRequest {
+		parameters = Collections.unmodifiableMap(new HashMap<>(parameters));
+	}
+
+	@Nullable String get(String name) {
+		return this.parameters.get(name);
+	}
+
+	String required(String name) {
+		return RequestValidator.required(name, get(name), String.valueOf(this.action));
+	}
+
+	OperatorAction toAction(Outcome outcome, String reason) {
+		Map<String, String> details = new TreeMap<>();
+		for (String name : LOGGED) {
+			String value = get(name);
+			if (value != null) {
+				details.put(name, value);
+			}
+		}
+		return new OperatorAction(this.who, this.source, String.valueOf(this.action), details, outcome, reason);
+	}
+
+}

@@ -1,0 +1,325 @@
+package dev.sm.internal.operations.operator;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.Placement;
+import dev.sm.cache.PoolMigrations;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.continuum.ContinuumSpec;
+import dev.sm.event.OperatorAction.Outcome;
+import dev.sm.event.OperatorLog;
+import dev.sm.internal.coordination.session.MembershipStatus;
+import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.operator.ServiceView.ParticipantView;
+import dev.sm.internal.operations.operator.ServiceView.ShardView;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ServiceDescription.ParticipantInfo;
+import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
+import dev.sm.routing.ShardRouter;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What operators can see and do. The endpoints and the console only translate HTTP, so
+ * both check, execute and log a request in the same way. Pass what a method throws to
+ * {@link RequestFailedException#of}. Thread-safe.
+ */
+public final class OperatorService {
+
+	private final Map<String, ShardManager> managers;
+
+	private final Supplier<MembershipStatus> session;
+
+	private final Supplier<ShardRouter> router;
+
+	private final Timeline timeline;
+
+	private final ShardedTemplates templates;
+
+	private final Supplier<@Nullable PoolMigrations> migrations;
+
+	private final OperatorLog log;
+
+	private final @Nullable String role;
+
+	/**
+	 * @param router asked only for keys, because a router makes this instance watch the
+	 * whole service
+	 * @param migrations supplies {@code null} if the pools cannot migrate; asked late,
+	 * because that may create the pools
+	 * @param role the role that changes require, or {@code null} for none
+	 */
+	public OperatorService(Map<String, ShardManager> managers, Supplier<MembershipStatus> session,
+			Supplier<ShardRouter> router, Timeline timeline, ShardedTemplates templates,
+			Supplier<@Nullable PoolMigrations> migrations, OperatorLog log, @Nullable String role) {
+		this.managers = Map.copyOf(managers);
+		this.session = session;
+		this.router = router;
+		this.timeline = timeline;
+		this.templates = templates;
+		this.migrations = migrations;
+		this.log = log;
+		this.role = role;
+	}
+
+	/** Returns all services, each with its first shards. */
+	public Map<String, ServiceView> services() {
+		return byName(this.managers.keySet(), (service) -> service(service, null, null));
+	}
+
+	public ServiceView service(String service, @Nullable String offset, @Nullable String limit) {
+		ServiceDescription description = manager(service).describe();
+		List<ShardInfo> page = description.shards()
+			.stream()
+			.skip(RequestValidator.integer("offset", offset, 0, 0, Integer.MAX_VALUE))
+			.limit(RequestValidator.integer("limit", limit, ServiceView.MAX_SHARDS, 1, ServiceView.MAX_SHARDS))
+			.toList();
+		String outdated = whyOutdated();
+		return new ServiceView(description.generation(), (outdated != null) ? null : description.controller(), outdated,
+				description.participants().stream().map((one) -> ParticipantView.of(one, outdated)).toList(),
+				views(service, page, outdated), description.shards().size(), description.fixedShards());
+	}
+
+	/** Returns the owner of a key in a service that has fixed shards. */
+	public KeyView owner(String service, String key) {
+		ShardManager manager = manager(service);
+		try {
+			return owner(manager, key, this.router.get().forService(service).shardFor(key));
+		}
+		catch (IllegalStateException ex) {
+			throw new IllegalArgumentException(ex.getMessage(), ex);
+		}
+	}
+
+	/** Returns the place of a key in each pool, and in each service with fixed shards. */
+	public KeyLocations locate(String key) {
+		Map<String, KeyView> owners = new TreeMap<>();
+		this.managers.forEach((service, manager) -> {
+			try {
+				owners.put(service, owner(manager, key, this.router.get().forService(service).shardFor(key)));
+			}
+			catch (IllegalStateException ex) {
+				// A service without fixed shards has no shard for a key.
+			}
+		});
+		return new KeyLocations(key, byName(pools(), (pool) -> pool(pool).explain(key)), owners);
+	}
+
+	private KeyView owner(ShardManager manager, String key, String id) {
+		ServiceDescription description = manager.describe();
+		ShardInfo info = description.shards()
+			.stream()
+			.filter((shard) -> shard.id().equals(id))
+			.findFirst()
+			.orElse(new ShardInfo(id, null, 0, ShardState.UNPLACED, 0, List.of(), ""));
+		String address = description.participants()
+			.stream()
+			.filter((participant) -> participant.id().equals(info.owner()))
+			.findFirst()
+			.map(ParticipantInfo::address)
+			.orElse(null);
+		ShardView shard = views(manager.service(), List.of(info), whyOutdated()).get(0);
+		return new KeyView(key, id, shard.owner(), address, shard.since(), shard.epoch(), shard.state(),
+				shard.standbys(), shard.reason());
+	}
+
+	private List<ShardView> views(String service, List<ShardInfo> shards, @Nullable String outdated) {
+		// Without a session, this instance still knows which shards it holds itself.
+		Set<String> held = (outdated != null)
+				? manager(service).held().stream().map(Shard::id).collect(Collectors.toSet()) : Set.of();
+		return shards.stream().map((shard) -> {
+			Long since = this.timeline.since(service, shard.id());
+			return ShardView.of(shard, (since != null) ? Instant.ofEpochMilli(since) : null,
+					held.contains(shard.id()) ? null : outdated);
+		}).toList();
+	}
+
+	/** Returns {@code null} while this instance has a session. */
+	private @Nullable String whyOutdated() {
+		MembershipStatus status = this.session.get();
+		if (status.valid()) {
+			return null;
+		}
+		String silence = (status.silence() != null)
+				? "the coordination store last responded " + status.silence().toSeconds() + " s ago"
+				: "the coordination store has not responded yet";
+		return "this instance has no session: " + silence
+				+ ((status.lastError() != null) ? ": " + status.lastError() : "");
+	}
+
+	public Set<String> pools() {
+		return this.templates.names();
+	}
+
+	public ShardedTemplate pool(String pool) {
+		return this.templates.get(requirePool(pool));
+	}
+
+	private String requirePool(String pool) {
+		if (!pools().contains(pool)) {
+			throw RequestFailedException.unknown("pool", pool, pools());
+		}
+		return pool;
+	}
+
+	public Map<String, MigrationView> migrations() {
+		return byName(pools(), (pool) -> MigrationView.of(requireMigrations().status(pool)));
+	}
+
+	public boolean mayOperate(Predicate<String> hasRole) {
+		return this.role == null || hasRole.test(this.role);
+	}
+
+	/** Logs a request that its sender may not make, and returns the exception for it. */
+	public RequestFailedException forbid(OperatorRequest request, String reason) {
+		this.log.record(request.toAction(Outcome.REFUSED, reason));
+		return RequestFailedException.forbidden(reason);
+	}
+
+	/**
+	 * Executes a request, and logs it whatever its outcome is.
+	 * @param actions the actions that the request's source offers
+	 * @param hasRole whether the user has a role
+	 * @return the body of the response
+	 */
+	public Object execute(OperatorRequest request, List<String> actions, Predicate<String> hasRole) {
+		if (!mayOperate(hasRole)) {
+			throw forbid(request, "this requires the role '" + this.role + "'");
+		}
+		Outcome outcome = Outcome.FAILED;
+		String reason = "";
+		try {
+			String action = RequestValidator.action(request.action(), actions);
+			Object result = switch (action) {
+				case "plan", "begin", "end", "abort" -> migrate(action, request);
+				default -> changeShards(action, request);
+			};
+			outcome = Outcome.DONE;
+			return result;
+		}
+		catch (RuntimeException ex) {
+			RequestFailedException failure = RequestFailedException.of(ex);
+			outcome = failure.isRefusal() ? Outcome.REFUSED : Outcome.FAILED;
+			reason = String.valueOf(failure.getMessage());
+			throw failure;
+		}
+		finally {
+			this.log.record(request.toAction(outcome, reason));
+		}
+	}
+
+	private Accepted changeShards(String action, OperatorRequest request) {
+		String service = request.required("service");
+		ShardManager manager = manager(service);
+		switch (action) {
+			case "add" -> manager.add(spec(request));
+			case "update" -> manager.update(spec(request));
+			case "remove" -> manager.remove(request.required("shard"));
+			case "move" -> manager.move(request.required("shard"), request.required("participant"));
+			case "drain" -> manager.drain(request.required("participant"));
+			case "resume" -> {
+				if (request.get("shard") != null && request.get("participant") == null) {
+					manager.resumeShard(request.required("shard"));
+				}
+				else {
+					manager.resume(request.required("participant"));
+				}
+			}
+			default -> throw new IllegalStateException("the action '" + action + "' is not implemented");
+		}
+		return new Accepted(service, action, request.get("shard"), request.get("participant"));
+	}
+
+	private static ShardSpec spec(OperatorRequest request) {
+		return ShardSpec.builder(request.required("shard"))
+			.task(request.get("task"))
+			.weight(RequestValidator.number("weight", request.get("weight"), 1))
+			.tags(RequestValidator.names(request.get("tags")))
+			.pin(request.get("pin"))
+			.group(Objects.requireNonNullElse(request.get("group"), ""))
+			.build();
+	}
+
+	private Object migrate(String action, OperatorRequest request) {
+		String pool = requirePool(request.required("pool"));
+		PoolMigrations migrations = requireMigrations();
+		ContinuumSpec continuum = continuum(request.get("continuum"), request.get("hash"));
+		return switch (action) {
+			case "plan" -> MigrationView.Plan.of(migrations.plan(pool, weights(request), continuum));
+			case "begin" -> MigrationView.of(migrations.begin(pool, weights(request), continuum, mode(request)));
+			case "end" -> MigrationView.of(migrations.end(pool));
+			default -> MigrationView.of(migrations.abort(pool));
+		};
+	}
+
+	private static @Nullable ContinuumSpec continuum(@Nullable String algorithm, @Nullable String hash) {
+		if (algorithm == null && hash != null) {
+			throw new IllegalArgumentException("'hash' needs 'continuum', the algorithm that it is for");
+		}
+		return (algorithm != null) ? new ContinuumSpec(algorithm, Map.of(), hash, null) : null;
+	}
+
+	private static Map<String, Integer> weights(OperatorRequest request) {
+		// A change of the algorithm may keep the weights, which an empty map stands for.
+		return (request.get("nodes") == null && request.get("continuum") != null) ? Map.of()
+				: RequestValidator.weights(request.required("nodes"));
+	}
+
+	private static MigrationMode mode(OperatorRequest request) {
+		String mode = request.required("mode");
+		return switch (mode.toLowerCase(Locale.ROOT)) {
+			case "active" -> MigrationMode.ACTIVE;
+			case "passive" -> MigrationMode.PASSIVE;
+			default -> throw new IllegalArgumentException("'mode' must be active or passive (was '" + mode + "')");
+		};
+	}
+
+	private ShardManager manager(String service) {
+		ShardManager manager = this.managers.get(service);
+		if (manager == null) {
+			throw RequestFailedException.unknown("service", service, this.managers.keySet());
+		}
+		return manager;
+	}
+
+	private PoolMigrations requireMigrations() {
+		PoolMigrations migrations = this.migrations.get();
+		if (migrations == null) {
+			throw new IllegalArgumentException("this application has no pools that can migrate");
+		}
+		return migrations;
+	}
+
+	private static <T> Map<String, T> byName(Set<String> names, Function<String, T> view) {
+		Map<String, T> views = new TreeMap<>();
+		names.forEach((name) -> views.put(name, view.apply(name)));
+		return views;
+	}
+
+	public record KeyLocations(String key, Map<String, Placement> pools, Map<String, KeyView> services) {
+
+	}
+
+	/** A request that the store has saved; its effects follow later. */
+	@JsonInclude(JsonInclude.Include.NON_NULL)
+	record Accepted(String service, String action, @Nullable String shard, @Nullable String participant) {
+
+	}
+
+}
