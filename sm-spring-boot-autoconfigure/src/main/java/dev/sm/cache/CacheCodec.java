@@ -39,6 +39,7 @@ public interface CacheCodec {
 	 * @return the value
 	 * @throws CacheCodecException if they are not a value of that type
 	 */
+	@SuppressWarnings("TypeParameterUnusedInFormals") // the Type argument stands for T
 	<T> T decode(byte[] bytes, Type type);
 
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record LoadSettings(Duration deadline, Duration staleTtl, double earlyRefresh, @Nullable Duration negativeTtl) {
 
 	/** Whether metadata is stored with loaded values. */
-	public boolean notes() {
+	public boolean storesMetadata() {
 		return !this.staleTtl.isZero() || this.earlyRefresh > 0;
 	}
 

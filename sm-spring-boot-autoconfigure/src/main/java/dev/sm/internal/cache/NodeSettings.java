@@ -42,7 +42,7 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	private static final String H2_MEMORY = "jdbc:h2:mem:";
 
 	/** Returns the settings of one of the read replicas. */
-	public NodeSettings copy(int number) {
+	public NodeSettings readReplica(int number) {
 		return new NodeSettings(this.id + "/read-from[" + number + "]", this.readFrom.get(number), 0, null, null,
 				this.username, this.password, this.ssl, this.zone, List.of());
 	}

@@ -30,14 +30,14 @@ public final class History {
 
 	private int undecided;
 
-	public Operation begin(String client, String key, Verb verb, long argument, long ttl, long now) {
-		Operation operation = new Operation(client, verb, argument, ttl, now);
+	public Operation begin(String client, String key, Kind kind, long argument, long ttl, long now) {
+		Operation operation = new Operation(client, kind, argument, ttl, now);
 		this.operations.computeIfAbsent(key, (name) -> new ArrayList<>()).add(operation);
 		return operation;
 	}
 
 	public void initially(String key, long value) {
-		Operation operation = begin("before", key, Verb.SET, value, 0, -1);
+		Operation operation = begin("before", key, Kind.SET, value, 0, -1);
 		answer(operation, 0, 0);
 	}
 
@@ -81,7 +81,7 @@ public final class History {
 			.filter((at) -> at >= operation.begin)
 			.forEach((at) -> operation.left = Math.min(operation.left, at)));
 		long unanswered = operations.stream()
-			.filter((operation) -> !operation.answered && operation.verb != Verb.GET)
+			.filter((operation) -> !operation.answered && operation.kind != Kind.GET)
 			.count();
 		if (unanswered > MAX_UNANSWERED) {
 			this.undecided++;
@@ -92,7 +92,7 @@ public final class History {
 		for (Operation ending : ends) {
 			List<Operation> begun = operations.stream()
 				.filter((operation) -> operation.begin <= ending.end)
-				.filter((operation) -> operation.answered ? !ended.contains(operation) : operation.verb != Verb.GET)
+				.filter((operation) -> operation.answered ? !ended.contains(operation) : operation.kind != Kind.GET)
 				.toList();
 			Set<Config> next = explained(configs, begun, ending);
 			if (next.size() > MAX_EXPLANATIONS) {
@@ -147,7 +147,7 @@ public final class History {
 	}
 
 	/** What a client can ask. */
-	public enum Verb {
+	public enum Kind {
 
 		GET, SET, SET_IF_ABSENT, DELETE, INCREMENT, EXPIRE
 
@@ -157,7 +157,7 @@ public final class History {
 
 		private final String client;
 
-		private final Verb verb;
+		private final Kind kind;
 
 		private final long argument;
 
@@ -174,9 +174,9 @@ public final class History {
 
 		private long end;
 
-		private Operation(String client, Verb verb, long argument, long ttl, long begin) {
+		private Operation(String client, Kind kind, long argument, long ttl, long begin) {
 			this.client = client;
-			this.verb = verb;
+			this.kind = kind;
 			this.argument = argument;
 			this.ttl = ttl;
 			this.begin = begin;
@@ -184,7 +184,7 @@ public final class History {
 
 		@Override
 		public String toString() {
-			return String.format("%s %s(%d%s) from %.4f to %s", this.client, this.verb, this.argument,
+			return String.format("%s %s(%d%s) from %.4f to %s", this.client, this.kind, this.argument,
 					(this.ttl > 0) ? ", ttl " + this.ttl / 1_000_000 + "ms" : "", this.begin / 1e9,
 					this.answered ? String.format("%.4f: %d", this.end / 1e9, this.result) : "?");
 		}
@@ -200,7 +200,7 @@ public final class History {
 			long at = this.expires;
 			long result = (this.value != null) ? 1 : 0;
 			long expiry = (operation.ttl > 0) ? operation.begin + operation.ttl : Long.MAX_VALUE;
-			switch (operation.verb) {
+			switch (operation.kind) {
 				case GET -> result = (this.value != null) ? this.value : -1;
 				case SET -> {
 					after = operation.argument;

@@ -74,7 +74,7 @@ class NearCacheTests {
 	}
 
 	@Test
-	void answersFromMemory() {
+	void servesFromMemory() {
 		this.template.set("k", Map.of("a", 1));
 		this.template.get("k", Object.class);
 		await().until(() -> {
@@ -97,7 +97,7 @@ class NearCacheTests {
 	}
 
 	@Test
-	void othersWritesAreTold() {
+	void othersWritesAreReported() {
 		ShardedTemplate other = open(this.server.url(), UnaryOperator.identity());
 		this.template.set("k", "1");
 		keep("k", "1");
@@ -184,7 +184,7 @@ class NearCacheTests {
 	}
 
 	@Test
-	void aServerThatDoesNotTellIsAskedAlways() {
+	void aServerThatDoesNotReportIsAskedAlways() {
 		// earlier versions cannot deny a subcommand
 		RedisServerFixture.assumeVersion(7);
 		this.server.execute("ACL", "SETUSER", "limited", "on", ">secret", "~*", "+@all", "-client|tracking");

@@ -39,7 +39,7 @@ class PoolMigrationsTests {
 	}
 
 	@Test
-	void planTellsWhatWouldMove() {
+	void planReportsWhatWouldMove() {
 		MigrationPlan plan = this.migrations.plan("p", Map.of("n1", 100, "n2", 100, "n3", 100, "n4", 100));
 		assertThat(plan.share()).isCloseTo(0.25, offset(0.01));
 		assertThat(plan.moves()).hasSize(3).allMatch((move) -> move.to().equals("n4"));

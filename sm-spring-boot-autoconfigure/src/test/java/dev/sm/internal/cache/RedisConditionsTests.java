@@ -65,7 +65,7 @@ class RedisConditionsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void shardedPoolTellsWhatTheServerSaysUntilItIsOver(RedisCondition condition) {
+	void shardedPoolReportsWhatTheServerSaysUntilItIsOver(RedisCondition condition) {
 		RedisServerFixture server = victim(condition);
 		ShardedTemplate template = servers.open(List.of(server.url()), RedisConditionsTests::patient);
 		set(template, "v");

@@ -195,7 +195,7 @@ final class ReplicaWorld {
 			return;
 		}
 		Instance instance = this.instances.get(this.time.below(INSTANCES));
-		if (this.time.chance(0.5) || instance.stopping || instance.runner == null) {
+		if (this.time.chance(0.5) || instance.stopping || instance.dispatcher == null) {
 			instance.sleep(this.time.between(MS, 3_000 * MS));
 		}
 		else {
@@ -223,7 +223,7 @@ final class ReplicaWorld {
 			return;
 		}
 		Instance instance = this.instances.get(number);
-		if (instance.runner != null && !instance.stopping && !instance.isAsleep()) {
+		if (instance.dispatcher != null && !instance.stopping && !instance.isAsleep()) {
 			String key = "k" + this.time.below(KEYS);
 			boolean own = key.charAt(1) % INSTANCES == number;
 			if (own && this.time.chance(0.4)) {
@@ -239,7 +239,7 @@ final class ReplicaWorld {
 	/** Everything has been made up for: no node has what is older than it may be. */
 	private void judge() {
 		for (Instance instance : this.instances) {
-			for (Replica replica : instance.runner.replicas().all()) {
+			for (Replica replica : instance.dispatcher.replicas().all()) {
 				if (replica.writes().missed() > 0 || replica.stage(this.time.now()) != Replica.Stage.SERVING) {
 					fail("i" + instance.number + " still holds " + replica.writes().missed() + " missed keys of "
 							+ replica.node().id() + ", which is " + replica.stage());
@@ -280,7 +280,7 @@ final class ReplicaWorld {
 
 		private final List<Runnable> asleep = new ArrayList<>();
 
-		private CommandDispatcher runner;
+		private CommandDispatcher dispatcher;
 
 		private RequestFactory requests;
 
@@ -315,9 +315,9 @@ final class ReplicaWorld {
 					(node) -> in.disks.computeIfAbsent(this.number + node.id(), (name) -> new Disk(in.plant)));
 			this.requests = new RequestFactory("p", new KeyEncoder(""),
 					new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), () -> topology, null);
-			this.runner = new CommandDispatcher("p", in.settings.timeout(), deadlines, CacheListener.NONE,
+			this.dispatcher = new CommandDispatcher("p", in.settings.timeout(), deadlines, CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, this::later, in.time::now), plan);
-			this.runner.replicas().start();
+			this.dispatcher.replicas().start();
 		}
 
 		private void later(long nanos, Runnable task) {
@@ -388,10 +388,10 @@ final class ReplicaWorld {
 
 		private <R, T> CompletableFuture<T> send(Request<R, T> request) {
 			this.pending++;
-			CompletableFuture<R> sent = this.runner.send(request).future();
+			CompletableFuture<R> sent = this.dispatcher.send(request).future();
 			// nodes that have not answered yet are waited for, as long as they can be
 			this.world.time.after(LossyNode.TIMEOUT + 100 * MS, () -> this.pending--);
-			return sent.thenApply(request.answer());
+			return sent.thenApply(request.converter());
 		}
 
 	}

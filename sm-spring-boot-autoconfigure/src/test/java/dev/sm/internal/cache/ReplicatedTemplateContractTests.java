@@ -16,13 +16,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * What a replicated pool does whatever its nodes are: what any pool does, but for the
- * verbs that one place has to decide.
+ * operations that one place has to decide.
  */
 public abstract class ReplicatedTemplateContractTests extends ShardedTemplateContractTests {
 
 	@Override
-	protected RandomVerbs verbs(long seed) {
-		return super.verbs(seed).ofCopies();
+	protected RandomOperations operations(long seed) {
+		return super.operations(seed).ofCopies();
 	}
 
 	@Override
@@ -62,7 +62,7 @@ public abstract class ReplicatedTemplateContractTests extends ShardedTemplateCon
 
 	@Override
 	@Test
-	void asyncVerbsDoTheSame() {
+	void asyncOperationsDoTheSame() {
 		AsyncShardedOperations async = template().async();
 		async.set("a", "1").join();
 		async.multiSet(Map.of("c", 3, "d", 4), null).join();

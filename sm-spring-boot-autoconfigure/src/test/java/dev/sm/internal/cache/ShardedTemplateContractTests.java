@@ -139,7 +139,7 @@ public abstract class ShardedTemplateContractTests {
 	}
 
 	@Test
-	void deleteTellsWhetherTheKeyExisted() {
+	void deleteReportsWhetherTheKeyExisted() {
 		this.template.set("k", "a");
 		assertThat(this.template.delete("k")).isTrue();
 		assertThat(this.template.delete("k")).isFalse();
@@ -147,14 +147,14 @@ public abstract class ShardedTemplateContractTests {
 	}
 
 	@Test
-	void expireTellsWhetherTheKeyExists() {
+	void expireReportsWhetherTheKeyExists() {
 		this.template.set("k", "a");
 		assertThat(this.template.expire("k", LONG)).isTrue();
 		assertThat(this.template.expire("nobody", LONG)).isFalse();
 	}
 
 	@Test
-	void multiGetAnswersInTheOrderOfTheKeysAndLeavesOutWhatIsAbsent() {
+	void multiGetRespondsInTheOrderOfTheKeysAndLeavesOutWhatIsAbsent() {
 		Map<String, Object> values = new LinkedHashMap<>();
 		for (int i = 0; i < 50; i++) {
 			values.put("k" + i, i);
@@ -192,7 +192,7 @@ public abstract class ShardedTemplateContractTests {
 	}
 
 	@Test
-	void scanTellsUserKeysWithThePrefix() {
+	void scanReportsUserKeysWithThePrefix() {
 		Map<String, Object> values = new LinkedHashMap<>();
 		for (int i = 0; i < 2_500; i++) {
 			values.put("in:" + i, i);
@@ -217,7 +217,7 @@ public abstract class ShardedTemplateContractTests {
 	}
 
 	@Test
-	void asyncVerbsDoTheSame() {
+	void asyncOperationsDoTheSame() {
 		AsyncShardedOperations async = this.template.async();
 		async.set("a", "1").join();
 		async.set("b", new Point(1, 2), LONG).join();
@@ -236,7 +236,7 @@ public abstract class ShardedTemplateContractTests {
 	}
 
 	@Test
-	void valueOfAnotherTypeIsRefusedWithoutTellingIt() {
+	void valueOfAnotherTypeIsRefusedWithoutReportingIt() {
 		this.template.set("k", "secret-value");
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.template.get("k", Point.class))
 			.withMessageContainingAll("'k'", Point.class.getName())
@@ -267,12 +267,12 @@ public abstract class ShardedTemplateContractTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
-	void anySequenceOfVerbsDoesWhatAMapDoes(long seed) {
-		verbs(seed).run(300);
+	void anySequenceOfOperationsDoesWhatAMapDoes(long seed) {
+		operations(seed).run(300);
 	}
 
-	protected RandomVerbs verbs(long seed) {
-		return new RandomVerbs(this.template, seed);
+	protected RandomOperations operations(long seed) {
+		return new RandomOperations(this.template, seed);
 	}
 
 	public final ShardedTemplate template() {

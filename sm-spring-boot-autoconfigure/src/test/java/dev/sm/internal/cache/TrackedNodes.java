@@ -60,7 +60,7 @@ public final class TrackedNodes implements NodeFactory {
 
 		private final NodeStorage node;
 
-		private KeyTracking told;
+		private KeyTracking reported;
 
 		private Tracked(String id, String url, NodeStorage node) {
 			this.id = id;
@@ -70,14 +70,14 @@ public final class TrackedNodes implements NodeFactory {
 
 		@Override
 		public void track(KeyTracking tracking) {
-			this.told = tracking;
+			this.reported = tracking;
 			tracking.onConnected();
 		}
 
 		private void again() {
-			if (this.told != null) {
-				this.told.onDisconnected();
-				this.told.onConnected();
+			if (this.reported != null) {
+				this.reported.onDisconnected();
+				this.reported.onConnected();
 			}
 		}
 
@@ -98,8 +98,8 @@ public final class TrackedNodes implements NodeFactory {
 			if (command.writes() && !TrackedNodes.this.silent.contains(this.id)) {
 				TrackedNodes.this.byUrl.get(this.url)
 					.stream()
-					.filter((other) -> other.told != null)
-					.forEach((other) -> command.keys().forEach(other.told::changed));
+					.filter((other) -> other.reported != null)
+					.forEach((other) -> command.keys().forEach(other.reported::changed));
 			}
 			return answer;
 		}

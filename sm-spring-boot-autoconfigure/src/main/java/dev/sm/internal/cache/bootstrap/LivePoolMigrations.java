@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
@@ -23,8 +24,8 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.Layout;
-import dev.sm.internal.cache.migration.MigrationDriver;
 import dev.sm.internal.cache.migration.MigrationParticipant;
+import dev.sm.internal.cache.migration.MigrationRuntime;
 import dev.sm.internal.cache.migration.Phase;
 import dev.sm.internal.cache.migration.PhaseDocument;
 import dev.sm.internal.cache.migration.Progress;
@@ -45,11 +46,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class LivePoolMigrations implements PoolMigrations {
 
-	private static final Duration STORE = Duration.ofSeconds(10);
+	private static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
 
-	private static final Duration CHECK = Duration.ofSeconds(5);
+	private static final Duration NODE_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
-	private static final Duration PATIENCE = Duration.ofSeconds(10);
+	private static final Duration PHASE_TIMEOUT = Duration.ofSeconds(10);
 
 	private static final int ATTEMPTS = 5;
 
@@ -57,12 +58,12 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	private final PoolCoordination coordination;
 
-	private final MigrationDriver driver;
+	private final MigrationRuntime runtime;
 
-	LivePoolMigrations(MigrationPlanner planner, PoolCoordination coordination, MigrationDriver driver) {
+	LivePoolMigrations(MigrationPlanner planner, PoolCoordination coordination, MigrationRuntime runtime) {
 		this.planner = planner;
 		this.coordination = coordination;
-		this.driver = driver;
+		this.runtime = runtime;
 	}
 
 	@Override
@@ -103,7 +104,7 @@ final class LivePoolMigrations implements PoolMigrations {
 			}
 			checkStore(this.planner.known(pool));
 			checkNodes(pool, source.weights(), target.weights());
-			return phase.begin(source, target, mode, automatic, this.driver.timeOfDay());
+			return phase.begin(source, target, mode, automatic, this.runtime.timeOfDay());
 		});
 	}
 
@@ -134,7 +135,7 @@ final class LivePoolMigrations implements PoolMigrations {
 			CompletableFuture<?> read = node.send(new MigrationCommand.ReadRecord(PoolNames.encode(pool.name())), null);
 			CompletableFuture<?> checked = pool.topologies().scripted() ? read : read
 				.thenCompose((record) -> node.send(new MigrationCommand.CloseConnections("\n", Set.of()), null));
-			checked.get(CHECK.toMillis(), TimeUnit.MILLISECONDS);
+			checked.get(NODE_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException ex) {
 			Throwable cause = Futures.unwrap(ex);
@@ -145,7 +146,7 @@ final class LivePoolMigrations implements PoolMigrations {
 		}
 		catch (TimeoutException ex) {
 			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' did not respond within "
-					+ CHECK.toMillis() + "ms");
+					+ NODE_CHECK_TIMEOUT.toMillis() + "ms");
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -166,10 +167,10 @@ final class LivePoolMigrations implements PoolMigrations {
 				throw refused("the migration of pool '" + pool + "' has only started (" + phase.step() + ")");
 			}
 			Progress progress = progress(pool);
-			if (phase.copying() && !(progress.m() == phase.migrationId() && progress.clean())) {
+			if (phase.copying() && !(progress.migrationId() == phase.migrationId() && progress.clean())) {
 				throw refused("pool '" + pool + "' still has keys to move ("
-						+ ((progress.m() == phase.migrationId() && progress.remaining() != null) ? progress.remaining()
-								: "their number is not known yet")
+						+ ((progress.migrationId() == phase.migrationId() && progress.remaining() != null)
+								? progress.remaining() : "their number is not known yet")
 						+ ((progress.problem() != null) ? ": " + progress.problem() : "")
 						+ "); end it when 'remaining' is 0");
 			}
@@ -201,19 +202,19 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	@Override
 	public MigrationStatus status(String pool) {
-		MigrationParticipant member = this.driver.member(this.planner.known(pool).name());
-		if (member == null) {
+		MigrationParticipant participant = this.runtime.participant(this.planner.known(pool).name());
+		if (participant == null) {
 			// a replicated pool never migrates
 			Map<String, Integer> weights = this.planner.known(pool).topology().weights();
 			return new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null);
 		}
-		MigrationParticipant.Known known = member.known();
+		MigrationParticipant.Known known = participant.known();
 		Phase phase = known.phase();
 		Map<String, Integer> to = this.planner.complete(pool, phase.to().weights());
 		if (phase.step() == MigrationPhase.STABLE) {
 			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null);
 		}
-		Progress progress = (known.progress().m() == phase.migrationId()) ? known.progress()
+		Progress progress = (known.progress().migrationId() == phase.migrationId()) ? known.progress()
 				: Progress.none(phase.migrationId());
 		Map<String, Integer> from = this.planner.complete(pool, phase.from().weights());
 		Long remaining = (phase.mode() == MigrationMode.PASSIVE) ? null : progress.remaining();
@@ -250,21 +251,21 @@ final class LivePoolMigrations implements PoolMigrations {
 		throw refused("the phase of pool '" + pool + "' was changed at the same time. Try again");
 	}
 
-	private void await(String pool, Function<Phase, Boolean> condition) {
-		MigrationParticipant member = this.driver.member(pool);
-		if (member != null) {
-			Futures.await(member.seen(condition), PATIENCE);
+	private void await(String pool, Predicate<Phase> condition) {
+		MigrationParticipant participant = this.runtime.participant(pool);
+		if (participant != null) {
+			Futures.await(participant.seen(condition), PHASE_TIMEOUT);
 		}
 	}
 
 	private BlockingStore blocking() {
-		return BlockingStore.of(this.coordination.store(), STORE, (reason, cause) -> refused(reason));
+		return BlockingStore.of(this.coordination.store(), STORE_TIMEOUT, (reason, cause) -> refused(reason));
 	}
 
 	/** Returns the problems that block migrations or misplace keys, for operators. */
 	List<String> problems(String pool) {
-		MigrationParticipant member = this.driver.member(pool);
-		return (member != null) ? member.mismatches() : List.of();
+		MigrationParticipant participant = this.runtime.participant(pool);
+		return (participant != null) ? participant.mismatches() : List.of();
 	}
 
 	private static MigrationRefusedException refused(String reason) {

@@ -43,16 +43,16 @@ final class NearPools {
 		if (near == null || "memory".equals(node.scheme())) {
 			return storage;
 		}
-		NearCache.Factory maker = this.factory;
-		if (maker == null || !(storage instanceof TrackingStorage tracking)) {
+		NearCache.Factory factory = this.factory;
+		if (factory == null || !(storage instanceof TrackingStorage tracking)) {
 			storage.close();
 			throw new InvalidPoolException(settings.name(),
-					(maker == null)
+					(factory == null)
 							? "'near-cache.enabled' needs com.github.ben-manes.caffeine:caffeine on the class path"
 							: "'near-cache.enabled' needs nodes that send invalidations, but node '" + node.id() + "' ("
 									+ node.scheme() + ") does not");
 		}
-		return this.pools.computeIfAbsent(settings.name(), (name) -> maker.create(near, this.clock)).of(tracking);
+		return this.pools.computeIfAbsent(settings.name(), (name) -> factory.create(near, this.clock)).of(tracking);
 	}
 
 }

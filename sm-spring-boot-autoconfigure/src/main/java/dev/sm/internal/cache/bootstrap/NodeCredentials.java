@@ -60,8 +60,8 @@ final class NodeCredentials {
 		boolean changed = node.storage()
 			.changeCredentials(new NodeConfig(settings.id(), settings.url(), settings.username(), settings.password(),
 					timeout, null));
-		for (int i = 0; i < node.copies().size(); i++) {
-			changed &= change(node.copies().get(i), settings.copy(i), timeout);
+		for (int i = 0; i < node.readReplicas().size(); i++) {
+			changed &= change(node.readReplicas().get(i), settings.readReplica(i), timeout);
 		}
 		return changed;
 	}

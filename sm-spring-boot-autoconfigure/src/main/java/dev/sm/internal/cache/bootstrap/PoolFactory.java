@@ -13,8 +13,8 @@ import dev.sm.internal.cache.PoolSettings.MigrationFence;
 import dev.sm.internal.cache.migration.InitialPhaseLoader;
 import dev.sm.internal.cache.migration.InitialWeights;
 import dev.sm.internal.cache.migration.MigrationContext;
-import dev.sm.internal.cache.migration.MigrationDriver;
 import dev.sm.internal.cache.migration.MigrationParticipant;
+import dev.sm.internal.cache.migration.MigrationRuntime;
 import dev.sm.internal.cache.migration.MigrationSupport;
 import dev.sm.internal.cache.migration.Phase;
 import dev.sm.internal.cache.node.ConfiguredNodes;
@@ -45,7 +45,7 @@ final class PoolFactory {
 
 	private final TimeoutDriver deadlines;
 
-	private final MigrationDriver driver;
+	private final MigrationRuntime runtime;
 
 	private final NearPools near;
 
@@ -54,11 +54,11 @@ final class PoolFactory {
 	private final InitialPhaseLoader phases;
 
 	PoolFactory(PoolCoordination coordination, PoolComponents components, TimeoutDriver deadlines,
-			MigrationDriver driver) {
+			MigrationRuntime runtime) {
 		this.coordination = coordination;
 		this.components = components;
 		this.deadlines = deadlines;
-		this.driver = driver;
+		this.runtime = runtime;
 		this.near = new NearPools(components.nearCaches(), components.clock());
 		this.factory = new TopologyFactory(new ContinuumAlgorithms(components.algorithms()), components.nodeFactories(),
 				components.clock(), this.near, components.decorator());
@@ -80,7 +80,7 @@ final class PoolFactory {
 		Topology topology = new Topology(continuum, this.factory.nodes(settings, null), weights);
 		Pool pool = pool(settings, new TopologyHistory(topology, false),
 				new ReplicaFactory(settings, topology.nodes(), this.components.zone()));
-		Objects.requireNonNull(pool.runner().replicas()).start();
+		Objects.requireNonNull(pool.dispatcher().replicas()).start();
 		return pool;
 	}
 
@@ -90,23 +90,25 @@ final class PoolFactory {
 		this.factory.continuum(settings, InitialWeights.configured(settings));
 		InitialPhaseLoader.Start start = this.phases.phase(settings);
 		PoolNames names = PoolNames.of(this.coordination.prefix(), settings.name());
-		MigrationDriver.Guard guard = this.driver.guard(names);
+		MigrationRuntime.Guard guard = this.runtime.guard(names);
 		List<PoolNode> nodes = this.factory.nodes(settings, guard);
+		// memory nodes have no connections to close, so a migration must wait for every
+		// instance
 		boolean memory = settings.nodes().stream().anyMatch((node) -> "memory".equals(node.scheme()));
 		ConfiguredNodes configured = new ConfiguredNodes(settings, nodes);
-		MigrationContext parts = new MigrationContext(settings.name(), names, this.driver.connections(names),
+		MigrationContext context = new MigrationContext(settings.name(), names, this.runtime.connections(names),
 				this.coordination.store(),
 				new TopologyHistory(topology(configured.state(), start.phase().view()),
 						settings.migrationFence() == MigrationFence.SCRIPT),
 				(view) -> topology(configured.state(), view), configured,
-				(node, places) -> TopologyFactory.fingerprint(configured.settings(), node.id(), places),
+				(node, layout) -> TopologyFactory.fingerprint(configured.settings(), node.id(), layout),
 				memory ? Long.MAX_VALUE / 4 : settings.timeout().toNanos() + CONFIRMATION_GRACE.toNanos());
-		Pool pool = pool(settings, parts.topologies(), null);
+		Pool pool = pool(settings, context.topologies(), null);
 		pool.configured(configured);
-		MigrationSupport tools = this.driver.tools(names, settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
+		MigrationSupport support = this.runtime.support(names, settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
 				settings.migrationRate());
-		this.driver.add(settings.name(),
-				new MigrationParticipant(parts, tools, start.phase(), start.revision(), this.components.listener()),
+		this.runtime.add(settings.name(),
+				new MigrationParticipant(context, support, start.phase(), start.revision(), this.components.listener()),
 				guard);
 		return pool;
 	}
@@ -128,9 +130,9 @@ final class PoolFactory {
 	private Pool pool(PoolSettings settings, TopologyHistory topologies, @Nullable ReplicaFactory replicas) {
 		MigratingRequest.Context moving = new MigratingRequest.Context(PoolNames.encode(settings.name()), topologies,
 				this.deadlines::later, this.deadlines.clock());
-		CommandDispatcher runner = new CommandDispatcher(settings.name(), settings.timeout(), this.deadlines,
+		CommandDispatcher dispatcher = new CommandDispatcher(settings.name(), settings.timeout(), this.deadlines,
 				this.components.listener(), moving, replicas);
-		return new Pool(settings, topologies, this.components.codec(), runner,
+		return new Pool(settings, topologies, this.components.codec(), dispatcher,
 				new InFlightLoads(settings.name(), settings.load(), this.deadlines), this.components.loadExecutor(),
 				this.near.of(settings.name()));
 	}

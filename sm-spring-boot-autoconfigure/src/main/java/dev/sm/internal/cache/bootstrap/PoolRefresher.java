@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.bootstrap;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,8 +11,8 @@ import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
 import dev.sm.internal.cache.migration.InitialWeights;
-import dev.sm.internal.cache.migration.MigrationDriver;
 import dev.sm.internal.cache.migration.MigrationParticipant;
+import dev.sm.internal.cache.migration.MigrationRuntime;
 import dev.sm.internal.cache.node.ConfiguredNodes;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
@@ -27,37 +28,39 @@ final class PoolRefresher {
 
 	private static final Logger logger = LoggerFactory.getLogger(PoolRefresher.class);
 
+	private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(10);
+
 	private final LivePoolMigrations migrations;
 
-	private final MigrationDriver driver;
+	private final MigrationRuntime runtime;
 
 	private final PoolFactory factory;
 
-	PoolRefresher(LivePoolMigrations migrations, MigrationDriver driver, PoolFactory factory) {
+	PoolRefresher(LivePoolMigrations migrations, MigrationRuntime runtime, PoolFactory factory) {
 		this.migrations = migrations;
-		this.driver = driver;
+		this.runtime = runtime;
 		this.factory = factory;
 	}
 
 	Outcome apply(Pool pool, PoolSettings next) {
-		MigrationParticipant member = this.driver.member(pool.name());
+		MigrationParticipant participant = this.runtime.participant(pool.name());
 		ConfiguredNodes configured = pool.configured();
-		if (member == null || configured == null) {
+		if (participant == null || configured == null) {
 			return applyCredentials(pool, next);
 		}
 		PoolChange change;
 		List<PoolNode> added = new ArrayList<>();
 		try {
-			change = PoolChange.of(configured.settings(), next, member.known().phase());
+			change = PoolChange.of(configured.settings(), next, participant.known().phase());
 			NodeCredentials.apply(configured.settings(), next, configured.nodes());
-			added.addAll(this.factory.addedNodes(change, configured, this.driver.guardOf(pool.name())));
+			added.addAll(this.factory.addedNodes(change, configured, this.runtime.guardOf(pool.name())));
 		}
 		catch (InvalidPoolException | InvalidNodeException ex) {
 			return refused(pool.name(), String.valueOf(ex.getMessage()));
 		}
 		configured.change(change.settings(), added);
 		added.forEach(PoolNode::warmUp);
-		Futures.await(member.configured(), MigrationDriver.PATIENCE);
+		Futures.await(participant.configured(), ADOPTION_TIMEOUT);
 		return decide(pool.name(), change);
 	}
 

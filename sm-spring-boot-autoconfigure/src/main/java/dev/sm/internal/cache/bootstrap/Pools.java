@@ -15,7 +15,7 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.InitialWeights;
-import dev.sm.internal.cache.migration.MigrationDriver;
+import dev.sm.internal.cache.migration.MigrationRuntime;
 import dev.sm.internal.cache.node.TimeoutDriver;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
@@ -36,7 +36,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 
 	private final TimeoutDriver deadlines;
 
-	private final MigrationDriver driver;
+	private final MigrationRuntime runtime;
 
 	private final LivePoolMigrations migrations;
 
@@ -50,9 +50,9 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	 */
 	public Pools(List<PoolSettings> settings, PoolCoordination coordination, PoolComponents components) {
 		this.deadlines = new TimeoutDriver(components.clock());
-		this.driver = new MigrationDriver(coordination.store(), coordination.participantId(),
+		this.runtime = new MigrationRuntime(coordination.store(), coordination.participantId(),
 				coordination.sessionTtl());
-		PoolFactory factory = new PoolFactory(coordination, components, this.deadlines, this.driver);
+		PoolFactory factory = new PoolFactory(coordination, components, this.deadlines, this.runtime);
 		try {
 			settings.forEach((pool) -> this.pools.put(pool.name(), factory.create(pool)));
 		}
@@ -61,11 +61,11 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 			throw ex;
 		}
 		this.migrations = new LivePoolMigrations(new MigrationPlanner(this.pools, factory.topologies()), coordination,
-				this.driver);
-		this.refresher = new PoolRefresher(this.migrations, this.driver, factory);
+				this.runtime);
+		this.refresher = new PoolRefresher(this.migrations, this.runtime, factory);
 		// an application without pools needs no session for them
 		if (!this.pools.isEmpty()) {
-			this.driver.start();
+			this.runtime.start();
 		}
 		for (Pool pool : this.pools.values()) {
 			this.templates.put(pool.name(), new DefaultShardedTemplate(pool));
@@ -129,7 +129,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	/** Closes all nodes. Operations in flight fail, as do all later ones. */
 	@Override
 	public void close() {
-		this.driver.close();
+		this.runtime.close();
 		this.pools.values().forEach(Pool::close);
 		this.deadlines.close();
 	}

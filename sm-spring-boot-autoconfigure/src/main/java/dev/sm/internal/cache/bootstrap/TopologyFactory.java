@@ -112,8 +112,8 @@ public final class TopologyFactory {
 	}
 
 	/** Creates the continuum of a pool before or after a migration. */
-	public Continuum continuum(PoolSettings settings, Layout places) {
-		return continuum(places.apply(settings), places.weights());
+	public Continuum continuum(PoolSettings settings, Layout layout) {
+		return continuum(layout.apply(settings), layout.weights());
 	}
 
 	private List<NodeSettings> ordered(PoolSettings settings) {
@@ -138,10 +138,10 @@ public final class TopologyFactory {
 	}
 
 	/** Returns the fingerprint of the placement of a node's keys. */
-	static String fingerprint(PoolSettings settings, String node, Layout places) {
+	static String fingerprint(PoolSettings settings, String node, Layout layout) {
 		StringBuilder text = new StringBuilder(
-				PlacementDocument.format(places.apply(settings), Phase.holding(places.weights())));
-		places.weights().forEach((id, weight) -> {
+				PlacementDocument.format(layout.apply(settings), Phase.holding(layout.weights())));
+		layout.weights().forEach((id, weight) -> {
 			if (weight > 0) {
 				text.append(id).append('=').append(weight).append('\n');
 			}
@@ -171,12 +171,14 @@ public final class TopologyFactory {
 		List<PoolNode> opened = new ArrayList<>();
 		try {
 			for (NodeSettings node : wanted) {
-				List<PoolNode> copies = nodes(settings, copies(node), 0, null);
-				opened.addAll(copies);
-				PoolNode made = new PoolNode(node, position + nodes.size(),
-						this.near.wrap(settings, node, storage(settings, node, guard)), health(settings), copies);
-				opened.add(made);
-				nodes.add((settings.type() == PoolSettings.Type.REPLICATED) ? made.asked() : made);
+				List<PoolNode> readReplicas = nodes(settings, readReplicas(node), 0, null);
+				opened.addAll(readReplicas);
+				PoolNode created = new PoolNode(node, position + nodes.size(),
+						this.near.wrap(settings, node, storage(settings, node, guard)), bulkhead(settings),
+						readReplicas);
+				opened.add(created);
+				nodes
+					.add((settings.type() == PoolSettings.Type.REPLICATED) ? created.withExplicitNearReads() : created);
 			}
 			return nodes;
 		}
@@ -186,11 +188,11 @@ public final class TopologyFactory {
 		}
 	}
 
-	private static List<NodeSettings> copies(NodeSettings node) {
-		return IntStream.range(0, node.readFrom().size()).mapToObj(node::copy).toList();
+	private static List<NodeSettings> readReplicas(NodeSettings node) {
+		return IntStream.range(0, node.readFrom().size()).mapToObj(node::readReplica).toList();
 	}
 
-	private NodeBulkhead health(PoolSettings settings) {
+	private NodeBulkhead bulkhead(PoolSettings settings) {
 		return new NodeBulkhead(settings.health(), settings.timeout().toNanos(), this.clock);
 	}
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param merge merges the responses of all nodes into the result
  */
 public record MultiRequest<R, T>(Operation operation, List<String> keys, List<byte[]> stored,
-		Function<KeyGroup, NodeCommand<R>> command, @Nullable Fence fence, Function<List<NodeAnswer<R>>, T> merge) {
+		Function<KeyGroup, NodeCommand<R>> command, @Nullable Fence fence, Function<List<NodeResponse<R>>, T> merge) {
 
 	/**
 	 * Groups the keys by node, in the order of their first key. A key that may be on two

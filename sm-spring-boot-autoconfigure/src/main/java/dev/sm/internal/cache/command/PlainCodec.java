@@ -33,7 +33,7 @@ public final class PlainCodec implements CacheCodec {
 	}
 
 	@Override
-	@SuppressWarnings("unchecked")
+	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" })
 	public <T> T decode(byte[] bytes, Type type) {
 		Function<String, Object> reader = READERS.get(type);
 		if (reader == null) {

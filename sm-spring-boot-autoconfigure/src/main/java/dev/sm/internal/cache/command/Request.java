@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param placed the stored form of the key, or {@code null} if the node is fixed
  * @param fixed the node, or {@code null} if the key decides
  * @param fence the ownership whose epoch the node must know first, or {@code null}
- * @param answer converts the response to the result
+ * @param converter converts the response to the result
  */
 public record Request<R, T>(Operation operation, String key, byte @Nullable [] placed, @Nullable PoolNode fixed,
-		NodeCommand<R> command, @Nullable Fence fence, Function<R, T> answer) {
+		NodeCommand<R> command, @Nullable Fence fence, Function<R, T> converter) {
 
 	/** Returns a command for a given node, whatever keys are placed there. */
 	public static <R, T> Request<R, T> to(Operation operation, String key, PoolNode node, NodeCommand<R> command,
-			@Nullable Fence fence, Function<R, T> answer) {
-		return new Request<>(operation, key, null, node, command, fence, answer);
+			@Nullable Fence fence, Function<R, T> converter) {
+		return new Request<>(operation, key, null, node, command, fence, converter);
 	}
 
 	/** Returns the node that receives the command, or receives it first. */

@@ -72,8 +72,8 @@ public final class RequestFactory {
 	/** Reads a value; {@code decode} is not called for an absent one. */
 	public <T> Request<List<byte @Nullable []>, @Nullable T> getRaw(String key, Function<byte[], T> decode) {
 		byte[] stored = this.keys.encode(key);
-		return request(Operation.GET, key, stored, NodeCommand.Get.of(stored), (answer) -> {
-			byte[] bytes = answer.get(0);
+		return request(Operation.GET, key, stored, NodeCommand.Get.of(stored), (response) -> {
+			byte[] bytes = response.get(0);
 			return (bytes != null) ? decode.apply(bytes) : null;
 		});
 	}
@@ -90,7 +90,7 @@ public final class RequestFactory {
 		byte[] stored = this.keys.encode(key);
 		KeyValue entry = new KeyValue(stored, this.values.encode(key, value));
 		return request(Operation.SET, key, stored, new NodeCommand.Put(List.of(entry), ttl, this.fence),
-				(answer) -> null);
+				(response) -> null);
 	}
 
 	public Request<Boolean, Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
@@ -122,32 +122,33 @@ public final class RequestFactory {
 				Function.identity());
 	}
 
-	public <T> MultiRequest<List<byte @Nullable []>, Map<String, T>> multiGet(Collection<String> asked, Type type) {
+	public <T> MultiRequest<List<byte @Nullable []>, Map<String, T>> multiGet(Collection<String> keys, Type type) {
 		checkType(type);
-		List<String> all = checkedKeys(asked);
-		return multi(Operation.MULTI_GET, all, (group) -> new NodeCommand.Get(group.stored()), (answers) -> MultiAnswers
-			.values(this.pool, all, answers, (key, bytes) -> this.values.<T>decode(key, bytes, type)));
+		List<String> all = checkedKeys(keys);
+		return multi(Operation.MULTI_GET, all, (group) -> new NodeCommand.Get(group.stored()),
+				(responses) -> MultiResponses.values(this.pool, all, responses,
+						(key, bytes) -> this.values.<T>decode(key, bytes, type)));
 	}
 
 	public MultiRequest<Boolean, @Nullable Void> multiSet(Map<String, ?> entries, @Nullable Duration ttl) {
 		if (entries == null) {
 			throw new IllegalArgumentException("'values' must not be null");
 		}
-		Duration lives = ttl(ttl);
+		Duration effectiveTtl = ttl(ttl);
 		List<byte[]> encoded = new ArrayList<>(entries.size());
 		entries.forEach((key, value) -> encoded.add(this.values.encode(String.valueOf(key), value)));
 		return multi(Operation.MULTI_SET, new ArrayList<>(entries.keySet()),
-				(group) -> new NodeCommand.Put(entries(group, encoded), lives, this.fence), (answers) -> {
-					MultiAnswers.check(Operation.MULTI_SET, this.pool, answers);
+				(group) -> new NodeCommand.Put(entries(group, encoded), effectiveTtl, this.fence), (responses) -> {
+					MultiResponses.check(Operation.MULTI_SET, this.pool, responses);
 					return null;
 				});
 	}
 
-	public MultiRequest<Long, Long> multiDelete(Collection<String> asked) {
-		return multi(Operation.MULTI_DELETE, new ArrayList<>(new LinkedHashSet<>(checkedKeys(asked))),
-				(group) -> new NodeCommand.Delete(group.stored(), this.fence), (answers) -> {
-					MultiAnswers.check(Operation.MULTI_DELETE, this.pool, answers);
-					return MultiAnswers.sum(answers);
+	public MultiRequest<Long, Long> multiDelete(Collection<String> keys) {
+		return multi(Operation.MULTI_DELETE, new ArrayList<>(new LinkedHashSet<>(checkedKeys(keys))),
+				(group) -> new NodeCommand.Delete(group.stored(), this.fence), (responses) -> {
+					MultiResponses.check(Operation.MULTI_DELETE, this.pool, responses);
+					return MultiResponses.sum(responses);
 				});
 	}
 
@@ -163,6 +164,7 @@ public final class RequestFactory {
 		return this.values.encode(key, value, type);
 	}
 
+	@SuppressWarnings("TypeParameterUnusedInFormals") // the Type argument stands for T
 	public <T> T decode(String key, byte[] bytes, Type type) {
 		return this.values.decode(key, bytes, type);
 	}
@@ -196,12 +198,12 @@ public final class RequestFactory {
 	}
 
 	public <R, T> Request<R, T> request(Operation operation, String key, byte[] stored, NodeCommand<R> command,
-			Function<R, T> answer) {
-		return new Request<>(operation, key, stored, null, command, this.fence, answer);
+			Function<R, T> converter) {
+		return new Request<>(operation, key, stored, null, command, this.fence, converter);
 	}
 
 	private <R, T> MultiRequest<R, T> multi(Operation operation, List<String> all,
-			Function<KeyGroup, NodeCommand<R>> command, Function<List<NodeAnswer<R>>, T> merge) {
+			Function<KeyGroup, NodeCommand<R>> command, Function<List<NodeResponse<R>>, T> merge) {
 		List<byte[]> stored = new ArrayList<>(all.size());
 		all.forEach((key) -> stored.add(this.keys.encode(key)));
 		return new MultiRequest<>(operation, all, stored, command, this.fence, merge);

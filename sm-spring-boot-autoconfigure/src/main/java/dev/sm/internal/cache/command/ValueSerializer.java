@@ -97,6 +97,7 @@ public final class ValueSerializer {
 		}
 	}
 
+	@SuppressWarnings("TypeParameterUnusedInFormals") // the Type argument stands for T
 	<T> T decode(String key, byte[] stored, Type type) {
 		try {
 			return decodePlain(key, CompressedValue.value(stored), type);
@@ -108,7 +109,7 @@ public final class ValueSerializer {
 		}
 	}
 
-	@SuppressWarnings("unchecked")
+	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" })
 	private <T> T decodePlain(String key, byte[] bytes, Type type) {
 		if (type == String.class) {
 			return (T) new String(bytes, StandardCharsets.UTF_8);

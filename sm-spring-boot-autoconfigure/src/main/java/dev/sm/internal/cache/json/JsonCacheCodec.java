@@ -54,6 +54,7 @@ public final class JsonCacheCodec implements CacheCodec {
 	}
 
 	@Override
+	@SuppressWarnings("TypeParameterUnusedInFormals") // the Type argument stands for T
 	public <T> T decode(byte[] bytes, Type type) {
 		try {
 			return this.mapper.readValue(bytes, this.mapper.constructType(type));

@@ -70,6 +70,7 @@ final class TypedJsonCodec implements CacheCodec {
 	}
 
 	@Override
+	@SuppressWarnings("TypeParameterUnusedInFormals") // the Type argument stands for T
 	public <T> T decode(byte[] bytes, Type type) {
 		try {
 			return this.reader.readValue(bytes);

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.loading;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
@@ -17,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 
-	private static final long FIRST_PAUSE = 5_000_000;
+	private static final Duration FIRST_POLL_INTERVAL = Duration.ofMillis(5);
 
-	private static final long MAX_PAUSE = 100_000_000;
+	private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(100);
 
 	private final LoadSteps steps;
 
@@ -40,8 +41,9 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 		this.steps = steps;
 		this.deadline = deadline;
 		this.loading = loading;
-		this.maxPause = Math.min(MAX_PAUSE, Math.max(1_000_000, steps.settings().deadline().toNanos() / 20));
-		this.pause = Math.min(FIRST_PAUSE, this.maxPause);
+		this.maxPause = Math.min(MAX_POLL_INTERVAL.toNanos(),
+				Math.max(1_000_000, steps.settings().deadline().toNanos() / 20));
+		this.pause = Math.min(FIRST_POLL_INTERVAL.toNanos(), this.maxPause);
 	}
 
 	/** Starts the load of a key that was just absent. */
@@ -55,7 +57,7 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 			if (failure != null) {
 				completeExceptionally(Futures.unwrap(failure));
 			}
-			else if (result != Outcome.OTHERS) {
+			else if (!result.othersLoad()) {
 				complete(result.value());
 			}
 			else if (this.steps.now() - this.deadline < 0 && !isDone()) {
@@ -84,7 +86,7 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 		this.loading.accept(end);
 		return this.steps.read()
 			.thenCompose((present) -> (present != null)
-					? this.steps.release().thenApply((released) -> new Outcome(present)) : load(end))
+					? this.steps.release().thenApply((released) -> new Outcome(present, false)) : load(end))
 			.exceptionallyCompose((failure) -> this.steps.release()
 				.thenCompose((released) -> CompletableFuture.failedFuture(failure)));
 	}
@@ -103,13 +105,13 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 			return (value != null)
 					? this.steps.write(value, now - began)
 						.thenCompose((written) -> this.steps.release())
-						.thenApply((released) -> new Outcome(value))
+						.thenApply((released) -> new Outcome(value, false))
 					: this.steps.releaseEmpty().thenApply((released) -> Outcome.NOTHING);
 		});
 	}
 
 	private static CompletableFuture<Outcome> ended(byte @Nullable [] value) {
-		return CompletableFuture.completedFuture(new Outcome(value));
+		return CompletableFuture.completedFuture(new Outcome(value, false));
 	}
 
 	/**
@@ -117,13 +119,13 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 	 *
 	 * @param value the value, or {@code null}
 	 */
-	private record Outcome(byte @Nullable [] value) {
+	private record Outcome(byte @Nullable [] value, boolean othersLoad) {
 
 		/** Another instance loads the value. */
-		private static final Outcome OTHERS = new Outcome(null);
+		private static final Outcome OTHERS = new Outcome(null, true);
 
 		/** The loader returned no value. */
-		private static final Outcome NOTHING = new Outcome(null);
+		private static final Outcome NOTHING = new Outcome(null, false);
 
 	}
 

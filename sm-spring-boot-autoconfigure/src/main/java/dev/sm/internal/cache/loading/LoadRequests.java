@@ -34,7 +34,7 @@ final class LoadRequests {
 
 	private final byte[] lease;
 
-	private final byte[] note;
+	private final byte[] metadata;
 
 	private final String token;
 
@@ -47,7 +47,7 @@ final class LoadRequests {
 		this.key = key;
 		this.stored = requests.stored(key);
 		this.lease = beside(ReservedKeys.LEASE, this.stored);
-		this.note = beside(ReservedKeys.LOADED, this.stored);
+		this.metadata = beside(ReservedKeys.LOADED, this.stored);
 		this.token = token;
 	}
 
@@ -60,21 +60,21 @@ final class LoadRequests {
 	}
 
 	Request<List<byte @Nullable []>, byte @Nullable []> read() {
-		return request(NodeCommand.Get.of(this.stored), (answer) -> answer.get(0));
+		return request(NodeCommand.Get.of(this.stored), (response) -> response.get(0));
 	}
 
-	Request<ValueWithTtl, ValueWithTtl> look() {
+	Request<ValueWithTtl, ValueWithTtl> readWithTtl() {
 		return request(new NodeCommand.GetWithTtl(this.stored), Function.identity());
 	}
 
-	Request<List<byte @Nullable []>, @Nullable LoadMetadata> note() {
-		return request(NodeCommand.Get.of(this.note), (answer) -> LoadMetadata.parse(answer.get(0)));
+	Request<List<byte @Nullable []>, @Nullable LoadMetadata> metadata() {
+		return request(NodeCommand.Get.of(this.metadata), (response) -> LoadMetadata.parse(response.get(0)));
 	}
 
-	Request<Boolean, Boolean> writeNote(byte[] value, long took, Duration stale, Duration ttl) {
+	Request<Boolean, Boolean> writeMetadata(byte[] value, long took, Duration stale, Duration ttl) {
 		LoadMetadata written = LoadMetadata.of(value, took, stale, this.token);
 		return request(
-				new NodeCommand.Put(List.of(new KeyValue(this.note, written.format())), ttl, this.requests.fence()),
+				new NodeCommand.Put(List.of(new KeyValue(this.metadata, written.format())), ttl, this.requests.fence()),
 				Function.identity());
 	}
 
@@ -90,8 +90,8 @@ final class LoadRequests {
 
 	/** Whether it is remembered that the loader returned no value. */
 	Request<List<byte @Nullable []>, Boolean> nothing() {
-		return request(NodeCommand.Get.of(this.lease), (answer) -> {
-			byte[] holder = answer.get(0);
+		return request(NodeCommand.Get.of(this.lease), (response) -> {
+			byte[] holder = response.get(0);
 			return holder != null && holder.length == 1 && holder[0] == NOTHING[0];
 		});
 	}
@@ -128,8 +128,8 @@ final class LoadRequests {
 				Function.identity());
 	}
 
-	private <R, T extends @Nullable Object> Request<R, T> request(NodeCommand<R> command, Function<R, T> answer) {
-		return this.requests.request(Operation.GET_OR_LOAD, this.key, this.stored, command, answer);
+	private <R, T extends @Nullable Object> Request<R, T> request(NodeCommand<R> command, Function<R, T> converter) {
+		return this.requests.request(Operation.GET_OR_LOAD, this.key, this.stored, command, converter);
 	}
 
 }

@@ -31,12 +31,12 @@ record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFutur
 		return this.sender.send(this.requests.read());
 	}
 
-	CompletableFuture<ValueWithTtl> look() {
-		return this.sender.send(this.requests.look());
+	CompletableFuture<ValueWithTtl> readWithTtl() {
+		return this.sender.send(this.requests.readWithTtl());
 	}
 
-	CompletableFuture<@Nullable LoadMetadata> note() {
-		return this.sender.send(this.requests.note());
+	CompletableFuture<@Nullable LoadMetadata> metadata() {
+		return this.sender.send(this.requests.metadata());
 	}
 
 	CompletableFuture<Boolean> claim() {
@@ -49,7 +49,8 @@ record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFutur
 
 	/** Writes a value if the key is still absent. */
 	CompletableFuture<Boolean> write(byte[] value, long took) {
-		return noted(value, took).thenCompose((noted) -> this.sender.send(this.requests.writeIfAbsent(value, keep())));
+		return withMetadata(value, took)
+			.thenCompose((withMetadata) -> this.sender.send(this.requests.writeIfAbsent(value, keep())));
 	}
 
 	/**
@@ -59,7 +60,8 @@ record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFutur
 		if (value == null) {
 			return this.sender.send(this.requests.replace(seen, null, keep()));
 		}
-		return noted(value, took).thenCompose((noted) -> this.sender.send(this.requests.replace(seen, value, keep())))
+		return withMetadata(value, took)
+			.thenCompose((withMetadata) -> this.sender.send(this.requests.replace(seen, value, keep())))
 			.thenCompose((replaced) -> replaced ? CompletableFuture.completedFuture(true)
 					: this.sender.send(this.requests.writeIfAbsent(value, keep())));
 	}
@@ -68,11 +70,11 @@ record LoadSteps(LoadRequests requests, Sender sender, Supplier<CompletableFutur
 	 * The metadata is written first: a value without it would not be reloaded before it
 	 * expires.
 	 */
-	private CompletableFuture<Boolean> noted(byte[] value, long took) {
-		if (!this.settings.notes()) {
+	private CompletableFuture<Boolean> withMetadata(byte[] value, long took) {
+		if (!this.settings.storesMetadata()) {
 			return NO;
 		}
-		return this.sender.send(this.requests.writeNote(value, took, this.settings.staleTtl(), keep()));
+		return this.sender.send(this.requests.writeMetadata(value, took, this.settings.staleTtl(), keep()));
 	}
 
 	private Duration keep() {

@@ -75,14 +75,14 @@ public final class ReadThroughLoad<T> {
 				if (attempt == ATTEMPTS) {
 					throw ex.reason();
 				}
-				this.pool.runner().await(remove(ex));
+				this.pool.dispatcher().await(remove(ex));
 			}
 		}
 	}
 
 	private @Nullable T attempt() {
-		T present = decoded(this.pool.loads().settings().notes() ? waitFor(seen())
-				: this.pool.runner().await(this.requests.getRaw(this.key, (bytes) -> bytes)));
+		T present = decoded(this.pool.loads().settings().storesMetadata() ? waitFor(seen())
+				: this.pool.dispatcher().await(this.requests.getRaw(this.key, (bytes) -> bytes)));
 		if (present != null) {
 			return present;
 		}
@@ -126,7 +126,7 @@ public final class ReadThroughLoad<T> {
 	 */
 	private Request<Boolean, Boolean> remove(UnreadableException found) {
 		String node = this.requests.owner(this.requests.stored(this.key)).id();
-		this.pool.runner().unreadable(node, found.reason());
+		this.pool.dispatcher().unreadable(node, found.reason());
 		return new LoadRequests(this.requests, this.key, "").remove(found.value());
 	}
 
@@ -140,13 +140,15 @@ public final class ReadThroughLoad<T> {
 				return CompletableFuture.failedFuture(Futures.unwrap(failure));
 			}
 			return (attempt == ATTEMPTS) ? CompletableFuture.failedFuture(found.reason())
-					: this.pool.runner().async(remove(found)).thenCompose((removed) -> async(executor, attempt + 1));
+					: this.pool.dispatcher()
+						.async(remove(found))
+						.thenCompose((removed) -> async(executor, attempt + 1));
 		});
 	}
 
 	private CompletableFuture<@Nullable T> attempt(Executor executor) {
-		CompletableFuture<byte @Nullable []> present = this.pool.loads().settings().notes() ? seen()
-				: this.pool.runner().async(this.requests.getRaw(this.key, (bytes) -> bytes));
+		CompletableFuture<byte @Nullable []> present = this.pool.loads().settings().storesMetadata() ? seen()
+				: this.pool.dispatcher().async(this.requests.getRaw(this.key, (bytes) -> bytes));
 		return present.thenCompose((value) -> {
 			if (value != null) {
 				return CompletableFuture.completedFuture(value);
@@ -175,24 +177,24 @@ public final class ReadThroughLoad<T> {
 	/** Reads the value, and reloads it in the background if it is due. */
 	private CompletableFuture<byte @Nullable []> seen() {
 		LoadSteps steps = steps(loader(this.pool.loadExecutor()));
-		return steps.look().thenCombine(steps.note(), (looked, note) -> {
-			byte[] value = looked.value();
-			if (value != null && note != null && due(looked, value, note)) {
-				reload(steps, value, note);
+		return steps.readWithTtl().thenCombine(steps.metadata(), (found, metadata) -> {
+			byte[] value = found.value();
+			if (value != null && metadata != null && due(found, value, metadata)) {
+				reload(steps, value, metadata);
 			}
 			return value;
 		});
 	}
 
-	private boolean due(ValueWithTtl looked, byte[] value, LoadMetadata note) {
+	private boolean due(ValueWithTtl found, byte[] value, LoadMetadata metadata) {
 		InFlightLoads loads = this.pool.loads();
-		return note.due(value, looked.remaining(), loads.settings().earlyRefresh(), loads.random());
+		return metadata.due(value, found.remaining(), loads.settings().earlyRefresh(), loads.random());
 	}
 
-	private void reload(LoadSteps steps, byte[] value, LoadMetadata note) {
+	private void reload(LoadSteps steps, byte[] value, LoadMetadata metadata) {
 		InFlightLoads.Ticket ticket = this.pool.loads().begin(name(true), null);
 		if (ticket.isLeader()) {
-			new RefreshAhead(steps, value, note).start().whenComplete((done, failure) -> {
+			new RefreshAhead(steps, value, metadata).start().whenComplete((done, failure) -> {
 				ticket.load().loaded(null);
 				if (failure != null) {
 					logger.warn("Could not reload the value of key '{}' in pool '{}': {}", KeyText.abbreviate(this.key),
@@ -203,10 +205,10 @@ public final class ReadThroughLoad<T> {
 	}
 
 	private LoadSteps steps(Loader<T> here) {
-		CommandDispatcher runner = this.pool.runner();
+		CommandDispatcher dispatcher = this.pool.dispatcher();
 		LoadRequests own = new LoadRequests(this.requests, this.key, this.pool.loads().token());
-		return new LoadSteps(own, runner::async, here, this.pool.loads().settings(), this.ttl, runner::later,
-				runner::clock);
+		return new LoadSteps(own, dispatcher::async, here, this.pool.loads().settings(), this.ttl, dispatcher::later,
+				dispatcher::clock);
 	}
 
 	private Loader<T> loader(Executor executor) {
@@ -265,6 +267,34 @@ public final class ReadThroughLoad<T> {
 		}
 		return new CacheLoadException("the loader of key '" + KeyText.abbreviate(this.key) + "' in pool '"
 				+ this.pool.name() + "' failed: " + failure, failure);
+	}
+
+	/**
+	 * Thrown when a stored value cannot be decoded, because another version of the
+	 * application has written it.
+	 */
+	@SuppressWarnings("serial")
+	private static final class UnreadableException extends RuntimeException {
+
+		private final transient byte[] value;
+
+		private final CacheCodecException reason;
+
+		UnreadableException(byte[] value, CacheCodecException reason) {
+			super(reason);
+			this.value = value;
+			this.reason = reason;
+		}
+
+		/** Returns the value as it is stored. */
+		byte[] value() {
+			return this.value;
+		}
+
+		CacheCodecException reason() {
+			return this.reason;
+		}
+
 	}
 
 }

@@ -16,12 +16,12 @@ final class RefreshAhead {
 
 	private final byte[] seen;
 
-	private final LoadMetadata note;
+	private final LoadMetadata metadata;
 
-	RefreshAhead(LoadSteps steps, byte[] seen, LoadMetadata note) {
+	RefreshAhead(LoadSteps steps, byte[] seen, LoadMetadata metadata) {
 		this.steps = steps;
 		this.seen = seen;
-		this.note = note;
+		this.metadata = metadata;
 	}
 
 	/**
@@ -38,7 +38,7 @@ final class RefreshAhead {
 
 	/** Another reload may have ended between the read of the metadata and the claim. */
 	private CompletableFuture<Boolean> claimed(long end) {
-		return this.steps.note().thenCompose((now) -> this.note.equals(now) ? load(end) : this.steps.release());
+		return this.steps.metadata().thenCompose((now) -> this.metadata.equals(now) ? load(end) : this.steps.release());
 	}
 
 	private CompletableFuture<Boolean> load(long end) {

@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param aware whether keys may be on their old or on their new node
  */
-record Confirmation(long m, boolean aware, String connections) {
+record Confirmation(long migrationId, boolean aware, String connections) {
 
 	String format() {
-		return "sm-participant 1 " + this.m + " " + (this.aware ? "AWARE" : "PLAIN") + " " + this.connections;
+		return "sm-participant 1 " + this.migrationId + " " + (this.aware ? "AWARE" : "PLAIN") + " " + this.connections;
 	}
 
 	/** Parses a confirmation; returns {@code null} if it is invalid. */
 	static @Nullable Confirmation parse(String text) {
-		String[] words = text.split(" ");
+		String[] words = text.split(" ", -1);
 		if (words.length != 5 || !text.startsWith("sm-participant 1 ") || !words[2].matches("[0-9]{1,16}")) {
 			return null;
 		}
@@ -25,8 +25,8 @@ record Confirmation(long m, boolean aware, String connections) {
 
 	/** Whether the participant has reached a view, or a later one. */
 	boolean reached(Phase.View view) {
-		return this.m > view.migrationId()
-				|| (this.m == view.migrationId() && (this.aware == view.isMigrating() || !this.aware));
+		return this.migrationId > view.migrationId()
+				|| (this.migrationId == view.migrationId() && (this.aware == view.isMigrating() || !this.aware));
 	}
 
 }

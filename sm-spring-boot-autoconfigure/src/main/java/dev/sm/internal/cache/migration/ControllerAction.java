@@ -10,7 +10,7 @@ import dev.sm.coordination.Transaction;
 sealed interface ControllerAction {
 
 	/**
-	 * Request to commit a transaction, answered with {@link ControllerEvent.Answered}.
+	 * Request to commit a transaction, answered with {@link ControllerEvent.CommitEnded}.
 	 */
 	record Commit(Transaction transaction) implements ControllerAction {
 

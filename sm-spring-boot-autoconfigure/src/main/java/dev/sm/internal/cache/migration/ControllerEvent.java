@@ -34,7 +34,7 @@ sealed interface ControllerEvent {
 	}
 
 	/** Response to a claim or a commit, or its failure; {@link Seen} shows the effect. */
-	record Answered() implements ControllerEvent {
+	record CommitEnded() implements ControllerEvent {
 
 	}
 
@@ -54,7 +54,7 @@ sealed interface ControllerEvent {
 	 *
 	 * @param phase the phase in which this was discovered
 	 */
-	record Behind(Phase phase, long m) implements ControllerEvent {
+	record Behind(Phase phase, long migrationId) implements ControllerEvent {
 
 	}
 

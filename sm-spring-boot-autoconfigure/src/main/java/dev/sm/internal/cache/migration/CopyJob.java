@@ -27,15 +27,15 @@ final class CopyJob {
 
 	private static final int LANES = 2;
 
-	private final long m;
+	private final long migrationId;
 
 	private final Topology topology;
 
-	private final MigrationSupport tools;
+	private final MigrationSupport support;
 
 	private final Consumer<Progress> progress;
 
-	private final CopyRateLimiter pacer;
+	private final CopyRateLimiter rateLimiter;
 
 	private long counted;
 
@@ -47,12 +47,12 @@ final class CopyJob {
 
 	private volatile boolean stopped;
 
-	CopyJob(Topology topology, MigrationSupport tools, Consumer<Progress> progress) {
-		this.m = topology.migrationId();
+	CopyJob(Topology topology, MigrationSupport support, Consumer<Progress> progress) {
+		this.migrationId = topology.migrationId();
 		this.topology = topology;
-		this.tools = tools;
+		this.support = support;
 		this.progress = progress;
-		this.pacer = new CopyRateLimiter(tools.rate());
+		this.rateLimiter = new CopyRateLimiter(support.rate());
 	}
 
 	/** Stops the job soon; steps in progress may still complete. */
@@ -85,31 +85,31 @@ final class CopyJob {
 			if (nothing && clean == 1) {
 				return CompletableFuture.completedFuture(null);
 			}
-			return this.tools.later()
+			return this.support.later()
 				.pause(nothing ? 0 : 1_000_000L)
 				.thenCompose((paused) -> pass(nothing ? clean + 1 : 0));
 		});
 	}
 
-	private CompletableFuture<Void> sources(Function<PoolNode, CompletableFuture<Void>> look) {
+	private CompletableFuture<Void> sources(Function<PoolNode, CompletableFuture<Void>> scan) {
 		List<CompletableFuture<Void>> all = new ArrayList<>();
 		for (PoolNode node : this.topology.nodes()) {
 			if (this.topology.weight(node) > 0) {
-				all.add(look.apply(node));
+				all.add(scan.apply(node));
 			}
 		}
 		return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
 	}
 
 	private CompletableFuture<Void> count(PoolNode source) {
-		return this.tools.survey().of(source, (page) -> this.tools.onLoop(() -> {
+		return this.support.scan().of(source, (page) -> this.support.onLoop(() -> {
 			this.counted += page.keys().stream().filter((key) -> target(source, key) != null).count();
 			return CompletableFuture.completedFuture(null);
 		}));
 	}
 
 	private CompletableFuture<Void> copy(PoolNode source) {
-		return this.tools.survey().of(source, (page) -> this.tools.onLoop(() -> copy(source, page)));
+		return this.support.scan().of(source, (page) -> this.support.onLoop(() -> copy(source, page)));
 	}
 
 	private CompletableFuture<?> copy(PoolNode source, KeyspacePage page) {
@@ -140,8 +140,8 @@ final class CopyJob {
 	}
 
 	private void report(boolean clean) {
-		this.progress.accept(new Progress(this.m, this.moved, clean ? 0L : Math.max(this.counted - this.moved, 0),
-				clean, this.problem));
+		this.progress.accept(new Progress(this.migrationId, this.moved,
+				clean ? 0L : Math.max(this.counted - this.moved, 0), clean, this.problem));
 	}
 
 	/** Keys of one page that move from one node to another, in batches. */
@@ -166,22 +166,22 @@ final class CopyJob {
 			if (this.from == this.keys.size() || job.stopped) {
 				return CompletableFuture.completedFuture(null);
 			}
-			int to = Math.min(this.keys.size(), this.from + job.pacer.batch());
+			int to = Math.min(this.keys.size(), this.from + job.rateLimiter.batch());
 			List<byte[]> batch = this.keys.subList(this.from, to);
 			this.from = to;
-			long delay = job.pacer.delay(batch.size(), job.tools.clock().getAsLong());
+			long delay = job.rateLimiter.delay(batch.size(), job.support.clock().getAsLong());
 			Supplier<CompletableFuture<Void>> send = () -> send(batch);
-			return ((delay > 0) ? job.tools.later().pause(delay).thenCompose((paused) -> send.get()) : send.get());
+			return ((delay > 0) ? job.support.later().pause(delay).thenCompose((paused) -> send.get()) : send.get());
 		}
 
 		private CompletableFuture<Void> send(List<byte[]> batch) {
 			CopyJob job = CopyJob.this;
-			long started = job.tools.clock().getAsLong();
-			return job.tools.mover()
-				.move(job.m, this.source, this.target, batch)
-				.thenCompose((result) -> job.tools.onLoop(() -> {
-					long now = job.tools.clock().getAsLong();
-					job.pacer.answered(now - started, now);
+			long started = job.support.clock().getAsLong();
+			return job.support.mover()
+				.move(job.migrationId, this.source, this.target, batch)
+				.thenCompose((result) -> job.support.onLoop(() -> {
+					long now = job.support.clock().getAsLong();
+					job.rateLimiter.onBatchDone(now - started, now);
 					job.moved += result.moved();
 					if (result.reason() != null) {
 						job.problem = result.reason();

@@ -1,5 +1,7 @@
 package dev.sm.internal.cache.migration;
 
+import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +14,8 @@ final class CopyRateLimiter {
 
 	static final int MAX_BATCH = 128;
 
-	/** The duration in nanoseconds above which batches get smaller: 20 ms. */
-	private static final long SLOW = 20_000_000;
+	/** The duration above which batches get smaller. */
+	private static final Duration SLOW_BATCH = Duration.ofMillis(20);
 
 	/** The minimum number of batches per second over which a limited rate is spread. */
 	private static final int BATCHES_PER_SECOND = 400;
@@ -58,8 +60,8 @@ final class CopyRateLimiter {
 	 * @param nanos the duration of the batch in nanoseconds
 	 * @param now the time in nanoseconds
 	 */
-	void answered(long nanos, long now) {
-		if (nanos > SLOW) {
+	void onBatchDone(long nanos, long now) {
+		if (nanos > SLOW_BATCH.toNanos()) {
 			this.batch = Math.max(MIN_BATCH, this.batch / 2);
 			this.nextAt = Math.max(this.nextAt, now + nanos);
 		}

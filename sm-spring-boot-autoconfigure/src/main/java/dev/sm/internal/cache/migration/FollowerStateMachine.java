@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.migration;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FollowerStateMachine {
 
-	private static final long RETRY = 100_000_000;
+	private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
 	private final List<FollowerAction> actions = new ArrayList<>();
 
@@ -108,7 +109,7 @@ final class FollowerStateMachine {
 
 	private void pause(long now) {
 		this.waiting = true;
-		this.retryAt = now + RETRY;
+		this.retryAt = now + RETRY_DELAY.toNanos();
 	}
 
 	private void proceed(long now) {

@@ -24,7 +24,7 @@ record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler la
 	private static final int PACED_PAGE = 100;
 
 	/** The cost of a moved key for a node, relative to that of a scanned one. */
-	private static final long LOOKS_PER_MOVE = 64;
+	private static final long SCANNED_KEYS_PER_MOVE = 64;
 
 	/**
 	 * Returns a scan that leaves the node time for other commands if the rate of moves is
@@ -34,7 +34,7 @@ record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler la
 	 */
 	static KeyspaceScan of(String pool, byte[] prefix, @Nullable Integer rate, Scheduler later) {
 		return (rate == null) ? new KeyspaceScan(pool, prefix, PAGE, 0, later) : new KeyspaceScan(pool, prefix,
-				PACED_PAGE, PACED_PAGE * 1_000_000_000L / (LOOKS_PER_MOVE * rate), later);
+				PACED_PAGE, PACED_PAGE * 1_000_000_000L / (SCANNED_KEYS_PER_MOVE * rate), later);
 	}
 
 	/**

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.migration;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +28,11 @@ final class MigrationExecutor {
 
 	private static final Logger logger = LoggerFactory.getLogger(MigrationExecutor.class);
 
-	private static final long TELL_EVERY = 500_000_000;
+	private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
 
-	private final MigrationContext parts;
+	private final MigrationContext context;
 
-	private final MigrationSupport tools;
+	private final MigrationSupport support;
 
 	private final MigrationJobs jobs;
 
@@ -54,11 +55,11 @@ final class MigrationExecutor {
 
 	private String lastFailure = "";
 
-	MigrationExecutor(MigrationContext parts, MigrationSupport tools, MigrationJobs jobs) {
-		this.parts = parts;
-		this.tools = tools;
+	MigrationExecutor(MigrationContext context, MigrationSupport support, MigrationJobs jobs) {
+		this.context = context;
+		this.support = support;
 		this.jobs = jobs;
-		this.machine = new MigrationStateMachine(parts.names(), parts.connections(), parts.patience());
+		this.machine = new MigrationStateMachine(context.names(), context.connections(), context.confirmationTimeout());
 	}
 
 	void on(ControllerEvent event) {
@@ -69,12 +70,12 @@ final class MigrationExecutor {
 			this.phase = seen.phase();
 			this.mismatches.clear();
 		}
-		long now = this.tools.clock().getAsLong();
+		long now = this.support.clock().getAsLong();
 		this.machine.on(event, now).forEach(this::perform);
 		this.machine.wakeUpAt().ifPresent((at) -> {
 			if (at < this.wakeUpAt) {
 				this.wakeUpAt = at;
-				this.tools.later().run(Math.max(0, at - now), () -> {
+				this.support.later().run(Math.max(0, at - now), () -> {
 					this.wakeUpAt = Long.MAX_VALUE;
 					on(new ControllerEvent.Tick());
 				});
@@ -101,19 +102,19 @@ final class MigrationExecutor {
 
 	private void perform(ControllerAction action) {
 		if (action instanceof ControllerAction.Commit commit) {
-			Futures.send(() -> this.parts.store().commit(commit.transaction()))
-				.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
+			Futures.send(() -> this.context.store().commit(commit.transaction()))
+				.whenComplete((result, failure) -> this.support.loop().execute(() -> {
 					if (failure == null && result.applied()) {
 						log(commit.transaction());
 					}
-					on(new ControllerEvent.Answered());
+					on(new ControllerEvent.CommitEnded());
 				}));
 		}
 		else if (action instanceof ControllerAction.StopCopying) {
 			stopCopying();
 		}
 		else if (action instanceof ControllerAction.Job job) {
-			run(job).whenComplete((done, failure) -> this.tools.loop().execute(() -> settled(job, failure)));
+			run(job).whenComplete((done, failure) -> this.support.loop().execute(() -> settled(job, failure)));
 		}
 	}
 
@@ -122,7 +123,7 @@ final class MigrationExecutor {
 			on(new ControllerEvent.Done(job));
 			return;
 		}
-		String text = "Migration " + job.phase().migrationId() + " of pool '" + this.parts.pool()
+		String text = "Migration " + job.phase().migrationId() + " of pool '" + this.context.pool()
 				+ "' cannot continue at " + job.phase().step() + ": " + Futures.unwrap(failure).getMessage();
 		if (!text.equals(this.lastFailure) && !this.stopped) {
 			this.lastFailure = text;
@@ -133,52 +134,54 @@ final class MigrationExecutor {
 
 	private void log(Transaction transaction) {
 		for (Operation operation : transaction.operations()) {
-			if (operation instanceof Operation.Put put && put.key().equals(this.parts.names().phase())) {
+			if (operation instanceof Operation.Put put && put.key().equals(this.context.names().phase())) {
 				Phase phase = PhaseDocument.parse(put.value());
-				logger.info("Migration {} of pool '{}' is at {}", phase.migrationId(), this.parts.pool(), phase.step());
+				logger.info("Migration {} of pool '{}' is at {}", phase.migrationId(), this.context.pool(),
+						phase.step());
 			}
 		}
 	}
 
 	private CompletableFuture<?> run(ControllerAction.Job job) {
 		Phase phase = job.phase();
-		long m = phase.migrationId();
-		Topology topology = this.parts.topology().apply(new Phase.View(m, true, phase.from(), phase.to()));
+		long migrationId = phase.migrationId();
+		Topology topology = this.context.topology().apply(new Phase.View(migrationId, true, phase.from(), phase.to()));
 		List<PoolNode> holding = MigrationJobs.holding(topology);
 		return switch (job.kind()) {
 			case RECORDS -> records(phase);
-			case SWEEP ->
-				raise(holding, m, Stage.PREP, phase.to()).thenCompose((raised) -> this.jobs.sweep(topology, m));
-			case PURGE -> raise(holding, m - 1, Stage.PREP, phase.from())
-				.thenCompose((raised) -> this.jobs.purge(topology, m - 1))
-				.thenCompose((purged) -> raise(holding, m, Stage.PREP, phase.from()));
-			case OPEN -> cutOff(holding, job).thenCompose((cut) -> this.jobs.fences(topology));
+			case SWEEP -> raise(holding, migrationId, Stage.PREP, phase.to())
+				.thenCompose((raised) -> this.jobs.sweep(topology, migrationId));
+			case PURGE -> raise(holding, migrationId - 1, Stage.PREP, phase.from())
+				.thenCompose((raised) -> this.jobs.purge(topology, migrationId - 1))
+				.thenCompose((purged) -> raise(holding, migrationId, Stage.PREP, phase.from()));
+			case OPEN -> closeConnections(holding, job).thenCompose((closed) -> this.jobs.fences(topology));
 			case RUN -> {
-				reportAgain(m);
-				yield raise(holding, m, Stage.RUN, phase.from());
+				reportAgain(migrationId);
+				yield raise(holding, migrationId, Stage.RUN, phase.from());
 			}
 			case COPY -> copy(topology);
-			case CLOSE -> raise(holding.stream().filter((node) -> topology.weight(node) > 0).toList(), m, Stage.CLOSED,
-					phase.to());
-			case FINISH -> raise(holding, m + 1, Stage.PREP, phase.to());
-			case CANCEL -> raise(holding, m, Stage.PREP, phase.to());
-			case SETTLE ->
-				raise(holding, m, Stage.SETTLE, phase.from()).thenCompose((raised) -> this.jobs.settle(topology))
-					.thenCompose((settled) -> this.jobs.fences(topology));
+			case CLOSE -> raise(holding.stream().filter((node) -> topology.weight(node) > 0).toList(), migrationId,
+					Stage.CLOSED, phase.to());
+			case FINISH -> raise(holding, migrationId + 1, Stage.PREP, phase.to());
+			case CANCEL -> raise(holding, migrationId, Stage.PREP, phase.to());
+			case SETTLE -> raise(holding, migrationId, Stage.SETTLE, phase.from())
+				.thenCompose((raised) -> this.jobs.settle(topology))
+				.thenCompose((settled) -> this.jobs.fences(topology));
 		};
 	}
 
-	private CompletableFuture<?> cutOff(List<PoolNode> nodes, ControllerAction.Job job) {
-		return this.parts.topologies().scripted() ? CompletableFuture.completedFuture(null)
-				: this.jobs.cutOff(nodes, this.parts.names().connections(), job.keep());
+	private CompletableFuture<?> closeConnections(List<PoolNode> nodes, ControllerAction.Job job) {
+		return this.context.topologies().scripted() ? CompletableFuture.completedFuture(null)
+				: this.jobs.closeConnections(nodes, this.context.names().connections(), job.keep());
 	}
 
-	private CompletableFuture<Void> raise(List<PoolNode> nodes, long m, Stage stage, Layout places) {
-		return this.jobs.raise(nodes, (node) -> new NodeRecord(m, stage, this.parts.placement().of(node, places)));
+	private CompletableFuture<Void> raise(List<PoolNode> nodes, long migrationId, Stage stage, Layout layout) {
+		return this.jobs.raise(nodes,
+				(node) -> new NodeRecord(migrationId, stage, this.context.placement().apply(node, layout)));
 	}
 
 	private CompletableFuture<?> copy(Topology topology) {
-		CopyJob job = new CopyJob(topology, this.tools, this::report);
+		CopyJob job = new CopyJob(topology, this.support, this::report);
 		this.copying = job;
 		return job.run();
 	}
@@ -188,11 +191,11 @@ final class MigrationExecutor {
 	 * is down does not block the others.
 	 */
 	private CompletableFuture<?> records(Phase phase) {
-		this.parts.nodes().nodes().forEach((node) -> {
+		this.context.nodes().nodes().forEach((node) -> {
 			NodeRecord record = new NodeRecord(phase.migrationId(), Stage.PREP,
-					this.parts.placement().of(node, phase.to()));
-			node.send(new MigrationCommand.RaiseRecord(this.tools.pool(), record), null)
-				.thenAccept((found) -> this.tools.loop().execute(() -> check(node, record, found, phase)));
+					this.context.placement().apply(node, phase.to()));
+			node.send(new MigrationCommand.RaiseRecord(this.support.pool(), record), null)
+				.thenAccept((found) -> this.support.loop().execute(() -> check(node, record, found, phase)));
 		});
 		return CompletableFuture.completedFuture(null);
 	}
@@ -210,7 +213,7 @@ final class MigrationExecutor {
 			on(new ControllerEvent.Behind(phase, found.migrationId()));
 			return;
 		}
-		String text = "node '" + node.id() + "' of pool '" + this.parts.pool()
+		String text = "node '" + node.id() + "' of pool '" + this.context.pool()
 				+ "' was used with other placement settings: its record is '" + found.format()
 				+ "', and this pool's would be '" + expected.format() + "'";
 		if (this.mismatches.put(node.id(), text) == null) {
@@ -219,8 +222,8 @@ final class MigrationExecutor {
 	}
 
 	private void report(Progress progress) {
-		long now = this.tools.clock().getAsLong();
-		if (!progress.clean() && now - this.reportedAt < TELL_EVERY && this.reportedAt != 0) {
+		long now = this.support.clock().getAsLong();
+		if (!progress.clean() && now - this.reportedAt < PROGRESS_INTERVAL.toNanos() && this.reportedAt != 0) {
 			return;
 		}
 		this.reportedAt = now;
@@ -232,16 +235,16 @@ final class MigrationExecutor {
 	 * Writes the progress again: the message that nothing is left may have been lost or
 	 * overtaken, and without it the migration cannot end.
 	 */
-	private void reportAgain(long m) {
+	private void reportAgain(long migrationId) {
 		Progress last = this.reported;
-		if (last != null && last.m() == m && last.clean()) {
+		if (last != null && last.migrationId() == migrationId && last.clean()) {
 			commit(last);
 		}
 	}
 
 	private void commit(Progress progress) {
-		Futures.send(() -> this.parts.store()
-			.commit(Transaction.builder().put(this.parts.names().progress(), progress.format()).build()));
+		Futures.send(() -> this.context.store()
+			.commit(Transaction.builder().put(this.context.names().progress(), progress.format()).build()));
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.migration;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -26,41 +27,41 @@ import dev.sm.storage.ScanPage;
 final class MigrationJobs {
 
 	/** A native operation that takes longer loses its connection. */
-	private static final long PATIENCE = 500_000_000;
+	private static final Duration NATIVE_OPERATION_TIMEOUT = Duration.ofMillis(500);
 
-	private static final long POLL = 1_000_000;
+	private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(1);
 
-	private final MigrationSupport tools;
+	private final MigrationSupport support;
 
-	MigrationJobs(MigrationSupport tools) {
-		this.tools = tools;
+	MigrationJobs(MigrationSupport support) {
+		this.support = support;
 	}
 
 	/** Raises the record of nodes; fails if one does not respond. */
 	CompletableFuture<Void> raise(Collection<PoolNode> nodes, Function<PoolNode, NodeRecord> record) {
 		return each(nodes,
-				(node) -> node.send(new MigrationCommand.RaiseRecord(this.tools.pool(), record.apply(node)), null));
+				(node) -> node.send(new MigrationCommand.RaiseRecord(this.support.pool(), record.apply(node)), null));
 	}
 
 	/**
 	 * Removes leftovers of earlier migrations from the new nodes, and keys that currently
 	 * belong on another node but will move there.
-	 * @param m the id that the records have while nothing moves
+	 * @param migrationId the id that the records have while nothing moves
 	 */
-	CompletableFuture<Void> purge(Topology topology, long m) {
-		return discard(topology, m,
+	CompletableFuture<Void> purge(Topology topology, long migrationId) {
+		return discard(topology, migrationId,
 				(node, key) -> topology.owner(key) != node && topology.destination(key, topology.owner(key)) == node);
 	}
 
 	/** Removes keys that have moved away, and leftovers, from the old nodes. */
-	CompletableFuture<Void> sweep(Topology topology, long m) {
-		return discard(topology, m,
+	CompletableFuture<Void> sweep(Topology topology, long migrationId) {
+		return discard(topology, migrationId,
 				(node, key) -> topology.owner(key) == node && topology.destination(key, node) != null);
 	}
 
-	private CompletableFuture<Void> discard(Topology topology, long m, Misplaced misplaced) {
-		Guard guard = new Guard(this.tools.pool(), m);
-		return each(holding(topology), (node) -> this.tools.survey().of(node, (page) -> {
+	private CompletableFuture<Void> discard(Topology topology, long migrationId, Misplaced misplaced) {
+		Guard guard = new Guard(this.support.pool(), migrationId);
+		return each(holding(topology), (node) -> this.support.scan().of(node, (page) -> {
 			List<byte[]> keys = new ArrayList<>();
 			for (byte[] key : page.keys()) {
 				if (misplaced.test(node, ReservedKeys.subject(key))) {
@@ -105,14 +106,14 @@ final class MigrationJobs {
 
 	/** Activates all marked keys, while other writers are blocked. */
 	CompletableFuture<Void> settle(Topology topology) {
-		return each(holding(topology), (node) -> this.tools.survey().of(node, (page) -> {
+		return each(holding(topology), (node) -> this.support.scan().of(node, (page) -> {
 			Map<PoolNode, List<KeyMove>> byPlace = new LinkedHashMap<>();
 			for (KeyMove mark : page.moved()) {
 				byPlace.computeIfAbsent(other(topology, node, mark.key()), (place) -> new ArrayList<>()).add(mark);
 			}
 			List<CompletableFuture<?>> all = new ArrayList<>();
 			byPlace.forEach((place, marks) -> all
-				.add(this.tools.mover().settle(topology.migrationId(), true, node, place, marks)));
+				.add(this.support.mover().settle(topology.migrationId(), true, node, place, marks)));
 			return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
 		}));
 	}
@@ -125,13 +126,13 @@ final class MigrationJobs {
 	}
 
 	/** Closes the connections of instances that have not confirmed. */
-	CompletableFuture<Void> cutOff(Collection<PoolNode> nodes, String prefix, Set<String> keep) {
+	CompletableFuture<Void> closeConnections(Collection<PoolNode> nodes, String prefix, Set<String> keep) {
 		return each(nodes, (node) -> node.send(new MigrationCommand.CloseConnections(prefix, keep), null));
 	}
 
 	/** Waits until no command that was sent to any node can be executed any more. */
 	CompletableFuture<Void> drain(Collection<PoolNode> nodes) {
-		long until = this.tools.clock().getAsLong() + PATIENCE;
+		long until = this.support.clock().getAsLong() + NATIVE_OPERATION_TIMEOUT.toNanos();
 		return each(nodes, (node) -> drain(node, until));
 	}
 
@@ -139,11 +140,11 @@ final class MigrationJobs {
 	 * The node may end the connections of its native operations, so that new ones wait.
 	 */
 	private CompletableFuture<Boolean> drain(PoolNode node, long until) {
-		if (node.nativeOperations().close() || this.tools.clock().getAsLong() - until >= 0) {
+		if (node.nativeOperations().close() || this.support.clock().getAsLong() - until >= 0) {
 			return node.send(new MigrationCommand.Drain(), null)
 				.whenComplete((drained, failure) -> node.nativeOperations().open());
 		}
-		return this.tools.later().pause(POLL).thenCompose((done) -> drain(node, until));
+		return this.support.later().pause(DRAIN_POLL_INTERVAL.toNanos()).thenCompose((done) -> drain(node, until));
 	}
 
 	static List<PoolNode> holding(Topology topology) {

@@ -1,12 +1,13 @@
 package dev.sm.internal.cache.migration;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
@@ -34,19 +35,19 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private static final Logger logger = LoggerFactory.getLogger(MigrationParticipant.class);
 
-	private static final long DRAIN_POLL = 1_000_000;
+	private static final Duration FIRST_DRAIN_POLL_INTERVAL = Duration.ofMillis(1);
 
-	private static final long MAX_DRAIN_POLL = 100_000_000;
+	private static final Duration MAX_DRAIN_POLL_INTERVAL = Duration.ofMillis(100);
 
-	private static final long RETRY = 200_000_000;
+	private static final Duration STORE_RETRY_DELAY = Duration.ofMillis(200);
 
-	private static final long ADMISSION = 500_000_000;
+	private static final Duration CONNECTION_ADMISSION_TIMEOUT = Duration.ofMillis(500);
 
-	private static final long ADMISSION_POLL = 10_000_000;
+	private static final Duration ADMISSION_POLL_INTERVAL = Duration.ofMillis(10);
 
-	private final MigrationContext parts;
+	private final MigrationContext context;
 
-	private final MigrationSupport tools;
+	private final MigrationSupport support;
 
 	private final MigrationJobs jobs;
 
@@ -78,26 +79,26 @@ public final class MigrationParticipant implements MigrationHooks {
 	 * Creates a participant that does nothing until it is started.
 	 * @param first the phase that the instance starts in
 	 */
-	public MigrationParticipant(MigrationContext parts, MigrationSupport tools, Phase first, long revision,
+	public MigrationParticipant(MigrationContext context, MigrationSupport support, Phase first, long revision,
 			CacheListener listener) {
 		this.listener = listener;
-		this.parts = parts;
-		this.phases = new PhaseReader(parts);
-		this.tools = tools;
-		this.jobs = new MigrationJobs(tools);
+		this.context = context;
+		this.phases = new PhaseReader(context);
+		this.support = support;
+		this.jobs = new MigrationJobs(support);
 		this.follower = new FollowerStateMachine(first.view(), revision);
-		this.storeCache = new StoreCache(parts.store(), parts.names().root(), tools.loop(),
-				(task) -> tools.later().run(RETRY, task), this::changed);
-		this.controller = new MigrationExecutor(parts, tools, this.jobs);
-		this.moves = new MoveQueue(tools);
-		this.key = parts.names().participants() + "/"
-				+ PoolNames.encode(parts.connections().substring(parts.names().connections().length()));
+		this.storeCache = new StoreCache(context.store(), context.names().root(), support.loop(),
+				(task) -> support.later().run(STORE_RETRY_DELAY.toNanos(), task), this::changed);
+		this.controller = new MigrationExecutor(context, support, this.jobs);
+		this.moves = new MoveQueue(support);
+		this.key = context.names().participants() + "/"
+				+ PoolNames.encode(context.connections().substring(context.names().connections().length()));
 		this.known = new Known(first, Progress.none(first.migrationId()));
 	}
 
 	void start() {
-		this.parts.topologies().hooks(this);
-		this.tools.loop().execute(this.storeCache::read);
+		this.context.topologies().hooks(this);
+		this.support.loop().execute(this.storeCache::read);
 	}
 
 	void began(String session) {
@@ -113,8 +114,8 @@ public final class MigrationParticipant implements MigrationHooks {
 	/** Called when nodes were added, to follow a phase that needs them. */
 	public CompletableFuture<Boolean> configured() {
 		CompletableFuture<Boolean> done = new CompletableFuture<>();
-		this.tools.loop().execute(() -> {
-			this.parts.topologies().adopt(this.parts.topology().apply(this.follower.adopted()));
+		this.support.loop().execute(() -> {
+			this.context.topologies().adopt(this.context.topology().apply(this.follower.adopted()));
 			changed(this.storeCache);
 			refresh();
 			done.complete(true);
@@ -138,10 +139,10 @@ public final class MigrationParticipant implements MigrationHooks {
 	 * Returns a future that completes once the current phase, or a later one, fulfils a
 	 * condition.
 	 */
-	public CompletableFuture<Boolean> seen(Function<Phase, Boolean> condition) {
+	public CompletableFuture<Boolean> seen(Predicate<Phase> condition) {
 		CompletableFuture<Boolean> seen = new CompletableFuture<>();
 		read().whenComplete((phase, failure) -> {
-			if (phase != null && condition.apply(phase) && phase.equals(this.known.phase())) {
+			if (phase != null && condition.test(phase) && phase.equals(this.known.phase())) {
 				seen.complete(true);
 			}
 			else {
@@ -152,41 +153,41 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	private void changed(StoreCache storeCache) {
-		Entry entry = storeCache.get(this.parts.names().phase());
+		Entry entry = storeCache.get(this.context.names().phase());
 		Phase read = (entry != null) ? this.phases.read(entry) : null;
 		Phase phase = (read != null && this.phases.obstacle(read) == null) ? read : null;
 		if (entry != null && phase != null) {
-			Entry progress = storeCache.get(this.parts.names().progress());
+			Entry progress = storeCache.get(this.context.names().progress());
 			Phase before = this.known.phase();
 			this.known = new Known(phase,
 					(progress != null) ? Progress.parse(progress.value()) : Progress.none(phase.migrationId()));
 			dispatch(new FollowerEvent.Seen(phase, entry.revision()));
 			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
-				this.listener.onStep(this.parts.pool(), phase.migrationId(), phase.step(), phase.to().weights());
+				this.listener.onStep(this.context.pool(), phase.migrationId(), phase.step(), phase.to().weights());
 			}
-			this.waiters.removeIf((waiter) -> waiter.condition().apply(phase) && waiter.seen().complete(true));
+			this.waiters.removeIf((waiter) -> waiter.condition().test(phase) && waiter.seen().complete(true));
 		}
 		Map<String, Confirmation> confirmations = new HashMap<>();
-		for (Entry participant : storeCache.below(this.parts.names().participants())) {
+		for (Entry participant : storeCache.below(this.context.names().participants())) {
 			Confirmation confirmation = Confirmation.parse(participant.value());
 			confirmations.put(participant.key(),
 					(confirmation != null) ? confirmation : new Confirmation(-1, true, participant.key()));
 		}
 		this.controller
 			.on(new ControllerEvent.Seen(storeCache.revision(), phase, (entry != null) ? entry.revision() : 0,
-					storeCache.get(this.parts.names().controller()), confirmations));
+					storeCache.get(this.context.names().controller()), confirmations));
 	}
 
 	private void dispatch(FollowerEvent event) {
 		if (this.stopped) {
 			return;
 		}
-		long now = this.tools.clock().getAsLong();
+		long now = this.support.clock().getAsLong();
 		this.follower.on(event, now).forEach(this::perform);
 		this.follower.wakeUpAt().ifPresent((at) -> {
 			if (at < this.wakeUpAt) {
 				this.wakeUpAt = at;
-				this.tools.later().run(Math.max(0, at - now), () -> {
+				this.support.later().run(Math.max(0, at - now), () -> {
 					this.wakeUpAt = Long.MAX_VALUE;
 					dispatch(new FollowerEvent.Tick());
 				});
@@ -199,7 +200,7 @@ public final class MigrationParticipant implements MigrationHooks {
 			adopt(adopt.view());
 		}
 		else if (action instanceof FollowerAction.Drain drain) {
-			drain(drain.view(), DRAIN_POLL);
+			drain(drain.view(), FIRST_DRAIN_POLL_INTERVAL.toNanos());
 		}
 		else if (action instanceof FollowerAction.Confirm confirm) {
 			confirm(confirm);
@@ -207,8 +208,8 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	private void adopt(Phase.View view) {
-		this.parts.topologies().adopt(this.parts.topology().apply(view));
-		logger.info("Pool '{}' uses the state of migration {}{}", this.parts.pool(), view.migrationId(),
+		this.context.topologies().adopt(this.context.topology().apply(view));
+		logger.info("Pool '{}' uses the state of migration {}{}", this.context.pool(), view.migrationId(),
 				view.isMigrating() ? ", which is running" : "");
 	}
 
@@ -220,25 +221,25 @@ public final class MigrationParticipant implements MigrationHooks {
 		if (this.stopped) {
 			return;
 		}
-		if (!this.parts.topologies().drained()) {
-			this.tools.later().run(pause, () -> drain(view, Math.min(MAX_DRAIN_POLL, pause * 2)));
+		if (!this.context.topologies().drained()) {
+			this.support.later().run(pause, () -> drain(view, Math.min(MAX_DRAIN_POLL_INTERVAL.toNanos(), pause * 2)));
 			return;
 		}
-		this.jobs.drain(MigrationJobs.holding(this.parts.topologies().current()))
-			.whenComplete((drained, failure) -> this.tools.loop()
+		this.jobs.drain(MigrationJobs.holding(this.context.topologies().current()))
+			.whenComplete((drained, failure) -> this.support.loop()
 				.execute(() -> dispatch(
 						(failure == null) ? new FollowerEvent.Drained(view) : new FollowerEvent.Failed())));
 	}
 
 	private void confirm(FollowerAction.Confirm confirm) {
 		Confirmation confirmation = new Confirmation(confirm.view().migrationId(), confirm.view().isMigrating(),
-				this.parts.connections());
+				this.context.connections());
 		Transaction transaction = Transaction.builder()
-			.ifUnchanged(this.parts.names().phase(), confirm.revision())
+			.ifUnchanged(this.context.names().phase(), confirm.revision())
 			.put(this.key, confirmation.format(), confirm.session())
 			.build();
-		Futures.send(() -> this.parts.store().commit(transaction))
-			.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
+		Futures.send(() -> this.context.store().commit(transaction))
+			.whenComplete((result, failure) -> this.support.loop().execute(() -> {
 				dispatch((failure == null) ? new FollowerEvent.Written(result.applied()) : new FollowerEvent.Failed());
 				if (failure == null && !result.applied()) {
 					refresh();
@@ -252,13 +253,13 @@ public final class MigrationParticipant implements MigrationHooks {
 			return;
 		}
 		this.refreshing = true;
-		read().whenComplete((phase, failure) -> this.tools.loop().execute(() -> this.refreshing = false));
+		read().whenComplete((phase, failure) -> this.support.loop().execute(() -> this.refreshing = false));
 	}
 
 	private CompletableFuture<Phase> read() {
 		CompletableFuture<Phase> read = new CompletableFuture<>();
-		Futures.send(() -> this.parts.store().get(this.parts.names().phase()))
-			.whenComplete((entry, failure) -> this.tools.loop().execute(() -> {
+		Futures.send(() -> this.context.store().get(this.context.names().phase()))
+			.whenComplete((entry, failure) -> this.support.loop().execute(() -> {
 				Phase phase = (entry != null) ? this.phases.read(entry) : null;
 				PhaseReader.CannotFollowException obstacle = (phase != null) ? this.phases.obstacle(phase) : null;
 				if (obstacle != null) {
@@ -267,7 +268,7 @@ public final class MigrationParticipant implements MigrationHooks {
 				}
 				if (entry == null || phase == null) {
 					read.completeExceptionally((failure != null) ? Futures.unwrap(failure) : new IllegalStateException(
-							"the coordination store has no migration phase of pool '" + this.parts.pool() + "'"));
+							"the coordination store has no migration phase of pool '" + this.context.pool() + "'"));
 					return;
 				}
 				dispatch(new FollowerEvent.Seen(phase, entry.revision()));
@@ -278,15 +279,15 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	@Override
 	public void refused() {
-		this.tools.loop().execute(this::refresh);
+		this.support.loop().execute(this::refresh);
 	}
 
 	@Override
-	public void used(byte[] key, PoolNode source, PoolNode target, long m) {
+	public void used(byte[] key, PoolNode source, PoolNode target, long migrationId) {
 		Phase phase = this.known.phase();
-		if (phase.migrationId() == m && phase.mode() == MigrationMode.PASSIVE && !phase.copying()
+		if (phase.migrationId() == migrationId && phase.mode() == MigrationMode.PASSIVE && !phase.copying()
 				&& phase.step() == MigrationPhase.RUN) {
-			this.moves.add(key, source, target, m);
+			this.moves.add(key, source, target, migrationId);
 		}
 	}
 
@@ -299,19 +300,20 @@ public final class MigrationParticipant implements MigrationHooks {
 	 */
 	CompletableFuture<Void> admit(Optional<NodeRecord> record) {
 		CompletableFuture<Void> admitted = new CompletableFuture<>();
-		this.tools.loop().execute(() -> {
+		this.support.loop().execute(() -> {
 			if (record.isEmpty()) {
 				admitUnrecorded(admitted);
 			}
 			else {
-				admit(record.get(), this.tools.clock().getAsLong() + ADMISSION, admitted);
+				admit(record.get(), this.support.clock().getAsLong() + CONNECTION_ADMISSION_TIMEOUT.toNanos(),
+						admitted);
 			}
 		});
 		return admitted;
 	}
 
 	private void admit(NodeRecord record, long until, CompletableFuture<Void> admitted) {
-		TopologyHistory topologies = this.parts.topologies();
+		TopologyHistory topologies = this.context.topologies();
 		if (record.migrationId() <= topologies.current().migrationId()
 				&& topologies.drainedBefore(record.migrationId())) {
 			admitted.complete(null);
@@ -333,23 +335,24 @@ public final class MigrationParticipant implements MigrationHooks {
 	 * migration ahead of the phase.
 	 */
 	private void admitRead(NodeRecord record, Phase phase, long until, CompletableFuture<Void> admitted) {
-		TopologyHistory topologies = this.parts.topologies();
+		TopologyHistory topologies = this.context.topologies();
 		if (record.migrationId() <= phase.migrationId() + 1
 				&& topologies.drainedBefore(topologies.current().migrationId())) {
 			admitted.complete(null);
 		}
 		else if (this.stopped || record.migrationId() > phase.migrationId() + 1
-				|| this.tools.clock().getAsLong() >= until) {
+				|| this.support.clock().getAsLong() >= until) {
 			admitted.completeExceptionally(behind(record, null));
 		}
 		else {
-			this.tools.later().run(ADMISSION_POLL, () -> admitRead(record, phase, until, admitted));
+			this.support.later()
+				.run(ADMISSION_POLL_INTERVAL.toNanos(), () -> admitRead(record, phase, until, admitted));
 		}
 	}
 
 	private IllegalStateException behind(NodeRecord record, @Nullable Throwable cause) {
 		return new IllegalStateException("the node is at migration " + record.migrationId() + " of pool '"
-				+ this.parts.pool() + "', and this instance at " + this.parts.topologies().current().migrationId()
+				+ this.context.pool() + "', and this instance at " + this.context.topologies().current().migrationId()
 				+ ". It must first read the current state from the coordination store", cause);
 	}
 
@@ -371,14 +374,14 @@ public final class MigrationParticipant implements MigrationHooks {
 			}
 			else {
 				admitted.completeExceptionally(new IllegalStateException("the node has no record of pool '"
-						+ this.parts.pool() + "', so it is unknown whether the pool is migrating", failure));
+						+ this.context.pool() + "', so it is unknown whether the pool is migrating", failure));
 			}
 		});
 	}
 
 	@Override
-	public CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long m) {
-		return this.tools.mover().move(m, source, target, List.of(key));
+	public CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long migrationId) {
+		return this.support.mover().move(migrationId, source, target, List.of(key));
 	}
 
 	/**
@@ -389,7 +392,7 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	/** Condition that a phase must fulfil, with the future to complete. */
-	private record Waiter(Function<Phase, Boolean> condition, CompletableFuture<Boolean> seen) {
+	private record Waiter(Predicate<Phase> condition, CompletableFuture<Boolean> seen) {
 
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.migration;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class MigrationStateMachine {
 
-	private static final long RETRY = 300_000_000L;
+	private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
-	private static final long REST = 5_000_000_000L;
+	private static final Duration RECORD_REFRESH_INTERVAL = Duration.ofSeconds(5);
 
 	private final PoolNames names;
 
 	private final String name;
 
-	private final long patience;
+	private final long confirmationTimeout;
 
 	private final Election election;
 
@@ -46,7 +47,7 @@ final class MigrationStateMachine {
 
 	private boolean atBarrier;
 
-	private boolean answering;
+	private boolean committing;
 
 	private long since;
 
@@ -58,16 +59,18 @@ final class MigrationStateMachine {
 	 * Creates a state machine.
 	 * @param names the keys of the pool's documents
 	 * @param name the name of this instance in the key of the election
-	 * @param patience the time that a live participant has to confirm before its
-	 * connections are closed, in nanoseconds
+	 * @param confirmationTimeout the time that a live participant has to confirm before
+	 * its connections are closed, in nanoseconds
 	 */
-	MigrationStateMachine(PoolNames names, String name, long patience) {
+	MigrationStateMachine(PoolNames names, String name, long confirmationTimeout) {
 		this.names = names;
 		this.name = name;
-		this.patience = patience;
+		this.confirmationTimeout = confirmationTimeout;
 		this.election = new Election(names.controller());
 	}
 
+	// a job of an earlier term can equal the running one, and its result must not count
+	@SuppressWarnings("ReferenceEquality")
 	List<ControllerAction> on(ControllerEvent event, long now) {
 		this.actions.clear();
 		if (event instanceof ControllerEvent.Began began) {
@@ -83,9 +86,9 @@ final class MigrationStateMachine {
 		else if (event instanceof ControllerEvent.Seen seen) {
 			see(seen, now);
 		}
-		else if (event instanceof ControllerEvent.Answered && this.answering) {
-			this.answering = false;
-			pause(now, RETRY);
+		else if (event instanceof ControllerEvent.CommitEnded && this.committing) {
+			this.committing = false;
+			pause(now, RETRY_DELAY.toNanos());
 		}
 		else if (event instanceof ControllerEvent.Done done && done.job() == this.running) {
 			this.running = null;
@@ -93,11 +96,11 @@ final class MigrationStateMachine {
 		}
 		else if (event instanceof ControllerEvent.Failed failed && failed.job() == this.running) {
 			this.running = null;
-			pause(now, RETRY);
+			pause(now, RETRY_DELAY.toNanos());
 		}
-		else if (event instanceof ControllerEvent.Behind behind && this.seen != null && !this.answering
+		else if (event instanceof ControllerEvent.Behind behind && this.seen != null && !this.committing
 				&& behind.phase().equals(this.seen.phase())) {
-			advance(Phase.stable(behind.m(), behind.phase().to()));
+			advance(Phase.stable(behind.migrationId(), behind.phase().to()));
 		}
 		proceed(now);
 		return List.copyOf(this.actions);
@@ -121,7 +124,7 @@ final class MigrationStateMachine {
 		this.running = null;
 		this.opened = false;
 		this.copied = false;
-		this.answering = false;
+		this.committing = false;
 		this.waiting = false;
 	}
 
@@ -134,7 +137,7 @@ final class MigrationStateMachine {
 	private void proceed(long now) {
 		ControllerEvent.Seen seen = this.seen;
 		this.waiting = this.waiting && now - this.retryAt < 0;
-		if (seen == null || this.answering || this.running != null || this.waiting) {
+		if (seen == null || this.committing || this.running != null || this.waiting) {
 			return;
 		}
 		if (this.election.isVacant()) {
@@ -161,13 +164,13 @@ final class MigrationStateMachine {
 	private void barrier(ControllerEvent.Seen seen, Phase phase, Kind next, long now) {
 		Phase.View view = phase.view();
 		boolean all = seen.confirmations().values().stream().allMatch((confirmation) -> confirmation.reached(view));
-		if (all || now - this.since >= this.patience) {
+		if (all || now - this.since >= this.confirmationTimeout) {
 			job(next, phase);
 		}
 		else {
 			this.waiting = true;
 			this.atBarrier = true;
-			this.retryAt = this.since + this.patience;
+			this.retryAt = this.since + this.confirmationTimeout;
 		}
 	}
 
@@ -194,14 +197,14 @@ final class MigrationStateMachine {
 	private void done(Job job, long now) {
 		Phase phase = job.phase();
 		switch (job.kind()) {
-			case RECORDS -> pause(now, REST);
+			case RECORDS -> pause(now, RECORD_REFRESH_INTERVAL.toNanos());
 			case SWEEP -> advance(phase.swept());
 			case PURGE -> advance(phase.at(MigrationPhase.AWARE));
 			case OPEN, SETTLE -> advance(phase.at(MigrationPhase.RUN));
 			case RUN -> {
 				this.opened = true;
 				if (!phase.copying() || this.copied) {
-					pause(now, REST);
+					pause(now, RECORD_REFRESH_INTERVAL.toNanos());
 				}
 			}
 			case COPY -> {
@@ -210,7 +213,7 @@ final class MigrationStateMachine {
 				}
 				else {
 					this.copied = true;
-					pause(now, REST);
+					pause(now, RECORD_REFRESH_INTERVAL.toNanos());
 				}
 			}
 			case CLOSE -> advance(phase.at(MigrationPhase.NEW));
@@ -232,7 +235,7 @@ final class MigrationStateMachine {
 	}
 
 	private void commit(Transaction transaction) {
-		this.answering = true;
+		this.committing = true;
 		this.actions.add(new ControllerAction.Commit(transaction));
 	}
 

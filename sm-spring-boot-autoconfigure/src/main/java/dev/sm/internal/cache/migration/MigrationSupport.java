@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param later schedules tasks on the event loop
  * @param clock returns nanoseconds
  */
-public record MigrationSupport(String pool, KeyMover mover, KeyspaceScan survey, @Nullable Integer rate, Executor loop,
+public record MigrationSupport(String pool, KeyMover mover, KeyspaceScan scan, @Nullable Integer rate, Executor loop,
 		Scheduler later, LongSupplier clock) {
 
 	/** Continues on the event loop. */

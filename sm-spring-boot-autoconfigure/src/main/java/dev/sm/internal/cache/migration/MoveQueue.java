@@ -15,34 +15,31 @@ final class MoveQueue {
 
 	private static final int MAX_WAITING = 10_000;
 
-	private final MigrationSupport tools;
+	private final MigrationSupport support;
 
-	private final ArrayDeque<Wanted> waiting = new ArrayDeque<>();
+	private final ArrayDeque<QueuedKey> waiting = new ArrayDeque<>();
 
 	private boolean moving;
 
-	MoveQueue(MigrationSupport tools) {
-		this.tools = tools;
+	MoveQueue(MigrationSupport support) {
+		this.support = support;
 	}
 
 	/** Adds a key to move; callable from any thread. */
-	void add(byte[] key, PoolNode source, PoolNode target, long m) {
-		this.tools.loop().execute(() -> {
+	void add(byte[] key, PoolNode source, PoolNode target, long migrationId) {
+		this.support.loop().execute(() -> {
 			if (this.waiting.size() < MAX_WAITING) {
-				this.waiting.add(new Wanted(key, source, target, m));
+				this.waiting.add(new QueuedKey(key, source, target, migrationId));
 				next();
 			}
 		});
 	}
 
 	private void next() {
-		Wanted first = this.waiting.poll();
-		if (this.moving || first == null) {
-			if (first != null) {
-				this.waiting.addFirst(first);
-			}
+		if (this.moving || this.waiting.isEmpty()) {
 			return;
 		}
+		QueuedKey first = this.waiting.remove();
 		this.moving = true;
 		List<byte[]> keys = new ArrayList<>();
 		keys.add(first.key());
@@ -50,19 +47,19 @@ final class MoveQueue {
 				&& this.waiting.peek().sameWay(first)) {
 			keys.add(this.waiting.remove().key());
 		}
-		this.tools.mover()
-			.move(first.m(), first.source(), first.target(), keys)
-			.whenComplete((result, failure) -> this.tools.loop().execute(() -> {
+		this.support.mover()
+			.move(first.migrationId(), first.source(), first.target(), keys)
+			.whenComplete((result, failure) -> this.support.loop().execute(() -> {
 				this.moving = false;
 				next();
 			}));
 	}
 
 	/** Key to move. */
-	private record Wanted(byte[] key, PoolNode source, PoolNode target, long m) {
+	private record QueuedKey(byte[] key, PoolNode source, PoolNode target, long migrationId) {
 
-		boolean sameWay(Wanted other) {
-			return this.source == other.source && this.target == other.target && this.m == other.m;
+		boolean sameWay(QueuedKey other) {
+			return this.source == other.source && this.target == other.target && this.migrationId == other.migrationId;
 		}
 
 	}

@@ -26,8 +26,8 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 	/** The id that a pool starts with, so that 0 precedes every migration. */
 	static final long FIRST = 1;
 
-	static Phase stable(long m, Layout places) {
-		return new Phase(m, MigrationPhase.STABLE, null, places, places, false, false, false, 0);
+	static Phase stable(long migrationId, Layout layout) {
+		return new Phase(migrationId, MigrationPhase.STABLE, null, layout, layout, false, false, false, 0);
 	}
 
 	/**

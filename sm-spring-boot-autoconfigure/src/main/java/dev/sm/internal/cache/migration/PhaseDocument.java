@@ -57,7 +57,7 @@ public final class PhaseDocument {
 	 * @throws IllegalArgumentException if it is invalid or has another version
 	 */
 	public static Phase parse(String text) {
-		String[] lines = text.split("\n");
+		String[] lines = text.split("\n", 0);
 		if (lines.length == 0 || !(HEADER.equals(lines[0]) || HEADER_WITH_CONTINUUM.equals(lines[0]))) {
 			throw new IllegalArgumentException(
 					"it must start with '" + HEADER + "' or '" + HEADER_WITH_CONTINUUM + "'");

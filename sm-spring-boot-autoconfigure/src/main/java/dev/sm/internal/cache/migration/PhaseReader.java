@@ -17,14 +17,14 @@ final class PhaseReader {
 
 	private static final Logger logger = LoggerFactory.getLogger(PhaseReader.class);
 
-	private final MigrationContext parts;
+	private final MigrationContext context;
 
-	private @Nullable Phase good;
+	private @Nullable Phase followable;
 
-	private @Nullable Phase told;
+	private @Nullable Phase logged;
 
-	PhaseReader(MigrationContext parts) {
-		this.parts = parts;
+	PhaseReader(MigrationContext context) {
+		this.context = context;
 	}
 
 	/** Parses the phase of a document; returns {@code null} if it is invalid. */
@@ -33,7 +33,7 @@ final class PhaseReader {
 			return PhaseDocument.parse(entry.value());
 		}
 		catch (IllegalArgumentException ex) {
-			logger.error("Cannot read document '{}'. Pool '{}' keeps its state: {}", entry.key(), this.parts.pool(),
+			logger.error("Cannot read document '{}'. Pool '{}' keeps its state: {}", entry.key(), this.context.pool(),
 					ex.getMessage());
 			return null;
 		}
@@ -44,12 +44,12 @@ final class PhaseReader {
 	 * logs it once; {@code null} if it can.
 	 */
 	@Nullable CannotFollowException obstacle(Phase phase) {
-		CannotFollowException obstacle = phase.equals(this.good) ? null : find(phase);
+		CannotFollowException obstacle = phase.equals(this.followable) ? null : find(phase);
 		if (obstacle == null) {
-			this.good = phase;
+			this.followable = phase;
 		}
-		else if (!phase.equals(this.told)) {
-			this.told = phase;
+		else if (!phase.equals(this.logged)) {
+			this.logged = phase;
 			logger.error("{}. This instance cannot follow the migration, and nodes will reject its connections. "
 					+ "Refresh its configuration, or restart it", obstacle.getMessage());
 		}
@@ -57,13 +57,15 @@ final class PhaseReader {
 	}
 
 	private @Nullable CannotFollowException find(Phase phase) {
-		String migration = "migration " + phase.migrationId() + " of pool '" + this.parts.pool() + "' is ";
-		if (!this.parts.nodes().containsAll(phase.nodes())) {
+		String migration = "migration " + phase.migrationId() + " of pool '" + this.context.pool() + "' is ";
+		if (!this.context.nodes().containsAll(phase.nodes())) {
 			return new CannotFollowException(migration + "between the nodes " + new TreeSet<>(phase.nodes())
-					+ ", and only " + this.parts.nodes().nodes() + " are configured here", null);
+					+ ", and only " + this.context.nodes().nodes() + " are configured here", null);
 		}
 		try {
-			this.parts.topology().apply(new Phase.View(phase.migrationId(), true, phase.from(), phase.to()));
+			// only to see whether it can be created
+			var unused = this.context.topology()
+				.apply(new Phase.View(phase.migrationId(), true, phase.from(), phase.to()));
 			return null;
 		}
 		catch (InvalidPoolException ex) {

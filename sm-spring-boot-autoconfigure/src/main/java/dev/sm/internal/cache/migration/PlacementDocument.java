@@ -64,7 +64,7 @@ public final class PlacementDocument {
 
 	private static Map<String, String> values(String text) {
 		Map<String, String> values = new TreeMap<>();
-		for (String line : text.split("\n")) {
+		for (String line : text.split("\n", -1)) {
 			int equals = line.indexOf('=');
 			if (equals > 0) {
 				values.put(line.substring(0, equals), line.substring(equals + 1));

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param clean whether no key is left on any old node
  * @param problem the problem that blocks the migration, for operators, or {@code null}
  */
-public record Progress(long m, long moved, @Nullable Long remaining, boolean clean, @Nullable String problem) {
+public record Progress(long migrationId, long moved, @Nullable Long remaining, boolean clean,
+		@Nullable String problem) {
 
 	private static final String HEADER = "sm-progress 1";
 
@@ -20,12 +21,12 @@ public record Progress(long m, long moved, @Nullable Long remaining, boolean cle
 		remaining = (!clean && remaining != null && remaining == 0) ? null : remaining;
 	}
 
-	public static Progress none(long m) {
-		return new Progress(m, 0, null, false, null);
+	public static Progress none(long migrationId) {
+		return new Progress(migrationId, 0, null, false, null);
 	}
 
 	String format() {
-		return HEADER + "\n" + this.m + "\n" + this.moved + "\n"
+		return HEADER + "\n" + this.migrationId + "\n" + this.moved + "\n"
 				+ ((this.remaining != null) ? this.remaining.toString() : "-") + "\n" + this.clean + "\n"
 				+ ((this.problem != null) ? this.problem.replaceAll("\\s+", " ") : "") + "\n";
 	}

@@ -1,11 +1,12 @@
 package dev.sm.internal.cache.near;
 
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.cache.NearCache.NearStorage;
@@ -76,7 +77,7 @@ final class NearNode implements NearStorage, KeyTracking {
 			}
 		}
 		return missing.isEmpty() ? CompletableFuture.completedFuture(values)
-				: ask(missing, watch).thenApply((found) -> merged(values, found));
+				: readFromNode(missing, watch).thenApply((found) -> merged(values, found));
 	}
 
 	@Override
@@ -93,17 +94,17 @@ final class NearNode implements NearStorage, KeyTracking {
 		}
 		this.counters.read(found, keys.size() - found);
 		if (watch != null && found > 0) {
-			askIfTime(watch, now);
+			pingIfDue(watch, now);
 		}
 		return values;
 	}
 
 	/** Reads from the node, and caches the response. */
-	private CompletionStage<List<ValueWithTtl>> ask(List<byte[]> keys, Tracking.Watch watch) {
+	private CompletionStage<List<ValueWithTtl>> readFromNode(List<byte[]> keys, Tracking.Watch watch) {
 		long now = this.clock.getAsLong();
 		int[] tokens = keys.stream().mapToInt(this.stripes::token).toArray();
 		return this.node.execute(new NodeCommand.MultiGetWithTtl(keys)).thenApply((found) -> {
-			this.tracking.answered(watch, now);
+			this.tracking.onResponse(watch, now);
 			for (int i = 0; i < tokens.length; i++) {
 				keep(keys.get(i), tokens[i], found.get(i), watch, now);
 			}
@@ -129,9 +130,7 @@ final class NearNode implements NearStorage, KeyTracking {
 	}
 
 	private static List<byte @Nullable []> merged(List<byte @Nullable []> values, List<ValueWithTtl> found) {
-		if (values.size() == 1) {
-			return Collections.singletonList(found.get(0).value());
-		}
+
 		List<byte @Nullable []> all = new ArrayList<>(values);
 		int next = 0;
 		for (int i = 0; i < all.size(); i++) {
@@ -142,11 +141,11 @@ final class NearNode implements NearStorage, KeyTracking {
 		return all;
 	}
 
-	private void askIfTime(Tracking.Watch watch, long now) {
-		if (this.tracking.isToAsk(watch, now)) {
-			this.node.execute(new NodeCommand.Ping()).whenComplete((answer, failure) -> {
+	private void pingIfDue(Tracking.Watch watch, long now) {
+		if (this.tracking.shouldPing(watch, now)) {
+			this.node.execute(new NodeCommand.Ping()).whenComplete((response, failure) -> {
 				if (failure == null) {
-					this.tracking.answered(watch, now);
+					this.tracking.onResponse(watch, now);
 				}
 			});
 		}
@@ -224,9 +223,9 @@ final class NearNode implements NearStorage, KeyTracking {
 		public <R> CompletionStage<R> execute(NodeCommand<R> command) {
 			List<byte[]> written = command.writes() ? command.keys() : List.of();
 			written.forEach(NearNode.this::forget);
-			CompletionStage<R> answer = NearNode.this.node.execute(command);
-			return written.isEmpty() ? answer
-					: answer.whenComplete((done, failure) -> written.forEach(NearNode.this::forget));
+			CompletionStage<R> response = NearNode.this.node.execute(command);
+			return written.isEmpty() ? response
+					: response.whenComplete((done, failure) -> written.forEach(NearNode.this::forget));
 		}
 
 		@Override
@@ -256,8 +255,35 @@ final class NearNode implements NearStorage, KeyTracking {
 			if (watch == null || !(command instanceof NodeCommand.Get get) || isOwn(get.keys())) {
 				return super.execute(command);
 			}
-			return (CompletionStage<R>) ask(get.keys(), watch)
+			return (CompletionStage<R>) readFromNode(get.keys(), watch)
 				.thenApply((found) -> found.stream().<byte @Nullable []>map(ValueWithTtl::value).toList());
+		}
+
+	}
+
+	/**
+	 * Version counters that detect whether a key has changed while it was read. Many keys
+	 * share a counter, so a change may also be reported for a key that has not changed.
+	 * Thread-safe.
+	 */
+	private static final class StripedVersions {
+
+		private static final int COUNT = 1 << 12;
+
+		private final AtomicIntegerArray counters = new AtomicIntegerArray(COUNT);
+
+		/** Returns the version of a key, to be compared after the key was read. */
+		int token(byte[] key) {
+			return this.counters.get(index(key));
+		}
+
+		void changed(byte[] key) {
+			this.counters.incrementAndGet(index(key));
+		}
+
+		private static int index(byte[] key) {
+			int hash = Arrays.hashCode(key) * 0x9E3779B9;
+			return (hash ^ (hash >>> 16)) & (COUNT - 1);
 		}
 
 	}

@@ -45,24 +45,24 @@ final class Tracking {
 		return this.watch;
 	}
 
-	boolean isCurrent(Watch asked) {
-		return this.watch == asked;
+	boolean isCurrent(Watch watch) {
+		return this.watch == watch;
 	}
 
 	/** Whether values that were read in a watch may be used. */
-	boolean isFresh(Watch asked, long now) {
-		return isCurrent(asked) && asked.proven && now - asked.provenAt < this.maxStaleness;
+	boolean isFresh(Watch watch, long now) {
+		return isCurrent(watch) && watch.proven && now - watch.provenAt < this.maxStaleness;
 	}
 
 	/**
 	 * Called when the node has responded to a request.
-	 * @param asked the watch in which the request was sent
+	 * @param watch the watch in which the request was sent
 	 */
-	void answered(Watch asked, long sentAt) {
-		synchronized (asked) {
-			if (!asked.proven || sentAt - asked.provenAt > 0) {
-				asked.provenAt = sentAt;
-				asked.proven = true;
+	void onResponse(Watch watch, long sentAt) {
+		synchronized (watch) {
+			if (!watch.proven || sentAt - watch.provenAt > 0) {
+				watch.provenAt = sentAt;
+				watch.proven = true;
 			}
 		}
 	}
@@ -71,16 +71,16 @@ final class Tracking {
 	 * Whether to send a request only to keep cached values fresh, so that they need not
 	 * be read again; returns {@code true} once per period.
 	 */
-	boolean isToAsk(Watch asked, long now) {
+	boolean shouldPing(Watch watch, long now) {
 		long pause = this.maxStaleness / 4;
-		if (now - asked.provenAt < pause) {
+		if (now - watch.provenAt < pause) {
 			return false;
 		}
-		synchronized (asked) {
-			boolean yes = !asked.asking || now - asked.askedAt >= pause;
+		synchronized (watch) {
+			boolean yes = !watch.pinged || now - watch.pingedAt >= pause;
 			if (yes) {
-				asked.asking = true;
-				asked.askedAt = now;
+				watch.pinged = true;
+				watch.pingedAt = now;
 			}
 			return yes;
 		}
@@ -93,9 +93,9 @@ final class Tracking {
 
 		private volatile long provenAt;
 
-		private boolean asking;
+		private boolean pinged;
 
-		private long askedAt;
+		private long pingedAt;
 
 	}
 

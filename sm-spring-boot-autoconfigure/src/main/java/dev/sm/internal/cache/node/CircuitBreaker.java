@@ -29,7 +29,7 @@ final class CircuitBreaker {
 	 * If a node fails again soon after its recovery, its circuit breaker stays open for
 	 * longer.
 	 */
-	private static final int CALM = 4;
+	private static final int RELAPSE_INTERVALS = 4;
 
 	private final HealthSettings settings;
 
@@ -60,7 +60,7 @@ final class CircuitBreaker {
 	 * Records the success of an operation. Late responses do not close an open circuit
 	 * breaker.
 	 */
-	void answered() {
+	void onSuccess() {
 		if (this.state == State.CLOSED) {
 			this.failures = 0;
 		}
@@ -75,7 +75,8 @@ final class CircuitBreaker {
 		if (this.state != State.CLOSED || this.failures < this.settings.failures()) {
 			return false;
 		}
-		boolean again = this.pause > 0 && now - this.closedAt < CALM * this.settings.maxProbeInterval().toNanos();
+		boolean again = this.pause > 0
+				&& now - this.closedAt < RELAPSE_INTERVALS * this.settings.maxProbeInterval().toNanos();
 		open(again ? longer() : this.settings.probeInterval().toNanos(), now);
 		return true;
 	}

@@ -111,7 +111,7 @@ public final class Failures {
 	}
 
 	/** Whether the node responded, even if with an error. */
-	public static boolean answered(@Nullable Throwable failure) {
+	public static boolean responded(@Nullable Throwable failure) {
 		return failure == null || outcome(failure) == Outcome.ERROR || outcome(failure) == Outcome.STALE_EPOCH;
 	}
 

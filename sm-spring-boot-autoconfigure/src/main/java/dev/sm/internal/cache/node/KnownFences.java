@@ -22,29 +22,30 @@ public final class KnownFences {
 	 * @return the command that raises the epoch, or {@code null} if the node knows this
 	 * epoch or a higher one
 	 */
-	public @Nullable CompletableFuture<Boolean> ensure(Fence fence, Function<Fence, CompletableFuture<Boolean>> tell) {
+	public @Nullable CompletableFuture<Boolean> ensure(Fence fence,
+			Function<Fence, CompletableFuture<Boolean>> announce) {
 		Raise known = this.raises.get(fence.scope());
 		if (known != null && known.epoch >= fence.epoch()) {
-			return known.done ? null : known.answer;
+			return known.done ? null : known.response;
 		}
 		Raise mine = new Raise(fence.epoch());
 		Raise current = this.raises.merge(fence.scope(), mine,
 				(old, raise) -> (old.epoch >= raise.epoch) ? old : raise);
 		if (current == mine) {
 			bound();
-			tell.apply(fence).whenComplete((answer, failure) -> settle(fence.scope(), mine, failure));
+			announce.apply(fence).whenComplete((response, failure) -> settle(fence.scope(), mine, failure));
 		}
-		return current.done ? null : current.answer;
+		return current.done ? null : current.response;
 	}
 
 	private void settle(String scope, Raise raise, @Nullable Throwable failure) {
 		if (failure == null) {
 			raise.done = true;
-			raise.answer.complete(true);
+			raise.response.complete(true);
 			return;
 		}
 		this.raises.remove(scope, raise);
-		raise.answer.completeExceptionally(failure);
+		raise.response.completeExceptionally(failure);
 	}
 
 	private void bound() {
@@ -58,7 +59,7 @@ public final class KnownFences {
 
 		private final long epoch;
 
-		private final CompletableFuture<Boolean> answer = new CompletableFuture<>();
+		private final CompletableFuture<Boolean> response = new CompletableFuture<>();
 
 		private volatile boolean done;
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.node;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
@@ -14,12 +15,12 @@ import dev.sm.internal.cache.HealthSettings;
 public final class NodeBulkhead {
 
 	/** The divisor of the maximum in flight for a slow node. */
-	private static final int SLOW_PART = 16;
+	private static final int SLOW_DIVISOR = 16;
 
 	/**
-	 * The response time in nanoseconds that always counts as slow, whatever the timeout.
+	 * The response time that always counts as slow, whatever the timeout.
 	 */
-	private static final long SLOW = 500_000_000;
+	private static final Duration SLOW_RESPONSE = Duration.ofMillis(500);
 
 	private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -31,9 +32,9 @@ public final class NodeBulkhead {
 
 	private final long slow;
 
-	private final int few;
+	private final int maxWhileSlow;
 
-	private final int most;
+	private final int maxInFlight;
 
 	private boolean watched;
 
@@ -41,15 +42,15 @@ public final class NodeBulkhead {
 
 	private volatile boolean failing;
 
-	private volatile long answeredAt;
+	private volatile long respondedAt;
 
 	private volatile long crowdedAt;
 
 	private volatile boolean crowded;
 
-	private volatile boolean slowly;
+	private volatile boolean lastWasSlow;
 
-	private volatile String last = "";
+	private volatile String lastError = "";
 
 	/**
 	 * Creates a bulkhead.
@@ -62,11 +63,11 @@ public final class NodeBulkhead {
 		this.circuit = new CircuitBreaker(settings);
 		this.clock = clock;
 		this.timeout = timeout;
-		this.slow = Math.min(SLOW, timeout / 4);
-		this.most = settings.maxInFlight();
-		this.few = Math.max(1, this.most / SLOW_PART);
+		this.slow = Math.min(SLOW_RESPONSE.toNanos(), timeout / 4);
+		this.maxInFlight = settings.maxInFlight();
+		this.maxWhileSlow = Math.max(1, this.maxInFlight / SLOW_DIVISOR);
 		long now = clock.getAsLong();
-		this.answeredAt = now;
+		this.respondedAt = now;
 		this.crowdedAt = now;
 	}
 
@@ -85,21 +86,21 @@ public final class NodeBulkhead {
 			return false;
 		}
 		int now = this.inFlight.incrementAndGet();
-		if (now <= this.few || bears(now)) {
+		if (now <= this.maxWhileSlow || acceptsMore(now)) {
 			return true;
 		}
 		this.inFlight.decrementAndGet();
 		return false;
 	}
 
-	private boolean bears(int operations) {
+	private boolean acceptsMore(int operations) {
 		long now = this.clock.getAsLong();
 		if (!this.crowded) {
 			this.crowdedAt = now;
 			this.crowded = true;
 		}
-		boolean silent = now - this.answeredAt > this.slow && now - this.crowdedAt > this.slow;
-		return operations <= this.most && !silent && !this.slowly;
+		boolean silent = now - this.respondedAt > this.slow && now - this.crowdedAt > this.slow;
+		return operations <= this.maxInFlight && !silent && !this.lastWasSlow;
 	}
 
 	/**
@@ -107,7 +108,7 @@ public final class NodeBulkhead {
 	 * node.
 	 */
 	public void releasePermission() {
-		if (this.inFlight.decrementAndGet() < this.few && this.crowded) {
+		if (this.inFlight.decrementAndGet() < this.maxWhileSlow && this.crowded) {
 			this.crowded = false;
 		}
 	}
@@ -119,9 +120,8 @@ public final class NodeBulkhead {
 
 	/** Returns the reason why operations are currently rejected. */
 	public String reason() {
-		return this.open
-				? failures() + " operations in a row failed (last error: " + this.last + "); probing until it recovers"
-				: this.inFlight.get() + " operations are already in flight";
+		return this.open ? failures() + " operations in a row failed (last error: " + this.lastError
+				+ "); probing until it recovers" : this.inFlight.get() + " operations are already in flight";
 	}
 
 	private synchronized int failures() {
@@ -130,14 +130,14 @@ public final class NodeBulkhead {
 
 	/** Records the success of an operation. */
 	public void onSuccess(long took, long now) {
-		this.answeredAt = now;
+		this.respondedAt = now;
 		boolean late = took > this.slow;
-		if (late != this.slowly) {
-			this.slowly = late;
+		if (late != this.lastWasSlow) {
+			this.lastWasSlow = late;
 		}
 		if (this.failing) {
 			synchronized (this) {
-				this.circuit.answered();
+				this.circuit.onSuccess();
 				this.failing = this.circuit.failures() > 0;
 			}
 		}
@@ -149,7 +149,7 @@ public final class NodeBulkhead {
 	 * @return whether this opened the circuit breaker
 	 */
 	public synchronized boolean onError(String why, long now) {
-		this.last = why;
+		this.lastError = why;
 		this.failing = true;
 		boolean opened = this.circuit.failed(now);
 		this.open = this.circuit.state() != CircuitBreaker.State.CLOSED;
@@ -158,7 +158,7 @@ public final class NodeBulkhead {
 
 	/** Records the error of the last probe. */
 	void onProbeError(String why) {
-		this.last = why;
+		this.lastError = why;
 	}
 
 	/** Whether to start probing the node; returns {@code true} only once. */
@@ -183,9 +183,9 @@ public final class NodeBulkhead {
 	 * Records the result of a probe.
 	 * @return whether this has closed the circuit breaker
 	 */
-	synchronized boolean probed(boolean answered, long took, long now) {
+	synchronized boolean probed(boolean responded, long took, long now) {
 		boolean wasOpen = this.open;
-		this.circuit.probed(answered && took <= this.timeout / 2, now);
+		this.circuit.probed(responded && took <= this.timeout / 2, now);
 		this.open = this.circuit.state() != CircuitBreaker.State.CLOSED;
 		this.failing = this.circuit.failures() > 0;
 		return wasOpen && !this.open;

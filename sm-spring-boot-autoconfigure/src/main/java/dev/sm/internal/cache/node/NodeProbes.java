@@ -25,41 +25,41 @@ public record NodeProbes(String pool, Scheduler later, LongSupplier clock, long 
 
 	/** Starts to probe a node whose circuit breaker has opened. */
 	public void watch(PoolNode node) {
-		if (node.health().watch()) {
+		if (node.bulkhead().watch()) {
 			schedule(node);
 		}
 	}
 
 	private void schedule(PoolNode node) {
-		long wait = node.health().wakeUpAt() - this.clock.getAsLong();
+		long wait = node.bulkhead().wakeUpAt() - this.clock.getAsLong();
 		this.later.run(Math.max(1, wait), () -> tick(node));
 	}
 
 	private void tick(PoolNode node) {
-		if (this.closed.getAsBoolean() || !node.health().watched()) {
+		if (this.closed.getAsBoolean() || !node.bulkhead().watched()) {
 			return;
 		}
 		long sent = this.clock.getAsLong();
-		if (!node.health().tick(sent)) {
+		if (!node.bulkhead().tick(sent)) {
 			schedule(node);
 			return;
 		}
 		CompletableFuture<Boolean> probe = node.send(new NodeCommand.Ping(), null).thenApply(Function.identity());
 		this.later.unlessDone(probe, this.timeout, () -> probe.completeExceptionally(new TimeoutException()));
-		probe.whenComplete((answer, failure) -> {
+		probe.whenComplete((response, failure) -> {
 			if (failure != null) {
-				node.health().onProbeError(Failures.why(failure));
+				node.bulkhead().onProbeError(Failures.why(failure));
 			}
-			probed(node, Failures.answered(failure), sent);
+			probed(node, Failures.responded(failure), sent);
 			tick(node);
 		});
 	}
 
 	/** Records the result of a probe, or of an operation that counts as one. */
-	public void probed(PoolNode node, boolean answered, long sent) {
+	public void probed(PoolNode node, boolean responded, long sent) {
 		long now = this.clock.getAsLong();
-		node.up(answered);
-		if (node.health().probed(answered, now - sent, now)) {
+		node.up(responded);
+		if (node.bulkhead().probed(responded, now - sent, now)) {
 			logger.info("Node '{}' of pool '{}' has recovered. Closed its circuit breaker", node.id(), this.pool);
 			this.returned.accept(node);
 		}

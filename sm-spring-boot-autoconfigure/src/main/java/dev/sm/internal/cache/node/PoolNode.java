@@ -29,24 +29,24 @@ public final class PoolNode {
 
 	private final KnownFences fences = new KnownFences();
 
-	private final NodeBulkhead health;
+	private final NodeBulkhead bulkhead;
 
-	private final List<PoolNode> copies;
+	private final List<PoolNode> readReplicas;
 
-	private final AtomicInteger turn = new AtomicInteger();
+	private final AtomicInteger nextReplica = new AtomicInteger();
 
 	private final OperationGate nativeOperations = new OperationGate();
 
 	private volatile boolean up = true;
 
-	public PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeBulkhead health) {
-		this(settings, position, storage, health, List.of());
+	public PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeBulkhead bulkhead) {
+		this(settings, position, storage, bulkhead, List.of());
 	}
 
-	public PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeBulkhead health,
-			List<PoolNode> copies) {
-		this.copies = List.copyOf(copies);
-		this.health = health;
+	public PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeBulkhead bulkhead,
+			List<PoolNode> readReplicas) {
+		this.readReplicas = List.copyOf(readReplicas);
+		this.bulkhead = bulkhead;
 		this.settings = settings;
 		this.position = position;
 		this.near = (storage instanceof NearStorage kept) ? kept : null;
@@ -55,8 +55,8 @@ public final class PoolNode {
 	}
 
 	private PoolNode(PoolNode other, NearStorage near) {
-		this.copies = other.copies;
-		this.health = other.health;
+		this.readReplicas = other.readReplicas;
+		this.bulkhead = other.bulkhead;
 		this.settings = other.settings;
 		this.position = other.position;
 		this.near = near;
@@ -68,7 +68,7 @@ public final class PoolNode {
 	 * Returns the same node, which answers from memory only in {@link #getIfPresent}.
 	 * Replaces this node from the start.
 	 */
-	public PoolNode asked() {
+	public PoolNode withExplicitNearReads() {
 		return (this.near != null) ? new PoolNode(this, this.near) : this;
 	}
 
@@ -103,8 +103,8 @@ public final class PoolNode {
 		return this.storage;
 	}
 
-	public NodeBulkhead health() {
-		return this.health;
+	public NodeBulkhead bulkhead() {
+		return this.bulkhead;
 	}
 
 	/** Returns the gate that holds back native operations. */
@@ -113,22 +113,22 @@ public final class PoolNode {
 	}
 
 	/** Returns the read replicas; empty if reads go to the node itself. */
-	public List<PoolNode> copies() {
-		return this.copies;
+	public List<PoolNode> readReplicas() {
+		return this.readReplicas;
 	}
 
 	public boolean hasReadReplicas() {
-		return !this.copies.isEmpty();
+		return !this.readReplicas.isEmpty();
 	}
 
 	/** Returns the next read replica (round-robin), if there are any. */
-	public @Nullable PoolNode copy() {
-		return this.copies.isEmpty() ? null
-				: this.copies.get(Math.floorMod(this.turn.getAndIncrement(), this.copies.size()));
+	public @Nullable PoolNode nextReadReplica() {
+		return this.readReplicas.isEmpty() ? null
+				: this.readReplicas.get(Math.floorMod(this.nextReplica.getAndIncrement(), this.readReplicas.size()));
 	}
 
 	public void close() {
-		this.copies.forEach(PoolNode::close);
+		this.readReplicas.forEach(PoolNode::close);
 		this.storage.close();
 	}
 
@@ -137,9 +137,11 @@ public final class PoolNode {
 	}
 
 	/** Records whether the node responded to the last operation. */
-	public void up(boolean answered) {
-		if (this.up != answered) {
-			this.up = answered;
+	public void up(boolean responded) {
+		// every operation gets here, and reading a volatile field costs less than writing
+		// it
+		if (this.up != responded) {
+			this.up = responded;
 		}
 	}
 
@@ -148,8 +150,8 @@ public final class PoolNode {
 	 * {@link #up()} shows the result.
 	 */
 	public void warmUp() {
-		this.copies.forEach(PoolNode::warmUp);
-		send(this.storage, new NodeCommand.Ping()).whenComplete((answer, failure) -> up(Failures.answered(failure)));
+		this.readReplicas.forEach(PoolNode::warmUp);
+		send(this.storage, new NodeCommand.Ping()).whenComplete((response, failure) -> up(Failures.responded(failure)));
 	}
 
 	/** Removes a key from the near cache. */
@@ -168,7 +170,7 @@ public final class PoolNode {
 			return send(this.storage, command);
 		}
 		CompletableFuture<Boolean> announced = announceEpoch(fence);
-		return (announced != null) ? announced.thenCompose((answer) -> send(this.direct, command))
+		return (announced != null) ? announced.thenCompose((response) -> send(this.direct, command))
 				: send(this.direct, command);
 	}
 

@@ -57,7 +57,7 @@ public final class CommandDispatcher {
 
 	private volatile boolean closed;
 
-	private final MigratingRequest.Context moving;
+	private final MigratingRequest.Context migration;
 
 	private final NodeProbes probes;
 
@@ -65,21 +65,21 @@ public final class CommandDispatcher {
 
 	private volatile @Nullable FailoverPool failover;
 
-	private final ReadReplicaRouter copies;
+	private final ReadReplicaRouter readReplicas;
 
 	private final AtomicBoolean unreadable = new AtomicBoolean();
 
-	private final MultiRunner multi = new MultiRunner(this);
+	private final MultiKeyDispatcher multi = new MultiKeyDispatcher(this);
 
 	public CommandDispatcher(String pool, Duration timeout, TimeoutDriver deadlines, CacheListener listener,
-			MigratingRequest.Context moving, @Nullable ReplicaFactory replicas) {
-		this.moving = moving;
+			MigratingRequest.Context migration, @Nullable ReplicaFactory replicas) {
+		this.migration = migration;
 		this.pool = pool;
 		this.timeout = timeout.toNanos();
 		this.failures = new Failures(pool, timeout);
 		this.deadlines = deadlines;
 		this.listener = listener;
-		this.copies = new ReadReplicaRouter(this.timeout, deadlines.clock(), this::recordNode);
+		this.readReplicas = new ReadReplicaRouter(this.timeout, deadlines.clock(), this::recordNode);
 		this.probes = new NodeProbes(pool, deadlines.later(), deadlines.clock(), this.timeout, () -> this.closed,
 				this::returned);
 		this.replicas = (replicas != null) ? replicas.make(deadlines, () -> this.closed, this::recordNode, listener)
@@ -93,10 +93,10 @@ public final class CommandDispatcher {
 
 	/** Sets the failover pool. */
 	void startFailover(PoolSettings settings, FailoverCommands target, List<PoolNode> nodes) {
-		FailoverPool made = FailoverPool.create(settings, target, this.deadlines, () -> this.closed, this::recordNode,
-				this.listener);
-		this.failover = made;
-		made.start(nodes);
+		FailoverPool created = FailoverPool.create(settings, target, this.deadlines, () -> this.closed,
+				this::recordNode, this.listener);
+		this.failover = created;
+		created.start(nodes);
 	}
 
 	public Failures failures() {
@@ -104,7 +104,7 @@ public final class CommandDispatcher {
 	}
 
 	/** Returns the runner of requests for several keys. */
-	public MultiRunner multi() {
+	public MultiKeyDispatcher multi() {
 		return this.multi;
 	}
 
@@ -114,7 +114,7 @@ public final class CommandDispatcher {
 	}
 
 	TopologyHistory topologies() {
-		return this.moving.topologies();
+		return this.migration.topologies();
 	}
 
 	/** Sends a request and waits for the response. */
@@ -133,9 +133,9 @@ public final class CommandDispatcher {
 
 	private <R, T> T await(Request<R, T> request, PoolNode node, CompletableFuture<R> sent, long started) {
 		try {
-			R answer = sent.get(this.timeout, TimeUnit.NANOSECONDS);
+			R response = sent.get(this.timeout, TimeUnit.NANOSECONDS);
 			record(node, request.operation(), null, started);
-			return request.answer().apply(answer);
+			return request.converter().apply(response);
 		}
 		catch (ExecutionException ex) {
 			record(node, request.operation(), ex, started);
@@ -159,7 +159,7 @@ public final class CommandDispatcher {
 		CompletableFuture<Boolean> announced = (fence != null) ? node.announceEpoch(fence) : null;
 		if (fence != null && announced != null) {
 			NodeCommand.RaiseFence command = new NodeCommand.RaiseFence(fence);
-			await(Request.to(Operation.EXECUTE, key, node, command, fence, (answer) -> answer), node, announced,
+			await(Request.to(Operation.EXECUTE, key, node, command, fence, (response) -> response), node, announced,
 					clock());
 		}
 	}
@@ -197,8 +197,8 @@ public final class CommandDispatcher {
 	 * pools for their own nodes.
 	 */
 	void record(PoolNode node, Operation operation, @Nullable Throwable failure, long started) {
-		boolean own = operation.addressesOneNode();
-		if (own || (this.replicas == null && !ReadReplicaRouter.concerns(node, operation) && !standsIn(node))) {
+		if (operation.addressesOneNode()
+				|| (this.replicas == null && !ReadReplicaRouter.serves(node, operation) && !standsIn(node))) {
 			recordNode(node, operation, failure, started);
 		}
 	}
@@ -207,22 +207,22 @@ public final class CommandDispatcher {
 		Outcome outcome = (failure != null) ? Failures.outcome(failure) : Outcome.SUCCESS;
 		long now = clock();
 		if (outcome == Outcome.UNAVAILABLE) {
-			unanswered(node, Failures.why(Objects.requireNonNull(failure)), now);
+			recordUnavailable(node, Failures.why(Objects.requireNonNull(failure)), now);
 		}
 		else if (outcome != Outcome.REFUSED) {
 			node.up(true);
-			node.health().onSuccess(now - started, now);
+			node.bulkhead().onSuccess(now - started, now);
 		}
 		if (this.listener != CacheListener.NONE) {
 			this.listener.onCommand(this.pool, node.id(), operation.label(), outcome, now - started);
 		}
 	}
 
-	private void unanswered(PoolNode node, String why, long now) {
+	private void recordUnavailable(PoolNode node, String why, long now) {
 		node.up(false);
-		if (!this.closed && node.health().onError(why, now)) {
+		if (!this.closed && node.bulkhead().onError(why, now)) {
 			logger.warn("Opened the circuit breaker of node '{}' in pool '{}': {}", node.id(), this.pool,
-					node.health().reason());
+					node.bulkhead().reason());
 			this.listener.onEvent(this.pool, node.id(), Event.OPENED);
 			if (this.replicas != null) {
 				this.replicas.left(node);
@@ -259,13 +259,13 @@ public final class CommandDispatcher {
 	 */
 	CompletableFuture<Boolean> probe(PoolNode node) {
 		long started = clock();
-		return async(Request.to(Operation.PING, "", node, new NodeCommand.Ping(), null, (answer) -> answer))
+		return async(Request.to(Operation.PING, "", node, new NodeCommand.Ping(), null, (response) -> response))
 			.exceptionally((failure) -> isErrorResponse(Futures.unwrap(failure).getCause()))
-			.whenComplete((answered, failure) -> this.probes.probed(node, answered, started));
+			.whenComplete((responded, failure) -> this.probes.probed(node, responded, started));
 	}
 
 	private static boolean isErrorResponse(@Nullable Throwable cause) {
-		return cause != null && Failures.answered(cause);
+		return cause != null && Failures.responded(cause);
 	}
 
 	void track(TimeoutQueue.Expiring expiring) {
@@ -292,7 +292,7 @@ public final class CommandDispatcher {
 
 	public <R> InFlightRequest<R> send(Request<R, ?> request) {
 
-		Topology topology = this.moving.topologies().acquire();
+		Topology topology = this.migration.topologies().acquire();
 		try {
 			PoolNode node = request.node(topology);
 			byte[] placed = request.placed();
@@ -300,7 +300,7 @@ public final class CommandDispatcher {
 				return direct(node, request.operation(), request.command(), request.fence(), topology.inFlight());
 			}
 			boolean moves = this.replicas == null
-					&& this.moving.topologies().needsMigrationCheck(topology, placed, node);
+					&& this.migration.topologies().needsMigrationCheck(topology, placed, node);
 			return send(node, moves ? placed : null, request.operation(), request.command(), request.fence(),
 					topology.inFlight());
 		}
@@ -312,29 +312,29 @@ public final class CommandDispatcher {
 
 	/**
 	 * Sends a command to the node of its keys, or to all replicas.
-	 * @param moving the key, if it may be on two nodes, or {@code null}
+	 * @param migratingKey the key, if it may be on two nodes, or {@code null}
 	 * @param inFlight counts the command until it can no longer have an effect
 	 */
-	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] moving, Operation operation, NodeCommand<R> command,
-			@Nullable Fence fence, OperationCounter inFlight) {
+	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] migratingKey, Operation operation,
+			NodeCommand<R> command, @Nullable Fence fence, OperationCounter inFlight) {
 		if (this.replicas != null && !this.closed) {
 			inFlight.end();
 			return new InFlightRequest<>(node, this.replicas.execute(operation, node, command, fence), null);
 		}
-		if (moving != null && !this.closed) {
+		if (migratingKey != null && !this.closed) {
 			inFlight.end();
-			return new InFlightRequest<>(node, moving(node, moving, command, fence), null);
+			return new InFlightRequest<>(node, sendMigrating(node, migratingKey, command, fence), null);
 		}
 		return direct(node, operation, command, fence, inFlight);
 	}
 
-	private <R> CompletableFuture<R> moving(PoolNode node, byte[] placed, NodeCommand<R> command,
+	private <R> CompletableFuture<R> sendMigrating(PoolNode node, byte[] placed, NodeCommand<R> command,
 			@Nullable Fence fence) {
-		if (node.health().open()) {
+		if (node.bulkhead().open()) {
 			return refused(node);
 		}
 		long deadline = this.deadlines.clock().getAsLong() + this.timeout;
-		return new MigratingRequest<>(this.moving, placed, command, fence, deadline).start();
+		return new MigratingRequest<>(this.migration, placed, command, fence, deadline).start();
 	}
 
 	/** Sends a command to a node, its read replicas or its failover pool. */
@@ -344,6 +344,7 @@ public final class CommandDispatcher {
 			inFlight.end();
 			return new InFlightRequest<>(node, CompletableFuture.failedFuture(this.failures.closed()), null);
 		}
+		// a ping bypasses the circuit breaker, because its result is what closes it
 		if (command instanceof NodeCommand.Ping) {
 			inFlight.end();
 			return new InFlightRequest<>(node, node.send(command, fence), null);
@@ -353,13 +354,13 @@ public final class CommandDispatcher {
 			inFlight.end();
 			return new InFlightRequest<>(node, failover.execute(node, operation, command, fence), null);
 		}
-		if (ReadReplicaRouter.concerns(node, operation)) {
-			CompletableFuture<R> read = this.copies.read(node, operation, command, fence,
-					() -> asked(node, command, fence));
-			read.whenComplete((answer, failure) -> inFlight.end());
+		if (ReadReplicaRouter.serves(node, operation)) {
+			CompletableFuture<R> read = this.readReplicas.read(node, operation, command, fence,
+					() -> sendToPrimary(node, command, fence));
+			read.whenComplete((response, failure) -> inFlight.end());
 			return new InFlightRequest<>(node, read, null);
 		}
-		if (!node.health().tryAcquirePermission()) {
+		if (!node.bulkhead().tryAcquirePermission()) {
 			inFlight.end();
 			return new InFlightRequest<>(node, refused(node), null);
 		}
@@ -370,15 +371,16 @@ public final class CommandDispatcher {
 		return new InFlightRequest<>(node, node.send(command, fence), inFlight);
 	}
 
-	private static <R> CompletableFuture<R> asked(PoolNode node, NodeCommand<R> command, @Nullable Fence fence) {
-		if (!node.health().tryAcquirePermission()) {
+	private static <R> CompletableFuture<R> sendToPrimary(PoolNode node, NodeCommand<R> command,
+			@Nullable Fence fence) {
+		if (!node.bulkhead().tryAcquirePermission()) {
 			return refused(node);
 		}
-		return node.send(command, fence).whenComplete((answer, failure) -> node.health().releasePermission());
+		return node.send(command, fence).whenComplete((response, failure) -> node.bulkhead().releasePermission());
 	}
 
 	private static <R> CompletableFuture<R> refused(PoolNode node) {
-		return CompletableFuture.failedFuture(new NodeCircuitOpenException(node.health().reason()));
+		return CompletableFuture.failedFuture(new NodeCircuitOpenException(node.bulkhead().reason()));
 	}
 
 }

@@ -43,7 +43,7 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 	<R> CompletableFuture<R> execute(Operation operation, NodeCommand<R> command) {
 		if (command instanceof NodeCommand.Get get) {
 			return (CompletableFuture<R>) each(operation, get.keys(), (key) -> NodeCommand.Get.of(key),
-					(answers) -> answers.stream().<byte @Nullable []>map((answer) -> answer.get(0)).toList());
+					(responses) -> responses.stream().<byte @Nullable []>map((response) -> response.get(0)).toList());
 		}
 		if (command instanceof NodeCommand.Put put) {
 			return (CompletableFuture<R>) put(operation, put);
@@ -71,7 +71,7 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 	/** Removes keys, and returns how many existed. */
 	CompletableFuture<Long> delete(Operation operation, List<byte[]> keys) {
 		return each(operation, keys, (key) -> new NodeCommand.Delete(List.of(key), null),
-				(answers) -> answers.stream().mapToLong(Long::longValue).sum());
+				(responses) -> responses.stream().mapToLong(Long::longValue).sum());
 	}
 
 	private CompletableFuture<Boolean> put(Operation operation, NodeCommand.Put put) {
@@ -81,7 +81,7 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 			sent.add(send(operation,
 					new NodeCommand.Put(List.of(new KeyValue(key, entry.value())), capped(put.ttl()), null), key));
 		}
-		return all(sent).thenApply((answers) -> true);
+		return all(sent).thenApply((responses) -> true);
 	}
 
 	private <R, T> CompletableFuture<T> each(Operation operation, List<byte[]> keys,
@@ -100,7 +100,7 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 	}
 
 	private <R> CompletableFuture<R> send(Operation operation, NodeCommand<R> command, byte[] named) {
-		return this.target.runner()
+		return this.target.dispatcher()
 			.async(new Request<>(operation, new String(named, StandardCharsets.UTF_8), named, null, command, null,
 					Function.identity()));
 	}

@@ -39,7 +39,7 @@ public final class FailoverPool {
 
 	private final ReplicaContext context;
 
-	private final MissedWriteRepair catchUp;
+	private final MissedWriteRepair repair;
 
 	private final Function<PoolNode, PendingWrites> writes;
 
@@ -55,18 +55,18 @@ public final class FailoverPool {
 		this.commands = commands;
 		this.context = context;
 		this.writes = writes;
-		this.catchUp = new MissedWriteRepair(context);
+		this.repair = new MissedWriteRepair(context);
 	}
 
 	/** Creates the failover pool of a sharded pool. */
 	static FailoverPool create(PoolSettings settings, FailoverCommands target, TimeoutDriver deadlines,
-			BooleanSupplier closed, ReplicaContext.Record record, CacheListener listener) {
+			BooleanSupplier closed, ReplicaContext.Recorder recorder, CacheListener listener) {
 		ReplicaSettings repair = settings.replicas();
 		ReplicaContext context = new ReplicaContext(settings.name(),
 				settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
 				new ReplicaSettings(repair.write(), 0, false, repair.repairTtl(), Duration.ZERO, repair.maxMissed(),
 						repair.directory()),
-				settings.timeout().toNanos(), deadlines.later(), deadlines.clock(), closed, record, listener);
+				settings.timeout().toNanos(), deadlines.later(), deadlines.clock(), closed, recorder, listener);
 		return new FailoverPool(target, context, ReplicaFactory.pendingWrites(settings));
 	}
 
@@ -75,12 +75,13 @@ public final class FailoverPool {
 		all.stream()
 			.map(this::of)
 			.filter((failover) -> failover.replica.stage() != Replica.Stage.SERVING)
-			.forEach((failover) -> this.catchUp.begin(failover.replica));
+			.forEach((failover) -> this.repair.begin(failover.replica));
 	}
 
 	/** Whether the failover pool serves a node's keys. */
 	public boolean standsInFor(PoolNode node) {
-		return node.health().open() || stage(node) == Replica.Stage.CATCHING_UP || !of(node).replica.writes().settled();
+		return node.bulkhead().open() || stage(node) == Replica.Stage.CATCHING_UP
+				|| !of(node).replica.writes().settled();
 	}
 
 	Replica.Stage stage(PoolNode node) {
@@ -122,12 +123,12 @@ public final class FailoverPool {
 				open.ended(keys.get(i), numbers[i], false);
 			}
 			this.context.event(failover.replica, Event.MISSED);
-			this.catchUp.begin(failover.replica);
+			this.repair.begin(failover.replica);
 		});
 	}
 
 	private <R> CompletableFuture<R> refused(PoolNode node, String reason) {
-		String why = node.health().open() ? node.health().reason() : "it is still removing outdated values";
+		String why = node.bulkhead().open() ? node.bulkhead().reason() : "it is still removing outdated values";
 		return CompletableFuture.failedFuture(new NodeCircuitOpenException(why + "; pool '"
 				+ this.commands.target().name() + "', its failover pool, cannot execute this: " + reason));
 	}
@@ -156,7 +157,7 @@ public final class FailoverPool {
 	}
 
 	void returned(PoolNode node) {
-		this.catchUp.begin(of(node).replica);
+		this.repair.begin(of(node).replica);
 	}
 
 	private StandIn of(PoolNode node) {

@@ -28,12 +28,12 @@ public final class InFlightLoads {
 
 	private final LoadSettings settings;
 
-	private final TimeoutDriver driver;
+	private final TimeoutDriver deadlines;
 
-	public InFlightLoads(String pool, LoadSettings settings, TimeoutDriver driver) {
+	public InFlightLoads(String pool, LoadSettings settings, TimeoutDriver deadlines) {
 		this.pool = pool;
 		this.settings = settings;
-		this.driver = driver;
+		this.deadlines = deadlines;
 	}
 
 	/**
@@ -42,9 +42,9 @@ public final class InFlightLoads {
 	 * @param owner the thread that will run the loader, or {@code null} if it is unknown
 	 */
 	public Ticket begin(Key key, @Nullable Thread owner) {
-		long now = this.driver.clock().getAsLong();
-		long patience = this.settings.deadline().toNanos() / 10 * 11;
-		Load mine = new Load(this, key, now + patience, owner);
+		long now = this.deadlines.clock().getAsLong();
+		long timeout = this.settings.deadline().toNanos() / 10 * 11;
+		Load mine = new Load(this, key, now + timeout, owner);
 		Load other = this.loads.putIfAbsent(key, mine);
 		while (other != null && other.deadline() - now <= 0) {
 			other.expire();
@@ -53,7 +53,7 @@ public final class InFlightLoads {
 		if (other != null) {
 			return new Ticket(other, false);
 		}
-		this.driver.add(mine);
+		this.deadlines.add(mine);
 		return new Ticket(mine, true);
 	}
 
@@ -67,18 +67,18 @@ public final class InFlightLoads {
 
 	/** Returns a unique id for a load. */
 	public String token() {
-		return this.driver.unique();
+		return this.deadlines.unique();
 	}
 
 	/** Returns a uniform random number, above 0 and at most 1. */
 	public double random() {
-		return this.driver.random();
+		return this.deadlines.random();
 	}
 
 	/** Waits for a load that is already in progress. */
 	public byte @Nullable [] await(Load load, Key key) {
 		while (true) {
-			long left = load.deadline() - this.driver.clock().getAsLong();
+			long left = load.deadline() - this.deadlines.clock().getAsLong();
 			if (left <= 0) {
 				load.expire();
 			}

@@ -18,7 +18,7 @@ public record InFlightRequest<R>(PoolNode node, CompletableFuture<R> future, @Nu
 	/** Ends the request, which can no longer have an effect. */
 	public void end() {
 		if (this.inFlight != null) {
-			this.node.health().releasePermission();
+			this.node.bulkhead().releasePermission();
 			this.inFlight.end();
 		}
 	}
@@ -29,7 +29,7 @@ public record InFlightRequest<R>(PoolNode node, CompletableFuture<R> future, @Nu
 			end();
 		}
 		else {
-			this.future.whenComplete((answer, failure) -> end());
+			this.future.whenComplete((response, failure) -> end());
 		}
 	}
 

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 import dev.sm.internal.cache.command.KeyGroup;
 import dev.sm.internal.cache.command.MultiRequest;
-import dev.sm.internal.cache.command.NodeAnswer;
+import dev.sm.internal.cache.command.NodeResponse;
 import dev.sm.internal.concurrent.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingMultiRequest<R, T> extends CompletableFuture<T> implements TimeoutQueue.Expiring {
 
-	private final MultiRunner runner;
+	private final MultiKeyDispatcher dispatcher;
 
 	private final MultiRequest<R, T> request;
 
@@ -28,56 +28,56 @@ final class PendingMultiRequest<R, T> extends CompletableFuture<T> implements Ti
 
 	private final long started;
 
-	private final AtomicReferenceArray<@Nullable NodeAnswer<R>> answers;
+	private final AtomicReferenceArray<@Nullable NodeResponse<R>> responses;
 
 	private final AtomicInteger open;
 
-	PendingMultiRequest(MultiRunner runner, MultiRequest<R, T> request, List<MultiRequest.Part<R>> parts,
+	PendingMultiRequest(MultiKeyDispatcher dispatcher, MultiRequest<R, T> request, List<MultiRequest.Part<R>> parts,
 			long started) {
 		this.parts = parts;
-		this.runner = runner;
+		this.dispatcher = dispatcher;
 		this.request = request;
 		this.started = started;
-		this.answers = new AtomicReferenceArray<>(parts.size());
+		this.responses = new AtomicReferenceArray<>(parts.size());
 		this.open = new AtomicInteger(parts.size());
 		if (parts.isEmpty()) {
 			merge();
 		}
 	}
 
-	void answered(int index, @Nullable R answer, @Nullable Throwable failure) {
-		if (this.answers.get(index) == null) {
+	void onResponse(int index, @Nullable R response, @Nullable Throwable failure) {
+		if (this.responses.get(index) == null) {
 			KeyGroup group = this.parts.get(index).group();
-			settle(index, this.runner.answered(this.request, group, answer, failure, this.started));
+			settle(index, this.dispatcher.onResponse(this.request, group, response, failure, this.started));
 		}
 	}
 
 	@Override
 	public long deadline() {
-		return this.runner.deadline(this.started);
+		return this.dispatcher.deadline(this.started);
 	}
 
 	@Override
 	public void expire() {
-		for (int i = 0; i < this.answers.length(); i++) {
-			if (this.answers.get(i) == null) {
-				settle(i, this.runner.timedOut(this.request, this.parts.get(i).group(), this.started));
+		for (int i = 0; i < this.responses.length(); i++) {
+			if (this.responses.get(i) == null) {
+				settle(i, this.dispatcher.timedOut(this.request, this.parts.get(i).group(), this.started));
 			}
 		}
 	}
 
-	private void settle(int index, NodeAnswer<R> answer) {
-		if (this.answers.compareAndSet(index, null, answer) && this.open.decrementAndGet() == 0) {
+	private void settle(int index, NodeResponse<R> response) {
+		if (this.responses.compareAndSet(index, null, response) && this.open.decrementAndGet() == 0) {
 			merge();
 		}
 	}
 
 	private void merge() {
-		List<NodeAnswer<R>> all = new ArrayList<>(this.answers.length());
-		for (int i = 0; i < this.answers.length(); i++) {
-			NodeAnswer<R> answer = this.answers.get(i);
-			if (answer != null) {
-				all.add(answer);
+		List<NodeResponse<R>> all = new ArrayList<>(this.responses.length());
+		for (int i = 0; i < this.responses.length(); i++) {
+			NodeResponse<R> response = this.responses.get(i);
+			if (response != null) {
+				all.add(response);
 			}
 		}
 		try {

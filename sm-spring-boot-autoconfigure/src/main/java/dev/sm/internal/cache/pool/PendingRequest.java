@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRequest<R, T> extends CompletableFuture<T>
 		implements BiConsumer<@Nullable R, @Nullable Throwable>, TimeoutQueue.Expiring {
 
-	private final CommandDispatcher runner;
+	private final CommandDispatcher dispatcher;
 
 	private final Request<R, T> request;
 
@@ -25,27 +25,27 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 
 	private final long started;
 
-	PendingRequest(CommandDispatcher runner, Request<R, T> request, InFlightRequest<R> sent, long started) {
+	PendingRequest(CommandDispatcher dispatcher, Request<R, T> request, InFlightRequest<R> sent, long started) {
 		this.sent = sent;
-		this.runner = runner;
+		this.dispatcher = dispatcher;
 		this.request = request;
 		this.started = started;
 	}
 
 	@Override
-	public void accept(@Nullable R answer, @Nullable Throwable failure) {
+	public void accept(@Nullable R response, @Nullable Throwable failure) {
 		this.sent.end();
 		if (isDone()) {
 			return;
 		}
 		PoolNode node = this.sent.node();
-		this.runner.record(node, this.request.operation(), failure, this.started);
+		this.dispatcher.record(node, this.request.operation(), failure, this.started);
 		if (failure != null) {
-			completeExceptionally(this.runner.failures().translate(this.request.describe(), node.id(), failure));
+			completeExceptionally(this.dispatcher.failures().translate(this.request.describe(), node.id(), failure));
 			return;
 		}
 		try {
-			complete(this.request.answer().apply(answer));
+			complete(this.request.converter().apply(response));
 		}
 		catch (RuntimeException ex) {
 			completeExceptionally(ex);
@@ -54,14 +54,14 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 
 	@Override
 	public long deadline() {
-		return this.runner.deadline(this.started);
+		return this.dispatcher.deadline(this.started);
 	}
 
 	@Override
 	public void expire() {
 		PoolNode node = this.sent.node();
-		this.runner.record(node, this.request.operation(), new TimeoutException(), this.started);
-		completeExceptionally(this.runner.failures().timedOut(this.request.describe(), node.id()));
+		this.dispatcher.record(node, this.request.operation(), new TimeoutException(), this.started);
+		completeExceptionally(this.dispatcher.failures().timedOut(this.request.describe(), node.id()));
 	}
 
 }

@@ -32,7 +32,7 @@ public final class Pool {
 
 	private final PoolSettings settings;
 
-	private final CommandDispatcher runner;
+	private final CommandDispatcher dispatcher;
 
 	private final KeyEncoder keys;
 
@@ -48,11 +48,11 @@ public final class Pool {
 
 	private final @Nullable NearCache near;
 
-	public Pool(PoolSettings settings, TopologyHistory topologies, CacheCodec codec, CommandDispatcher runner,
+	public Pool(PoolSettings settings, TopologyHistory topologies, CacheCodec codec, CommandDispatcher dispatcher,
 			InFlightLoads loads, Executor loadExecutor, @Nullable NearCache near) {
 		this.settings = settings;
 		this.topologies = topologies;
-		this.runner = runner;
+		this.dispatcher = dispatcher;
 		this.loads = loads;
 		this.loadExecutor = loadExecutor;
 		this.near = near;
@@ -95,8 +95,8 @@ public final class Pool {
 		return this.topologies;
 	}
 
-	public CommandDispatcher runner() {
-		return this.runner;
+	public CommandDispatcher dispatcher() {
+		return this.dispatcher;
 	}
 
 	public KeyEncoder keys() {
@@ -121,7 +121,7 @@ public final class Pool {
 		FailoverSettings failover = this.settings.failover();
 		Pool target = (failover != null) ? all.get(failover.pool()) : null;
 		if (failover != null && target != null) {
-			this.runner.startFailover(this.settings, FailoverCommands.of(name(), target, failover.ttl()),
+			this.dispatcher.startFailover(this.settings, FailoverCommands.of(name(), target, failover.ttl()),
 					topology().nodes());
 		}
 	}
@@ -140,13 +140,13 @@ public final class Pool {
 	public CompletableFuture<Void> probe() {
 		List<CompletableFuture<Boolean>> pings = new ArrayList<>();
 		for (PoolNode node : topology().nodes()) {
-			pings.add(this.runner.probe(node));
+			pings.add(this.dispatcher.probe(node));
 		}
 		return CompletableFuture.allOf(pings.toArray(new CompletableFuture<?>[0]));
 	}
 
 	public void close() {
-		this.runner.close();
+		this.dispatcher.close();
 		for (PoolNode node : topology().nodes()) {
 			close(node);
 		}

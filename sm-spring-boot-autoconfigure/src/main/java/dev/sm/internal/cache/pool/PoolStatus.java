@@ -23,7 +23,7 @@ final class PoolStatus {
 		Topology topology = pool.topology();
 		Map<String, Double> shares = topology.continuum().shares();
 		List<PoolDescription.NodeInfo> nodes = new ArrayList<>();
-		FailoverPool failover = pool.runner().failover();
+		FailoverPool failover = pool.dispatcher().failover();
 		double unserved = 0;
 		for (PoolNode node : topology.nodes()) {
 			double share = shares.getOrDefault(node.continuumName(), 0.0);
@@ -34,7 +34,7 @@ final class PoolStatus {
 			unserved += (up || elsewhere) ? 0 : share;
 		}
 		return new PoolDescription(pool.name(), topology.continuum().spec().algorithm(), nodes,
-				(pool.runner().replicas() != null) ? replicasUnserved(pool, nodes) : unserved);
+				(pool.dispatcher().replicas() != null) ? replicasUnserved(pool, nodes) : unserved);
 	}
 
 	/** Either all keys can be read, or none. */
@@ -45,18 +45,18 @@ final class PoolStatus {
 	}
 
 	private static NodeState state(Pool pool, PoolNode node) {
-		if (node.health().open()) {
+		if (node.bulkhead().open()) {
 			return NodeState.CIRCUIT_OPEN;
 		}
-		Replicas replicas = pool.runner().replicas();
-		FailoverPool failover = pool.runner().failover();
+		Replicas replicas = pool.dispatcher().replicas();
+		FailoverPool failover = pool.dispatcher().failover();
 		if (failover != null) {
 			return failover.standsInFor(node) ? NodeState.CATCHING_UP : NodeState.SERVING;
 		}
 		if (replicas == null || node.settings().weight() == 0) {
 			return NodeState.SERVING;
 		}
-		return switch (replicas.of(node).stage(pool.runner().clock())) {
+		return switch (replicas.of(node).stage(pool.dispatcher().clock())) {
 			case SERVING -> NodeState.SERVING;
 			case CATCHING_UP -> NodeState.CATCHING_UP;
 			case WARMING -> NodeState.WARMING;

@@ -59,7 +59,7 @@ final class MissedKeysFile implements Hints {
 
 	private static List<String> key(String line) {
 		try {
-			return (line.equals(OVERFLOW)) ? List.of()
+			return line.equals(OVERFLOW) ? List.of()
 					: List.of(new String(Base64.getDecoder().decode(line), StandardCharsets.ISO_8859_1));
 		}
 		catch (IllegalArgumentException ex) {

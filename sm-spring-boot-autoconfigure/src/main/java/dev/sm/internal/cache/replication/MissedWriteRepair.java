@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.replication;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,7 +24,7 @@ public record MissedWriteRepair(ReplicaContext context) {
 
 	private static final int BATCH = 256;
 
-	private static final long PAUSE = 200_000_000;
+	private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
 	/** Starts the repair, unless it is running. */
 	public void begin(Replica replica) {
@@ -33,7 +34,7 @@ public record MissedWriteRepair(ReplicaContext context) {
 	}
 
 	private void step(Replica replica) {
-		if (this.context.closed().getAsBoolean() || replica.node().health().open()) {
+		if (this.context.closed().getAsBoolean() || replica.node().bulkhead().open()) {
 			// it starts again when the node responds
 			replica.pause();
 			return;
@@ -55,7 +56,7 @@ public record MissedWriteRepair(ReplicaContext context) {
 	}
 
 	private void again(Replica replica) {
-		this.context.later().run(PAUSE, () -> step(replica));
+		this.context.later().run(RETRY_DELAY.toNanos(), () -> step(replica));
 	}
 
 	private void remove(Replica replica, List<PendingWrites.Removal> removals) {
@@ -98,7 +99,7 @@ public record MissedWriteRepair(ReplicaContext context) {
 		long started = this.context.clock().getAsLong();
 		return replica.node()
 			.send(command, null)
-			.whenComplete((answer, failure) -> this.context.record()
+			.whenComplete((response, failure) -> this.context.recorder()
 				.done(replica.node(), Operation.REPAIR, failure, started));
 	}
 

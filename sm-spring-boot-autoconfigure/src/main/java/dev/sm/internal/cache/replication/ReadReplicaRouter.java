@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeout the timeout of an operation in nanoseconds
  * @param clock returns nanoseconds
- * @param record receives the result of each command
+ * @param recorder receives the result of each command
  */
-public record ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext.Record record) {
+public record ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext.Recorder recorder) {
 
 	/** Whether read replicas can execute a command. */
-	public static boolean concerns(PoolNode node, Operation operation) {
+	public static boolean serves(PoolNode node, Operation operation) {
 		return node.hasReadReplicas() && operation.toleratesStaleReads();
 	}
 
@@ -35,29 +35,30 @@ public record ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext
 	 */
 	public <R> CompletableFuture<R> read(PoolNode node, Operation operation, NodeCommand<R> command,
 			@Nullable Fence fence, Supplier<CompletableFuture<R>> primary) {
-		PoolNode copy = (fence == null) ? node.copy() : null;
-		if (copy == null || !copy.health().tryAcquirePermission()) {
-			return noted(node, operation, primary);
+		PoolNode replica = (fence == null) ? node.nextReadReplica() : null;
+		if (replica == null || !replica.bulkhead().tryAcquirePermission()) {
+			return recorded(node, operation, primary);
 		}
-		return noted(copy, operation, () -> send(copy, command)).handle((answer, failure) -> {
-			boolean silent = failure != null && !Failures.answered(failure);
-			return silent ? noted(node, operation, primary) : settled(answer, failure);
+		return recorded(replica, operation, () -> send(replica, command)).handle((response, failure) -> {
+			boolean unavailable = failure != null && !Failures.responded(failure);
+			return unavailable ? recorded(node, operation, primary) : settled(response, failure);
 		}).thenCompose(Function.identity());
 	}
 
-	private <R> CompletableFuture<R> send(PoolNode copy, NodeCommand<R> command) {
-		CompletableFuture<R> sent = copy.send(command, null);
-		sent.whenComplete((answer, failure) -> copy.health().releasePermission());
+	private <R> CompletableFuture<R> send(PoolNode replica, NodeCommand<R> command) {
+		CompletableFuture<R> sent = replica.send(command, null);
+		sent.whenComplete((response, failure) -> replica.bulkhead().releasePermission());
 		return sent.copy().orTimeout(this.timeout / 2, TimeUnit.NANOSECONDS);
 	}
 
-	private static <R> CompletableFuture<R> settled(@Nullable R answer, @Nullable Throwable failure) {
-		return (failure != null) ? CompletableFuture.failedFuture(failure) : CompletableFuture.completedFuture(answer);
+	private static <R> CompletableFuture<R> settled(@Nullable R response, @Nullable Throwable failure) {
+		return (failure != null) ? CompletableFuture.failedFuture(failure)
+				: CompletableFuture.completedFuture(response);
 	}
 
-	private <R> CompletableFuture<R> noted(PoolNode node, Operation operation, Supplier<CompletableFuture<R>> send) {
+	private <R> CompletableFuture<R> recorded(PoolNode node, Operation operation, Supplier<CompletableFuture<R>> send) {
 		long started = this.clock.getAsLong();
-		return send.get().whenComplete((answer, failure) -> this.record.done(node, operation, failure, started));
+		return send.get().whenComplete((response, failure) -> this.recorder.done(node, operation, failure, started));
 	}
 
 }

@@ -98,7 +98,7 @@ public final class Replica {
 	 * while its circuit breaker is open
 	 */
 	int distance(Iterable<byte[]> keys) {
-		if (this.node.health().open()) {
+		if (this.node.bulkhead().open()) {
 			return AWAY;
 		}
 		PendingWrites.State worst = PendingWrites.State.KNOWN;

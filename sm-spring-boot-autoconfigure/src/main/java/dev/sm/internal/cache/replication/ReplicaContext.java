@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param settings the settings for writes and reads
  * @param timeout the timeout of an operation in nanoseconds
  * @param clock returns nanoseconds
- * @param record receives the result of a command
+ * @param recorder receives the result of a command
  */
 public record ReplicaContext(String pool, byte[] prefix, ReplicaSettings settings, long timeout, Scheduler later,
-		LongSupplier clock, BooleanSupplier closed, Record record, CacheListener listener) {
+		LongSupplier clock, BooleanSupplier closed, Recorder recorder, CacheListener listener) {
 
 	public void event(Replica replica, Event event) {
 		this.listener.onEvent(this.pool, replica.node().id(), event);
@@ -28,7 +28,7 @@ public record ReplicaContext(String pool, byte[] prefix, ReplicaSettings setting
 
 	/** Listener for the result of a command. */
 	@FunctionalInterface
-	public interface Record {
+	public interface Recorder {
 
 		void done(PoolNode node, Operation operation, @Nullable Throwable failure, long started);
 

@@ -25,11 +25,11 @@ import dev.sm.storage.ValueWithTtl;
 final class ReplicaCopy {
 
 	/** The maximum number of copies in progress. */
-	private static final int MOST = 256;
+	private static final int MAX_IN_FLIGHT = 256;
 
 	private final Replicas replicas;
 
-	private final Set<Copy> underWay = ConcurrentHashMap.newKeySet();
+	private final Set<Copy> inFlight = ConcurrentHashMap.newKeySet();
 
 	ReplicaCopy(Replicas replicas) {
 		this.replicas = replicas;
@@ -47,7 +47,7 @@ final class ReplicaCopy {
 	void fill(Replica target, byte[] key) {
 		Copy copy = new Copy(target, name(key));
 		if (begin(copy, key)) {
-			end(copy, look(target, key).thenCompose((there) -> {
+			end(copy, read(target, key).thenCompose((there) -> {
 				if (there.value() != null) {
 					target.copied(false);
 					return CompletableFuture.completedFuture(false);
@@ -58,11 +58,11 @@ final class ReplicaCopy {
 	}
 
 	private boolean begin(Copy copy, byte[] key) {
-		return this.underWay.size() < MOST && fits(copy.target(), key) && this.underWay.add(copy);
+		return this.inFlight.size() < MAX_IN_FLIGHT && fits(copy.target(), key) && this.inFlight.add(copy);
 	}
 
 	private void end(Copy copy, CompletableFuture<Boolean> made) {
-		made.whenComplete((absent, failure) -> this.underWay.remove(copy));
+		made.whenComplete((absent, failure) -> this.inFlight.remove(copy));
 	}
 
 	private static String name(byte[] key) {
@@ -70,7 +70,7 @@ final class ReplicaCopy {
 	}
 
 	private static boolean fits(Replica replica, byte[] key) {
-		return !replica.writes().unsure(key) && !replica.node().health().open();
+		return !replica.writes().unsure(key) && !replica.node().bulkhead().open();
 	}
 
 	private CompletableFuture<Boolean> copy(Replica target, byte[] key, Event event) {
@@ -81,38 +81,38 @@ final class ReplicaCopy {
 		if (others.size() < this.replicas.missesNeeded()) {
 			return CompletableFuture.completedFuture(false);
 		}
-		long asked = this.replicas.context().clock().getAsLong();
-		List<CompletableFuture<ValueWithTtl>> looks = others.stream()
-			.map((other) -> look(other, key).exceptionally((failure) -> ValueWithTtl.ABSENT))
+		long sentAt = this.replicas.context().clock().getAsLong();
+		List<CompletableFuture<ValueWithTtl>> reads = others.stream()
+			.map((other) -> read(other, key).exceptionally((failure) -> ValueWithTtl.ABSENT))
 			.toList();
-		return CompletableFuture.allOf(looks.toArray(CompletableFuture<?>[]::new)).thenCompose((all) -> {
-			List<ValueWithTtl> held = looks.stream()
+		return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)).thenCompose((all) -> {
+			List<ValueWithTtl> held = reads.stream()
 				.map(CompletableFuture::join)
-				.filter((looked) -> looked.value() != null && looked.remaining() != 0)
+				.filter((found) -> found.value() != null && found.remaining() != 0)
 				.toList();
-			if (!held.isEmpty() && held.size() >= this.replicas.missesNeeded() && fits(target, key) && !late(asked)) {
-				return put(target, new KeyValue(key, Objects.requireNonNull(held.get(0).value())), lives(held), event);
+			if (!held.isEmpty() && held.size() >= this.replicas.missesNeeded() && fits(target, key) && !late(sentAt)) {
+				return put(target, new KeyValue(key, Objects.requireNonNull(held.get(0).value())), ttlOf(held), event);
 			}
 			return CompletableFuture.completedFuture(false);
 		});
 	}
 
 	/** Whether this instance was paused meanwhile, so that the responses are outdated. */
-	private boolean late(long asked) {
-		return this.replicas.context().clock().getAsLong() - asked > this.replicas.context().timeout();
+	private boolean late(long sentAt) {
+		return this.replicas.context().clock().getAsLong() - sentAt > this.replicas.context().timeout();
 	}
 
-	private Duration lives(List<ValueWithTtl> held) {
+	private Duration ttlOf(List<ValueWithTtl> held) {
 		long most = this.replicas.context().settings().repairTtl().toMillis();
 		long least = held.stream()
-			.mapToLong((looked) -> (looked.remaining() != KeyCopy.NEVER) ? looked.remaining() : most)
+			.mapToLong((found) -> (found.remaining() != KeyCopy.NEVER) ? found.remaining() : most)
 			.min()
 			.orElse(most);
 		return Duration.ofMillis(Math.max(1, Math.min(most, least)));
 	}
 
 	private CompletableFuture<Boolean> put(Replica target, KeyValue entry, Duration ttl, Event event) {
-		return this.replicas.ask(target, Operation.REPAIR, new NodeCommand.PutIfAbsent(entry, ttl, null), null)
+		return this.replicas.send(target, Operation.REPAIR, new NodeCommand.PutIfAbsent(entry, ttl, null), null)
 			.whenComplete((absent, failure) -> {
 				if (failure == null) {
 					target.copied(absent);
@@ -123,8 +123,8 @@ final class ReplicaCopy {
 			});
 	}
 
-	private CompletableFuture<ValueWithTtl> look(Replica replica, byte[] key) {
-		return this.replicas.ask(replica, Operation.REPAIR, new NodeCommand.GetWithTtl(key), null);
+	private CompletableFuture<ValueWithTtl> read(Replica replica, byte[] key) {
+		return this.replicas.send(replica, Operation.REPAIR, new NodeCommand.GetWithTtl(key), null);
 	}
 
 	/** Copy of a key to a node. */

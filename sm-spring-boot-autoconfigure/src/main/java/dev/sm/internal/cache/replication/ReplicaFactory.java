@@ -26,11 +26,11 @@ public record ReplicaFactory(PoolSettings settings, List<PoolNode> nodes, @Nulla
 		this(settings, nodes, zone, (node) -> missed(settings, node));
 	}
 
-	public Replicas make(TimeoutDriver deadlines, BooleanSupplier closed, ReplicaContext.Record record,
+	public Replicas make(TimeoutDriver deadlines, BooleanSupplier closed, ReplicaContext.Recorder recorder,
 			CacheListener listener) {
 		ReplicaContext context = new ReplicaContext(this.settings.name(),
 				this.settings.keyPrefix().getBytes(StandardCharsets.UTF_8), this.settings.replicas(),
-				this.settings.timeout().toNanos(), deadlines.later(), deadlines.clock(), closed, record, listener);
+				this.settings.timeout().toNanos(), deadlines.later(), deadlines.clock(), closed, recorder, listener);
 		List<Replica> replicas = new ArrayList<>();
 		for (PoolNode node : this.nodes) {
 			if (node.settings().weight() > 0) {

@@ -32,8 +32,6 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 
 	private final ReplicaRead read;
 
-	private final long started;
-
 	private @Nullable Throwable failure;
 
 	ReplicaGet(Replicas replicas, Operation operation, NodeCommand.Get command, Replicas.Order order,
@@ -46,7 +44,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 		ReplicaSettings settings = replicas.context().settings();
 		this.read = new ReplicaRead(order.first(), this.nodes.size() - order.first(), this.keys.size(),
 				replicas.missesNeeded(), settings.askOthers());
-		this.started = replicas.context().clock().getAsLong();
+
 	}
 
 	ReplicaGet begin() {
@@ -55,7 +53,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 			new ReplicaPut<>(this.replicas, this.operation, new NodeCommand.RaiseFence(this.fence), List.of(),
 					this.fence)
 				.begin()
-				.whenComplete((told, failed) -> {
+				.whenComplete((announced, failed) -> {
 					if (failed != null) {
 						completeExceptionally(Futures.unwrap(failed));
 					}
@@ -135,18 +133,18 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 		if (isDone()) {
 			return;
 		}
-		if (!this.replicas.answers(replica, asked)) {
-			answered(index, missing, null, new NodeUnavailableException(
+		if (!this.replicas.isReadable(replica, asked)) {
+			onResponse(index, missing, null, new NodeUnavailableException(
 					"node '" + replica.node().id() + "' missed a write of this key and is being repaired", null), 0);
 			return;
 		}
 		long sent = this.replicas.context().clock().getAsLong();
-		this.replicas.ask(replica, this.operation, new NodeCommand.Get(asked), this.fence)
-			.whenComplete((values, failed) -> answered(index, missing, values, failed, sent));
+		this.replicas.send(replica, this.operation, new NodeCommand.Get(asked), this.fence)
+			.whenComplete((values, failed) -> onResponse(index, missing, values, failed, sent));
 	}
 
-	private void answered(int index, int[] asked, @Nullable List<byte @Nullable []> values, @Nullable Throwable failed,
-			long sent) {
+	private void onResponse(int index, int[] asked, @Nullable List<byte @Nullable []> values,
+			@Nullable Throwable failed, long sent) {
 		if (isDone()) {
 			return;
 		}
@@ -155,7 +153,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 		synchronized (this) {
 			if (values != null) {
 				this.replicas.latencies().record(this.replicas.context().clock().getAsLong() - sent);
-				next = this.read.answered(index, asked, values);
+				next = this.read.onResponse(index, asked, values);
 			}
 			else if (failed != null) {
 				this.failure = Futures.unwrap(failed);

@@ -45,7 +45,7 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 	ReplicaPut<R> begin() {
 		List<CompletableFuture<R>> sent = new ArrayList<>();
 		WriteOutcome effect = new WriteOutcome(this.replicas.all().size(), this.keys.size() == 1);
-		synchronized (this.replicas.turn()) {
+		synchronized (this.replicas.writeLock()) {
 			for (Replica replica : this.replicas.all()) {
 				sent.add(this.replicas.write(replica, this.operation, this.command, this.keys, this.fence, effect));
 			}
@@ -55,10 +55,10 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 		return this;
 	}
 
-	private void ended(@Nullable R answer, @Nullable Throwable failure) {
+	private void ended(@Nullable R response, @Nullable Throwable failure) {
 		synchronized (this.write) {
 			if (failure == null) {
-				this.write.answered(Objects.requireNonNull(answer));
+				this.write.onResponse(Objects.requireNonNull(response));
 			}
 			else {
 				Throwable cause = Futures.unwrap(failure);
@@ -70,15 +70,15 @@ final class ReplicaPut<R> extends CompletableFuture<R> {
 
 	private void settle() {
 		WriteQuorum.State state;
-		R answer;
+		R response;
 		Throwable failure;
 		synchronized (this.write) {
 			state = this.write.state();
-			answer = this.write.answer();
+			response = this.write.response();
 			failure = this.write.failure();
 		}
 		if (state == WriteQuorum.State.DONE) {
-			complete(answer);
+			complete(response);
 		}
 		else if (state == WriteQuorum.State.FAILED) {
 			completeExceptionally(

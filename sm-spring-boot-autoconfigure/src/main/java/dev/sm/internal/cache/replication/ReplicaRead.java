@@ -35,7 +35,7 @@ final class ReplicaRead {
 
 	private boolean widened;
 
-	private boolean answered;
+	private boolean responded;
 
 	private boolean late;
 
@@ -76,9 +76,9 @@ final class ReplicaRead {
 	 * @param values their values, or {@code null} for those that it lacks
 	 * @return the nodes to read from as well
 	 */
-	List<Integer> answered(int node, int[] keys, List<byte @Nullable []> values) {
+	List<Integer> onResponse(int node, int[] keys, List<byte @Nullable []> values) {
 		this.open--;
-		this.answered = true;
+		this.responded = true;
 		boolean complete = true;
 		for (int i = 0; i < keys.length; i++) {
 			int key = keys[i];
@@ -147,7 +147,7 @@ final class ReplicaRead {
 
 	/** Whether no further responses are needed. */
 	boolean done() {
-		if (this.answered && !this.others) {
+		if (this.responded && !this.others) {
 			return true;
 		}
 		if (missing().length == 0) {
@@ -159,7 +159,7 @@ final class ReplicaRead {
 
 	/** Whether every key was found, or is missing on enough nodes. */
 	boolean known() {
-		if (this.answered && !this.others) {
+		if (this.responded && !this.others) {
 			return true;
 		}
 		for (int key : missing()) {

@@ -32,13 +32,13 @@ public final class Replicas {
 
 	private final List<Replica> all;
 
-	private final Object turn = new Object();
+	private final Object writeLock = new Object();
 
 	private final HedgeBudget budget;
 
 	private final RecentLatencies latencies;
 
-	private final MissedWriteRepair catchUp;
+	private final MissedWriteRepair repair;
 
 	private final ReplicaCopy copies = new ReplicaCopy(this);
 
@@ -47,7 +47,7 @@ public final class Replicas {
 		this.all = List.copyOf(all);
 		this.budget = new HedgeBudget(context.settings().hedgeBudget());
 		this.latencies = new RecentLatencies(context.timeout() / 4);
-		this.catchUp = new MissedWriteRepair(context);
+		this.repair = new MissedWriteRepair(context);
 	}
 
 	ReplicaContext context() {
@@ -64,7 +64,7 @@ public final class Replicas {
 
 	/** Starts to remove the keys of writes that were missed before the last restart. */
 	public void start() {
-		this.all.stream().filter((replica) -> replica.stage() != Replica.Stage.SERVING).forEach(this.catchUp::begin);
+		this.all.stream().filter((replica) -> replica.stage() != Replica.Stage.SERVING).forEach(this.repair::begin);
 	}
 
 	/** Executes a command on as many nodes as necessary. */
@@ -81,7 +81,7 @@ public final class Replicas {
 		}
 		List<byte[]> keys = command.keys();
 		if (keys.isEmpty() || command instanceof NodeCommand.GetWithTtl || isReserved(keys.get(0))) {
-			return ask(nearest(keys, first).nodes().get(0), operation, command, fence);
+			return send(nearest(keys, first).nodes().get(0), operation, command, fence);
 		}
 		if (command instanceof NodeCommand.Get get) {
 			return (CompletableFuture<R>) read(operation, get, nearest(keys, first), fence);
@@ -141,28 +141,28 @@ public final class Replicas {
 	 * missed. If all nodes must acknowledge, the write was not acknowledged; if one is
 	 * enough, that one has failed.
 	 */
-	boolean answers(Replica replica, List<byte[]> keys) {
+	boolean isReadable(Replica replica, List<byte[]> keys) {
 		return this.context.settings().write() != ReplicaSettings.Write.MAJORITY
 				|| replica.distance(keys) != Replica.MISSED;
 	}
 
 	/** Sends a command to a node, if its bulkhead permits it. */
 	@SuppressWarnings("unchecked")
-	<R> CompletableFuture<R> ask(Replica replica, Operation operation, NodeCommand<R> command, @Nullable Fence fence) {
+	<R> CompletableFuture<R> send(Replica replica, Operation operation, NodeCommand<R> command, @Nullable Fence fence) {
 		PoolNode node = replica.node();
-		if (command instanceof NodeCommand.RaiseFence && fence != null && !node.health().open()) {
-			CompletableFuture<Boolean> told = node.announceEpoch(fence);
-			return (CompletableFuture<R>) ((told != null) ? told : CompletableFuture.completedFuture(true));
+		if (command instanceof NodeCommand.RaiseFence && fence != null && !node.bulkhead().open()) {
+			CompletableFuture<Boolean> announced = node.announceEpoch(fence);
+			return (CompletableFuture<R>) ((announced != null) ? announced : CompletableFuture.completedFuture(true));
 		}
-		if (!node.health().tryAcquirePermission()) {
-			NodeCircuitOpenException refusal = new NodeCircuitOpenException(node.health().reason());
-			this.context.record().done(node, operation, refusal, 0);
+		if (!node.bulkhead().tryAcquirePermission()) {
+			NodeCircuitOpenException refusal = new NodeCircuitOpenException(node.bulkhead().reason());
+			this.context.recorder().done(node, operation, refusal, 0);
 			return CompletableFuture.failedFuture(refusal);
 		}
 		long started = this.context.clock().getAsLong();
-		return node.send(command, fence).whenComplete((answer, failure) -> {
-			node.health().releasePermission();
-			this.context.record().done(node, operation, failure, started);
+		return node.send(command, fence).whenComplete((response, failure) -> {
+			node.bulkhead().releasePermission();
+			this.context.recorder().done(node, operation, failure, started);
 		});
 	}
 
@@ -173,8 +173,8 @@ public final class Replicas {
 		for (int i = 0; i < numbers.length; i++) {
 			numbers[i] = replica.writes().begun(keys.get(i));
 		}
-		return ask(replica, operation, command, fence)
-			.whenComplete((answer, failure) -> effect.ended(failure, (end) -> ended(replica, keys, numbers, end)));
+		return send(replica, operation, command, fence)
+			.whenComplete((response, failure) -> effect.ended(failure, (end) -> ended(replica, keys, numbers, end)));
 	}
 
 	private void ended(Replica replica, List<byte[]> keys, long[] numbers, PendingWrites.End end) {
@@ -184,7 +184,7 @@ public final class Replicas {
 		}
 		if (missed) {
 			this.context.event(replica, Event.MISSED);
-			this.catchUp.begin(replica);
+			this.repair.begin(replica);
 		}
 	}
 
@@ -192,8 +192,8 @@ public final class Replicas {
 	 * Returns the lock that writes hold while they are sent, so that all nodes receive
 	 * them in the same order.
 	 */
-	Object turn() {
-		return this.turn;
+	Object writeLock() {
+		return this.writeLock;
 	}
 
 	/** Returns the read repair. */
@@ -212,12 +212,12 @@ public final class Replicas {
 	}
 
 	public void returned(PoolNode node) {
-		this.catchUp.begin(of(node));
+		this.repair.begin(of(node));
 	}
 
 	/** Whether a failure is final, whatever other nodes respond. */
 	static boolean isFinal(Throwable failure) {
-		return Futures.unwrap(failure) instanceof NodeException && Failures.answered(failure);
+		return Futures.unwrap(failure) instanceof NodeException && Failures.responded(failure);
 	}
 
 	/** Replica with its distance. */
@@ -231,6 +231,50 @@ public final class Replicas {
 	 * @param first how many of them are as good as the first
 	 */
 	record Order(List<Replica> nodes, int first) {
+
+	}
+
+	/**
+	 * Read of several keys of which some are in the near cache.
+	 *
+	 * @param values the cached values, or {@code null} for those that are not cached;
+	 * empty without a near cache
+	 * @param missing the keys that are not cached
+	 */
+	private record NearRead(List<byte @Nullable []> values, List<byte[]> missing) {
+
+		static NearRead of(List<byte[]> keys, List<byte @Nullable []> kept) {
+			if (kept.isEmpty()) {
+				return new NearRead(kept, keys);
+			}
+			List<byte[]> missing = new ArrayList<>();
+			for (int i = 0; i < keys.size(); i++) {
+				if (kept.get(i) == null) {
+					missing.add(keys.get(i));
+				}
+			}
+			return new NearRead(kept, missing);
+		}
+
+		boolean isComplete() {
+			return this.missing.isEmpty();
+		}
+
+		/** Returns all values, once the missing ones are read. */
+		CompletableFuture<List<byte @Nullable []>> with(CompletableFuture<List<byte @Nullable []>> read) {
+			return (this.values.size() <= this.missing.size()) ? read : read.thenApply(this::merged);
+		}
+
+		private List<byte @Nullable []> merged(List<byte @Nullable []> read) {
+			List<byte @Nullable []> all = new ArrayList<>(this.values);
+			int next = 0;
+			for (int i = 0; i < all.size(); i++) {
+				if (all.get(i) == null) {
+					all.set(i, read.get(next++));
+				}
+			}
+			return all;
+		}
 
 	}
 

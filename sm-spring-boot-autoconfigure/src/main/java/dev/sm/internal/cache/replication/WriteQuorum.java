@@ -35,7 +35,7 @@ final class WriteQuorum<R> {
 
 	private State state = State.OPEN;
 
-	private @Nullable R answer;
+	private @Nullable R response;
 
 	private @Nullable Throwable failure;
 
@@ -45,8 +45,8 @@ final class WriteQuorum<R> {
 	}
 
 	/** Records the success of a node. */
-	void answered(R given) {
-		this.answer = larger(this.answer, given);
+	void onResponse(R given) {
+		this.response = larger(this.response, given);
 		if (++this.done >= this.needed && this.state == State.OPEN) {
 			this.state = State.DONE;
 		}
@@ -72,8 +72,8 @@ final class WriteQuorum<R> {
 	 * Returns the largest response of all nodes: true rather than false, more rather than
 	 * fewer.
 	 */
-	@Nullable R answer() {
-		return this.answer;
+	@Nullable R response() {
+		return this.response;
 	}
 
 	@Nullable Throwable failure() {

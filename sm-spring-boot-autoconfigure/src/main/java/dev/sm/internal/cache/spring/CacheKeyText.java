@@ -121,6 +121,7 @@ final class CacheKeyText {
 				? name.substring(name.lastIndexOf('.') + 1) : name;
 	}
 
+	@SuppressWarnings("JavaUtilDate") // applications may use a Date as a key
 	private static @Nullable String value(Object key) {
 		if (key instanceof Enum<?> constant) {
 			return constant.name();

@@ -131,7 +131,7 @@ final class ShardedCache implements Counted {
 		return (this.settings.ttl() != null) ? this.settings.ttl() : FOREVER;
 	}
 
-	@SuppressWarnings("unchecked")
+	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" })
 	private static <T> @Nullable T cast(@Nullable ValueWrapper value) {
 		return (value != null) ? (T) value.get() : null;
 	}

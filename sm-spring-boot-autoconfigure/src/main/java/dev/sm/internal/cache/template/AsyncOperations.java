@@ -31,62 +31,62 @@ final class AsyncOperations implements AsyncShardedOperations {
 
 	@Override
 	public <T> CompletableFuture<@Nullable T> get(String key, Class<T> type) {
-		return this.pool.runner().async(this.requests.<T>get(key, type));
+		return this.pool.dispatcher().async(this.requests.<T>get(key, type));
 	}
 
 	@Override
 	public <T> CompletableFuture<@Nullable T> get(String key, ParameterizedTypeReference<T> type) {
-		return this.pool.runner().async(this.requests.<T>get(key, RequestFactory.typeOf(type)));
+		return this.pool.dispatcher().async(this.requests.<T>get(key, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public <T> CompletableFuture<Map<String, T>> multiGet(Collection<String> keys, Class<T> type) {
-		return this.pool.runner().multi().async(this.requests.<T>multiGet(keys, type));
+		return this.pool.dispatcher().multi().async(this.requests.<T>multiGet(keys, type));
 	}
 
 	@Override
 	public <T> CompletableFuture<Map<String, T>> multiGet(Collection<String> keys, ParameterizedTypeReference<T> type) {
-		return this.pool.runner().multi().async(this.requests.<T>multiGet(keys, RequestFactory.typeOf(type)));
+		return this.pool.dispatcher().multi().async(this.requests.<T>multiGet(keys, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> set(String key, Object value) {
-		return this.pool.runner().async(this.requests.set(key, value));
+		return this.pool.dispatcher().async(this.requests.set(key, value));
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> set(String key, Object value, Duration ttl) {
-		return this.pool.runner().async(this.requests.set(key, value, ttl));
+		return this.pool.dispatcher().async(this.requests.set(key, value, ttl));
 	}
 
 	@Override
 	public CompletableFuture<@Nullable Void> multiSet(Map<String, ?> values, @Nullable Duration ttl) {
-		return this.pool.runner().multi().async(this.requests.multiSet(values, ttl));
+		return this.pool.dispatcher().multi().async(this.requests.multiSet(values, ttl));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
-		return this.pool.runner().async(this.requests.setIfAbsent(key, value, ttl));
+		return this.pool.dispatcher().async(this.requests.setIfAbsent(key, value, ttl));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> delete(String key) {
-		return this.pool.runner().async(this.requests.delete(key));
+		return this.pool.dispatcher().async(this.requests.delete(key));
 	}
 
 	@Override
 	public CompletableFuture<Long> multiDelete(Collection<String> keys) {
-		return this.pool.runner().multi().async(this.requests.multiDelete(keys));
+		return this.pool.dispatcher().multi().async(this.requests.multiDelete(keys));
 	}
 
 	@Override
 	public CompletableFuture<Long> increment(String key, long delta) {
-		return this.pool.runner().async(this.requests.increment(key, delta));
+		return this.pool.dispatcher().async(this.requests.increment(key, delta));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> expire(String key, Duration ttl) {
-		return this.pool.runner().async(this.requests.expire(key, ttl));
+		return this.pool.dispatcher().async(this.requests.expire(key, ttl));
 	}
 
 	@Override

@@ -40,62 +40,62 @@ public class BlockingOperations implements ShardedOperations {
 
 	@Override
 	public <T> @Nullable T get(String key, Class<T> type) {
-		return this.pool.runner().await(this.requests.<T>get(key, type));
+		return this.pool.dispatcher().await(this.requests.<T>get(key, type));
 	}
 
 	@Override
 	public <T> @Nullable T get(String key, ParameterizedTypeReference<T> type) {
-		return this.pool.runner().await(this.requests.<T>get(key, RequestFactory.typeOf(type)));
+		return this.pool.dispatcher().await(this.requests.<T>get(key, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public <T> Map<String, T> multiGet(Collection<String> keys, Class<T> type) {
-		return this.pool.runner().multi().await(this.requests.<T>multiGet(keys, type));
+		return this.pool.dispatcher().multi().await(this.requests.<T>multiGet(keys, type));
 	}
 
 	@Override
 	public <T> Map<String, T> multiGet(Collection<String> keys, ParameterizedTypeReference<T> type) {
-		return this.pool.runner().multi().await(this.requests.<T>multiGet(keys, RequestFactory.typeOf(type)));
+		return this.pool.dispatcher().multi().await(this.requests.<T>multiGet(keys, RequestFactory.typeOf(type)));
 	}
 
 	@Override
 	public void set(String key, Object value) {
-		this.pool.runner().await(this.requests.set(key, value));
+		this.pool.dispatcher().await(this.requests.set(key, value));
 	}
 
 	@Override
 	public void set(String key, Object value, Duration ttl) {
-		this.pool.runner().await(this.requests.set(key, value, ttl));
+		this.pool.dispatcher().await(this.requests.set(key, value, ttl));
 	}
 
 	@Override
 	public void multiSet(Map<String, ?> values, @Nullable Duration ttl) {
-		this.pool.runner().multi().await(this.requests.multiSet(values, ttl));
+		this.pool.dispatcher().multi().await(this.requests.multiSet(values, ttl));
 	}
 
 	@Override
 	public boolean setIfAbsent(String key, Object value, @Nullable Duration ttl) {
-		return this.pool.runner().await(this.requests.setIfAbsent(key, value, ttl));
+		return this.pool.dispatcher().await(this.requests.setIfAbsent(key, value, ttl));
 	}
 
 	@Override
 	public boolean delete(String key) {
-		return this.pool.runner().await(this.requests.delete(key));
+		return this.pool.dispatcher().await(this.requests.delete(key));
 	}
 
 	@Override
 	public long multiDelete(Collection<String> keys) {
-		return this.pool.runner().multi().await(this.requests.multiDelete(keys));
+		return this.pool.dispatcher().multi().await(this.requests.multiDelete(keys));
 	}
 
 	@Override
 	public long increment(String key, long delta) {
-		return this.pool.runner().await(this.requests.increment(key, delta));
+		return this.pool.dispatcher().await(this.requests.increment(key, delta));
 	}
 
 	@Override
 	public boolean expire(String key, Duration ttl) {
-		return this.pool.runner().await(this.requests.expire(key, ttl));
+		return this.pool.dispatcher().await(this.requests.expire(key, ttl));
 	}
 
 	@Override
@@ -125,7 +125,7 @@ public class BlockingOperations implements ShardedOperations {
 		}
 
 		byte[] stored = this.requests.stored(key);
-		if (this.pool.runner().replicas() != null) {
+		if (this.pool.dispatcher().replicas() != null) {
 			throw new InvalidDataAccessApiUsageException("execute is not supported in pool '" + this.pool.name()
 					+ "', which is replicated; use a sharded pool");
 		}

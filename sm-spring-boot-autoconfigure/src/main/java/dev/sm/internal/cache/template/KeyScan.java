@@ -49,9 +49,9 @@ final class KeyScan implements Iterator<String> {
 
 	private Topology topology;
 
-	private Iterator<Look> looks;
+	private Iterator<NodeScan> scans;
 
-	private @Nullable Look look;
+	private @Nullable NodeScan currentScan;
 
 	private String cursor = ScanPage.START;
 
@@ -64,21 +64,21 @@ final class KeyScan implements Iterator<String> {
 		this.prefix = prefix;
 		this.stored = requests.stored(prefix);
 		this.topology = pool.topology();
-		this.looks = looks(pool, this.topology);
-		this.look = this.looks.hasNext() ? this.looks.next() : null;
+		this.scans = scans(pool, this.topology);
+		this.currentScan = this.scans.hasNext() ? this.scans.next() : null;
 	}
 
-	private static Iterator<Look> looks(Pool pool, Topology topology) {
-		List<Look> looks = new ArrayList<>();
-		boolean replicated = pool.runner().replicas() != null;
+	private static Iterator<NodeScan> scans(Pool pool, Topology topology) {
+		List<NodeScan> scans = new ArrayList<>();
+		boolean replicated = pool.dispatcher().replicas() != null;
 		topology.nodes()
 			.stream()
-			.filter((node) -> topology.weight(node) > 0 && !(replicated && node.health().open()))
-			.forEach((node) -> looks.add(new Look(node, false)));
+			.filter((node) -> topology.weight(node) > 0 && !(replicated && node.bulkhead().open()))
+			.forEach((node) -> scans.add(new NodeScan(node, false)));
 		if (topology.isMigrating()) {
-			topology.nodes().stream().filter(topology::holds).forEach((node) -> looks.add(new Look(node, true)));
+			topology.nodes().stream().filter(topology::holds).forEach((node) -> scans.add(new NodeScan(node, true)));
 		}
-		return looks.iterator();
+		return scans.iterator();
 	}
 
 	static Stream<String> stream(Pool pool, RequestFactory requests, String prefix) {
@@ -90,8 +90,8 @@ final class KeyScan implements Iterator<String> {
 
 	@Override
 	public boolean hasNext() {
-		while (this.page.isEmpty() && this.look != null) {
-			read(this.look);
+		while (this.page.isEmpty() && this.currentScan != null) {
+			read(this.currentScan);
 		}
 		return !this.page.isEmpty();
 	}
@@ -104,53 +104,53 @@ final class KeyScan implements Iterator<String> {
 		return this.page.remove();
 	}
 
-	private void read(Look current) {
-		KeyspacePage answer = (this.topology.isMigrating() && !current.target()) ? survey(current.node())
+	private void read(NodeScan current) {
+		KeyspacePage response = (this.topology.isMigrating() && !current.target()) ? pageWithMarks(current.node())
 				: page(current.node());
 		Topology now = this.pool.topology();
 		if (now != this.topology) {
 			this.topology = now;
-			this.looks = looks(this.pool, now);
-			this.look = this.looks.hasNext() ? this.looks.next() : null;
+			this.scans = scans(this.pool, now);
+			this.currentScan = this.scans.hasNext() ? this.scans.next() : null;
 			this.cursor = ScanPage.START;
 			return;
 		}
-		answer.keys().forEach((key) -> add(key, current));
-		answer.moved().forEach((mark) -> add(mark.key(), current));
-		this.cursor = answer.cursor();
-		if (!answer.more()) {
-			this.look = this.looks.hasNext() ? this.looks.next() : null;
+		response.keys().forEach((key) -> add(key, current));
+		response.moved().forEach((mark) -> add(mark.key(), current));
+		this.cursor = response.cursor();
+		if (!response.more()) {
+			this.currentScan = this.scans.hasNext() ? this.scans.next() : null;
 			this.cursor = ScanPage.START;
 		}
 	}
 
-	private void add(byte[] found, Look current) {
+	private void add(byte[] found, NodeScan current) {
 		String key = this.pool.keys().user(found);
 		byte[] placed = ReservedKeys.subject(found);
 		PoolNode owner = this.topology.owner(placed);
 		PoolNode place = current.target() ? this.topology.destination(placed, owner) : owner;
-		if (key != null && (place == current.node() || this.pool.runner().replicas() != null)) {
+		if (key != null && (place == current.node() || this.pool.dispatcher().replicas() != null)) {
 			this.page.add(key);
 		}
 	}
 
-	private KeyspacePage survey(PoolNode node) {
-		return ask(node,
+	private KeyspacePage pageWithMarks(PoolNode node) {
+		return send(node,
 				new MigrationCommand.ScanKeys(PoolNames.encode(this.pool.name()), this.cursor, this.stored, PAGE));
 	}
 
 	private KeyspacePage page(PoolNode node) {
-		ScanPage page = ask(node, new NodeCommand.Scan(this.cursor, this.stored, PAGE));
+		ScanPage page = send(node, new NodeCommand.Scan(this.cursor, this.stored, PAGE));
 		return new KeyspacePage(page.cursor(), page.keys(), List.of(), List.of());
 	}
 
-	private <R> R ask(PoolNode node, NodeCommand<R> command) {
-		return this.pool.runner()
+	private <R> R send(PoolNode node, NodeCommand<R> command) {
+		return this.pool.dispatcher()
 			.await(Request.to(Operation.SCAN, this.prefix, node, command, this.requests.fence(), (found) -> found));
 	}
 
 	private void close() {
-		this.look = null;
+		this.currentScan = null;
 		this.page.clear();
 	}
 
@@ -159,7 +159,7 @@ final class KeyScan implements Iterator<String> {
 	 *
 	 * @param target whether the node is scanned as the new place of keys
 	 */
-	private record Look(PoolNode node, boolean target) {
+	private record NodeScan(PoolNode node, boolean target) {
 
 	}
 

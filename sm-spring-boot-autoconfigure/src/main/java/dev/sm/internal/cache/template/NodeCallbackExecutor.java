@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.template;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,7 @@ import org.springframework.dao.InvalidDataAccessApiUsageException;
  */
 final class NodeCallbackExecutor {
 
-	private static final long PAUSE = 5_000_000;
+	private static final Duration RETRY_DELAY = Duration.ofMillis(5);
 
 	private final Pool pool;
 
@@ -49,7 +50,7 @@ final class NodeCallbackExecutor {
 		this.stored = stored;
 		this.requests = requests;
 		this.fence = requests.fence();
-		this.deadline = pool.runner().clock() + pool.settings().timeout().toNanos();
+		this.deadline = pool.dispatcher().clock() + pool.settings().timeout().toNanos();
 	}
 
 	<T> T run(Function<PoolNode, T> callback) {
@@ -65,11 +66,11 @@ final class NodeCallbackExecutor {
 				}
 				PoolNode source = topology.owner(this.stored);
 				PoolNode target = topology.destination(this.stored, source);
-				this.pool.runner().raise(this.key, source, this.fence);
+				this.pool.dispatcher().raise(this.key, source, this.fence);
 				if (target == null) {
 					return called(callback, source);
 				}
-				this.pool.runner().raise(this.key, target, this.fence);
+				this.pool.dispatcher().raise(this.key, target, this.fence);
 				if (moved(topology, source, target)) {
 					return called(callback, target);
 				}
@@ -121,13 +122,13 @@ final class NodeCallbackExecutor {
 			if (Futures.unwrap(ex) instanceof PhaseMismatchException) {
 				return false;
 			}
-			throw this.pool.runner().failures().translate(what(), source.id(), ex);
+			throw this.pool.dispatcher().failures().translate(what(), source.id(), ex);
 		}
 	}
 
 	private void pause(PoolNode node) {
 		CompletableFuture<Boolean> paused = new CompletableFuture<>();
-		this.pool.runner().later(PAUSE, () -> paused.complete(true));
+		this.pool.dispatcher().later(RETRY_DELAY.toNanos(), () -> paused.complete(true));
 		try {
 			get(paused, node);
 		}
@@ -138,14 +139,14 @@ final class NodeCallbackExecutor {
 
 	private <T> T get(CompletableFuture<T> future, PoolNode node) throws ExecutionException {
 		try {
-			return future.get(Math.max(0, this.deadline - this.pool.runner().clock()), TimeUnit.NANOSECONDS);
+			return future.get(Math.max(0, this.deadline - this.pool.dispatcher().clock()), TimeUnit.NANOSECONDS);
 		}
 		catch (TimeoutException ex) {
-			throw this.pool.runner().failures().timedOut(what(), node.id());
+			throw this.pool.dispatcher().failures().timedOut(what(), node.id());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw this.pool.runner().failures().interrupted(what(), node.id());
+			throw this.pool.dispatcher().failures().interrupted(what(), node.id());
 		}
 	}
 

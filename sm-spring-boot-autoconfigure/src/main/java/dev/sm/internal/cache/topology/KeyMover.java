@@ -50,26 +50,26 @@ public final class KeyMover {
 	 * Moves keys. A key that changes in the meantime stays where it is.
 	 * @return the result; the future fails if a node rejects a step or does not respond
 	 */
-	public CompletableFuture<Result> move(long m, PoolNode source, PoolNode target, List<byte[]> keys) {
-		Guard guard = new Guard(this.pool, m);
+	public CompletableFuture<Result> move(long migrationId, PoolNode source, PoolNode target, List<byte[]> keys) {
+		Guard guard = new Guard(this.pool, migrationId);
 		return source.send(new Peek(guard, keys), null)
 			.thenCompose((peeked) -> move(guard, source, target, keys, peeked))
 			.exceptionallyCompose((failure) -> {
 				boolean refused = Futures.unwrap(failure) instanceof NodeCommandException;
-				return (refused && keys.size() > 1) ? oneByOne(m, source, target, keys, 0, Result.NOTHING)
+				return (refused && keys.size() > 1) ? oneByOne(migrationId, source, target, keys, 0, Result.NOTHING)
 						: (refused ? CompletableFuture.completedFuture(Result.refused(Futures.unwrap(failure)))
 								: CompletableFuture.failedFuture(Futures.unwrap(failure)));
 			});
 	}
 
 	/** A value that cannot be moved must not block the others. */
-	private CompletableFuture<Result> oneByOne(long m, PoolNode source, PoolNode target, List<byte[]> keys, int index,
-			Result before) {
+	private CompletableFuture<Result> oneByOne(long migrationId, PoolNode source, PoolNode target, List<byte[]> keys,
+			int index, Result before) {
 		if (index == keys.size()) {
 			return CompletableFuture.completedFuture(before);
 		}
-		return move(m, source, target, List.of(keys.get(index)))
-			.thenCompose((result) -> oneByOne(m, source, target, keys, index + 1, before.plus(result)));
+		return move(migrationId, source, target, List.of(keys.get(index)))
+			.thenCompose((result) -> oneByOne(migrationId, source, target, keys, index + 1, before.plus(result)));
 	}
 
 	private CompletableFuture<Result> move(Guard guard, PoolNode source, PoolNode target, List<byte[]> keys,
@@ -105,10 +105,10 @@ public final class KeyMover {
 		}
 		return target.send(new Stage(guard, copies), null)
 			.thenCompose((staged) -> source.send(new Mark(guard, markings), null))
-			.thenApply((answers) -> {
+			.thenApply((responses) -> {
 				List<KeyMove> marked = new ArrayList<>();
-				for (int i = 0; i < answers.size(); i++) {
-					if (answers.get(i)) {
+				for (int i = 0; i < responses.size(); i++) {
+					if (responses.get(i)) {
 						marked.add(new KeyMove(markings.get(i).key(), markings.get(i).token()));
 					}
 				}
@@ -120,9 +120,9 @@ public final class KeyMover {
 	 * Promotes the copies of marked keys and then removes the marks.
 	 * @param settling whether the migration is being reversed
 	 */
-	public CompletableFuture<Boolean> settle(long m, boolean settling, PoolNode source, PoolNode target,
+	public CompletableFuture<Boolean> settle(long migrationId, boolean settling, PoolNode source, PoolNode target,
 			List<KeyMove> marked) {
-		return settle(new Guard(this.pool, m), settling, source, target, marked);
+		return settle(new Guard(this.pool, migrationId), settling, source, target, marked);
 	}
 
 	private static CompletableFuture<Boolean> settle(Guard guard, boolean settling, PoolNode source, PoolNode target,

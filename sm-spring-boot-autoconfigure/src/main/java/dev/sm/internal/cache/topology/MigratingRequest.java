@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.topology;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -30,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MigratingRequest<R> extends CompletableFuture<R> {
 
-	private static final long FIRST_PAUSE = 2_000_000;
+	private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(2);
 
-	private static final long MAX_PAUSE = 50_000_000;
+	private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(50);
 
 	private final Context context;
 
@@ -75,9 +76,9 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 			return;
 		}
 		Topology topology = this.context.topologies().acquire();
-		attempt(topology).whenComplete((answer, failure) -> {
+		attempt(topology).whenComplete((response, failure) -> {
 			topology.inFlight().end();
-			settle(answer, failure);
+			settle(response, failure);
 		});
 	}
 
@@ -87,28 +88,28 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 			PoolNode target = topology.destination(this.placed, source);
 			if (target == null) {
 				return this.context.topologies().scripted()
-						? told(source).thenCompose((told) -> last(topology, source, null))
+						? announceEpoch(source).thenCompose((announced) -> last(topology, source, null))
 						: source.send(this.command, this.fence);
 			}
-			return told(source).thenCompose((told) -> told(target))
-				.thenCompose((told) -> step(topology, source, Place.SOURCE, null))
-				.thenCompose((answer) -> followed(topology, source, target, answer));
+			return announceEpoch(source).thenCompose((announced) -> announceEpoch(target))
+				.thenCompose((announced) -> step(topology, source, Place.SOURCE, null))
+				.thenCompose((response) -> followed(topology, source, target, response));
 		}
 		catch (RuntimeException ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
 	}
 
-	private CompletableFuture<R> followed(Topology topology, PoolNode source, PoolNode target, StepResult answer) {
-		if (answer.kind() == StepResult.Kind.REDIRECT) {
-			return late() ? CompletableFuture.failedFuture(unanswered(null)) : last(topology, target, answer.token());
+	private CompletableFuture<R> followed(Topology topology, PoolNode source, PoolNode target, StepResult response) {
+		if (response.kind() == StepResult.Kind.REDIRECT) {
+			return late() ? CompletableFuture.failedFuture(timedOut(null)) : last(topology, target, response.token());
 		}
-		if (answer.kind() == StepResult.Kind.DONE) {
+		if (response.kind() == StepResult.Kind.DONE) {
 			this.context.topologies()
 				.hooks()
 				.used(new Operation(this.command, null).key(), source, target, topology.migrationId());
 		}
-		return result(answer);
+		return result(response);
 	}
 
 	private CompletableFuture<R> last(Topology topology, PoolNode node, @Nullable String token) {
@@ -118,23 +119,23 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	private CompletableFuture<StepResult> step(Topology topology, PoolNode node, Place place, @Nullable String token) {
 		Step step = new Step(new Guard(this.context.pool(), topology.migrationId()), place,
 				List.of(new Operation(this.command, token)));
-		return node.send(step, null).thenApply((answers) -> answers.get(0));
+		return node.send(step, null).thenApply((responses) -> responses.get(0));
 	}
 
-	private CompletableFuture<R> result(StepResult answer) {
-		NodeException failure = answer.failure();
+	private CompletableFuture<R> result(StepResult response) {
+		NodeException failure = response.failure();
 		return (failure != null) ? CompletableFuture.failedFuture(failure)
-				: CompletableFuture.completedFuture(answer.response());
+				: CompletableFuture.completedFuture(response.response());
 	}
 
-	private CompletableFuture<Boolean> told(PoolNode node) {
-		CompletableFuture<Boolean> told = (this.fence != null) ? node.announceEpoch(this.fence) : null;
-		return (told != null) ? told : CompletableFuture.completedFuture(true);
+	private CompletableFuture<Boolean> announceEpoch(PoolNode node) {
+		CompletableFuture<Boolean> announced = (this.fence != null) ? node.announceEpoch(this.fence) : null;
+		return (announced != null) ? announced : CompletableFuture.completedFuture(true);
 	}
 
-	private void settle(@Nullable R answer, @Nullable Throwable failure) {
+	private void settle(@Nullable R response, @Nullable Throwable failure) {
 		if (failure == null) {
-			complete(answer);
+			complete(response);
 			return;
 		}
 		Throwable cause = Futures.unwrap(failure);
@@ -147,7 +148,9 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 			return;
 		}
 		this.context.topologies().hooks().refused();
-		this.context.later().run(ExponentialBackoff.delay(FIRST_PAUSE, MAX_PAUSE, this.attempts++), this::attempt);
+		this.context.later()
+			.run(ExponentialBackoff.delay(FIRST_RETRY_DELAY.toNanos(), MAX_RETRY_DELAY.toNanos(), this.attempts++),
+					this::attempt);
 	}
 
 	private boolean late() {
@@ -155,10 +158,10 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	}
 
 	private void tooLate(@Nullable Throwable cause) {
-		completeExceptionally(unanswered(cause));
+		completeExceptionally(timedOut(cause));
 	}
 
-	private static NodeUnavailableException unanswered(@Nullable Throwable cause) {
+	private static NodeUnavailableException timedOut(@Nullable Throwable cause) {
 		TimeoutException timeout = new TimeoutException("timed out while waiting for the migration of the pool");
 		timeout.initCause(cause);
 		return new NodeUnavailableException(String.valueOf(timeout.getMessage()), timeout);

@@ -17,11 +17,11 @@ public interface MigrationHooks {
 		}
 
 		@Override
-		public void used(byte[] key, PoolNode source, PoolNode target, long m) {
+		public void used(byte[] key, PoolNode source, PoolNode target, long migrationId) {
 		}
 
 		@Override
-		public CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long m) {
+		public CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long migrationId) {
 			return CompletableFuture.failedFuture(new IllegalStateException("nothing moves"));
 		}
 
@@ -34,9 +34,9 @@ public interface MigrationHooks {
 	void refused();
 
 	/** Called when a key was used on its old node. */
-	void used(byte[] key, PoolNode source, PoolNode target, long m);
+	void used(byte[] key, PoolNode source, PoolNode target, long migrationId);
 
 	/** Moves a key now. */
-	CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long m);
+	CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long migrationId);
 
 }

@@ -49,9 +49,9 @@ public final class Topology {
 	 * @param weights the weight of each node by id
 	 * @param targetWeights the weight of each node by id after the migration
 	 */
-	public Topology(long m, Continuum continuum, @Nullable Continuum target, List<PoolNode> nodes,
+	public Topology(long migrationId, Continuum continuum, @Nullable Continuum target, List<PoolNode> nodes,
 			Map<String, Integer> weights, Map<String, Integer> targetWeights) {
-		this.migrationId = m;
+		this.migrationId = migrationId;
 		this.target = target;
 		this.targetWeights = new LinkedHashMap<>(targetWeights);
 		this.continuum = continuum;

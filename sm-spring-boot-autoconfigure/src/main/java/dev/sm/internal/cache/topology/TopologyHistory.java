@@ -54,6 +54,8 @@ public class TopologyHistory {
 		while (true) {
 			Topology topology = this.current;
 			topology.inFlight().begin();
+			// read again: a topology that was replaced in between may already count as
+			// drained
 			if (topology == this.current) {
 				return topology;
 			}
@@ -82,8 +84,9 @@ public class TopologyHistory {
 	}
 
 	/** Whether all operations that started before a migration have ended. */
-	public synchronized boolean drainedBefore(long m) {
-		return this.older.stream().allMatch((topology) -> topology.migrationId() >= m || topology.inFlight().none());
+	public synchronized boolean drainedBefore(long migrationId) {
+		return this.older.stream()
+			.allMatch((topology) -> topology.migrationId() >= migrationId || topology.inFlight().none());
 	}
 
 }

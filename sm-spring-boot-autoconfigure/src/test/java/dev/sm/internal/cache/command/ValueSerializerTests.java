@@ -53,7 +53,7 @@ class ValueSerializerTests {
 	}
 
 	@Test
-	void plainCodecDoesNotTellWhatItCannotRead() {
+	void plainCodecDoesNotReportWhatItCannotRead() {
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.plain.decode("k", bytes("secret"), Boolean.class))
 			.withMessageContainingAll("'k'", "java.lang.Boolean")

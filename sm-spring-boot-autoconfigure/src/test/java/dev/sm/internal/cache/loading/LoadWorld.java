@@ -82,7 +82,7 @@ final class LoadWorld {
 				: PoolSettingsBuilder.loadWithin(DEADLINE);
 		Topology topology = new Topology(Continuum.of(ContinuumSpec.of("weighted").with("n1", 1)),
 				List.of(new PoolNode(NodeSettingsBuilder.of("n1", "memory:", 1).build(), 0, this.node,
-						TestPools.patientHealth())),
+						TestPools.permissiveBulkhead())),
 				Map.of("n1", 1));
 		this.requests = new RequestFactory("p", new KeyEncoder(""),
 				new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), () -> topology, null);
@@ -139,7 +139,7 @@ final class LoadWorld {
 				fail("load " + run.value + " of " + key + " began while load " + other.value + " was under way");
 			}
 			boolean lives = other.written != 0 && run.begin < other.written + TTL.toNanos() - SLACK;
-			if (lives && !this.settings.notes()) {
+			if (lives && !this.settings.storesMetadata()) {
 				fail("load " + run.value + " of " + key + " began while value " + other.value + " was there");
 			}
 		}
@@ -224,7 +224,7 @@ final class LoadWorld {
 			time.after(time.delay(), () -> {
 				R result = execute(request.command());
 				seen(request.key());
-				time.after(time.delay(), () -> gated(() -> answer.complete(request.answer().apply(result))));
+				time.after(time.delay(), () -> gated(() -> answer.complete(request.converter().apply(result))));
 			});
 			return answer;
 		}
@@ -265,16 +265,16 @@ final class LoadWorld {
 
 		private void call(String key) {
 			LoadSteps steps = steps(key);
-			steps.look().thenCombine(steps.note(), (looked, note) -> {
-				byte[] value = looked.value();
+			steps.readWithTtl().thenCombine(steps.metadata(), (found, metadata) -> {
+				byte[] value = found.value();
 				if (value == null) {
 					miss(key, steps);
 					return null;
 				}
 				double random = 1 - this.world.time.below(1000) / 1000.0;
-				if (note != null && this.world.settings.notes()
-						&& note.due(value, looked.remaining(), this.world.settings.earlyRefresh(), random)) {
-					new RefreshAhead(steps, value, note).start().whenComplete((done, failure) -> settle(key));
+				if (metadata != null && this.world.settings.storesMetadata()
+						&& metadata.due(value, found.remaining(), this.world.settings.earlyRefresh(), random)) {
+					new RefreshAhead(steps, value, metadata).start().whenComplete((done, failure) -> settle(key));
 				}
 				return null;
 			});
@@ -283,11 +283,11 @@ final class LoadWorld {
 		private void miss(String key, LoadSteps steps) {
 			SimulatedTime time = this.world.time;
 			this.world.calls++;
-			long patience = DEADLINE.toNanos() / 10 * 11;
-			LeasedLoad load = new LeasedLoad(steps, time.now() + patience, (end) -> {
+			long timeout = DEADLINE.toNanos() / 10 * 11;
+			LeasedLoad load = new LeasedLoad(steps, time.now() + timeout, (end) -> {
 			});
 			// as the load's own deadline does: a hung loader keeps nobody for ever
-			time.after(2 * patience + 20_000 * MS,
+			time.after(2 * timeout + 20_000 * MS,
 					() -> load.completeExceptionally(new IllegalStateException("given up")));
 			load.whenComplete((value, failure) -> {
 				this.world.answered++;

@@ -76,7 +76,7 @@ class MigrationSimulationTests {
 	/** Lost: that everything has moved; and the end of a dead instance's session. */
 	@ParameterizedTest
 	@ValueSource(longs = { 342, 350 })
-	void migrationComesToAnEndThoughWhatItToldWasLost(long seed) {
+	void migrationComesToAnEndThoughWhatItReportedWasLost(long seed) {
 		assertThat(new MigrationWorld(seed, Fault.NONE, Sort.PLAIN, false).run(MILLIS)).isNull();
 	}
 

@@ -23,7 +23,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.GatedStore;
 import dev.sm.internal.cache.History;
-import dev.sm.internal.cache.History.Verb;
+import dev.sm.internal.cache.History.Kind;
 import dev.sm.internal.cache.NodeFaults;
 import dev.sm.internal.cache.NodeFaults.Fault;
 import dev.sm.internal.cache.NodeSettingsBuilder;
@@ -204,7 +204,7 @@ final class MigrationWorld {
 		}
 		this.instances.stream().filter((instance) -> !instance.dead).forEach((instance) -> {
 			for (int i = 0; i < KEYS; i++) {
-				instance.operate(key(i), Verb.GET, 0, 0);
+				instance.operate(key(i), Kind.GET, 0, 0);
 			}
 		});
 		this.time.runUntil(this.time.now() + 3_000 * MS);
@@ -227,7 +227,7 @@ final class MigrationWorld {
 	private void finish() {
 		Phase phase = phase();
 		Progress progress = progress();
-		boolean clean = progress.m() == phase.migrationId() && progress.clean();
+		boolean clean = progress.migrationId() == phase.migrationId() && progress.clean();
 		if (phase.step() == MigrationPhase.RUN && (!phase.copying() || clean)) {
 			change(phase.at(MigrationPhase.CLOSED));
 		}
@@ -434,7 +434,7 @@ final class MigrationWorld {
 			Phase phase = PhaseDocument.parse(entry.value());
 			for (int i = 0; i < NODES; i++) {
 				this.poolNodes.add(new PoolNode(this.world.settings.nodes().get(i), i,
-						this.world.nodes.get(i).client(new Guard(), this::receive), TestPools.patientHealth()));
+						this.world.nodes.get(i).client(new Guard(), this::receive), TestPools.permissiveBulkhead()));
 			}
 			CoordinationStore client = new GatedStore(this.world.store.client(() -> !this.dead), this::gated);
 			TopologyHistory topologies = new TopologyHistory(topology(phase.view()), this.world.scripted) {
@@ -445,18 +445,19 @@ final class MigrationWorld {
 				}
 
 			};
-			long patience = this.world.faults.is(Fault.NO_BARRIER) ? 0 : 6_000 * MS;
+			long timeout = this.world.faults.is(Fault.NO_BARRIER) ? 0 : 6_000 * MS;
 			MigrationContext parts = new MigrationContext("p", NAMES, name(), client, topologies, this::topology,
-					new ConfiguredNodes(this.world.settings, this.poolNodes), (node, places) -> "f", patience);
+					new ConfiguredNodes(this.world.settings, this.poolNodes), (node, places) -> "f", timeout);
 			TimeoutDriver deadlines = new TimeoutDriver(this.world.time::now);
-			CommandDispatcher runner = new CommandDispatcher("p", Duration.ofSeconds(2), deadlines, CacheListener.NONE,
+			CommandDispatcher dispatcher = new CommandDispatcher("p", Duration.ofSeconds(2), deadlines,
+					CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, this::later, this.world.time::now), null);
-			this.pool = new Pool(this.world.settings, topologies, new PlainCodec(), runner,
+			this.pool = new Pool(this.world.settings, topologies, new PlainCodec(), dispatcher,
 					new InFlightLoads("p", PoolSettingsBuilder.LOAD, deadlines), Runnable::run, null);
-			MigrationSupport tools = new MigrationSupport("p", new KeyMover("p", this.id),
+			MigrationSupport support = new MigrationSupport("p", new KeyMover("p", this.id),
 					new KeyspaceScan("p", new byte[0], 8, 0, this::later), null, (Executor) this::soon, this::later,
 					this.world.time::now);
-			this.member = new MigrationParticipant(parts, tools, phase, entry.revision(), CacheListener.NONE);
+			this.member = new MigrationParticipant(parts, support, phase, entry.revision(), CacheListener.NONE);
 			this.member.start();
 			beginSession();
 			beat();
@@ -574,21 +575,21 @@ final class MigrationWorld {
 				return;
 			}
 			String key = key(this.world.time.below(KEYS));
-			Verb verb = Verb.values()[this.world.time.below(Verb.values().length)];
-			long ttl = (verb == Verb.EXPIRE || (verb == Verb.SET && this.world.time.chance(0.3)))
+			Kind kind = Kind.values()[this.world.time.below(Kind.values().length)];
+			long ttl = (kind == Kind.EXPIRE || (kind == Kind.SET && this.world.time.chance(0.3)))
 					? this.world.time.between(20 * MS, 3_000 * MS) / MS * MS : 0;
-			operate(key, verb, (verb == Verb.INCREMENT) ? 1 : (this.world.lastValue += 100), ttl);
+			operate(key, kind, (kind == Kind.INCREMENT) ? 1 : (this.world.lastValue += 100), ttl);
 		}
 
-		private void operate(String key, Verb verb, long argument, long ttl) {
-			History.Operation operation = this.world.history.begin(this.id, key, verb, argument, ttl,
+		private void operate(String key, Kind kind, long argument, long ttl) {
+			History.Operation operation = this.world.history.begin(this.id, key, kind, argument, ttl,
 					this.world.time.now());
 			this.world.time.note(this.id,
 					"begins " + operation + " of " + key + " at " + this.member.known().phase().step());
 			RequestFactory requests = this.pool.requests();
 			Duration time = Duration.ofMillis(ttl / MS);
 			String value = String.valueOf(argument);
-			switch (verb) {
+			switch (kind) {
 				case GET -> send(operation, requests.<String>get(key, String.class),
 						(found) -> (found != null) ? Long.parseLong(found) : -1);
 				case SET -> send(operation, (ttl > 0) ? requests.set(key, value, time) : requests.set(key, value),
@@ -613,7 +614,7 @@ final class MigrationWorld {
 				}
 				begun.inFlight().end();
 			}
-			answer(operation, request, result, this.pool.runner().send(request));
+			answer(operation, request, result, this.pool.dispatcher().send(request));
 		}
 
 		private <R, T> void answer(History.Operation operation, Request<R, T> request, Function<T, Long> result,
@@ -622,7 +623,7 @@ final class MigrationWorld {
 				sent.end();
 				gated(() -> {
 					if (failure == null) {
-						this.world.history.answer(operation, result.apply(request.answer().apply(answer)),
+						this.world.history.answer(operation, result.apply(request.converter().apply(answer)),
 								this.world.time.now());
 					}
 					this.world.time.note(this.id,

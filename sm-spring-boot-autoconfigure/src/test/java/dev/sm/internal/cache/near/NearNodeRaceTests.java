@@ -28,8 +28,8 @@ class NearNodeRaceTests {
 	private static final long STALENESS = Duration.ofHours(1).toNanos();
 
 	@Test
-	void aReadAgainstWhatTheNodeTells() {
-		Races.holds("near cache, told", () -> told(new World(new ConcurrentHashMap<>())));
+	void aReadAgainstWhatTheNodeReports() {
+		Races.holds("near cache, told", () -> reported(new World(new ConcurrentHashMap<>())));
 	}
 
 	@Test
@@ -56,7 +56,7 @@ class NearNodeRaceTests {
 	}
 
 	@Test
-	void twoReadsAgainstWhatTheNodeTells() {
+	void twoReadsAgainstWhatTheNodeReports() {
 		Races.holds("near cache, two readers", () -> {
 			World world = new World(new ConcurrentHashMap<>());
 			Races.atOnce(world::read, () -> {
@@ -69,7 +69,7 @@ class NearNodeRaceTests {
 	}
 
 	@Test
-	void aNodeThatTellsBeforeItChangesIsCaught() {
+	void aNodeThatReportsBeforeItChangesIsCaught() {
 		Races.breaks("near cache, told too soon", () -> {
 			World world = new World(new ConcurrentHashMap<>());
 			Races.atOnce(world::read, () -> {
@@ -80,7 +80,7 @@ class NearNodeRaceTests {
 		});
 	}
 
-	private static void told(World world) {
+	private static void reported(World world) {
 		Races.atOnce(world::read, () -> {
 			world.node.value = 2;
 			world.near.changed(KEY);

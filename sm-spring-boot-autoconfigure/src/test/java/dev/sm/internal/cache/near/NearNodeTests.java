@@ -62,7 +62,7 @@ class NearNodeTests {
 	}
 
 	@Test
-	void whatTheNodeTellsIsForgotten() {
+	void whatTheNodeReportsIsForgotten() {
 		read("k");
 		this.node.values.put("k", "2");
 		this.node.tracking.changed(bytes("k"));
@@ -70,7 +70,7 @@ class NearNodeTests {
 	}
 
 	@Test
-	void aChangeThatIsToldBeforeTheAnswerIsSeenKeepsItOut() {
+	void aChangeThatIsReportedBeforeTheResultIsSeenKeepsItOut() {
 		CompletableFuture<String> reading = this.node.held(() -> get("k"));
 		this.node.values.put("k", "2");
 		this.node.tracking.changed(bytes("k"));
@@ -89,7 +89,7 @@ class NearNodeTests {
 	}
 
 	@Test
-	void aWriteIsForgottenBeforeItIsAnswered() {
+	void aWriteIsForgottenBeforeItGetsAResponse() {
 		CompletableFuture<Boolean> written = this.node
 			.held(() -> this.near.execute(NodeCommand.Put.of(bytes("k"), bytes("2"))).toCompletableFuture());
 		// the node has executed the write only when it answers
@@ -115,7 +115,7 @@ class NearNodeTests {
 	}
 
 	@Test
-	void anAnswerOfALostConnectionIsNotKept() {
+	void aResponseOfALostConnectionIsNotKept() {
 		CompletableFuture<String> reading = this.node.held(() -> get("k"));
 		this.node.tracking.onDisconnected();
 		this.node.tracking.onConnected();

@@ -21,13 +21,13 @@ class CacheListenerTests {
 
 	private final AtomicLong clock = new AtomicLong();
 
-	private final List<String> told = new CopyOnWriteArrayList<>();
+	private final List<String> reported = new CopyOnWriteArrayList<>();
 
 	private final ScriptedNodes nodes = new ScriptedNodes();
 
 	private final Pools pools = TestPools.builder(this.nodes)
 		.pools(List.of(ScriptedNodes.settings(1, 2_000)))
-		.listener((pool, node, operation, outcome, nanos) -> this.told
+		.listener((pool, node, operation, outcome, nanos) -> this.reported
 			.add(pool + " " + node + " " + operation + " " + outcome + " " + nanos))
 		.clock(this.clock::get)
 		.build();
@@ -40,7 +40,7 @@ class CacheListenerTests {
 	}
 
 	@Test
-	void everyCommandIsTold() {
+	void everyCommandIsReported() {
 		this.nodes.script("n1", (command) -> {
 			this.clock.addAndGet(5);
 			return null;
@@ -48,11 +48,12 @@ class CacheListenerTests {
 		this.template.set("k", "v");
 		this.template.async().get("k", String.class).join();
 		this.template.multiGet(List.of("a", "b"), String.class);
-		assertThat(this.told).containsExactly("p n1 set SUCCESS 5", "p n1 get SUCCESS 5", "p n1 multiGet SUCCESS 5");
+		assertThat(this.reported).containsExactly("p n1 set SUCCESS 5", "p n1 get SUCCESS 5",
+				"p n1 multiGet SUCCESS 5");
 	}
 
 	@Test
-	void outcomesAreToldApart() {
+	void outcomesAreDistinguished() {
 		this.template.set("k", "x");
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.template.increment("k", 1));
 		this.template.fencedBy(new FencedOperationsTests.TestShard(2)).set("k", "v");
@@ -60,7 +61,7 @@ class CacheListenerTests {
 			.isThrownBy(() -> this.template.fencedBy(new FencedOperationsTests.TestShard(1)).set("k", "v"));
 		this.nodes.down("n1");
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.template.delete("k"));
-		assertThat(this.told).containsExactly("p n1 set SUCCESS 0", "p n1 increment ERROR 0", "p n1 set SUCCESS 0",
+		assertThat(this.reported).containsExactly("p n1 set SUCCESS 0", "p n1 increment ERROR 0", "p n1 set SUCCESS 0",
 				"p n1 set STALE_EPOCH 0", "p n1 delete UNAVAILABLE 0");
 	}
 

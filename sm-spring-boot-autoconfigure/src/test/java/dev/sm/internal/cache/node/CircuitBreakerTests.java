@@ -27,7 +27,7 @@ class CircuitBreakerTests {
 	void opensAfterSoManyFailuresInARow() {
 		assertThat(this.circuit.failed(0)).isFalse();
 		assertThat(this.circuit.failed(0)).isFalse();
-		this.circuit.answered();
+		this.circuit.onSuccess();
 		assertThat(this.circuit.failed(0)).isFalse();
 		assertThat(this.circuit.failed(0)).isFalse();
 		assertThat(this.circuit.state()).isEqualTo(State.CLOSED);
@@ -37,13 +37,13 @@ class CircuitBreakerTests {
 	}
 
 	@Test
-	void probesAfterThePauseAndClosesWhenAnswered() {
+	void probesAfterThePauseAndClosesWhenItSucceeds() {
 		open(0);
 		assertThat(this.circuit.wakeUpAt()).isEqualTo(100 * MS);
 		assertThat(this.circuit.tick(99 * MS)).isFalse();
 		assertThat(this.circuit.tick(100 * MS)).isTrue();
 		assertThat(this.circuit.tick(100 * MS)).as("one probe at a time").isFalse();
-		this.circuit.answered();
+		this.circuit.onSuccess();
 		assertThat(this.circuit.state()).as("a late answer proves nothing").isEqualTo(State.HALF_OPEN);
 		this.circuit.probed(true, 101 * MS);
 		assertThat(this.circuit.state()).isEqualTo(State.CLOSED);
@@ -88,14 +88,14 @@ class CircuitBreakerTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4 })
-	void neverStaysOpenOnceProbesAreAnswered(long seed) {
+	void neverStaysOpenOnceProbesSucceed(long seed) {
 		Random random = new Random(seed);
 		long now = 0;
 		for (int i = 0; i < 2_000; i++) {
 			now += random.nextInt(50) * MS;
 			switch (random.nextInt(4)) {
 				case 0 -> this.circuit.failed(now);
-				case 1 -> this.circuit.answered();
+				case 1 -> this.circuit.onSuccess();
 				case 2 -> this.circuit.tick(now);
 				default -> this.circuit.probed(random.nextInt(4) == 0, now);
 			}

@@ -80,7 +80,7 @@ class FailoverPoolTests {
 	}
 
 	@Test
-	void nodeThatAnswersAgainHasNothingOld() {
+	void nodeThatRespondsAgainHasNothingOld() {
 		ShardedTemplate template = open(TTL, UnaryOperator.identity()).get("p");
 		String written = TestPools.keyOn(template, "n1", 0);
 		String deleted = TestPools.keyOn(template, "n1", 1);
@@ -133,7 +133,7 @@ class FailoverPoolTests {
 	}
 
 	@Test
-	void whatOnlyTheNodeCanTellIsRefused() {
+	void whatOnlyTheNodeCanDecideIsRefused() {
 		ShardedTemplate template = open(TTL, UnaryOperator.identity()).get("p");
 		String mine = TestPools.keyOn(template, "n1");
 		template.set(mine, 5);

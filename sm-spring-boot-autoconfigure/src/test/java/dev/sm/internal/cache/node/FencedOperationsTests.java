@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The verbs under an ownership.
+ * The operations under an ownership.
  */
 public class FencedOperationsTests {
 
@@ -55,7 +55,7 @@ public class FencedOperationsTests {
 	}
 
 	@Test
-	void nodeIsToldBeforeItIsFirstUsedAndOnce() {
+	void nodeIsNotifiedBeforeItIsFirstUsedAndOnce() {
 		ShardedOperations owner = this.template.fencedBy(new TestShard(7));
 		String key = TestPools.keyOn(this.template, "n1");
 		owner.get(key, String.class);
@@ -67,7 +67,7 @@ public class FencedOperationsTests {
 	}
 
 	@Test
-	void readsTellTheNodesToo() {
+	void readsNotifyTheNodesToo() {
 		String first = TestPools.keyOn(this.template, "n1");
 		String second = TestPools.keyOn(this.template, "n2");
 		this.template.fencedBy(new TestShard(7)).multiGet(List.of(first, second), String.class);
@@ -95,7 +95,7 @@ public class FencedOperationsTests {
 	}
 
 	@Test
-	void multiSetTellsStaleKeys() {
+	void multiSetReportsStaleKeys() {
 		ShardedOperations old = this.template.fencedBy(new TestShard(7));
 		old.set("k", "old");
 		this.template.fencedBy(new TestShard(8)).get("k", String.class);
@@ -104,7 +104,7 @@ public class FencedOperationsTests {
 	}
 
 	@Test
-	void failedTellingIsTriedAgain() {
+	void failedReportingIsTriedAgain() {
 		this.nodes.script("n1", (command) -> (command instanceof NodeCommand.RaiseFence)
 				? CompletableFuture.failedFuture(new NodeUnavailableException("away", null)) : null);
 		String key = TestPools.keyOn(this.template, "n1");

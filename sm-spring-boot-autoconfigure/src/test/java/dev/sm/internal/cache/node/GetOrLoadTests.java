@@ -197,7 +197,7 @@ class GetOrLoadTests {
 	}
 
 	@Test
-	void loaderThatLoadsItsOwnKeyIsToldSo() {
+	void loaderThatLoadsItsOwnKeyIsInformed() {
 		assertThatExceptionOfType(CacheLoadException.class)
 			.isThrownBy(() -> this.template.getOrLoad("k", String.class, TTL,
 					() -> this.template.getOrLoad("k", String.class, TTL, this::count)))

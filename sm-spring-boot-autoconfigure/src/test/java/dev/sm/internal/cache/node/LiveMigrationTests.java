@@ -99,7 +99,7 @@ class LiveMigrationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "memory", "redis" })
-	void verbsWorkWhileKeysMove(String kind) {
+	void operationsWorkWhileKeysMove(String kind) {
 		Pools first = open(kind, UnaryOperator.identity());
 		Pools second = open(kind, UnaryOperator.identity());
 		fill(first.get("p"), 1000);

@@ -93,7 +93,7 @@ class MigrationRightsTests {
 	}
 
 	@Test
-	void whoMayNotEndConnectionsIsToldSoBeforeAnythingBegins() {
+	void whoMayNotEndConnectionsIsInformedBeforeAnythingBegins() {
 		allow(RIGHTS);
 		server.execute("ACL", "SETUSER", "app", "-client|kill");
 		Pools pools = open(MigrationFence.CONNECTION);

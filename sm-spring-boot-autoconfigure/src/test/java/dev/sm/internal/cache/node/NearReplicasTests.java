@@ -62,7 +62,7 @@ class NearReplicasTests {
 	}
 
 	@Test
-	void answersFromMemoryUntilTheNodeTells() {
+	void servesFromMemoryUntilTheNodeReports() {
 		this.writer.set("k", "1");
 		assertThat(get()).isEqualTo("1");
 		assertThat(get()).isEqualTo("1");
@@ -85,7 +85,7 @@ class NearReplicasTests {
 	}
 
 	@Test
-	void ownWritesAreSeenAtOnceThoughTheNodesDoNotTell() {
+	void ownWritesAreSeenAtOnceThoughTheNodesDoNotReport() {
 		this.nodes.silent.addAll(List.of("n1", "n2", "n3"));
 		for (int i = 0; i < 20; i++) {
 			this.reader.set("k", "v" + i);
@@ -98,7 +98,7 @@ class NearReplicasTests {
 	}
 
 	@Test
-	void aLostConnectionTakesWhatThatNodeHasTold() {
+	void aLostConnectionTakesWhatThatNodeHasReported() {
 		this.writer.set("k", "1");
 		get();
 		this.nodes.silent.add(this.first);

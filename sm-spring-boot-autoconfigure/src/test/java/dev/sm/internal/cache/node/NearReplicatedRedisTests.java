@@ -69,7 +69,7 @@ class NearReplicatedRedisTests {
 	}
 
 	@Test
-	void othersWritesAreToldByTheNodeThatWasRead() {
+	void othersWritesAreReportedByTheNodeThatWasRead() {
 		ShardedTemplate writer = writer(Write.ALL);
 		ShardedTemplate reader = reader(Write.ALL, Duration.ofMinutes(1));
 		for (int i = 0; i < 5; i++) {

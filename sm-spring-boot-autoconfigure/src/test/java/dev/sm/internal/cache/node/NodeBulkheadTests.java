@@ -65,7 +65,7 @@ class NodeBulkheadTests {
 	}
 
 	@Test
-	void nodeThatIsDownIsNotAskedUntilItAnswersAProbe() {
+	void nodeThatIsDownIsNotAskedUntilItRespondsAProbe() {
 		this.nodes.down("n2");
 		fail(3);
 		int sent = this.nodes.sent().size();
@@ -102,7 +102,7 @@ class NodeBulkheadTests {
 	}
 
 	@Test
-	void answersThatSayNoDoNotOpen() {
+	void responsesThatSayNoDoNotOpen() {
 		this.template.set(this.key, "x");
 		for (int i = 0; i < 10; i++) {
 			assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.template.increment(this.key, 1));
@@ -135,7 +135,7 @@ class NodeBulkheadTests {
 	}
 
 	@Test
-	void crowdIsBorneWhileTheNodeAnswersAndTurnedAwayWhileItIsSlow() {
+	void crowdIsBorneWhileTheNodeRespondsAndTurnedAwayWhileItIsSlow() {
 		AtomicLong clock = new AtomicLong();
 		NodeBulkhead health = new NodeBulkhead(new HealthSettings(5, Duration.ofSeconds(1), Duration.ofSeconds(1), 64),
 				2 * SECOND, clock::get);

@@ -41,7 +41,7 @@ class PoolFailuresTests {
 	}
 
 	@Test
-	void nodeThatIsDownFailsItsKeysAndTellsPoolNodeAndKey() {
+	void nodeThatIsDownFailsItsKeysAndReportsPoolNodeAndKey() {
 		String key = TestPools.keyOn(this.template, "n2");
 		this.nodes.down("n2");
 		assertThatExceptionOfType(DataAccessResourceFailureException.class)
@@ -58,7 +58,7 @@ class PoolFailuresTests {
 	}
 
 	@Test
-	void multiGetCarriesWhatTheOthersAnswered() {
+	void multiGetCarriesWhatTheOthersResponded() {
 		Map<String, String> values = threeKeys();
 		this.template.multiSet(values, null);
 		this.nodes.down("n2");
@@ -85,7 +85,7 @@ class PoolFailuresTests {
 	}
 
 	@Test
-	void multiVerbsGoToAllNodesAtOnceAndWaitForTheSlowestOnly() {
+	void multiOperationsGoToAllNodesAtOnceAndWaitForTheSlowestOnly() {
 		this.nodes.hang("n1");
 		this.nodes.hang("n2");
 		long started = System.nanoTime();
@@ -105,7 +105,7 @@ class PoolFailuresTests {
 	}
 
 	@Test
-	void futureEndsWithThePoolsTimeoutAndAsTheWaitingVerbWould() {
+	void futureEndsWithThePoolsTimeoutAndAsTheWaitingOperationWould() {
 		this.nodes.hang("n2");
 		CompletableFuture<String> future = this.template.async().get(keyOn("n2"), String.class);
 		CompletableFuture<Throwable> seen = new CompletableFuture<>();
@@ -114,7 +114,7 @@ class PoolFailuresTests {
 	}
 
 	@Test
-	void futureOfSeveralNodesEndsWithWhatTheOthersAnswered() {
+	void futureOfSeveralNodesEndsWithWhatTheOthersResponded() {
 		this.template.multiSet(threeKeys(), null);
 		this.nodes.hang("n2");
 		CompletableFuture<Map<String, String>> future = this.template.async()
@@ -139,7 +139,7 @@ class PoolFailuresTests {
 	}
 
 	@Test
-	void answerThatComesTooLateIsForgotten() {
+	void responseThatComesTooLateIsForgotten() {
 		CompletableFuture<Object> late = new CompletableFuture<>();
 		this.nodes.script("n1", (command) -> late);
 		CompletableFuture<String> future = this.template.async().get(keyOn("n1"), String.class);
@@ -149,7 +149,7 @@ class PoolFailuresTests {
 	}
 
 	@Test
-	void descriptionTellsWhoAnsweredLast() {
+	void descriptionReportsWhoRespondedLast() {
 		this.nodes.down("n2");
 		assertThatExceptionOfType(DataAccessResourceFailureException.class)
 			.isThrownBy(() -> this.template.get(keyOn("n2"), String.class));

@@ -58,7 +58,7 @@ class PoolsTests {
 	}
 
 	@Test
-	void nodesThatDoNotAnswerDoNotDelayTheStart() {
+	void nodesThatDoNotRespondDoNotDelayTheStart() {
 		ScriptedNodes nodes = new ScriptedNodes();
 		nodes.hang("n1");
 		try (Pools pools = TestPools.open(ScriptedNodes.settings(1, 60_000), nodes)) {
@@ -68,14 +68,14 @@ class PoolsTests {
 	}
 
 	@Test
-	void warmingUpIsNotToldAsAnOperation() {
-		List<String> told = new CopyOnWriteArrayList<>();
+	void warmingUpIsNotReportedAsAnOperation() {
+		List<String> reported = new CopyOnWriteArrayList<>();
 		SwitchedNodes nodes = new SwitchedNodes();
-		try (Pools pools = nodes.open((pool, node, operation, outcome, nanos) -> told.add(operation),
+		try (Pools pools = nodes.open((pool, node, operation, outcome, nanos) -> reported.add(operation),
 				TestPools.settings(List.of("switched:"), (pool) -> pool))) {
 			pools.get("p").get("k", String.class);
 		}
-		assertThat(told).containsExactly("get");
+		assertThat(reported).containsExactly("get");
 	}
 
 	@Test
@@ -94,7 +94,7 @@ class PoolsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "user:secret@host", "localhost", ":x", "1x:y" })
-	void urlWithoutSchemeIsRefusedWithoutTellingIt(String url) {
+	void urlWithoutSchemeIsRefusedWithoutReportingIt(String url) {
 		assertThatExceptionOfType(InvalidPoolException.class)
 			.isThrownBy(() -> TestPools.open(TestPools.settings(List.of(url), (pool) -> pool)))
 			.withMessageContaining("'n1' has no scheme")
@@ -211,7 +211,7 @@ class PoolsTests {
 	}
 
 	@Test
-	void settingsTellNoSecret() {
+	void settingsReportNoSecret() {
 		NodeSettings node = new NodeSettings("n1", "redis://user:hidden@host", 100, null, null, "user", "hidden", null,
 				null, List.of());
 		PoolSettings settings = PoolSettingsBuilder.named("p").node(node).build();

@@ -123,7 +123,7 @@ class RedisFailoverPoolTests {
 			assertThat(Long.parseLong(left.substring(1))).isBetween(1L, FAILOVER_TTL.toMillis());
 			assertThat(this.spare.execute("EXISTS", "p/" + others.get(i))).isEqualTo(":0");
 		}
-		assertThat(this.living.execute("DBSIZE")).as("no key has moved to the living").isEqualTo(":" + KEYS);
+		assertThat(RedisServers.values(this.living)).as("no key has moved to the living").isEqualTo(KEYS);
 		assertThat(this.template.describe().unserved()).isZero();
 
 		this.victim.restart();
@@ -132,9 +132,9 @@ class RedisFailoverPoolTests {
 			assertThat(this.template.get(key, String.class)).as("neither what was before nor what stood in").isNull();
 		}
 		mine.forEach((key) -> this.template.set(key, "again"));
-		assertThat(this.victim.execute("DBSIZE")).isEqualTo(":" + KEYS);
+		assertThat(RedisServers.values(this.victim)).isEqualTo(KEYS);
 		assertThat(this.template.multiGet(mine, String.class).values()).hasSize(KEYS).containsOnly("again");
-		await().atMost(Duration.ofSeconds(30)).until(() -> this.spare.execute("DBSIZE").equals(":0"));
+		await().atMost(Duration.ofSeconds(30)).until(() -> RedisServers.values(this.spare) == 0);
 	}
 
 	/** With many threads, those that are under way when it dies may fail too. */
@@ -171,7 +171,7 @@ class RedisFailoverPoolTests {
 					.matches(RedisCondition.OOM::said);
 				assertThat(this.template.get(key, String.class)).isEqualTo("before");
 			}
-			assertThat(this.spare.execute("DBSIZE")).isEqualTo(":0");
+			assertThat(RedisServers.values(this.spare)).isZero();
 		}
 		finally {
 			RedisCondition.OOM.end(this.victim);

@@ -147,7 +147,7 @@ class RedisRefusalsTests {
 	}
 
 	@Test
-	void userWithoutARightIsToldWhichOne() {
+	void userWithoutARightLearnsWhichOne() {
 		servers.get(0).execute("ACL", "SETUSER", "limited", "on", ">secret", "~*", "&*", "+@all", "-set", "-ping");
 		this.template = open(List.of(servers.get(0).url().replace("//", "//limited:secret@")));
 		await().ignoreExceptionsInstanceOf(DataAccessResourceFailureException.class).untilAsserted(() -> {

@@ -66,6 +66,15 @@ public final class RedisServers implements BeforeAllCallback, BeforeEachCallback
 		return pools;
 	}
 
+	/**
+	 * Counts the keys of a server, without the record that each pool keeps on its nodes.
+	 */
+	public static int values(RedisServerFixture server) {
+		return Integer
+			.parseInt(server.execute("EVAL", "return redis.call('DBSIZE') - redis.call('EXISTS', 'sm:node')", "0")
+				.substring(1));
+	}
+
 	public static PoolsBuilder builder() {
 		return TestPools.builder(new RedisNodeFactory()).near(CaffeineNearCaching::new);
 	}

@@ -51,7 +51,7 @@ class RedisShardedTemplateTests extends ShardedTemplateContractTests {
 		for (int i = 0; i < 20; i++) {
 			template().set("{user1}." + i, i);
 		}
-		assertThat(server("{user1}.0").execute("DBSIZE")).isEqualTo(":20");
+		assertThat(RedisServers.values(server("{user1}.0"))).isEqualTo(20);
 	}
 
 	private static RedisServerFixture server(ShardedTemplate template, String key) {

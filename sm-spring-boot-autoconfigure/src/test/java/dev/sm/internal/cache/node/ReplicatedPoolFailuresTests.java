@@ -78,7 +78,7 @@ class ReplicatedPoolFailuresTests {
 	}
 
 	@Test
-	void readsGoToTheZoneOfThisInstanceWhileItAnswers() {
+	void readsGoToTheZoneOfThisInstanceWhileItResponds() {
 		PoolSettingsBuilder settings = PoolSettingsBuilder.named("p")
 			.type(PoolSettings.Type.REPLICATED)
 			.timeout(Duration.ofSeconds(2))

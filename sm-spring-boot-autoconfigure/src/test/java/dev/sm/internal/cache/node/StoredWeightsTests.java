@@ -94,14 +94,14 @@ class StoredWeightsTests {
 	void storeThatRefusesFailsTheStartInTime() {
 		this.store.failures.set(Integer.MAX_VALUE);
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> open(1, 3, OnChange.KEEP, SHORT))
-			.withMessageContainingAll("'p'", "500ms", "store is away");
+			.withMessageContainingAll("weights of pools", "500 ms", "store is away");
 	}
 
 	@Test
 	void storeThatIsSilentFailsTheStartInTime() {
 		this.store.silent = true;
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> open(1, 3, OnChange.KEEP, SHORT))
-			.withMessageContainingAll("'p'", "500ms");
+			.withMessageContainingAll("weights of pools", "500 ms");
 	}
 
 	private static String stable(int first, int second) {
@@ -113,13 +113,13 @@ class StoredWeightsTests {
 		return open(first, second, onChange, Duration.ofSeconds(30));
 	}
 
-	private Pools open(int first, int second, OnChange onChange, Duration patience) {
+	private Pools open(int first, int second, OnChange onChange, Duration timeout) {
 		PoolSettings settings = PoolSettingsBuilder.named("p")
 			.onChange(onChange)
 			.node(NodeSettingsBuilder.of("n1", "memory:", first))
 			.node(NodeSettingsBuilder.of("n2", "memory:", second))
 			.build();
-		return TestPools.builder().pools(List.of(settings)).coordinationStore(this.store, "/sm", patience).build();
+		return TestPools.builder().pools(List.of(settings)).coordinationStore(this.store, "/sm", timeout).build();
 	}
 
 	/** Keys that fail, or change behind one's back, when told. */

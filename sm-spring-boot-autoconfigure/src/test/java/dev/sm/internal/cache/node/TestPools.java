@@ -48,7 +48,7 @@ public final class TestPools {
 	}
 
 	/** Never keeps operations from a node. */
-	public static NodeBulkhead patientHealth() {
+	public static NodeBulkhead permissiveBulkhead() {
 		return new NodeBulkhead(
 				new HealthSettings(Integer.MAX_VALUE, Duration.ofDays(1), Duration.ofDays(1), Integer.MAX_VALUE),
 				Long.MAX_VALUE, () -> 0);

@@ -79,34 +79,34 @@ class LoadRaceTests {
 	}
 
 	@Test
-	void aNodeIsToldOnceOfAnOwnershipAndBeforeAnybodyGoesOn() {
+	void aNodeIsNotifiedOnceOfAnOwnershipAndBeforeAnybodyGoesOn() {
 		Races.holds("raised fences", () -> {
 			KnownFences fences = new KnownFences();
-			AtomicInteger told = new AtomicInteger();
+			AtomicInteger reported = new AtomicInteger();
 			Runnable writer = () -> {
 				CompletableFuture<Boolean> answer = fences.ensure(new Fence("s", 7), (fence) -> {
-					told.incrementAndGet();
+					reported.incrementAndGet();
 					return CompletableFuture.completedFuture(true);
 				});
 				if (answer != null) {
 					answer.join();
 				}
-				Races.require(told.get() == 1, "told once, and before");
+				Races.require(reported.get() == 1, "told once, and before");
 			};
 			Races.atOnce(writer, writer);
 		});
 	}
 
 	@Test
-	void oneThatGoesOnBeforeTheNodeHasAnsweredIsCaught() {
+	void oneThatGoesOnBeforeTheNodeHasRespondedIsCaught() {
 		Races.breaks("raised fences, noted first", () -> {
 			ConcurrentHashMap<String, Long> noted = new ConcurrentHashMap<>();
-			AtomicInteger told = new AtomicInteger();
+			AtomicInteger reported = new AtomicInteger();
 			Runnable writer = () -> {
 				if (noted.putIfAbsent("s", 7L) == null) {
-					told.incrementAndGet();
+					reported.incrementAndGet();
 				}
-				Races.require(told.get() == 1, "told once, and before");
+				Races.require(reported.get() == 1, "told once, and before");
 			};
 			Races.atOnce(writer, writer);
 		});

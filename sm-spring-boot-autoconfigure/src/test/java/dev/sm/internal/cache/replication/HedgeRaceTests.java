@@ -73,7 +73,7 @@ class HedgeRaceTests {
 	}
 
 	@Test
-	void everyReadIsAnsweredOnceAndAsksNoNodeTwice() {
+	void everyReadGetsAResponseOnceAndAsksNoNodeTwice() {
 		ExecutorService answering = Executors.newFixedThreadPool(3);
 		Set<String> asked = ConcurrentHashMap.newKeySet();
 		AtomicInteger twice = new AtomicInteger();

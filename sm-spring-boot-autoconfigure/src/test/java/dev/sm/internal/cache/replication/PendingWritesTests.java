@@ -48,7 +48,7 @@ class PendingWritesTests {
 	}
 
 	@Test
-	void laterWriteMakesUpForAnEarlierOneWhicheverIsAnsweredFirst() {
+	void laterWriteMakesUpForAnEarlierOneWhicheverGetsAResponseFirst() {
 		long first = this.writes.begun(KEY);
 		long second = this.writes.begun(KEY);
 		this.writes.ended(KEY, second, true);

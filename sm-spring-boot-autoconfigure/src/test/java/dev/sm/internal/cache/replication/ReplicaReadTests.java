@@ -21,10 +21,10 @@ class ReplicaReadTests {
 	private static final int[] ONE = { 0 };
 
 	@Test
-	void oneNodeIsAskedAndItsValueIsTheAnswer() {
+	void oneNodeIsAskedAndItsValueIsTheResult() {
 		ReplicaRead read = new ReplicaRead(3, 0, 1, 2, true);
 		assertThat(read.start()).containsExactly(0);
-		assertThat(read.answered(0, ONE, List.of(VALUE))).isEmpty();
+		assertThat(read.onResponse(0, ONE, List.of(VALUE))).isEmpty();
 		assertThat(read.done()).isTrue();
 		assertThat(read.known()).isTrue();
 		assertThat(read.values()).containsExactly(VALUE);
@@ -40,7 +40,7 @@ class ReplicaReadTests {
 		assertThat(read.canHedge()).isFalse();
 		assertThat(read.failed()).isEmpty();
 		assertThat(read.done()).isFalse();
-		read.answered(2, ONE, List.of(VALUE));
+		read.onResponse(2, ONE, List.of(VALUE));
 		assertThat(read.done()).isTrue();
 	}
 
@@ -48,43 +48,43 @@ class ReplicaReadTests {
 	void missAsksAllOthersAndTheNodeThatLacksItIsRepaired() {
 		ReplicaRead read = new ReplicaRead(3, 0, 1, 2, true);
 		read.start();
-		assertThat(read.answered(0, ONE, Arrays.asList((byte[]) null))).containsExactly(1, 2);
-		read.answered(2, ONE, List.of(VALUE));
+		assertThat(read.onResponse(0, ONE, Arrays.asList((byte[]) null))).containsExactly(1, 2);
+		read.onResponse(2, ONE, List.of(VALUE));
 		assertThat(read.done()).isTrue();
 		assertThat(read.repairs()).containsExactly(new ReplicaRead.Miss(0, 0));
 	}
 
 	@Test
-	void missIsTheAnswerOnceEnoughNodesLackIt() {
+	void missIsTheResultOnceEnoughNodesLackIt() {
 		ReplicaRead read = new ReplicaRead(3, 0, 1, 2, true);
 		read.start();
-		read.answered(0, ONE, Arrays.asList((byte[]) null));
+		read.onResponse(0, ONE, Arrays.asList((byte[]) null));
 		read.failed();
 		assertThat(read.known()).isFalse();
 		assertThat(read.done()).isFalse();
-		read.answered(2, ONE, Arrays.asList((byte[]) null));
+		read.onResponse(2, ONE, Arrays.asList((byte[]) null));
 		assertThat(read.done()).isTrue();
 		assertThat(read.known()).isTrue();
 	}
 
 	@Test
-	void missOfOneNodeIsTheAnswerByChoice() {
+	void missOfOneNodeIsTheResultByChoice() {
 		ReplicaRead read = new ReplicaRead(3, 0, 1, 2, false);
 		read.start();
-		assertThat(read.answered(0, ONE, Arrays.asList((byte[]) null))).isEmpty();
+		assertThat(read.onResponse(0, ONE, Arrays.asList((byte[]) null))).isEmpty();
 		assertThat(read.done()).isTrue();
 		assertThat(read.known()).isTrue();
 	}
 
 	@Test
-	void nodesInReserveAreAskedOneByOneWhenTheOthersCannotTell() {
+	void nodesInReserveAreAskedOneByOneWhenTheOthersCannotDecide() {
 		ReplicaRead read = new ReplicaRead(1, 2, 1, 2, true);
 		assertThat(read.start()).containsExactly(0);
 		assertThat(read.slow()).as("for speed they are not").isEmpty();
-		assertThat(read.answered(0, ONE, Arrays.asList((byte[]) null))).containsExactly(1);
+		assertThat(read.onResponse(0, ONE, Arrays.asList((byte[]) null))).containsExactly(1);
 		assertThat(read.done()).isFalse();
 		assertThat(read.failed()).containsExactly(2);
-		assertThat(read.answered(2, ONE, Arrays.asList((byte[]) null))).isEmpty();
+		assertThat(read.onResponse(2, ONE, Arrays.asList((byte[]) null))).isEmpty();
 		assertThat(read.done()).isTrue();
 		assertThat(read.known()).isTrue();
 	}
@@ -93,7 +93,7 @@ class ReplicaReadTests {
 	void nodesInReserveAreNotAskedForWhatIsKnown() {
 		ReplicaRead read = new ReplicaRead(2, 1, 1, 1, true);
 		read.start();
-		assertThat(read.answered(0, ONE, Arrays.asList((byte[]) null))).containsExactly(1);
+		assertThat(read.onResponse(0, ONE, Arrays.asList((byte[]) null))).containsExactly(1);
 		assertThat(read.failed()).isEmpty();
 		assertThat(read.done()).isTrue();
 		assertThat(read.known()).isTrue();
@@ -104,9 +104,9 @@ class ReplicaReadTests {
 		ReplicaRead read = new ReplicaRead(3, 0, 1, 2, true);
 		read.start();
 		assertThat(read.late()).containsExactly(1);
-		assertThat(read.answered(1, ONE, Arrays.asList((byte[]) null))).containsExactly(2);
+		assertThat(read.onResponse(1, ONE, Arrays.asList((byte[]) null))).containsExactly(2);
 		assertThat(read.done()).isFalse();
-		read.answered(2, ONE, Arrays.asList((byte[]) null));
+		read.onResponse(2, ONE, Arrays.asList((byte[]) null));
 		assertThat(read.done()).isTrue();
 		assertThat(read.known()).isTrue();
 	}
@@ -133,8 +133,8 @@ class ReplicaReadTests {
 					open.addAll(read.slow());
 				}
 				int node = open.remove(random.nextInt(open.size()));
-				open.addAll(
-						dead[node] ? read.failed() : read.answered(node, ONE, Arrays.asList(has[node] ? VALUE : null)));
+				open.addAll(dead[node] ? read.failed()
+						: read.onResponse(node, ONE, Arrays.asList(has[node] ? VALUE : null)));
 			}
 			assertThat(read.values().get(0) != null).as("seed " + seed + ", round " + round).isEqualTo(found);
 		}

@@ -11,12 +11,12 @@ class WriteQuorumTests {
 	private final WriteQuorum<Long> write = new WriteQuorum<>(3, 2);
 
 	@Test
-	void isDoneOnceAsManyNodesAsNeededHaveAnswered() {
-		this.write.answered(1L);
+	void isDoneOnceAsManyNodesAsNeededHaveResponded() {
+		this.write.onResponse(1L);
 		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.OPEN);
-		this.write.answered(2L);
+		this.write.onResponse(2L);
 		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.DONE);
-		assertThat(this.write.answer()).isEqualTo(2L);
+		assertThat(this.write.response()).isEqualTo(2L);
 		this.write.failed(FAILURE, true);
 		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.DONE);
 	}
@@ -28,13 +28,13 @@ class WriteQuorumTests {
 		this.write.failed(FAILURE, false);
 		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.FAILED);
 		assertThat(this.write.failure()).isSameAs(FAILURE);
-		this.write.answered(1L);
+		this.write.onResponse(1L);
 		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.FAILED);
 	}
 
 	@Test
 	void failsWithTheFirstFailureThatNoOtherNodeCanMakeUpFor() {
-		this.write.answered(1L);
+		this.write.onResponse(1L);
 		this.write.failed(FAILURE, true);
 		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.FAILED);
 	}

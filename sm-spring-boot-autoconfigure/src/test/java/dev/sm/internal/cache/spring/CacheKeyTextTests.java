@@ -72,7 +72,7 @@ class CacheKeyTextTests {
 	}
 
 	@Test
-	void refusesWhatCannotBeToldFromOthers() {
+	void refusesWhatCannotBeDistinguishedFromOthers() {
 		for (Object refused : List.of(new Customer("Aa"), Thread.currentThread(), new Object(), (Runnable) () -> {
 		})) {
 			for (Object key : List.of(refused, new SimpleKey(refused, 2026), List.of(refused), Map.of("a", refused),

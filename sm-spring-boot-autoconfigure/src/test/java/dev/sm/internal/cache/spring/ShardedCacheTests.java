@@ -241,7 +241,7 @@ class ShardedCacheTests {
 	}
 
 	@Test
-	void aThreadThatReadsAnswersNeverWaitsForOne() throws Exception {
+	void aThreadThatReadsResponsesNeverWaitsForOne() throws Exception {
 		BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 		Cache cache = ShardedCacheManager
 			.builder(this.pools::get,

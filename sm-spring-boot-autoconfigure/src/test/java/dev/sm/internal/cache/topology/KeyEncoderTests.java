@@ -48,7 +48,7 @@ class KeyEncoderTests {
 	}
 
 	@Test
-	void longKeyIsRefusedAndNotToldInFull() {
+	void longKeyIsRefusedAndNotReportedInFull() {
 		String longest = "x".repeat(KeyEncoder.MAX_BYTES - 4);
 		assertThat(this.keys.encode(longest)).hasSize(KeyEncoder.MAX_BYTES);
 		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode(longest + "x"))

@@ -14,30 +14,30 @@ import org.jspecify.annotations.Nullable;
  * Utility that merges the responses of several nodes into one result, or into one
  * exception with the partial result.
  */
-final class MultiAnswers {
+final class MultiResponses {
 
-	private MultiAnswers() {
+	private MultiResponses() {
 	}
 
 	/** Returns the values in the order of the requested keys. */
-	static <T> Map<String, T> values(String pool, List<String> asked, List<NodeAnswer<List<byte @Nullable []>>> answers,
-			BiFunction<String, byte[], T> decode) {
-		@Nullable Object[] found = new Object[asked.size()];
+	static <T> Map<String, T> values(String pool, List<String> keys,
+			List<NodeResponse<List<byte @Nullable []>>> responses, BiFunction<String, byte[], T> decode) {
+		@Nullable Object[] found = new Object[keys.size()];
 		Map<String, Throwable> failures = new LinkedHashMap<>();
-		for (NodeAnswer<List<byte @Nullable []>> answer : answers) {
-			List<byte @Nullable []> values = answer.answer();
+		for (NodeResponse<List<byte @Nullable []>> response : responses) {
+			List<byte @Nullable []> values = response.response();
 			if (values != null) {
-				place(values, answer.group(), found);
+				place(values, response.group(), found);
 			}
-			else if (answer.failure() != null) {
-				answer.group().keys().forEach((key) -> failures.put(key, answer.failure()));
+			else if (response.failure() != null) {
+				response.group().keys().forEach((key) -> failures.put(key, response.failure()));
 			}
 		}
-		Map<String, T> results = new LinkedHashMap<>(asked.size() * 2);
+		Map<String, T> results = new LinkedHashMap<>(keys.size() * 2);
 		for (int i = 0; i < found.length; i++) {
 			byte[] value = (byte[]) found[i];
-			if (value != null && !results.containsKey(asked.get(i))) {
-				decode(asked.get(i), value, decode, results, failures);
+			if (value != null && !results.containsKey(keys.get(i))) {
+				decode(keys.get(i), value, decode, results, failures);
 			}
 		}
 		if (!failures.isEmpty()) {
@@ -66,12 +66,12 @@ final class MultiAnswers {
 	 * Checks that no node failed.
 	 * @throws PartialResultException if one did
 	 */
-	static void check(Operation operation, String pool, List<? extends NodeAnswer<?>> answers) {
+	static void check(Operation operation, String pool, List<? extends NodeResponse<?>> responses) {
 		Map<String, Object> results = new LinkedHashMap<>();
 		Map<String, Throwable> failures = new LinkedHashMap<>();
-		for (NodeAnswer<?> answer : answers) {
-			Throwable failure = answer.failure();
-			for (String key : answer.group().keys()) {
+		for (NodeResponse<?> response : responses) {
+			Throwable failure = response.failure();
+			for (String key : response.group().keys()) {
 				if (failure != null) {
 					failures.put(key, failure);
 				}
@@ -85,10 +85,10 @@ final class MultiAnswers {
 		}
 	}
 
-	static long sum(List<NodeAnswer<Long>> answers) {
+	static long sum(List<NodeResponse<Long>> responses) {
 		long sum = 0;
-		for (NodeAnswer<Long> answer : answers) {
-			Long part = answer.answer();
+		for (NodeResponse<Long> response : responses) {
+			Long part = response.response();
 			sum += (part != null) ? part : 0;
 		}
 		return sum;

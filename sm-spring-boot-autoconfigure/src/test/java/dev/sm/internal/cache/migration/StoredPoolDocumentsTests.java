@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * The stored formats of a pool, byte for byte.
  */
-class FormerPoolDocumentsTests {
+class StoredPoolDocumentsTests {
 
 	private final Map<String, String> former = read();
 
@@ -59,7 +59,7 @@ class FormerPoolDocumentsTests {
 	/** Each document is a line {@code # NAME} and the lines of its value. */
 	private static Map<String, String> read() {
 		Map<String, String> documents = new TreeMap<>();
-		try (InputStream in = FormerPoolDocumentsTests.class.getResourceAsStream("/former/pools.txt")) {
+		try (InputStream in = StoredPoolDocumentsTests.class.getResourceAsStream("/former/pools.txt")) {
 			String all = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
 			for (String document : all.substring(2).split("(?m)^# ")) {
 				String[] parts = document.split("\n", 2);

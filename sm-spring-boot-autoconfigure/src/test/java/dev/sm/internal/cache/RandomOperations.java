@@ -16,9 +16,9 @@ import dev.sm.cache.ShardedTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A seeded sequence of verbs, each compared with what a map answers.
+ * A seeded sequence of operations, each compared with what a map answers.
  */
-final class RandomVerbs {
+final class RandomOperations {
 
 	private static final Duration TTL = Duration.ofHours(1);
 
@@ -32,39 +32,39 @@ final class RandomVerbs {
 
 	private boolean copies;
 
-	RandomVerbs(ShardedTemplate template, long seed) {
+	RandomOperations(ShardedTemplate template, long seed) {
 		this.template = template;
 		this.seed = seed;
 		this.random = new Random(seed);
 	}
 
-	/** Leaves out the verbs that one place has to decide. */
-	RandomVerbs ofCopies() {
+	/** Leaves out the operations that one place has to decide. */
+	RandomOperations ofCopies() {
 		this.copies = true;
 		return this;
 	}
 
 	void run(int steps) {
 		for (int step = 0; step < steps; step++) {
-			step(verb(), "seed " + this.seed + ", step " + step);
+			step(operation(), "seed " + this.seed + ", step " + step);
 		}
 		try (Stream<String> keys = this.template.scan(this.seed + ":")) {
 			assertThat(keys.collect(Collectors.toSet())).as("scan of seed " + this.seed).isEqualTo(this.model.keySet());
 		}
 	}
 
-	private int verb() {
-		int verb = this.random.nextInt(12);
-		return (this.copies && (verb == 4 || verb == 6 || verb == 7)) ? 3 : verb;
+	private int operation() {
+		int operation = this.random.nextInt(12);
+		return (this.copies && (operation == 4 || operation == 6 || operation == 7)) ? 3 : operation;
 	}
 
-	private void step(int verb, String where) {
+	private void step(int operation, String where) {
 		String key = key();
 		int value = this.random.nextInt(1_000);
 		boolean async = this.random.nextBoolean();
 		ShardedOperations sync = this.template;
 		AsyncShardedOperations later = this.template.async();
-		switch (verb) {
+		switch (operation) {
 			case 0, 1, 2 ->
 				assertThat(async ? later.get(key, Integer.class).join() : sync.get(key, Integer.class)).as(where)
 					.isEqualTo(this.model.get(key));

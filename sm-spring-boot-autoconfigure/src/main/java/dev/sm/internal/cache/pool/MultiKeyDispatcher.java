@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 
 import dev.sm.internal.cache.command.KeyGroup;
 import dev.sm.internal.cache.command.MultiRequest;
-import dev.sm.internal.cache.command.NodeAnswer;
+import dev.sm.internal.cache.command.NodeResponse;
 import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.Topology;
@@ -20,78 +20,79 @@ import org.jspecify.annotations.Nullable;
  * Dispatcher of requests for several keys, which are sent to all nodes in parallel, for
  * blocking and asynchronous callers.
  */
-public final class MultiRunner {
+public final class MultiKeyDispatcher {
 
-	private final CommandDispatcher runner;
+	private final CommandDispatcher dispatcher;
 
-	MultiRunner(CommandDispatcher runner) {
-		this.runner = runner;
+	MultiKeyDispatcher(CommandDispatcher dispatcher) {
+		this.dispatcher = dispatcher;
 	}
 
 	/** Sends a request and waits for the responses of all nodes. */
 	public <R, T> T await(MultiRequest<R, T> request) {
 
 		Failures.checkMayWait(request.operation()::label);
-		long started = this.runner.clock();
+		long started = this.dispatcher.clock();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
 		List<MultiRequest.Part<R>> parts = send(request, sent);
 
-		List<NodeAnswer<R>> answers = new ArrayList<>(sent.size());
+		List<NodeResponse<R>> responses = new ArrayList<>(sent.size());
 		for (int i = 0; i < sent.size(); i++) {
-			answers.add(await(request, parts.get(i).group(), sent.get(i).future(), started));
+			responses.add(await(request, parts.get(i).group(), sent.get(i).future(), started));
 			sent.get(i).settle();
 		}
-		return request.merge().apply(answers);
+		return request.merge().apply(responses);
 	}
 
-	private <R> NodeAnswer<R> await(MultiRequest<R, ?> request, KeyGroup group, CompletableFuture<R> sent,
+	private <R> NodeResponse<R> await(MultiRequest<R, ?> request, KeyGroup group, CompletableFuture<R> sent,
 			long started) {
 		try {
-			long left = started + this.runner.timeout() - this.runner.clock();
-			return answered(request, group, sent.get(Math.max(0, left), TimeUnit.NANOSECONDS), null, started);
+			long left = started + this.dispatcher.timeout() - this.dispatcher.clock();
+			return onResponse(request, group, sent.get(Math.max(0, left), TimeUnit.NANOSECONDS), null, started);
 		}
 		catch (ExecutionException ex) {
-			return answered(request, group, null, ex, started);
+			return onResponse(request, group, null, ex, started);
 		}
 		catch (TimeoutException ex) {
 			return timedOut(request, group, started);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			return new NodeAnswer<>(group, null,
-					this.runner.failures().interrupted(request.what(group), group.node().id()));
+			return new NodeResponse<>(group, null,
+					this.dispatcher.failures().interrupted(request.what(group), group.node().id()));
 		}
 	}
 
 	/** Sends a request without waiting for the responses. */
 	public <R, T> CompletableFuture<T> async(MultiRequest<R, T> request) {
-		long started = this.runner.clock();
+		long started = this.dispatcher.clock();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
 		List<MultiRequest.Part<R>> parts = send(request, sent);
 		PendingMultiRequest<R, T> pending = new PendingMultiRequest<>(this, request, parts, started);
 		for (int i = 0; i < sent.size(); i++) {
 			int index = i;
 			InFlightRequest<R> part = sent.get(i);
-			part.future().whenComplete((answer, failure) -> {
+			part.future().whenComplete((response, failure) -> {
 				part.end();
-				pending.answered(index, answer, failure);
+				pending.onResponse(index, response, failure);
 			});
 		}
-		this.runner.track(pending);
+		this.dispatcher.track(pending);
 		return pending;
 	}
 
-	<R> NodeAnswer<R> answered(MultiRequest<R, ?> request, KeyGroup group, @Nullable R answer,
+	<R> NodeResponse<R> onResponse(MultiRequest<R, ?> request, KeyGroup group, @Nullable R response,
 			@Nullable Throwable failure, long started) {
 		PoolNode node = group.node();
-		this.runner.record(node, request.operation(), failure, started);
-		return new NodeAnswer<>(group, answer,
-				(failure != null) ? this.runner.failures().translate(request.what(group), node.id(), failure) : null);
+		this.dispatcher.record(node, request.operation(), failure, started);
+		return new NodeResponse<>(group, response, (failure != null)
+				? this.dispatcher.failures().translate(request.what(group), node.id(), failure) : null);
 	}
 
-	<R> NodeAnswer<R> timedOut(MultiRequest<R, ?> request, KeyGroup group, long started) {
-		this.runner.record(group.node(), request.operation(), new TimeoutException(), started);
-		return new NodeAnswer<>(group, null, this.runner.failures().timedOut(request.what(group), group.node().id()));
+	<R> NodeResponse<R> timedOut(MultiRequest<R, ?> request, KeyGroup group, long started) {
+		this.dispatcher.record(group.node(), request.operation(), new TimeoutException(), started);
+		return new NodeResponse<>(group, null,
+				this.dispatcher.failures().timedOut(request.what(group), group.node().id()));
 	}
 
 	/**
@@ -99,18 +100,18 @@ public final class MultiRunner {
 	 * check of deadlines.
 	 */
 	long deadline(long started) {
-		return this.runner.deadline(started);
+		return this.dispatcher.deadline(started);
 	}
 
 	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<InFlightRequest<R>> sent) {
-		TopologyHistory topologies = this.runner.topologies();
+		TopologyHistory topologies = this.dispatcher.topologies();
 		Topology topology = topologies.acquire();
 		try {
 			List<MultiRequest.Part<R>> parts = request.parts(topology, topologies.scripted(),
-					this.runner.replicas() != null);
+					this.dispatcher.replicas() != null);
 			for (MultiRequest.Part<R> part : parts) {
 				topology.inFlight().begin();
-				sent.add(this.runner.send(part.group().node(), part.group().placed(), request.operation(),
+				sent.add(this.dispatcher.send(part.group().node(), part.group().placed(), request.operation(),
 						part.command(), request.fence(), topology.inFlight()));
 			}
 			return parts;

@@ -1,0 +1,147 @@
+package dev.sm.internal.cache.migration;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.cache.topology.KeyMover;
+import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.session.EventLoop;
+import dev.sm.internal.coordination.session.MembershipListener;
+import dev.sm.internal.coordination.session.SessionDriver;
+import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.storage.ConnectionGuard;
+import dev.sm.storage.NodeRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The thread, the clock and the session with which all pools of an instance take part in
+ * migrations.
+ */
+public final class MigrationRuntime implements AutoCloseable {
+
+	private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+	private final EventLoop loop = new EventLoop("sm-pools");
+
+	private final String participantId;
+
+	private final String instanceId = UUID.randomUUID().toString().substring(0, 8);
+
+	private final SessionDriver sessions;
+
+	private final Map<String, MigrationParticipant> participants = new LinkedHashMap<>();
+
+	private final Map<String, Guard> guards = new LinkedHashMap<>();
+
+	public MigrationRuntime(CoordinationStore store, String participantId, Duration sessionTtl) {
+		this.participantId = participantId;
+		this.sessions = new SessionDriver(store, sessionTtl, this.loop);
+	}
+
+	/** Returns the name of this instance's connections to the nodes of a pool. */
+	public String connections(PoolNames names) {
+		return names.connections() + PoolNames.encode(this.participantId) + ":" + this.instanceId;
+	}
+
+	/**
+	 * Returns a connection guard, which rejects connections until its pool has a
+	 * participant.
+	 */
+	public Guard guard(PoolNames names) {
+		return new Guard(names.encoded(), connections(names));
+	}
+
+	public MigrationSupport support(PoolNames names, byte[] prefix, @Nullable Integer rate) {
+		KeyMover mover = new KeyMover(names.encoded(), this.instanceId);
+		KeyspaceScan scan = KeyspaceScan.of(names.encoded(), prefix, rate, this.loop::later);
+		return new MigrationSupport(names.encoded(), mover, scan, rate, this.loop, this.loop::later, this.loop::now);
+	}
+
+	public void add(String pool, MigrationParticipant participant, Guard guard) {
+		this.participants.put(pool, participant);
+		this.guards.put(pool, guard);
+		guard.participant = participant;
+	}
+
+	public void start() {
+		this.participants.values().forEach(MigrationParticipant::start);
+		this.sessions.addListener(new MembershipListener() {
+
+			@Override
+			public void began(SessionValidity session) {
+				MigrationRuntime.this.participants.values().forEach((participant) -> participant.began(session.id()));
+			}
+
+			@Override
+			public void ended(SessionValidity session, String reason) {
+				MigrationRuntime.this.participants.values().forEach(MigrationParticipant::ended);
+			}
+
+		});
+		this.sessions.start();
+	}
+
+	public @Nullable MigrationParticipant participant(String pool) {
+		return this.participants.get(pool);
+	}
+
+	public @Nullable Guard guardOf(String pool) {
+		return this.guards.get(pool);
+	}
+
+	/** Returns the time of day, for operators. */
+	public long timeOfDay() {
+		return System.currentTimeMillis();
+	}
+
+	@Override
+	public void close() {
+		this.loop.execute(() -> this.participants.values().forEach(MigrationParticipant::stop));
+		Futures.await(this.sessions.stop().toCompletableFuture(), CLOSE_TIMEOUT);
+		this.loop.close(CLOSE_TIMEOUT.toNanos());
+	}
+
+	/**
+	 * Guard of connections, which asks the pool's participant whether a connection may be
+	 * used.
+	 */
+	public static final class Guard implements ConnectionGuard {
+
+		private final String pool;
+
+		private final String name;
+
+		private volatile @Nullable MigrationParticipant participant;
+
+		private Guard(String pool, String name) {
+			this.pool = pool;
+			this.name = name;
+		}
+
+		@Override
+		public String pool() {
+			return this.pool;
+		}
+
+		@Override
+		public String connectionName() {
+			return this.name;
+		}
+
+		@Override
+		public CompletionStage<Void> admit(Optional<NodeRecord> record) {
+			MigrationParticipant current = this.participant;
+			return (current != null) ? current.admit(record)
+					: CompletableFuture.failedFuture(new IllegalStateException("the pool has not started"));
+		}
+
+	}
+
+}
