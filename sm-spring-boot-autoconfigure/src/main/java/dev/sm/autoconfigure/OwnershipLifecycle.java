@@ -74,7 +74,8 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 	public void start() {
 		super.start();
 		URI address = ParticipantAddress.of(this.properties.participant().address(), this.context.getEnvironment());
-		this.states.kept().possible(); // reports an invalid state store during the start
+		// reports an invalid state store during the start
+		this.states.repository().hasStore();
 		this.states.serveAt(StatesConfiguration.source(address, this.context));
 		this.states.offers()
 			.connect(this.runtime::stateSource, StatesConfiguration.usesWebServer(address, this.context));

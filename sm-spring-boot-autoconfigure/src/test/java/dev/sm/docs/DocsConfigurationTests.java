@@ -68,7 +68,7 @@ class DocsConfigurationTests {
 		JdbcDataSource database = new JdbcDataSource();
 		database.setURL("jdbc:h2:mem:states;DB_CLOSE_DELAY=-1");
 		with("state.yml").withBean(DataSource.class, () -> database)
-			.run((context) -> assertThat(context.getBean(ShardStates.class).kept().possible()).isTrue());
+			.run((context) -> assertThat(context.getBean(ShardStates.class).repository().hasStore()).isTrue());
 	}
 
 	@Test

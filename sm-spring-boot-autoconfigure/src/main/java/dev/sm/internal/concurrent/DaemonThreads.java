@@ -10,20 +10,12 @@ public final class DaemonThreads {
 	private DaemonThreads() {
 	}
 
-	/**
-	 * Returns a factory whose threads all have the same name.
-	 * @param name the name of the threads
-	 */
+	/** Returns a factory whose threads all have the same name. */
 	public static ThreadFactory named(String name) {
 		return (task) -> create(name, task);
 	}
 
-	/**
-	 * Creates a thread, which the caller starts.
-	 * @param name the name of the thread
-	 * @param task what the thread runs
-	 * @return the thread
-	 */
+	/** Creates a thread, which the caller starts. */
 	public static Thread create(String name, Runnable task) {
 		Thread thread = new Thread(task, name);
 		thread.setDaemon(true);

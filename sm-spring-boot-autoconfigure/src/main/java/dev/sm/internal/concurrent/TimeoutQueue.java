@@ -4,7 +4,7 @@ import java.util.Iterator;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Queue of operations with a deadline. Passive: the driver calls {@link #expire(long)}
+ * Queue of operations with a deadline. Passive: the scheduler calls {@link #expire(long)}
  * regularly. Adding needs no lock and no sorting, because most operations end long before
  * their deadline.
  */

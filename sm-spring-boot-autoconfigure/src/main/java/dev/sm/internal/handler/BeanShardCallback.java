@@ -36,7 +36,7 @@ final class BeanShardCallback implements ShardCallback {
 
 	private final ShardStates states;
 
-	private final Map<String, Life> lives = new ConcurrentHashMap<>();
+	private final Map<String, AddedShard> added = new ConcurrentHashMap<>();
 
 	BeanShardCallback(String service, String description, HandlerMethods methods, Supplier<Scheduling> scheduling,
 			ShardStates states) {
@@ -52,14 +52,14 @@ final class BeanShardCallback implements ShardCallback {
 	/** Opens no port for a handler whose state may never need one. */
 	@Override
 	public HandoffSupport handoffSupport() {
-		boolean offers = hasSnapshots() || this.stateMethods.leavesState() && this.states.offers().isListening();
+		boolean offers = hasSnapshots() || (this.stateMethods.leavesState() && this.states.offers().isListening());
 		return new HandoffSupport(this.stateMethods.takesState() || this.methods.containsKey(HandlerEvent.PREPARE),
 				offers ? this.states.offers().open(this.service, this::offer) : null);
 	}
 
 	private byte[] offer(String shardId, boolean download) throws Exception {
-		Life life = this.lives.get(shardId);
-		ShardSnapshots snapshots = (life != null) ? life.snapshots() : null;
+		AddedShard added = this.added.get(shardId);
+		ShardSnapshots snapshots = (added != null) ? added.snapshots() : null;
 		return (snapshots != null) ? snapshots.offer(download && this.stateMethods.isIncremental()) : new byte[0];
 	}
 
@@ -89,11 +89,12 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	@Override
-	public void add(Shard shard, byte @Nullable [] handed) throws Exception {
-		begin(shard, this.stateMethods.add(shard, handed));
-		this.states.taken(shard, handed);
-		if (this.stateMethods.takesState() && (!hasSnapshots() || this.states.kept().snapshotInterval().isZero())) {
-			this.states.kept().outdate(shard);
+	public void add(Shard shard, byte @Nullable [] state) throws Exception {
+		begin(shard, this.stateMethods.add(shard, state));
+		this.states.taken(shard, state);
+		if (this.stateMethods.takesState()
+				&& (!hasSnapshots() || this.states.repository().snapshotInterval().isZero())) {
+			this.states.repository().outdate(shard);
 		}
 	}
 
@@ -102,8 +103,8 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	private void begin(Shard shard, @Nullable Object returned) throws Exception {
-		ShardResources companions = new ShardResources();
-		companions.start(returned);
+		ShardResources resources = new ShardResources();
+		resources.start(returned);
 		try {
 			ShardTasks tasks = this.scheduled.isEmpty() ? ShardTasks.NONE
 					: ShardTasks.start(this.scheduled, shard, this.scheduling.get());
@@ -111,25 +112,25 @@ final class BeanShardCallback implements ShardCallback {
 					? new ShardSnapshots(shard,
 							(target) -> this.stateMethods.write(HandlerEvent.SNAPSHOT, shard, target), this.states)
 					: null;
-			this.lives.put(shard.id(), new Life(companions, tasks, snapshots));
+			this.added.put(shard.id(), new AddedShard(resources, tasks, snapshots));
 			if (snapshots != null) {
 				snapshots.start(this.scheduling.get().scheduler());
 			}
 		}
 		catch (RuntimeException ex) {
-			companions.stop();
+			resources.stop();
 			throw ex;
 		}
 	}
 
 	@Override
 	public byte @Nullable [] drop(Shard shard) throws Exception {
-		Life life = this.lives.remove(shard.id());
-		if (life == null) {
+		AddedShard added = this.added.remove(shard.id());
+		if (added == null) {
 			this.stateMethods.drop(shard);
 			return null;
 		}
-		return this.stateMethods.release(shard, life.end());
+		return this.stateMethods.release(shard, added.end());
 	}
 
 	@Override
@@ -143,7 +144,7 @@ final class BeanShardCallback implements ShardCallback {
 		if (this.stateMethods.isPrepared(shard)) {
 			this.stateMethods.drop(shard);
 		}
-		this.states.passed(shard);
+		this.states.forgetIncoming(shard);
 	}
 
 	@Override
@@ -166,13 +167,13 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	/** Resources that exist as long as a shard is owned. */
-	private record Life(ShardResources companions, ShardTasks tasks, @Nullable ShardSnapshots snapshots) {
+	private record AddedShard(ShardResources resources, ShardTasks tasks, @Nullable ShardSnapshots snapshots) {
 
 		/** Stops everything, and returns the snapshot that a next owner may have. */
 		@Nullable StateBuffer end() {
 			StateBuffer offered = (this.snapshots != null) ? this.snapshots.stop() : null;
 			this.tasks.stop();
-			this.companions.stop();
+			this.resources.stop();
 			return offered;
 		}
 

@@ -97,8 +97,11 @@ enum HandlerEvent {
 	}
 
 	private boolean takesState(Class<?> type) {
-		return (this == ADD || this == PREPARE) && type != OutputStream.class && !type.isPrimitive()
-				|| (this == DROP || this == SNAPSHOT) && type == OutputStream.class;
+		return switch (this) {
+			case ADD, PREPARE -> type != OutputStream.class && !type.isPrimitive();
+			case DROP, SNAPSHOT -> type == OutputStream.class;
+			case LOAD, IDS -> false;
+		};
 	}
 
 	private static boolean isLoad(Class<?> type) {

@@ -65,7 +65,7 @@ final class HandlerMethods {
 	/** Whether the handler returns or writes a state when it drops a shard. */
 	boolean leaveState() {
 		HandlerMethod drop = this.byEvent.get(HandlerEvent.DROP);
-		return this.byEvent.containsKey(HandlerEvent.SNAPSHOT) || drop != null && drop.leavesState();
+		return this.byEvent.containsKey(HandlerEvent.SNAPSHOT) || (drop != null && drop.leavesState());
 	}
 
 	List<ScheduledMethod> scheduled() {

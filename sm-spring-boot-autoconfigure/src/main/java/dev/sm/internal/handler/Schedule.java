@@ -95,7 +95,7 @@ record Schedule(@Nullable CronTrigger cron, Duration period, boolean fixedRate, 
 	}
 
 	private Duration phase(Shard shard, Clock clock) {
-		long mixed = (shard.service() + '/' + shard.id()).hashCode() * 0x9E3779B97F4A7C15L >>> 16;
+		long mixed = ((shard.service() + '/' + shard.id()).hashCode() * 0x9E3779B97F4A7C15L) >>> 16;
 		return Duration.ofMillis(Math.floorMod(mixed - clock.millis(), this.period.toMillis()));
 	}
 

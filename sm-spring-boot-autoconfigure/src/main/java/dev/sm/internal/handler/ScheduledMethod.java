@@ -18,6 +18,9 @@ final class ScheduledMethod {
 
 	private static final ScheduledTaskObservationConvention CONVENTION = new DefaultScheduledTaskObservationConvention();
 
+	/** Passes the run for a shard through Spring's task, which takes no argument. */
+	private static final ThreadLocal<Runnable> current = new ThreadLocal<>();
+
 	private final HandlerMethod method;
 
 	private final Schedule schedule;
@@ -27,8 +30,6 @@ final class ScheduledMethod {
 	/** The task for Spring's endpoint, which has the result of the last run. */
 	private final Task task;
 
-	private final ThreadLocal<Runnable> current = new ThreadLocal<>();
-
 	ScheduledMethod(HandlerMethod method, Schedule schedule, ShardScheduled.Missed missed) {
 		this.method = method;
 		this.schedule = schedule;
@@ -36,7 +37,7 @@ final class ScheduledMethod {
 		this.task = schedule.task(new Runnable() {
 			@Override
 			public void run() {
-				ScheduledMethod.this.current.get().run();
+				current.get().run();
 			}
 
 			@Override
@@ -59,12 +60,12 @@ final class ScheduledMethod {
 	}
 
 	void run(Shard shard, ObservationRegistry registry) {
-		this.current.set(() -> observe(shard, registry));
+		current.set(() -> observe(shard, registry));
 		try {
 			this.task.getRunnable().run();
 		}
 		finally {
-			this.current.remove();
+			current.remove();
 		}
 	}
 

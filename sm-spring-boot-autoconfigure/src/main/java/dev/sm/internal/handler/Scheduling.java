@@ -12,8 +12,8 @@ import org.springframework.scheduling.TaskScheduler;
  *
  * @param scheduler runs them; should use a thread for each run
  * @param observations receives an observation of each run
- * @param patience how long a drop waits for a run in progress before it interrupts it
+ * @param stopTimeout how long a drop waits for a run in progress before it interrupts it
  */
-public record Scheduling(TaskScheduler scheduler, ObservationRegistry observations, RunLog runs, Duration patience) {
+public record Scheduling(TaskScheduler scheduler, ObservationRegistry observations, RunLog runs, Duration stopTimeout) {
 
 }

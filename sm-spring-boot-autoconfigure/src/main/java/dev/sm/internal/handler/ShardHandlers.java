@@ -36,16 +36,6 @@ public final class ShardHandlers {
 	}
 
 	/**
-	 * Finds handlers that have no scheduled methods.
-	 * @param defaultService the service of handlers that name none
-	 */
-	public static ShardHandlers of(ListableBeanFactory beanFactory, String defaultService) {
-		return of(beanFactory, defaultService, (service) -> {
-			throw new IllegalStateException("service '" + service + "' must have a scheduler for @ShardScheduled");
-		}, ShardStates.small());
-	}
-
-	/**
 	 * Finds the handlers of a bean factory, including lazy ones, and creates those that
 	 * do not exist yet. Call it when the singletons exist. For a lazy bean of a factory
 	 * method, the return type must have the annotation.
@@ -73,7 +63,7 @@ public final class ShardHandlers {
 				throw new DuplicateShardHandlerException(service, List.of(other.toString(), description));
 			}
 			if (methods.leaveState()) {
-				states.kept().use(service);
+				states.repository().use(service);
 			}
 			methods.scheduled().forEach((method) -> scheduledTasks.add(method.task()));
 		}

@@ -26,10 +26,10 @@ final class ShardResources {
 	private final Deque<Object> started = new ArrayDeque<>();
 
 	static boolean accepts(Class<?> type) {
-		return Collection.class.isAssignableFrom(type) || isCompanion(type);
+		return Collection.class.isAssignableFrom(type) || isResource(type);
 	}
 
-	private static boolean isCompanion(Class<?> type) {
+	private static boolean isResource(Class<?> type) {
 		return AutoCloseable.class.isAssignableFrom(type) || Lifecycle.class.isAssignableFrom(type)
 				|| DisposableBean.class.isAssignableFrom(type);
 	}
@@ -44,7 +44,7 @@ final class ShardResources {
 				: (returned != null) ? List.of(returned) : List.of();
 		try {
 			for (Object object : objects) {
-				if (!isCompanion(object.getClass())) {
+				if (!isResource(object.getClass())) {
 					throw new IllegalStateException(
 							"@OnShardAdd must return objects that can be stopped or closed (had a "
 									+ object.getClass().getName() + ")");

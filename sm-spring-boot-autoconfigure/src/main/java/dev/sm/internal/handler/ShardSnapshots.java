@@ -27,10 +27,10 @@ final class ShardSnapshots {
 	private static final Logger logger = LoggerFactory.getLogger(OnShardSnapshot.class);
 
 	/** The interval of checks, and the time for which a snapshot is offered. */
-	private static final Duration INTERVAL = Duration.ofMinutes(1);
+	private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
-	/** The time for which a check answers repeated requests. */
-	private static final Duration RECENT = Duration.ofSeconds(5);
+	/** The time for which a check also covers repeated requests. */
+	private static final Duration CHECK_VALIDITY = Duration.ofSeconds(5);
 
 	private final Shard shard;
 
@@ -56,9 +56,10 @@ final class ShardSnapshots {
 	}
 
 	synchronized void start(TaskScheduler scheduler) {
-		Duration interval = this.states.kept().snapshotInterval();
-		this.runs = interval.isZero() ? scheduler.scheduleWithFixedDelay(() -> run(false),
-				scheduler.getClock().instant().plus(INTERVAL), INTERVAL)
+		Duration interval = this.states.repository().snapshotInterval();
+		this.runs = interval.isZero()
+				? scheduler.scheduleWithFixedDelay(() -> run(false),
+						scheduler.getClock().instant().plus(CHECK_INTERVAL), CHECK_INTERVAL)
 				: scheduler.scheduleWithFixedDelay(() -> run(true), interval);
 	}
 
@@ -80,10 +81,10 @@ final class ShardSnapshots {
 	}
 
 	private void save() throws Exception {
-		StateBuffer state = spool();
+		StateBuffer state = writeToBuffer();
 		try {
 			StateParts.whole(state).finish();
-			this.states.kept().put(this.shard, state);
+			this.states.repository().put(this.shard, state);
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.warn("Could not save a snapshot of shard '{}' of service '{}'. Retrying later", this.shard.id(),
@@ -102,8 +103,8 @@ final class ShardSnapshots {
 	synchronized byte[] offer(boolean download) throws Exception {
 		if (isActive() && download) {
 			if (this.offered == null || !isOffered()) {
-				this.offered = spool();
-				this.offeredUntil = Instant.now().plus(INTERVAL);
+				this.offered = writeToBuffer();
+				this.offeredUntil = Instant.now().plus(CHECK_INTERVAL);
 			}
 			return this.states.offer(this.shard, this.offered);
 		}
@@ -111,7 +112,7 @@ final class ShardSnapshots {
 		withdraw();
 		if (isActive() && Instant.now().isAfter(this.checkedUntil)) {
 			check();
-			this.checkedUntil = Instant.now().plus(RECENT);
+			this.checkedUntil = Instant.now().plus(CHECK_VALIDITY);
 		}
 		return new byte[0];
 	}
@@ -130,7 +131,7 @@ final class ShardSnapshots {
 		this.states.report().measured(this.shard, counter.bytes);
 	}
 
-	private StateBuffer spool() throws Exception {
+	private StateBuffer writeToBuffer() throws Exception {
 		StateBuffer state = new StateBuffer();
 		try {
 			write(state);

@@ -175,10 +175,10 @@ final class ShardTask implements Runnable {
 	/**
 	 * Waits until the run in progress has ended, and interrupts it if that takes too long
 	 * or the caller is interrupted. To be called after {@link #cancel()}.
-	 * @param patience the maximum time to wait, in nanoseconds
+	 * @param timeout the maximum time to wait, in nanoseconds
 	 */
-	long awaitEnd(long patience) {
-		long left = patience;
+	long awaitEnd(long timeout) {
+		long left = timeout;
 		this.lock.lock();
 		try {
 			while (this.running != null && left > 0) {

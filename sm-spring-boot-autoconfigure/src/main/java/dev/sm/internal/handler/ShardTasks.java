@@ -7,16 +7,16 @@ import dev.sm.shard.Shard;
 /**
  * Scheduled methods of a handler for one shard, from its add to its drop.
  *
- * @param patience how long a drop waits for runs in progress, in nanoseconds
+ * @param stopTimeout how long a drop waits for runs in progress, in nanoseconds
  */
-record ShardTasks(List<ShardTask> tasks, long patience) {
+record ShardTasks(List<ShardTask> tasks, long stopTimeout) {
 
 	static final ShardTasks NONE = new ShardTasks(List.of(), 0);
 
 	static ShardTasks start(List<ScheduledMethod> methods, Shard shard, Scheduling scheduling) {
 		ShardTasks tasks = new ShardTasks(
 				methods.stream().map((method) -> new ShardTask(method, shard, scheduling)).toList(),
-				scheduling.patience().toNanos());
+				scheduling.stopTimeout().toNanos());
 		try {
 			tasks.tasks.forEach(ShardTask::start);
 		}
@@ -30,7 +30,7 @@ record ShardTasks(List<ShardTask> tasks, long patience) {
 	/** Cancels all further runs, and waits for those in progress. */
 	void stop() {
 		this.tasks.forEach(ShardTask::cancel);
-		long left = this.patience;
+		long left = this.stopTimeout;
 		for (ShardTask task : this.tasks) {
 			left = task.awaitEnd(left);
 		}

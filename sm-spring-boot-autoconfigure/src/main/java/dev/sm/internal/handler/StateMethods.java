@@ -132,12 +132,13 @@ final class StateMethods {
 	private void rescue(Shard shard, StateBuffer state, Exception failure) {
 		this.states.report()
 			.blocked(shard,
-					"@OnShardAdd fails with " + failure.getClass().getSimpleName() + (this.states.kept().possible() ? ""
-							: ". Without 'sm.shards.state-store', it is lost if all instances fail"),
+					"@OnShardAdd fails with " + failure.getClass().getSimpleName()
+							+ (this.states.repository().hasStore() ? ""
+									: ". Without 'sm.shards.state-store', it is lost if all instances fail"),
 					null);
 		try {
 			if (shard.held()) {
-				this.states.kept().put(shard, state);
+				this.states.repository().put(shard, state);
 			}
 		}
 		catch (IOException ex) {
@@ -162,7 +163,7 @@ final class StateMethods {
 				return null;
 			}
 			parts.finish();
-			return this.states.leave(shard, state);
+			return this.states.handOver(shard, state);
 		}
 		catch (Exception ex) {
 			this.states.withdraw(state);
@@ -170,7 +171,7 @@ final class StateMethods {
 			throw ex;
 		}
 		finally {
-			this.states.passed(shard);
+			this.states.forgetIncoming(shard);
 		}
 	}
 
@@ -200,7 +201,7 @@ final class StateMethods {
 	/** Drops a shard, and ignores the state that the handler leaves. */
 	void drop(Shard shard) throws Exception {
 		this.prepared.remove(shard.id());
-		this.states.passed(shard);
+		this.states.forgetIncoming(shard);
 		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
 		if (drop != null) {
 			drop.invoke(shard, OutputStream.nullOutputStream());

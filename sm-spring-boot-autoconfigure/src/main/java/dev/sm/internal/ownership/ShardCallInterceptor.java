@@ -13,7 +13,6 @@ public interface ShardCallInterceptor {
 
 	/**
 	 * Intercepts a call.
-	 * @param event the event that the callback is told
 	 * @param call calls the next interceptor or the callback
 	 * @return what the call returned: the state for the shard's next owner, if any
 	 * @throws Exception if the call failed
@@ -41,7 +40,7 @@ public interface ShardCallInterceptor {
 		};
 	}
 
-	/** Event in the life of a shard on one participant. */
+	/** Change of a shard on one participant. */
 	enum Event {
 
 		/** The participant will own the shard soon, or keeps a copy. */

@@ -40,20 +40,20 @@ public final class DatabaseStates implements StateStore {
 	public DatabaseStates(DataSource dataSource) {
 		this.jdbc = new JdbcTemplate(dataSource);
 		this.transactions = new TransactionTemplate(new JdbcTransactionManager(dataSource));
-		if (!isThere()) {
+		if (!tableExists()) {
 			try {
 				this.jdbc.execute(table(dataSource));
 			}
 			catch (DataAccessException ex) {
 				// another instance may have been faster
-				if (!isThere()) {
+				if (!tableExists()) {
 					throw ex;
 				}
 			}
 		}
 	}
 
-	private boolean isThere() {
+	private boolean tableExists() {
 		try {
 			this.jdbc.queryForList("select epoch from sm_shard_state where 1 = 0");
 			return true;

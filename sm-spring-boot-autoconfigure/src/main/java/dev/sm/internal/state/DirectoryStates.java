@@ -24,20 +24,20 @@ public record DirectoryStates(Path directory) implements StateStore {
 
 	@Override
 	public void put(Shard shard, InputStream state) throws IOException {
-		Path folder = Files.createDirectories(folder(shard));
-		Path part = Files.createTempFile(folder, shard.epoch() + ".part-", null);
+		Path shardDirectory = Files.createDirectories(shardDirectory(shard));
+		Path part = Files.createTempFile(shardDirectory, shard.epoch() + ".part-", null);
 		try {
 			try (FileOutputStream target = new FileOutputStream(part.toFile())) {
 				state.transferTo(target);
 				// a machine that fails later must not leave half of it
 				target.getFD().sync();
 			}
-			Files.move(part, folder.resolve(Long.toString(shard.epoch())), StandardCopyOption.ATOMIC_MOVE);
+			Files.move(part, shardDirectory.resolve(Long.toString(shard.epoch())), StandardCopyOption.ATOMIC_MOVE);
 		}
 		finally {
 			Files.deleteIfExists(part);
 		}
-		List<Path> all = byEpoch(folder);
+		List<Path> all = byEpoch(shardDirectory);
 		for (Path file : all) {
 			if (epoch(file) < shard.epoch()) {
 				Files.deleteIfExists(file);
@@ -51,13 +51,13 @@ public record DirectoryStates(Path directory) implements StateStore {
 
 	@Override
 	public @Nullable InputStream get(Shard shard) throws IOException {
-		Path folder = folder(shard);
-		List<Path> all = Files.isDirectory(folder) ? byEpoch(folder) : List.of();
+		Path shardDirectory = shardDirectory(shard);
+		List<Path> all = Files.isDirectory(shardDirectory) ? byEpoch(shardDirectory) : List.of();
 		Path last = all.stream().filter(DirectoryStates::isWhole).reduce((first, second) -> second).orElse(null);
 		return (last != null && Files.size(last) > 0) ? Files.newInputStream(last) : null;
 	}
 
-	private Path folder(Shard shard) {
+	private Path shardDirectory(Shard shard) {
 		return this.directory.resolve(name(shard.service())).resolve("_" + PortableName.of(shard.id()));
 	}
 
@@ -67,8 +67,8 @@ public record DirectoryStates(Path directory) implements StateStore {
 	}
 
 	/** All files, also parts that an owner has left behind because it failed. */
-	private static List<Path> byEpoch(Path folder) throws IOException {
-		try (Stream<Path> files = Files.list(folder)) {
+	private static List<Path> byEpoch(Path shardDirectory) throws IOException {
+		try (Stream<Path> files = Files.list(shardDirectory)) {
 			return files.filter((file) -> file.getFileName().toString().matches("\\d+(\\.part-.*)?"))
 				.sorted(Comparator.comparingLong(DirectoryStates::epoch))
 				.toList();
@@ -76,7 +76,7 @@ public record DirectoryStates(Path directory) implements StateStore {
 	}
 
 	private static long epoch(Path file) {
-		return Long.parseLong(file.getFileName().toString().split("\\.")[0]);
+		return Long.parseLong(file.getFileName().toString().split("\\.", 2)[0]);
 	}
 
 	private static boolean isWhole(Path file) {

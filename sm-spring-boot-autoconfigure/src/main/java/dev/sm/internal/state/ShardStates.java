@@ -27,28 +27,28 @@ public final class ShardStates {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardStates.class);
 
-	static final Duration PAUSE = Duration.ofMillis(300);
+	static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
 	/**
 	 * The time without a request after which no instance is expected to read a state. A
 	 * busy machine may need seconds for one request.
 	 */
-	private static final Duration QUIET = Duration.ofSeconds(5);
+	private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
 
 	/** The time for which the state store may fail before a state counts as lost. */
-	private static final Duration STORE_PATIENCE = Duration.ofSeconds(10);
+	private static final Duration SAVE_TIMEOUT = Duration.ofSeconds(10);
 
 	private final StateClient client;
 
 	private final StateValues values;
 
-	private final StateRepository kept;
+	private final StateRepository repository;
 
 	/**
 	 * The states that this instance keeps for other owners, by the names of their
 	 * secrets.
 	 */
-	private final Map<String, Left> left = new ConcurrentHashMap<>();
+	private final Map<String, OutgoingState> outgoing = new ConcurrentHashMap<>();
 
 	private final StateDownloads downloads;
 
@@ -58,37 +58,18 @@ public final class ShardStates {
 
 	private volatile Supplier<@Nullable URI> source = () -> null;
 
-	/**
-	 * Creates the transfer.
-	 * @param client supplies the HTTP client for other instances
-	 * @param values converts the results of handlers to bytes
-	 * @param kept the states that outlive all instances
-	 */
-	public ShardStates(Supplier<HttpClient> client, StateValues values, StateRepository kept) {
+	public ShardStates(Supplier<HttpClient> client, StateValues values, StateRepository repository) {
 		this.client = new StateClient(client);
 		this.values = values;
-		this.kept = kept;
-		this.downloads = new StateDownloads(this.client, kept, this.report);
+		this.repository = repository;
+		this.downloads = new StateDownloads(this.client, repository, this.report);
 		this.offers = new StateOffers(this, this.client);
 	}
 
-	/**
-	 * Creates the transfer for a single instance, whose handlers return text or bytes.
-	 */
-	public static ShardStates small() {
-		return new ShardStates(() -> {
-			throw new IllegalStateException("there are no other instances");
-		}, new StateValues(() -> {
-			throw new IllegalStateException("there is no codec for values");
-		}), StateRepository.NONE);
+	public StateRepository repository() {
+		return this.repository;
 	}
 
-	/** The states that outlive all instances. */
-	public StateRepository kept() {
-		return this.kept;
-	}
-
-	/** The converter between the values of handlers and bytes. */
 	public StateValues values() {
 		return this.values;
 	}
@@ -110,7 +91,6 @@ public final class ShardStates {
 		return this.offers;
 	}
 
-	/** The report for the log and the health endpoint. */
 	public StateReport report() {
 		return this.report;
 	}
@@ -118,7 +98,7 @@ public final class ShardStates {
 	/** The details for the health endpoint; none if no handler uses states. */
 	public Map<String, Object> details() {
 		Map<String, Object> details = new LinkedHashMap<>();
-		String survival = this.kept.describe();
+		String survival = this.repository.describe();
 		if (survival != null) {
 			details.put("states", survival);
 			details.putAll(this.report.details());
@@ -135,7 +115,7 @@ public final class ShardStates {
 
 	/** Deletes a snapshot that may have been offered. */
 	public void withdraw(StateBuffer snapshot) {
-		this.left.values().removeIf((each) -> each.state() == snapshot);
+		this.outgoing.values().removeIf((each) -> each.state() == snapshot);
 		snapshot.delete();
 	}
 
@@ -144,7 +124,7 @@ public final class ShardStates {
 	 * @param shard the shard, which was dropped here
 	 * @return the bytes for the next owner in the coordination store
 	 */
-	public byte[] leave(Shard shard, StateBuffer state) throws IOException {
+	public byte[] handOver(Shard shard, StateBuffer state) throws IOException {
 		if (state.length() <= ShardCallback.MAX_STATE_BYTES) {
 			byte[] small = state.open(0).readAllBytes();
 			if (!StateReference.isOne(small)) {
@@ -157,15 +137,15 @@ public final class ShardStates {
 
 	/** A state that was offered keeps its secret, so that its download can resume. */
 	private byte[] publish(Shard shard, StateBuffer state, boolean awaited) {
-		StateSecret secret = this.left.values()
+		StateSecret secret = this.outgoing.values()
 			.stream()
 			.filter((each) -> each.state() == state)
-			.map(Left::secret)
+			.map(OutgoingState::secret)
 			.findAny()
 			.orElseGet(StateSecret::random);
 		StateReference reference = new StateReference(this.source.get(), secret, state.length(), state.checksum(),
 				Instant.now());
-		this.left.put(secret.name(), new Left(shard, secret, state, awaited));
+		this.outgoing.put(secret.name(), new OutgoingState(shard, secret, state, awaited));
 		return reference.encode();
 	}
 
@@ -186,7 +166,7 @@ public final class ShardStates {
 			return small;
 		}
 		StateReference reference = StateReference.decode(handed);
-		Left own = this.left.get(reference.secret().name());
+		OutgoingState own = this.outgoing.get(reference.secret().name());
 		StateBuffer state = (own != null) ? own.state() : download(shard, reference);
 		if (state == null) {
 			state = this.downloads.load(shard);
@@ -209,15 +189,15 @@ public final class ShardStates {
 	 * @return whether there is a state store
 	 */
 	public boolean keep(Shard shard, byte[] handed) throws IOException, InterruptedException {
-		StateBuffer state = this.kept.possible() ? take(shard, handed) : null;
+		StateBuffer state = this.repository.hasStore() ? take(shard, handed) : null;
 		if (state != null) {
-			save(shard, state, Instant.now().plus(STORE_PATIENCE));
+			save(shard, state, Instant.now().plus(SAVE_TIMEOUT));
 			taken(shard, handed);
 		}
 		else if (StateReference.isOne(handed)) {
 			// another instance may still read it, but this one does not wait for that
-			this.left.computeIfPresent(StateReference.decode(handed).secret().name(),
-					(name, left) -> new Left(shard, left.secret(), left.state(), false));
+			this.outgoing.computeIfPresent(StateReference.decode(handed).secret().name(),
+					(name, outgoing) -> new OutgoingState(shard, outgoing.secret(), outgoing.state(), false));
 		}
 		return state != null;
 	}
@@ -226,7 +206,7 @@ public final class ShardStates {
 	private void save(Shard shard, StateBuffer state, Instant deadline) throws IOException, InterruptedException {
 		for (boolean logged = false;; logged = true) {
 			try {
-				this.kept.put(shard, state);
+				this.repository.put(shard, state);
 				return;
 			}
 			catch (IOException ex) {
@@ -236,7 +216,7 @@ public final class ShardStates {
 				logger.atLevel(logged ? Level.DEBUG : Level.WARN)
 					.log("Could not save the state of shard '{}' in 'sm.shards.state-store'. Retrying: {}", shard.id(),
 							ex.toString());
-				Thread.sleep(PAUSE.toMillis());
+				Thread.sleep(RETRY_DELAY.toMillis());
 			}
 		}
 	}
@@ -253,7 +233,7 @@ public final class ShardStates {
 			}
 		}
 		this.downloads.forget(shard);
-		this.left.forEach((name, state) -> {
+		this.outgoing.forEach((name, state) -> {
 			if (state.shard().id().equals(shard.id()) && state.shard().service().equals(shard.service())) {
 				forget(name);
 			}
@@ -261,7 +241,7 @@ public final class ShardStates {
 	}
 
 	/** Deletes what was downloaded for a shard that is no longer here. */
-	public void passed(Shard shard) {
+	public void forgetIncoming(Shard shard) {
 		this.downloads.forget(shard);
 		this.report.clear(shard);
 	}
@@ -270,16 +250,15 @@ public final class ShardStates {
 	 * Deletes a state that the next owner has received, and returns whether it was here.
 	 */
 	boolean forget(String name) {
-		Left forgotten = this.left.remove(name);
+		OutgoingState forgotten = this.outgoing.remove(name);
 		if (forgotten != null) {
 			forgotten.state().delete();
 		}
 		return forgotten != null;
 	}
 
-	/** Returns the state with a name. */
-	@Nullable Left find(String name) {
-		return this.left.get(name);
+	@Nullable OutgoingState find(String name) {
+		return this.outgoing.get(name);
 	}
 
 	/**
@@ -289,8 +268,8 @@ public final class ShardStates {
 	 */
 	public void awaitTaken(Duration budget) {
 		Instant deadline = Instant.now().plus(budget);
-		boolean quiet = awaitTaken(this.kept.possible() ? deadline.minus(budget.dividedBy(2)) : deadline);
-		this.left.forEach((name, state) -> {
+		boolean quiet = awaitTaken(this.repository.hasStore() ? deadline.minus(budget.dividedBy(2)) : deadline);
+		this.outgoing.forEach((name, state) -> {
 			if (state.awaited()) {
 				end(state, deadline);
 			}
@@ -298,16 +277,17 @@ public final class ShardStates {
 		if (!quiet) {
 			awaitTaken(deadline);
 		}
-		this.left.keySet().forEach(this::forget);
+		this.outgoing.keySet().forEach(this::forget);
 	}
 
 	/** Returns early if no other instance seems to read them. */
 	private boolean awaitTaken(Instant deadline) {
 		boolean quiet = false;
 		try {
-			while (!quiet && this.left.values().stream().anyMatch(Left::awaited) && Instant.now().isBefore(deadline)) {
+			while (!quiet && this.outgoing.values().stream().anyMatch(OutgoingState::awaited)
+					&& Instant.now().isBefore(deadline)) {
 				Thread.sleep(20);
-				quiet = this.kept.possible() && isQuiet();
+				quiet = this.repository.hasStore() && isQuiet();
 			}
 		}
 		catch (InterruptedException ex) {
@@ -317,14 +297,14 @@ public final class ShardStates {
 	}
 
 	private boolean isQuiet() {
-		Instant since = Instant.now().minus(QUIET);
-		return this.left.values().stream().allMatch((left) -> left.state().lastRead().isBefore(since));
+		Instant since = Instant.now().minus(QUIET_PERIOD);
+		return this.outgoing.values().stream().allMatch((outgoing) -> outgoing.state().lastRead().isBefore(since));
 	}
 
-	private void end(Left left, Instant deadline) {
+	private void end(OutgoingState outgoing, Instant deadline) {
 		Exception reason = null;
 		try {
-			save(left.shard(), left.state(), deadline);
+			save(outgoing.shard(), outgoing.state(), deadline);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -333,9 +313,9 @@ public final class ShardStates {
 		catch (IOException | RuntimeException ex) {
 			reason = ex;
 		}
-		if ((reason != null || !this.kept.possible()) && !left.state().isDeleted()) {
+		if ((reason != null || !this.repository.hasStore()) && !outgoing.state().isDeleted()) {
 			logger.error("The state of shard '{}' of service '{}' is lost: no other instance has read its {} bytes",
-					left.shard().id(), left.shard().service(), left.state().length(), reason);
+					outgoing.shard().id(), outgoing.shard().service(), outgoing.state().length(), reason);
 		}
 	}
 
@@ -345,7 +325,7 @@ public final class ShardStates {
 	 * @param secret the secret that gives access to the state
 	 * @param awaited whether this instance waits until the state was read before it stops
 	 */
-	record Left(Shard shard, StateSecret secret, StateBuffer state, boolean awaited) {
+	record OutgoingState(Shard shard, StateSecret secret, StateBuffer state, boolean awaited) {
 
 	}
 

@@ -27,7 +27,7 @@ public final class StateBuffer extends OutputStream {
 
 	private static final Logger logger = LoggerFactory.getLogger(StateBuffer.class);
 
-	private static final int PIECE = 64 * 1024;
+	private static final int PIECE_SIZE = 64 * 1024;
 
 	private final MessageDigest digest = sha256();
 
@@ -41,7 +41,7 @@ public final class StateBuffer extends OutputStream {
 
 	private @Nullable Path path;
 
-	private long filed;
+	private long fileLength;
 
 	private boolean deleted;
 
@@ -49,7 +49,6 @@ public final class StateBuffer extends OutputStream {
 
 	private final Path directory;
 
-	/** Creates an empty buffer. */
 	public StateBuffer() {
 		this(Path.of(System.getProperty("java.io.tmpdir")));
 	}
@@ -68,17 +67,17 @@ public final class StateBuffer extends OutputStream {
 		this.digest.update(bytes, offset, count);
 		int end = offset + count;
 		for (int at = offset; at < end;) {
-			int part = Math.min(PIECE - this.rest.size(), end - at);
+			int part = Math.min(PIECE_SIZE - this.rest.size(), end - at);
 			this.rest.write(bytes, at, part);
 			at += part;
-			if (this.rest.size() == PIECE) {
-				keep(this.rest.toByteArray());
+			if (this.rest.size() == PIECE_SIZE) {
+				append(this.rest.toByteArray());
 				this.rest.reset();
 			}
 		}
 	}
 
-	private void keep(byte[] piece) {
+	private void append(byte[] piece) {
 		try {
 			if (this.pieces.isEmpty()) {
 				file(piece);
@@ -96,17 +95,17 @@ public final class StateBuffer extends OutputStream {
 		if (this.file == null) {
 			this.path = Files.createTempFile(this.directory, "sm-state-", null);
 			this.file = new RandomAccessFile(this.path.toFile(), "rw");
-			// where that is possible, no file is left behind whatever happens
+			// where an open file can be deleted, not even a crash leaves it behind
 			this.path.toFile().delete();
 		}
-		this.file.seek(this.filed);
+		this.file.seek(this.fileLength);
 		this.file.write(piece);
-		this.filed += PIECE;
+		this.fileLength += PIECE_SIZE;
 	}
 
 	/** The size in bytes. */
 	public synchronized long length() {
-		return this.filed + (long) this.pieces.size() * PIECE + this.rest.size();
+		return this.fileLength + (long) this.pieces.size() * PIECE_SIZE + this.rest.size();
 	}
 
 	/** The SHA-256 of the bytes so far. */
@@ -154,22 +153,22 @@ public final class StateBuffer extends OutputStream {
 	private synchronized int read(long at, byte[] target, int offset, int count) throws IOException {
 		this.lastRead = Instant.now();
 		if (this.deleted) {
-			// nobody may take the rest for the whole
+			// an end of stream would make the part look like the whole state
 			throw new IOException("the state was deleted, because the next owner has it");
 		}
 		if (count == 0) {
 			return 0;
 		}
-		if (at < this.filed && this.file != null) {
+		if (at < this.fileLength && this.file != null) {
 			this.file.seek(at);
-			return this.file.read(target, offset, (int) Math.min(count, this.filed - at));
+			return this.file.read(target, offset, (int) Math.min(count, this.fileLength - at));
 		}
-		int piece = (int) ((at - this.filed) / PIECE);
-		int from = (int) ((at - this.filed) % PIECE);
+		int piece = (int) ((at - this.fileLength) / PIECE_SIZE);
+		int from = (int) ((at - this.fileLength) % PIECE_SIZE);
 		if (piece == this.pieces.size()) {
 			return this.rest.read(from, target, offset, count);
 		}
-		int read = Math.min(count, PIECE - from);
+		int read = Math.min(count, PIECE_SIZE - from);
 		System.arraycopy(this.pieces.get(piece), from, target, offset, read);
 		return read;
 	}

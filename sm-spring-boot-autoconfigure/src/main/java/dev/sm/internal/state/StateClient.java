@@ -24,11 +24,11 @@ final class StateClient {
 
 	private static final Logger logger = LoggerFactory.getLogger(StateClient.class);
 
-	private static final Duration ANSWER = Duration.ofSeconds(10);
+	private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
 	private static final int OK = 200;
 
-	private static final int GONE = 404;
+	private static final int NOT_FOUND = 404;
 
 	private final Supplier<HttpClient> client;
 
@@ -45,11 +45,11 @@ final class StateClient {
 		long from = target.length();
 		HttpResponse<byte[]> response = send(
 				request(reference, "?from=" + from, reference.secret().name()).GET().build());
-		if (response.statusCode() == GONE) {
+		if (response.statusCode() == NOT_FOUND) {
 			return false;
 		}
 		if (response.statusCode() != OK || response.body().length == 0) {
-			throw new IOException(reference.source() + " answered " + response.statusCode() + " with "
+			throw new IOException(reference.source() + " responded with status " + response.statusCode() + " and "
 					+ response.body().length + " bytes");
 		}
 		// the owner may have appended changes to a snapshot since
@@ -64,28 +64,28 @@ final class StateClient {
 			.header("Authorization", StateRequests.SCHEME + secret.seal(message))
 			.POST(HttpRequest.BodyPublishers.noBody())
 			.build());
-		String answer = secret.unseal(new String(response.body(), StandardCharsets.US_ASCII));
-		if (answer == null) {
+		String body = secret.unseal(new String(response.body(), StandardCharsets.US_ASCII));
+		if (body == null) {
 			throw new IOException("another server responded, with status " + response.statusCode());
 		}
-		return answer;
+		return body;
 	}
 
 	/** Sends a request and waits for the whole response, with a timeout. */
 	private HttpResponse<byte[]> send(HttpRequest request) throws IOException, InterruptedException {
-		CompletableFuture<HttpResponse<byte[]>> answer = this.client.get()
+		CompletableFuture<HttpResponse<byte[]>> response = this.client.get()
 			.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
 		try {
-			return answer.get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+			return response.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (TimeoutException ex) {
-			throw new HttpTimeoutException("no answer within " + ANSWER.toSeconds() + " s");
+			throw new HttpTimeoutException("no response within " + RESPONSE_TIMEOUT.toSeconds() + " s");
 		}
 		catch (ExecutionException ex) {
 			throw (ex.getCause() instanceof IOException failure) ? failure : new IOException(ex.getCause());
 		}
 		finally {
-			answer.cancel(true);
+			response.cancel(true);
 		}
 	}
 
@@ -106,7 +106,7 @@ final class StateClient {
 
 	private static HttpRequest.Builder request(StateReference reference, String query, String permit) {
 		return HttpRequest.newBuilder(URI.create(reference.source() + query))
-			.timeout(ANSWER)
+			.timeout(RESPONSE_TIMEOUT)
 			.header("Authorization", StateRequests.SCHEME + permit);
 	}
 

@@ -26,37 +26,38 @@ final class StateDownloads {
 	 * The number of refused connections after which the last owner counts as stopped: an
 	 * instance closes its port last.
 	 */
-	private static final int REFUSALS = 10;
+	private static final int MAX_REFUSALS = 10;
 
 	/**
 	 * The same for an owner that was unreachable before, and needs time to save the
 	 * state.
 	 */
-	private static final int REFUSALS_IF_BLOCKED = 40;
+	private static final int MAX_REFUSALS_IF_BLOCKED = 40;
 
 	/**
 	 * The time for which an instance may be unreachable before its states count as lost.
 	 */
-	private static final Duration PATIENCE = Duration.ofMinutes(2);
+	private static final Duration UNREACHABLE_TIMEOUT = Duration.ofMinutes(2);
 
 	private final StateClient client;
 
-	private final StateRepository kept;
+	private final StateRepository repository;
 
 	private final StateReport report;
 
 	private final Map<List<String>, Download> downloads = new ConcurrentHashMap<>();
 
-	StateDownloads(StateClient client, StateRepository kept, StateReport report) {
+	StateDownloads(StateClient client, StateRepository repository, StateReport report) {
 		this.client = client;
-		this.kept = kept;
+		this.repository = repository;
 		this.report = report;
 	}
 
 	/** Downloads a state. Returns {@code null} if its source no longer serves it. */
 	@Nullable StateBuffer fetch(Shard shard, StateReference reference) throws IOException, InterruptedException {
 		StateBuffer state = resume(shard, reference);
-		int refusals = (this.kept.possible() && this.report.isBlocked(shard)) ? REFUSALS_IF_BLOCKED : REFUSALS;
+		int refusals = (this.repository.hasStore() && this.report.isBlocked(shard)) ? MAX_REFUSALS_IF_BLOCKED
+				: MAX_REFUSALS;
 		int refused = 0;
 		while (state.length() < reference.length()) {
 			try {
@@ -66,14 +67,14 @@ final class StateDownloads {
 			}
 			catch (IOException ex) {
 				refused = (ex instanceof ConnectException) ? refused + 1 : 0;
-				if (refused == refusals || reference.since().plus(PATIENCE).isBefore(Instant.now())
-						|| this.kept.has(shard, reference.checksum())) {
+				if (refused == refusals || reference.since().plus(UNREACHABLE_TIMEOUT).isBefore(Instant.now())
+						|| this.repository.has(shard, reference.checksum())) {
 					return null;
 				}
 				logger.atLevel((refused > 1) ? Level.DEBUG : Level.INFO)
 					.log("The state of shard '{}' is incomplete ({} of {}). Retrying: {}", shard.id(), state.length(),
 							reference, ex.toString());
-				Thread.sleep(ShardStates.PAUSE.toMillis());
+				Thread.sleep(ShardStates.RETRY_DELAY.toMillis());
 			}
 		}
 		if (!state.checksum().equals(reference.checksum())) {
@@ -95,7 +96,7 @@ final class StateDownloads {
 
 	/** Loads a state from the state store. Returns {@code null} if it is not there. */
 	@Nullable StateBuffer load(Shard shard) throws IOException {
-		StateBuffer state = this.kept.get(shard);
+		StateBuffer state = this.repository.get(shard);
 		if (state != null) {
 			forget(shard);
 			this.downloads.put(key(shard), new Download(StateSecret.random(), state));

@@ -27,12 +27,12 @@ public final class StateFilter implements Filter {
 
 	@Override
 	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException {
-		HttpServletRequest asked = (HttpServletRequest) request;
-		StateRequests.Answer answer = new StateRequests(this.states.get()).answer(asked.getMethod(),
-				asked.getHeader("Authorization"), asked.getQueryString());
-		((HttpServletResponse) response).setStatus(answer.status());
-		response.setContentLength(answer.body().length);
-		response.getOutputStream().write(answer.body());
+		HttpServletRequest httpRequest = (HttpServletRequest) request;
+		StateRequests.Response result = new StateRequests(this.states.get()).respond(httpRequest.getMethod(),
+				httpRequest.getHeader("Authorization"), httpRequest.getQueryString());
+		((HttpServletResponse) response).setStatus(result.status());
+		response.setContentLength(result.body().length);
+		response.getOutputStream().write(result.body());
 	}
 
 }

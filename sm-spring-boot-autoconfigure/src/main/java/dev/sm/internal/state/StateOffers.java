@@ -55,7 +55,7 @@ public final class StateOffers {
 	}
 
 	/**
-	 * Starts to answer for the shards of a service.
+	 * Starts to respond for the shards of a service.
 	 * @return the text to publish, or {@code null} if this instance has no address
 	 */
 	public @Nullable String open(String service, Owner owner) {
@@ -78,12 +78,12 @@ public final class StateOffers {
 		String[] source = published.split(" ", 2);
 		String request = download + "\n" + shard.service() + "\n" + shard.id() + "\n";
 		try {
-			String answer = this.client.exchange(URI.create(source[0]), new StateSecret(source[1]), request);
-			if (!answer.startsWith(READY + request)) {
+			String response = this.client.exchange(URI.create(source[0]), new StateSecret(source[1]), request);
+			if (!response.startsWith(READY + request)) {
 				throw new HandoffBlockedException(
 						"@OnShardSnapshot fails on its owner at " + source[0] + ". See the log there", null);
 			}
-			byte[] reference = answer.substring((READY + request).length()).getBytes(StandardCharsets.UTF_8);
+			byte[] reference = response.substring((READY + request).length()).getBytes(StandardCharsets.UTF_8);
 			return (reference.length > 0) ? this.states.download(shard, StateReference.decode(reference)) : null;
 		}
 		catch (IOException ex) {
@@ -94,7 +94,7 @@ public final class StateOffers {
 	}
 
 	/** Returns the sealed response, or {@code null} if no instance sent the request. */
-	@Nullable String answer(String sealed) {
+	@Nullable String respond(String sealed) {
 		String request = this.secret.unseal(sealed);
 		// The id comes last, because it may contain line breaks.
 		String[] fields = (request != null) ? request.split("\n", 3) : new String[0];

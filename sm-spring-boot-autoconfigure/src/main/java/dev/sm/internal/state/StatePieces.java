@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reader for a state that is stored in several pieces. */
+@SuppressWarnings("JdkObsolete") // SequenceInputStream takes an Enumeration
 final class StatePieces implements Enumeration<InputStream> {
 
 	/** The size of a piece. */

@@ -19,21 +19,22 @@ import org.jspecify.annotations.Nullable;
 record StateReference(@Nullable URI source, StateSecret secret, long length, String checksum, Instant since) {
 
 	/** The prefix of a reference, which no text starts with. */
-	private static final String MARK = "\u0000sm-state\n";
+	private static final String PREFIX = "\u0000sm-state\n";
 
 	byte[] encode() {
 		String text = String.join("\n", (this.source != null) ? this.source.toString() : "", this.secret.text(),
 				Long.toString(this.length), this.checksum, this.since.toString());
-		return (MARK + text).getBytes(StandardCharsets.UTF_8);
+		return (PREFIX + text).getBytes(StandardCharsets.UTF_8);
 	}
 
 	/** Whether these bytes would be read as a reference. */
-	static boolean isOne(byte[] left) {
-		return new String(left, 0, Math.min(left.length, MARK.length()), StandardCharsets.ISO_8859_1).equals(MARK);
+	static boolean isOne(byte[] bytes) {
+		return new String(bytes, 0, Math.min(bytes.length, PREFIX.length()), StandardCharsets.ISO_8859_1)
+			.equals(PREFIX);
 	}
 
-	static StateReference decode(byte[] left) {
-		String[] parts = new String(left, StandardCharsets.UTF_8).substring(MARK.length()).split("\n", -1);
+	static StateReference decode(byte[] bytes) {
+		String[] parts = new String(bytes, StandardCharsets.UTF_8).substring(PREFIX.length()).split("\n", -1);
 		return new StateReference(parts[0].isEmpty() ? null : URI.create(parts[0]), new StateSecret(parts[1]),
 				Long.parseLong(parts[2]), parts[3], Instant.parse(parts[4]));
 	}

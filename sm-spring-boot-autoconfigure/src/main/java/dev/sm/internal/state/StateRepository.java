@@ -19,19 +19,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateRepository {
 
-	/** No state store, for tests and single instances. */
-	static final StateRepository NONE = new StateRepository(() -> null, Duration.ZERO);
-
 	private static final Logger logger = LoggerFactory.getLogger(StateRepository.class);
 
-	/** The size of the checksum before each state. */
-	private static final int CHECKSUM = 64;
+	/** Each stored state begins with its checksum. */
+	private static final int CHECKSUM_LENGTH = 64;
 
 	/**
 	 * How often a state is read until it counts as damaged: the former owner may replace
 	 * it meanwhile.
 	 */
-	private static final int READS = 3;
+	private static final int MAX_READS = 3;
 
 	private final Supplier<? extends @Nullable StateStore> store;
 
@@ -40,7 +37,6 @@ public final class StateRepository {
 	private volatile boolean used;
 
 	/**
-	 * Creates the access.
 	 * @param store supplies the state store, or {@code null}
 	 * @param snapshotInterval how often the states of owned shards are saved; zero: never
 	 */
@@ -56,7 +52,7 @@ public final class StateRepository {
 	/** Notes that the handler of a service uses states. */
 	public void use(String service) {
 		this.used = true;
-		if (!possible()) {
+		if (!hasStore()) {
 			logger.info("The state of the shards of service '{}' is lost when its last instance stops. "
 					+ "Set 'sm.shards.state-store' to keep them.", service);
 		}
@@ -67,12 +63,11 @@ public final class StateRepository {
 	 * if no handler uses states.
 	 */
 	@Nullable String describe() {
-		return !this.used ? null : possible() ? "kept in 'sm.shards.state-store' when all instances stop"
+		return !this.used ? null : hasStore() ? "kept in 'sm.shards.state-store' when all instances stop"
 				: "lost when all instances stop: 'sm.shards.state-store' is not set";
 	}
 
-	/** Whether there is a state store. */
-	public boolean possible() {
+	public boolean hasStore() {
 		return this.store.get() != null;
 	}
 
@@ -81,7 +76,7 @@ public final class StateRepository {
 		StateStore store = this.store.get();
 		try (InputStream source = (store != null) ? store.get(shard) : null) {
 			return source != null
-					&& checksum.equals(new String(source.readNBytes(CHECKSUM), StandardCharsets.US_ASCII));
+					&& checksum.equals(new String(source.readNBytes(CHECKSUM_LENGTH), StandardCharsets.US_ASCII));
 		}
 		catch (IOException ex) {
 			return false;
@@ -90,12 +85,12 @@ public final class StateRepository {
 
 	@Nullable StateBuffer get(Shard shard) throws IOException {
 		StateStore store = this.store.get();
-		for (int read = 0; store != null && read < READS; read++) {
+		for (int read = 0; store != null && read < MAX_READS; read++) {
 			try (InputStream source = store.get(shard)) {
 				if (source == null) {
 					return null;
 				}
-				String checksum = new String(source.readNBytes(CHECKSUM), StandardCharsets.US_ASCII);
+				String checksum = new String(source.readNBytes(CHECKSUM_LENGTH), StandardCharsets.US_ASCII);
 				StateBuffer state = new StateBuffer();
 				source.transferTo(state);
 				if (state.checksum().equals(checksum)) {

@@ -17,7 +17,7 @@ record StateRequests(ShardStates states) {
 	 * The maximum size of one response, so that no client can occupy the connection for
 	 * long.
 	 */
-	static final int PIECE = 256 * 1024;
+	static final int MAX_RESPONSE_BYTES = 256 * 1024;
 
 	/**
 	 * Handles a request.
@@ -27,36 +27,36 @@ record StateRequests(ShardStates states) {
 	 * delete it
 	 * @param query has the number of bytes to skip
 	 */
-	Answer answer(String method, @Nullable String authorization, @Nullable String query) throws IOException {
-		String[] said = (authorization != null && authorization.startsWith(SCHEME))
+	Response respond(String method, @Nullable String authorization, @Nullable String query) throws IOException {
+		String[] credentials = (authorization != null && authorization.startsWith(SCHEME))
 				? authorization.substring(SCHEME.length()).split("\\.", 2) : new String[] { "" };
 		if (method.equals("POST")) {
-			String answer = this.states.offers().answer(said[0]);
-			return (answer != null) ? new Answer(200, answer.getBytes(StandardCharsets.US_ASCII))
-					: new Answer(404, new byte[0]);
+			String response = this.states.offers().respond(credentials[0]);
+			return (response != null) ? new Response(200, response.getBytes(StandardCharsets.US_ASCII))
+					: new Response(404, new byte[0]);
 		}
-		ShardStates.Left left = this.states.find(said[0]);
-		if (left == null) {
-			return new Answer(404, new byte[0]);
+		ShardStates.OutgoingState outgoing = this.states.find(credentials[0]);
+		if (outgoing == null) {
+			return new Response(404, new byte[0]);
 		}
-		if (method.equals("DELETE") && said.length == 2 && left.secret().isProof(said[1])) {
-			this.states.forget(said[0]);
-			return new Answer(200, new byte[0]);
+		if (method.equals("DELETE") && credentials.length == 2 && outgoing.secret().isProof(credentials[1])) {
+			this.states.forget(credentials[0]);
+			return new Response(200, new byte[0]);
 		}
 		if (!method.equals("GET") || query == null || !query.matches("from=\\d{1,18}")) {
-			return new Answer(400, new byte[0]);
+			return new Response(400, new byte[0]);
 		}
 		long from = Long.parseLong(query.substring("from=".length()));
-		if (from >= left.state().length()) {
-			return new Answer(400, new byte[0]);
+		if (from >= outgoing.state().length()) {
+			return new Response(400, new byte[0]);
 		}
-		try (InputStream state = left.state().open(from)) {
-			return new Answer(200, left.secret().crypt(state.readNBytes(PIECE), from));
+		try (InputStream state = outgoing.state().open(from)) {
+			return new Response(200, outgoing.secret().crypt(state.readNBytes(MAX_RESPONSE_BYTES), from));
 		}
 	}
 
 	/** Response with a status and a part of the state. */
-	record Answer(int status, byte[] body) {
+	record Response(int status, byte[] body) {
 
 	}
 

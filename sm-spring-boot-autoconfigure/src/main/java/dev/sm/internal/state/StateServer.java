@@ -33,6 +33,8 @@ import org.apache.hc.core5.reactor.IOReactorConfig;
 import org.apache.hc.core5.reactor.ListenerEndpoint;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * HTTP server for states in applications without a suitable web server. It opens a port
@@ -41,7 +43,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateServer implements Supplier<URI>, AutoCloseable {
 
-	private static final Timeout SILENCE = Timeout.ofSeconds(10);
+	private static final Logger logger = LoggerFactory.getLogger(StateServer.class);
+
+	private static final Timeout SOCKET_TIMEOUT = Timeout.ofSeconds(10);
 
 	private static final int MAX_LINE = 8192;
 
@@ -79,9 +83,9 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 
 	private void open(String host) {
 		HttpAsyncServer server = AsyncServerBootstrap.bootstrap()
-			.setIOReactorConfig(IOReactorConfig.custom().setSoTimeout(SILENCE).setIoThreadCount(1).build())
+			.setIOReactorConfig(IOReactorConfig.custom().setSoTimeout(SOCKET_TIMEOUT).setIoThreadCount(1).build())
 			.setHttp1Config(Http1Config.custom().setMaxLineLength(MAX_LINE).setMaxHeaderCount(MAX_HEADERS).build())
-			.setRequestRouter((request, context) -> () -> new Answering(this.requests, this.offers))
+			.setRequestRouter((request, context) -> () -> new ExchangeHandler(this.requests, this.offers))
 			.create();
 		try {
 			server.start();
@@ -112,13 +116,13 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 	}
 
 	/** Handler for one request. */
-	private static final class Answering extends AbstractServerExchangeHandler<Message<HttpRequest, Void>> {
+	private static final class ExchangeHandler extends AbstractServerExchangeHandler<Message<HttpRequest, Void>> {
 
 		private final StateRequests requests;
 
 		private final ExecutorService offers;
 
-		private Answering(StateRequests requests, ExecutorService offers) {
+		private ExchangeHandler(StateRequests requests, ExecutorService offers) {
 			this.offers = offers;
 			this.requests = requests;
 		}
@@ -134,9 +138,13 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 				HttpContext context) throws HttpException, IOException {
 			HttpRequest request = message.getHead();
 			if (request.getMethod().equals("POST")) {
-				this.offers.submit(() -> {
-					respond(request, response, context);
-					return true;
+				this.offers.execute(() -> {
+					try {
+						respond(request, response, context);
+					}
+					catch (HttpException | IOException ex) {
+						logger.debug("Could not respond to the next owner of a shard", ex);
+					}
 				});
 			}
 			else {
@@ -148,10 +156,10 @@ public final class StateServer implements Supplier<URI>, AutoCloseable {
 				HttpContext context) throws HttpException, IOException {
 			Header authorization = request.getFirstHeader("Authorization");
 			String[] path = request.getPath().split("\\?", 2);
-			StateRequests.Answer answer = this.requests.answer(request.getMethod(),
+			StateRequests.Response result = this.requests.respond(request.getMethod(),
 					(authorization != null) ? authorization.getValue() : null, (path.length > 1) ? path[1] : null);
-			response.submitResponse(AsyncResponseBuilder.create(answer.status())
-				.setEntity(AsyncEntityProducers.create(answer.body(), null))
+			response.submitResponse(AsyncResponseBuilder.create(result.status())
+				.setEntity(AsyncEntityProducers.create(result.body(), null))
 				.build(), context);
 		}
 

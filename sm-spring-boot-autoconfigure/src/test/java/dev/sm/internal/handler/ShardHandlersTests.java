@@ -34,14 +34,14 @@ class ShardHandlersTests {
 	@Test
 	void serviceIsTheDefaultWhenNoneIsNamed() {
 		try (GenericApplicationContext context = contextWith(AllMethods.class)) {
-			assertThat(ShardHandlers.of(context, "orders").services()).containsExactly("orders");
+			assertThat(TestHandlers.of(context, "orders").services()).containsExactly("orders");
 		}
 	}
 
 	@Test
 	void serviceIsTheValueOfTheAnnotation() {
 		try (GenericApplicationContext context = contextWith(Named.class)) {
-			assertThat(ShardHandlers.of(context, "orders").services()).containsExactly("page-views");
+			assertThat(TestHandlers.of(context, "orders").services()).containsExactly("page-views");
 		}
 	}
 
@@ -51,7 +51,7 @@ class ShardHandlersTests {
 			context.getEnvironment().getSystemProperties().put("sm-test-service", "from-property");
 			context.registerBean(WithPlaceholder.class);
 			context.refresh();
-			assertThat(ShardHandlers.of(context, "orders").services()).containsExactly("from-property");
+			assertThat(TestHandlers.of(context, "orders").services()).containsExactly("from-property");
 		}
 		finally {
 			System.getProperties().remove("sm-test-service");
@@ -74,7 +74,7 @@ class ShardHandlersTests {
 	@Test
 	void missingMethodsDoNothing() throws Exception {
 		try (GenericApplicationContext context = contextWith(Named.class)) {
-			ShardCallback callback = ShardHandlers.of(context, "orders").callbacks().get("page-views");
+			ShardCallback callback = TestHandlers.of(context, "orders").callbacks().get("page-views");
 			callback.prepare(SHARD);
 			callback.drop(SHARD);
 			assertThat(callback.load(SHARD).isEmpty()).isTrue();
@@ -148,7 +148,7 @@ class ShardHandlersTests {
 	void interfaceProxyWithoutTheMethodIsRefused() {
 		try (GenericApplicationContext context = proxying(NotOnInterface.class, false, new ArrayList<>())) {
 			assertThatExceptionOfType(InvalidShardHandlerException.class)
-				.isThrownBy(() -> ShardHandlers.of(context, "orders"))
+				.isThrownBy(() -> TestHandlers.of(context, "orders"))
 				.withMessageContaining(NotOnInterface.class.getName())
 				.withMessageContaining("add(Shard)")
 				.withMessageContaining("interface");
@@ -165,7 +165,7 @@ class ShardHandlersTests {
 	void twoHandlersForOneServiceAreRefused() {
 		try (GenericApplicationContext context = contextWith(AllMethods.class, Throwing.class)) {
 			assertThatExceptionOfType(DuplicateShardHandlerException.class)
-				.isThrownBy(() -> ShardHandlers.of(context, "orders"))
+				.isThrownBy(() -> TestHandlers.of(context, "orders"))
 				.withMessageContaining("'orders'")
 				.withMessageContaining(AllMethods.class.getName())
 				.withMessageContaining(Throwing.class.getName());
@@ -175,7 +175,7 @@ class ShardHandlersTests {
 	@Test
 	void handlersOfDifferentServicesAreBothFound() {
 		try (GenericApplicationContext context = contextWith(AllMethods.class, Named.class)) {
-			assertThat(ShardHandlers.of(context, "orders").callbacks()).containsOnlyKeys("orders", "page-views");
+			assertThat(TestHandlers.of(context, "orders").callbacks()).containsOnlyKeys("orders", "page-views");
 		}
 	}
 
@@ -236,7 +236,7 @@ class ShardHandlersTests {
 	private static void assertRefused(Supplier<GenericApplicationContext> contexts, Class<?> type, String method,
 			String reason) {
 		try (GenericApplicationContext context = contexts.get()) {
-			assertThatIllegalStateException().isThrownBy(() -> ShardHandlers.of(context, "orders"))
+			assertThatIllegalStateException().isThrownBy(() -> TestHandlers.of(context, "orders"))
 				.withMessageContaining(type.getName())
 				.withMessageContaining(reason)
 				.isInstanceOfSatisfying(InvalidShardHandlerException.class, (ex) -> {
@@ -247,7 +247,7 @@ class ShardHandlersTests {
 	}
 
 	private static ShardCallback callback(GenericApplicationContext context) {
-		return ShardHandlers.of(context, "orders").callbacks().get("orders");
+		return TestHandlers.of(context, "orders").callbacks().get("orders");
 	}
 
 	private static GenericApplicationContext contextWith(Class<?>... types) {

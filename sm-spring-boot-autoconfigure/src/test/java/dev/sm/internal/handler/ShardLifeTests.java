@@ -16,7 +16,6 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.ownership.RunLog;
 import dev.sm.internal.ownership.ShardCallback;
-import dev.sm.internal.state.ShardStates;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -111,12 +110,12 @@ class ShardLifeTests {
 		}
 	}
 
-	private ShardCallback callback(Class<?> handler, Duration patience) {
+	private ShardCallback callback(Class<?> handler, Duration stopTimeout) {
 		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(handler)) {
 			return ShardHandlers
 				.of(context, "orders",
-						(service) -> new Scheduling(this.scheduler, ObservationRegistry.NOOP, new NoLog(), patience),
-						ShardStates.small())
+						(service) -> new Scheduling(this.scheduler, ObservationRegistry.NOOP, new NoLog(), stopTimeout),
+						TestHandlers.states())
 				.callbacks()
 				.get("orders");
 		}

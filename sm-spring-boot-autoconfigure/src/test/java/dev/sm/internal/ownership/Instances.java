@@ -68,8 +68,8 @@ final class Instances implements AutoCloseable {
 
 	Instance start(String id, @Nullable ShardCallback callback) {
 		Instance instance = create(settings(id), callback);
-		instance.driver.start();
-		instance.driver.awaitReady(Duration.ofSeconds(20));
+		instance.runtime.start();
+		instance.runtime.awaitReady(Duration.ofSeconds(20));
 		return instance;
 	}
 
@@ -111,12 +111,12 @@ final class Instances implements AutoCloseable {
 	/**
 	 * Whether each shard is held once, and what the participants believe is the same.
 	 * @param shards how many shards there are
-	 * @return whether nothing is under way
+	 * @return whether nothing is in progress
 	 */
 	boolean settled(int shards) {
 		int held = counts().stream().mapToInt(Integer::intValue).sum();
 		return held == shards && this.all.stream()
-			.filter((instance) -> instance.driver.status().valid())
+			.filter((instance) -> instance.runtime.status().valid())
 			.allMatch((instance) -> instance.manager().describe().shards().size() == shards && instance.manager()
 				.describe()
 				.shards()
@@ -126,7 +126,7 @@ final class Instances implements AutoCloseable {
 
 	@Override
 	public void close() {
-		this.all.forEach((instance) -> instance.driver.close());
+		this.all.forEach((instance) -> instance.runtime.close());
 		this.all.forEach((instance) -> instance.store.close());
 		this.anchor.close();
 		this.executor.shutdownNow();
@@ -141,20 +141,20 @@ final class Instances implements AutoCloseable {
 
 		final SwitchableStore store = new SwitchableStore(LocalCoordinationStore.shared(Instances.this.storeName));
 
-		final ShardingRuntime driver;
+		final ShardingRuntime runtime;
 
 		private Instance(OwnershipSettings settings, @Nullable ShardCallback callback) {
 			this.settings = settings;
-			this.driver = new ShardingRuntime(this.store, settings, List.of(Instances.this.service),
+			this.runtime = new ShardingRuntime(this.store, settings, List.of(Instances.this.service),
 					Instances.this.executor);
 			if (callback != null) {
 				ShardCallInterceptor recorder = this::record;
-				this.driver.register(SERVICE, recorder.around(callback));
+				this.runtime.register(SERVICE, recorder.around(callback));
 			}
 		}
 
 		ShardManager manager() {
-			return this.driver.manager(SERVICE);
+			return this.runtime.manager(SERVICE);
 		}
 
 		Shard shard(String id) {
@@ -170,7 +170,7 @@ final class Instances implements AutoCloseable {
 		/** Loses the store, as a crashed instance does, without closing its session. */
 		void crash() {
 			this.store.cut();
-			this.driver.close();
+			this.runtime.close();
 		}
 
 		/**

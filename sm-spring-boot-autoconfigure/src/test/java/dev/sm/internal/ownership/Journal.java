@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import dev.sm.shard.Shard;
 
 /**
- * What the handlers of several participants were told, in the order in which it happened.
+ * The handler calls of several participants, in order.
  */
 final class Journal {
 

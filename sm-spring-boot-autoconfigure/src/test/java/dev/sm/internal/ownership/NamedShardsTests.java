@@ -77,7 +77,7 @@ class NamedShardsTests {
 
 	@Test
 	void runLogKeepsEveryIdApart() {
-		RunLog log = this.instances.start("p1").driver.runs(Instances.SERVICE);
+		RunLog log = this.instances.start("p1").runtime.runs(Instances.SERVICE);
 		for (String id : AwkwardIds.ALL) {
 			RunLog.Entry entry = new RunLog.Entry(Instant.EPOCH, true);
 			assertThat(log.read(TestShard.held(id), "poll")).isNull();

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whoever becomes controller when the one before has stopped has not been told yet what
- * the shards weigh that have just moved.
+ * A new controller, whose predecessor has stopped, does not know yet what the shards
+ * weigh that have just moved.
  */
 class NewControllerLoadsTests {
 

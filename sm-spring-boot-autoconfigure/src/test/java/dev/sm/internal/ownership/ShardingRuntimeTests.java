@@ -94,7 +94,7 @@ class ShardingRuntimeTests {
 		Set<String> moved = two.heldIds();
 		Map<String, Long> epochs = epochs(two);
 		this.instances.journal.clear();
-		two.driver.stop(Duration.ofSeconds(15));
+		two.runtime.stop(Duration.ofSeconds(15));
 		assertThat(this.instances.journal.of("p2", "drop")).hasSize(4);
 		assertThat(two.heldIds()).isEmpty();
 		eventually(() -> one.heldIds().size() == 8);
@@ -109,7 +109,7 @@ class ShardingRuntimeTests {
 		Instance one = this.instances.start("p1");
 		eventually(() -> this.instances.settled(8));
 		long before = System.nanoTime();
-		one.driver.stop(Duration.ofSeconds(15));
+		one.runtime.stop(Duration.ofSeconds(15));
 		assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(10));
 		assertThat(this.instances.journal.of("p1", "drop")).hasSize(8);
 	}
@@ -128,7 +128,7 @@ class ShardingRuntimeTests {
 		Duration budget = Duration.ofSeconds(6);
 		long before = System.nanoTime();
 		try {
-			one.driver.stop(budget);
+			one.runtime.stop(budget);
 			assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(budget);
 			assertThat(one.store.openSessions()).isEmpty();
 		}
@@ -166,9 +166,9 @@ class ShardingRuntimeTests {
 		Instance one = this.instances.start("p1");
 		eventually(() -> this.instances.settled(8));
 		Instance twin = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
-		twin.driver.start();
+		twin.runtime.start();
 		assertThatExceptionOfType(DuplicateParticipantException.class)
-			.isThrownBy(() -> twin.driver.awaitReady(Duration.ofSeconds(20)))
+			.isThrownBy(() -> twin.runtime.awaitReady(Duration.ofSeconds(20)))
 			.withMessageContaining("'p1'");
 		assertThat(one.heldIds()).hasSize(8);
 		assertThat(twin.heldIds()).isEmpty();
@@ -179,35 +179,35 @@ class ShardingRuntimeTests {
 		this.instances.withTtl(Duration.ofSeconds(1));
 		Instance one = this.instances.start("p1");
 		eventually(() -> this.instances.settled(8));
-		String first = one.driver.status().incarnation();
+		String first = one.runtime.status().sessionId();
 		Set<Shard> before = one.manager().held();
 		one.store.cut();
 		eventually(() -> one.manager().held().isEmpty());
 		assertThat(before).noneMatch(Shard::held);
-		assertThat(one.driver.status().valid()).isFalse();
-		assertThat(one.driver.status().lastError()).contains("the store is away");
+		assertThat(one.runtime.status().valid()).isFalse();
+		assertThat(one.runtime.status().lastError()).contains("the store is away");
 		one.store.join();
 		eventually(() -> one.heldIds().size() == 8);
-		assertThat(one.driver.status().incarnation()).isNotEqualTo(first);
+		assertThat(one.runtime.status().sessionId()).isNotEqualTo(first);
 		assertThat(before).noneMatch(Shard::held);
 	}
 
 	@Test
-	void instanceWithoutCallbackLooksOn() {
+	void instanceWithoutCallbackObserves() {
 		this.instances.start("p1");
-		Instance onlooker = this.instances.create(this.instances.settings("looks"), null);
-		onlooker.driver.start();
-		onlooker.driver.awaitReady(Duration.ofSeconds(20));
-		eventually(() -> onlooker.manager().assignment().shardsOf("p1").size() == 8);
-		assertThat(onlooker.heldIds()).isEmpty();
-		assertThat(onlooker.manager().describe().participants()).extracting("id").containsExactly("p1");
+		Instance observer = this.instances.create(this.instances.settings("observer"), null);
+		observer.runtime.start();
+		observer.runtime.awaitReady(Duration.ofSeconds(20));
+		eventually(() -> observer.manager().assignment().shardsOf("p1").size() == 8);
+		assertThat(observer.heldIds()).isEmpty();
+		assertThat(observer.manager().describe().participants()).extracting("id").containsExactly("p1");
 	}
 
 	@Test
-	void addressOfTheStartIsTold() {
+	void addressOfTheStartIsRegistered() {
 		Instance one = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
-		one.driver.start(URI.create("http://127.0.0.1:4711"));
-		one.driver.awaitReady(Duration.ofSeconds(20));
+		one.runtime.start(URI.create("http://127.0.0.1:4711"));
+		one.runtime.awaitReady(Duration.ofSeconds(20));
 		eventually(() -> one.manager()
 			.describe()
 			.participants()
@@ -219,13 +219,13 @@ class ShardingRuntimeTests {
 	void absentStoreIsNotReadyUntilItIsThere() {
 		Instance one = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
 		one.store.cut();
-		one.driver.start();
+		one.runtime.start();
 		assertThatExceptionOfType(ShardManagerException.class)
-			.isThrownBy(() -> one.driver.awaitReady(Duration.ofMillis(300)))
+			.isThrownBy(() -> one.runtime.awaitReady(Duration.ofMillis(300)))
 			.withMessageContaining("'p1'")
 			.withMessageContaining("the store is away");
 		one.store.join();
-		one.driver.awaitReady(Duration.ofSeconds(20));
+		one.runtime.awaitReady(Duration.ofSeconds(20));
 		eventually(() -> one.heldIds().size() == 8);
 	}
 
@@ -245,7 +245,7 @@ class ShardingRuntimeTests {
 
 		});
 		manager.set(one.manager());
-		one.driver.start();
+		one.runtime.start();
 		eventually(() -> this.instances.settled(3000));
 		assertThat(missing).isEmpty();
 	}
@@ -355,8 +355,8 @@ class ShardingRuntimeTests {
 		Instance two = this.instances.start("p2");
 		try {
 			eventually(() -> two.heldIds().size() == 8);
-			assertThat(one.driver.exited().toCompletableFuture().get()).contains("'3'");
-			assertThat(one.driver.status().valid()).isFalse();
+			assertThat(one.runtime.exited().toCompletableFuture().get()).contains("'3'");
+			assertThat(one.runtime.status().valid()).isFalse();
 			assertThat(one.heldIds()).isEmpty();
 		}
 		finally {
@@ -367,8 +367,8 @@ class ShardingRuntimeTests {
 	@Test
 	void callbackIsRegisteredOnceAndBeforeTheStart() {
 		Instance one = this.instances.start("p1");
-		assertThatIllegalStateException().isThrownBy(() -> one.driver.register(Instances.SERVICE, ShardCallback.NONE));
-		assertThatIllegalArgumentException().isThrownBy(() -> one.driver.register("other", ShardCallback.NONE))
+		assertThatIllegalStateException().isThrownBy(() -> one.runtime.register(Instances.SERVICE, ShardCallback.NONE));
+		assertThatIllegalArgumentException().isThrownBy(() -> one.runtime.register("other", ShardCallback.NONE))
 			.withMessageContaining("'other'");
 	}
 
@@ -381,14 +381,14 @@ class ShardingRuntimeTests {
 	}
 
 	@Test
-	void startIsOnceAndStopIsForEver() {
+	void startsOnlyOnce() {
 		Instance one = this.instances.start("p1");
-		assertThatIllegalStateException().isThrownBy(one.driver::start);
+		assertThatIllegalStateException().isThrownBy(one.runtime::start);
 		// otherwise a shard may be lost while its handler adds it
 		eventually(() -> this.instances.settled(8));
-		one.driver.close();
-		one.driver.close();
-		assertThatIllegalStateException().isThrownBy(one.driver::start);
+		one.runtime.close();
+		one.runtime.close();
+		assertThatIllegalStateException().isThrownBy(one.runtime::start);
 	}
 
 	private void assertHandoff(String shard, String from, String to) {

@@ -4,7 +4,7 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that is held or not, for ever.
+ * A shard that is always or never held.
  */
 public record TestShard(String service, String id, long epoch, boolean held) implements Shard {
 

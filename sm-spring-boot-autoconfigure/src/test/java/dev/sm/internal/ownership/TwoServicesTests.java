@@ -38,10 +38,10 @@ class TwoServicesTests {
 
 	@Test
 	void shardsOfBothAreHeld() {
-		try (ShardingRuntime driver = started(OwnershipSettings.of("/sm", "p1"))) {
-			Instances.eventually().until(() -> held(driver, "orders") == 3 && held(driver, "bills") == 2);
-			assertThat(driver.services()).containsExactly("bills", "orders");
-			assertThat(driver.manager("orders").forService("bills").held()).extracting(Shard::service)
+		try (ShardingRuntime runtime = started(OwnershipSettings.of("/sm", "p1"))) {
+			Instances.eventually().until(() -> held(runtime, "orders") == 3 && held(runtime, "bills") == 2);
+			assertThat(runtime.services()).containsExactly("bills", "orders");
+			assertThat(runtime.manager("orders").forService("bills").held()).extracting(Shard::service)
 				.containsOnly("bills");
 		}
 	}
@@ -61,14 +61,14 @@ class TwoServicesTests {
 
 	@Test
 	void instanceThatDoesNotParticipateHoldsNothing() {
-		OwnershipSettings settings = new OwnershipSettings("/sm", "looks", null, "", 1, null, Set.of(), false,
+		OwnershipSettings settings = new OwnershipSettings("/sm", "observer", null, "", 1, null, Set.of(), false,
 				Duration.ofSeconds(5), Duration.ofSeconds(5));
 		try (ShardingRuntime one = started(OwnershipSettings.of("/sm", "p1"));
-				ShardingRuntime onlooker = started(settings)) {
+				ShardingRuntime observer = started(settings)) {
 			Instances.eventually()
-				.until(() -> onlooker.manager("orders").assignment().shardsOf("p1").size() == 3
+				.until(() -> observer.manager("orders").assignment().shardsOf("p1").size() == 3
 						&& held(one, "bills") == 2);
-			assertThat(held(onlooker, "orders") + held(onlooker, "bills")).isZero();
+			assertThat(held(observer, "orders") + held(observer, "bills")).isZero();
 		}
 	}
 
@@ -81,16 +81,16 @@ class TwoServicesTests {
 	}
 
 	private ShardingRuntime started(OwnershipSettings settings) {
-		ShardingRuntime driver = new ShardingRuntime(this.store, settings, SERVICES, this.executor);
-		driver.register("orders", ShardCallback.NONE);
-		driver.register("bills", ShardCallback.NONE);
-		driver.start();
-		driver.awaitReady(Duration.ofSeconds(20));
-		return driver;
+		ShardingRuntime runtime = new ShardingRuntime(this.store, settings, SERVICES, this.executor);
+		runtime.register("orders", ShardCallback.NONE);
+		runtime.register("bills", ShardCallback.NONE);
+		runtime.start();
+		runtime.awaitReady(Duration.ofSeconds(20));
+		return runtime;
 	}
 
-	private static int held(ShardingRuntime driver, String service) {
-		return driver.manager(service).held().size();
+	private static int held(ShardingRuntime runtime, String service) {
+		return runtime.manager(service).held().size();
 	}
 
 }

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Wishes about shards, with two participants of which one has the tag {@code ssd}.
+ * Requests about shards, with two participants of which one has the tag {@code ssd}.
  */
 @Timeout(60)
 class UserRequestTests {
@@ -34,8 +34,8 @@ class UserRequestTests {
 	void start() {
 		this.one = this.instances.start("p1");
 		this.two = this.instances.create(this.instances.settings("p2", Set.of("ssd")), ShardCallback.NONE);
-		this.two.driver.start();
-		this.two.driver.awaitReady(Duration.ofSeconds(20));
+		this.two.runtime.start();
+		this.two.runtime.awaitReady(Duration.ofSeconds(20));
 		eventually(() -> this.instances.settled(4) && this.instances.counts().equals(List.of(2, 2)));
 	}
 
@@ -175,7 +175,7 @@ class UserRequestTests {
 	}
 
 	@Test
-	void wishWithoutStoreSaysSo() {
+	void requestWithoutStoreFailsWithTheReason() {
 		this.one.store.cut();
 		assertRefused(Kind.UNAVAILABLE, () -> this.one.manager().add(ShardSpec.of("s9")), "the store is away");
 	}

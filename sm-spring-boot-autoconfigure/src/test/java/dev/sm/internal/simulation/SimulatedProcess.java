@@ -233,11 +233,11 @@ public abstract class SimulatedProcess {
 		}
 		else if (action instanceof SessionAction.Began began) {
 			long wall = WALL_MILLIS + skewMillis() + this.site.time().now() / 1_000_000;
-			this.services.forEach((service) -> service.on(new ServiceEvent.SessionBegan(began.incarnation(), wall)));
+			this.services.forEach((service) -> service.on(new ServiceEvent.SessionBegan(began.session(), wall)));
 		}
 		else if (action instanceof SessionAction.Ended ended) {
-			this.services.forEach(
-					(service) -> service.on(new ServiceEvent.SessionEnded(ended.incarnation().id(), ended.reason())));
+			this.services
+				.forEach((service) -> service.on(new ServiceEvent.SessionEnded(ended.session().id(), ended.reason())));
 		}
 	}
 

@@ -55,7 +55,7 @@ class ShardStatesTests {
 	void largeStateGoesFromInstanceToInstance() throws Exception {
 		this.last.serveAt(this.server::get);
 		byte[] state = bytes(3_000_000);
-		byte[] handed = this.last.leave(SHARD, spool(state));
+		byte[] handed = this.last.handOver(SHARD, buffer(state));
 		assertThat(handed).hasSizeLessThan(ShardCallback.MAX_STATE_BYTES);
 		assertThat(read(this.next.take(SHARD, handed))).isEqualTo(state);
 		// an add that fails is tried again
@@ -85,7 +85,7 @@ class ShardStatesTests {
 		try (BreakingProxy proxy = new BreakingProxy(this.server.get().getPort(), 700_000)) {
 			this.last.serveAt(proxy::address);
 			byte[] state = bytes(3_000_000);
-			byte[] handed = this.last.leave(SHARD, spool(state));
+			byte[] handed = this.last.handOver(SHARD, buffer(state));
 			assertThat(read(this.next.take(SHARD, handed))).isEqualTo(state);
 			assertThat(proxy.connections).hasValueGreaterThan(4);
 		}
@@ -95,16 +95,16 @@ class ShardStatesTests {
 	void nextButOneTakesWhatTheNextDidNotAdd() throws Exception {
 		this.last.serveAt(this.server::get);
 		byte[] state = bytes(100_000);
-		byte[] handed = this.last.leave(SHARD, spool(state));
+		byte[] handed = this.last.handOver(SHARD, buffer(state));
 		this.next.take(SHARD, handed);
-		this.next.passed(SHARD);
+		this.next.forgetIncoming(SHARD);
 		assertThat(read(this.last.take(SHARD, handed))).isEqualTo(state);
 	}
 
 	@Test
 	void strangersGetNothing() throws Exception {
 		this.last.serveAt(this.server::get);
-		this.last.leave(SHARD, spool(bytes(100_000)));
+		this.last.handOver(SHARD, buffer(bytes(100_000)));
 		assertThat(ask("GET", "x").statusCode()).isEqualTo(404);
 		assertThat(ask("DELETE", "x").statusCode()).isEqualTo(404);
 	}
@@ -114,7 +114,7 @@ class ShardStatesTests {
 	void whoReadsAlongCanNeitherReadNorDeleteAState() throws Exception {
 		this.last.serveAt(this.server::get);
 		byte[] state = new byte[100_000];
-		byte[] handed = this.last.leave(SHARD, spool(state));
+		byte[] handed = this.last.handOver(SHARD, buffer(state));
 		String name = StateReference.decode(handed).secret().name();
 		assertThat(ask("GET", name).body()).hasSize(state.length).isNotEqualTo(state);
 		assertThat(ask("DELETE", name).statusCode()).isEqualTo(400);
@@ -126,7 +126,7 @@ class ShardStatesTests {
 	@Test
 	void clientsThatNeverEndTheirRequestsHoldNoThread() throws Exception {
 		this.last.serveAt(this.server::get);
-		byte[] handed = this.last.leave(SHARD, spool(bytes(100_000)));
+		byte[] handed = this.last.handOver(SHARD, buffer(bytes(100_000)));
 		List<Socket> slow = new ArrayList<>();
 		int before = Thread.activeCount();
 		try {
@@ -154,7 +154,7 @@ class ShardStatesTests {
 			proxy.first = frozen.getLocalPort();
 			this.last.serveAt(proxy::address);
 			byte[] state = bytes(100_000);
-			byte[] handed = this.last.leave(SHARD, spool(state));
+			byte[] handed = this.last.handOver(SHARD, buffer(state));
 			assertThat(read(this.next.take(SHARD, handed))).isEqualTo(state);
 		}
 	}
@@ -178,7 +178,7 @@ class ShardStatesTests {
 		for (int i = 0; i < 100; i++) {
 			state.write(piece);
 		}
-		StateBuffer taken = this.next.take(SHARD, this.last.leave(SHARD, state));
+		StateBuffer taken = this.next.take(SHARD, this.last.handOver(SHARD, state));
 		assertThat(taken.length()).isEqualTo(100_000_000);
 		assertThat(used() - before).isLessThan(20_000_000);
 	}
@@ -201,10 +201,10 @@ class ShardStatesTests {
 		return bytes;
 	}
 
-	static StateBuffer spool(byte[] bytes) throws IOException {
-		StateBuffer spool = new StateBuffer();
-		spool.write(bytes);
-		return spool;
+	static StateBuffer buffer(byte[] bytes) throws IOException {
+		StateBuffer buffer = new StateBuffer();
+		buffer.write(bytes);
+		return buffer;
 	}
 
 	private static byte[] read(StateBuffer state) throws IOException {

@@ -45,7 +45,7 @@ class StateFaultsTests {
 	@Test
 	void storeThatFailsForAMomentIsTriedAgain() throws Exception {
 		ShardStates last = states(this.store);
-		byte[] handed = last.leave(SHARD, ShardStatesTests.spool(STATE));
+		byte[] handed = last.handOver(SHARD, ShardStatesTests.buffer(STATE));
 		this.store.failures.set(3);
 		assertThat(last.keep(SHARD, handed)).isTrue();
 		assertThat(read(states(this.store).take(SHARD, null))).isEqualTo(STATE);
@@ -55,7 +55,7 @@ class StateFaultsTests {
 	@Tag("full")
 	void stoppingInstanceTriesAgainToo() throws Exception {
 		ShardStates last = states(this.store);
-		last.leave(SHARD, ShardStatesTests.spool(STATE));
+		last.handOver(SHARD, ShardStatesTests.buffer(STATE));
 		this.store.failures.set(3);
 		last.awaitTaken(Duration.ofSeconds(10));
 		assertThat(read(states(this.store).take(SHARD, null))).isEqualTo(STATE);
@@ -66,8 +66,8 @@ class StateFaultsTests {
 	@Tag("full")
 	void statesThatOthersReadSlowlyAreSavedInTime() throws Exception {
 		ShardStates last = states(this.store);
-		StateBuffer state = ShardStatesTests.spool(STATE);
-		last.leave(SHARD, state);
+		StateBuffer state = ShardStatesTests.buffer(STATE);
+		last.handOver(SHARD, state);
 		Thread reader = new Thread(() -> {
 			try {
 				while (true) {
@@ -91,14 +91,14 @@ class StateFaultsTests {
 	void ownerThatFailsDuringTheTransferLeavesItsSnapshot() throws Exception {
 		byte[] snapshot = ShardStatesTests.bytes(200_000);
 		ShardStates last = states(this.store);
-		last.kept().put(SHARD, ShardStatesTests.spool(snapshot));
+		last.repository().put(SHARD, ShardStatesTests.buffer(snapshot));
 		HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 		AtomicInteger requests = new AtomicInteger();
 		server.createContext("/", (request) -> {
-			StateRequests.Answer answer = new StateRequests(last).answer(request.getRequestMethod(),
+			StateRequests.Response response = new StateRequests(last).respond(request.getRequestMethod(),
 					request.getRequestHeaders().getFirst("Authorization"), request.getRequestURI().getQuery());
-			request.sendResponseHeaders(answer.status(), answer.body().length);
-			request.getResponseBody().write(answer.body());
+			request.sendResponseHeaders(response.status(), response.body().length);
+			request.getResponseBody().write(response.body());
 			request.close();
 			if (requests.incrementAndGet() == 3) {
 				server.stop(0);
@@ -106,7 +106,7 @@ class StateFaultsTests {
 		});
 		server.start();
 		last.serveAt(() -> URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/"));
-		byte[] handed = last.leave(SHARD, ShardStatesTests.spool(STATE));
+		byte[] handed = last.handOver(SHARD, ShardStatesTests.buffer(STATE));
 		assertThat(read(states(this.store).take(SHARD, handed))).isEqualTo(snapshot);
 		assertThat(requests).hasValue(3);
 	}
@@ -117,14 +117,14 @@ class StateFaultsTests {
 		ShardStates next = states(this.store);
 		try (StateServer server = new StateServer(owner, () -> "127.0.0.1")) {
 			owner.serveAt(server::get);
-			StateBuffer state = ShardStatesTests.spool(STATE);
+			StateBuffer state = ShardStatesTests.buffer(STATE);
 			StateReference offer = StateReference.decode(owner.offer(SHARD, state));
 			StateParts parts = StateParts.whole(state);
 			state.write(new byte[] { 1, 2, 3 });
 			parts.finish();
 			StateBuffer snapshot = next.download(SHARD, offer);
 			assertThat(read(snapshot)).isEqualTo(STATE);
-			byte[] handed = owner.leave(SHARD, state);
+			byte[] handed = owner.handOver(SHARD, state);
 			assertThat(next.take(SHARD, handed)).isSameAs(snapshot);
 			for (ShardStates any : List.of(next, states(this.store))) {
 				StateParts taken = StateParts.of(any.take(SHARD, handed));
@@ -136,7 +136,7 @@ class StateFaultsTests {
 
 	@Test
 	void stateThatEndsLikeChangesStaysWhole() throws Exception {
-		StateBuffer state = ShardStatesTests.spool(STATE);
+		StateBuffer state = ShardStatesTests.buffer(STATE);
 		StateParts parts = StateParts.whole(state);
 		state.write(1);
 		parts.finish();
@@ -149,7 +149,7 @@ class StateFaultsTests {
 	@Test
 	void halfAStateCountsAsNone() throws Exception {
 		ShardStates states = states(this.store);
-		states.kept().put(SHARD, ShardStatesTests.spool(STATE));
+		states.repository().put(SHARD, ShardStatesTests.buffer(STATE));
 		this.store.state = Arrays.copyOf(this.store.state, 1_000_000);
 		assertThat(states.take(SHARD, null)).isNull();
 	}
@@ -157,7 +157,7 @@ class StateFaultsTests {
 	/** The next owner may confirm the transfer while this one saves the state. */
 	@Test
 	void stateThatIsDeletedWhileItIsReadHasNoEarlyEnd() throws Exception {
-		StateBuffer state = ShardStatesTests.spool(STATE);
+		StateBuffer state = ShardStatesTests.buffer(STATE);
 		InputStream source = state.open(0);
 		source.readNBytes(1_000_000);
 		state.delete();
@@ -178,8 +178,8 @@ class StateFaultsTests {
 			DirectoryStates store = new DirectoryStates(directory);
 			store.put(SHARD, new ByteArrayInputStream(STATE, 0, 100_000));
 			assertThatIOException().isThrownBy(() -> store.put(SHARD, new ByteArrayInputStream(STATE)));
-			try (InputStream kept = store.get(SHARD); Stream<Path> files = Files.walk(directory)) {
-				assertThat(kept.readAllBytes()).isEqualTo(Arrays.copyOf(STATE, 100_000));
+			try (InputStream repository = store.get(SHARD); Stream<Path> files = Files.walk(directory)) {
+				assertThat(repository.readAllBytes()).isEqualTo(Arrays.copyOf(STATE, 100_000));
 				assertThat(files.filter(Files::isRegularFile)).hasSize(1);
 			}
 		}
@@ -221,7 +221,7 @@ class StateFaultsTests {
 		return state.open(0).readAllBytes();
 	}
 
-	/** Fails as often as it is told. */
+	/** Fails a given number of times. */
 	private static final class Store implements StateStore {
 
 		private final AtomicInteger failures = new AtomicInteger();

@@ -100,7 +100,8 @@ public final class BlockingStore {
 				return Futures.send(request).toCompletableFuture().get(remaining(), TimeUnit.NANOSECONDS);
 			}
 			catch (TimeoutException ex) {
-				throw timedOut((lastError != null) ? lastError : ex);
+				throw timedOut(
+						(lastError != null) ? lastError : new TimeoutException("no response from " + this.store));
 			}
 			catch (ExecutionException ex) {
 				lastError = Futures.unwrap(ex);

@@ -42,10 +42,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 		this.executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
 	}
 
-	/**
-	 * Returns the monotonic time.
-	 * @return nanoseconds since an arbitrary instant
-	 */
+	/** Returns the monotonic time in nanoseconds. */
 	public long now() {
 		return System.nanoTime();
 	}
@@ -64,10 +61,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 		execute(() -> wakeUp(task).set(OptionalLong.of(now() + nanos), 0));
 	}
 
-	/**
-	 * Whether the caller runs on the loop, and must not wait for it.
-	 * @return whether this is the loop's thread
-	 */
+	/** Whether the caller runs on the loop, and so must not wait for it. */
 	public boolean isCurrent() {
 		return Thread.currentThread() == this.thread;
 	}

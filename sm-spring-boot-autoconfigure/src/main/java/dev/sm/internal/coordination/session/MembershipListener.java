@@ -9,7 +9,7 @@ import dev.sm.coordination.StoreAccessException;
 public interface MembershipListener {
 
 	/** Called when a session has begun. */
-	void began(SessionValidity incarnation);
+	void began(SessionValidity session);
 
 	/** Called when the store rejects this instance, and retries cannot help. */
 	default void refused(StoreAccessException refusal) {
@@ -19,10 +19,11 @@ public interface MembershipListener {
 	 * Called as soon as a session has ended, on the thread of renewals, because the event
 	 * loop may be busy. {@link #ended} follows on the loop.
 	 */
-	default void expired(SessionValidity incarnation) {
+	default void expired(SessionValidity session) {
 	}
 
 	/** Called on the event loop when a session has ended. */
-	void ended(SessionValidity incarnation, String reason);
+	default void ended(SessionValidity session, String reason) {
+	}
 
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 public sealed interface SessionAction {
 
 	/**
-	 * Request to open a session, answered with {@link SessionEvent.Opened} or
+	 * Request to open a session, which leads to {@link SessionEvent.Opened} or
 	 * {@link SessionEvent.OpenFailed}.
 	 */
 	record Open(Duration ttl) implements SessionAction {
@@ -16,7 +16,7 @@ public sealed interface SessionAction {
 	}
 
 	/**
-	 * Request to renew a session, answered with {@link SessionEvent.Renewed},
+	 * Request to renew a session, which leads to {@link SessionEvent.Renewed},
 	 * {@link SessionEvent.RenewFailed} or {@link SessionEvent.Lost}. Renewals may
 	 * overlap.
 	 */
@@ -30,12 +30,12 @@ public sealed interface SessionAction {
 	}
 
 	/** Request to notify all services that a session has begun. */
-	record Began(SessionValidity incarnation) implements SessionAction {
+	record Began(SessionValidity session) implements SessionAction {
 
 	}
 
 	/** Request to notify all services that a session has ended. */
-	record Ended(SessionValidity incarnation, String reason) implements SessionAction {
+	record Ended(SessionValidity session, String reason) implements SessionAction {
 
 	}
 

@@ -37,9 +37,9 @@ public final class SessionDriver {
 
 	private static final Logger logger = LoggerFactory.getLogger(SessionDriver.class);
 
-	private static final long MIN_WAKE_UP = TimeUnit.MILLISECONDS.toNanos(1);
+	private static final Duration MIN_TICK_DELAY = Duration.ofMillis(1);
 
-	private static final long WAKE_UP_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(200);
+	private static final Duration TICK_DELAY_AFTER_FAILURE = Duration.ofMillis(200);
 
 	/** How long the event loop may be busy before the session is ended. */
 	public static final Duration STUCK_AFTER = Duration.ofMinutes(1);
@@ -72,15 +72,15 @@ public final class SessionDriver {
 
 	private boolean ended;
 
-	private @Nullable Long askedAt;
+	private @Nullable Long probedAt;
 
 	private boolean stuck;
 
 	private volatile MembershipStatus status = new MembershipStatus(false, null, "not started");
 
-	private volatile @Nullable SessionValidity incarnation;
+	private volatile @Nullable SessionValidity validity;
 
-	private volatile @Nullable Long answeredAt;
+	private volatile @Nullable Long respondedAt;
 
 	/**
 	 * Creates a driver that does nothing before it is started.
@@ -103,9 +103,10 @@ public final class SessionDriver {
 	public void addListener(MembershipListener listener) {
 		this.renewals.execute(() -> {
 			this.listeners.add(listener);
-			this.machine.incarnation()
-				.filter((life) -> life.validAt(this.loop.now()))
-				.ifPresent((life) -> this.loop.execute(() -> notifySafely(listener, (each) -> each.began(life))));
+			this.machine.session()
+				.filter((validity) -> validity.validAt(this.loop.now()))
+				.ifPresent(
+						(validity) -> this.loop.execute(() -> notifySafely(listener, (each) -> each.began(validity))));
 		});
 	}
 
@@ -137,14 +138,14 @@ public final class SessionDriver {
 		return stopped;
 	}
 
-	/** Returns the current state of the session. */
+	/** Never calls the store. */
 	public MembershipStatus status() {
 		MembershipStatus known = this.status;
-		SessionValidity life = this.incarnation;
-		boolean valid = life != null && life.validAt(this.loop.now());
-		Long answeredAt = this.answeredAt;
-		return new MembershipStatus(valid, known.incarnation(), known.lastError(),
-				(answeredAt != null) ? Duration.ofNanos(this.loop.now() - answeredAt) : null);
+		SessionValidity validity = this.validity;
+		boolean valid = validity != null && validity.validAt(this.loop.now());
+		Long respondedAt = this.respondedAt;
+		return new MembershipStatus(valid, known.sessionId(), known.lastError(),
+				(respondedAt != null) ? Duration.ofNanos(this.loop.now() - respondedAt) : null);
 	}
 
 	private void post(SessionEvent event) {
@@ -152,21 +153,21 @@ public final class SessionDriver {
 	}
 
 	private void step(SessionEvent event) {
-		long minDelay = MIN_WAKE_UP;
+		Duration minDelay = MIN_TICK_DELAY;
 		List<SessionAction> actions = List.of();
 		try {
 			actions = this.machine.on(event, this.loop.now());
 		}
 		catch (RuntimeException ex) {
-			this.failures.failed("The session's machine", ex);
-			minDelay = WAKE_UP_AFTER_FAILURE;
+			this.failures.failed("The session's state machine", ex);
+			minDelay = TICK_DELAY_AFTER_FAILURE;
 		}
-		this.incarnation = this.machine.incarnation().orElse(null);
+		this.validity = this.machine.session().orElse(null);
 		this.status = this.machine.status(this.loop.now());
 		actions.forEach(this::performSafely);
-		this.wakeUp.set(this.machine.wakeUpAt(), minDelay);
-		if (this.incarnation != null) {
-			watchLoop();
+		this.wakeUp.set(this.machine.wakeUpAt(), minDelay.toNanos());
+		if (this.validity != null) {
+			probeLoop();
 		}
 	}
 
@@ -174,21 +175,21 @@ public final class SessionDriver {
 	 * Checks with every step whether the event loop responds, and ends the session if it
 	 * does not for too long.
 	 */
-	private void watchLoop() {
+	private void probeLoop() {
 		long now = this.loop.now();
-		if (this.askedAt == null) {
-			this.askedAt = now;
-			this.loop.execute(() -> this.renewals.execute(this::loopAnswered));
+		if (this.probedAt == null) {
+			this.probedAt = now;
+			this.loop.execute(() -> this.renewals.execute(this::loopResponded));
 		}
-		else if (now - this.askedAt - this.stuckAfter >= 0) {
+		else if (now - this.probedAt - this.stuckAfter >= 0) {
 			this.stuck = true;
-			step(new SessionEvent.Suspend("the thread of this instance's ownership has not answered for "
-					+ TimeUnit.NANOSECONDS.toSeconds(now - this.askedAt) + " s"));
+			step(new SessionEvent.Suspend("the thread of this instance's ownership has not responded for "
+					+ TimeUnit.NANOSECONDS.toSeconds(now - this.probedAt) + " s"));
 		}
 	}
 
-	private void loopAnswered() {
-		this.askedAt = null;
+	private void loopResponded() {
+		this.probedAt = null;
 		if (this.stuck && !this.stopping) {
 			step(new SessionEvent.Start());
 		}
@@ -215,36 +216,36 @@ public final class SessionDriver {
 			close(close.sessionId());
 		}
 		else if (action instanceof SessionAction.Began began) {
-			began(began.incarnation());
+			began(began.session());
 		}
 		else if (action instanceof SessionAction.Ended ended) {
-			ended(ended.incarnation(), ended.reason());
+			ended(ended.session(), ended.reason());
 		}
 	}
 
-	private void began(SessionValidity life) {
-		this.sessions.keySet().retainAll(Set.of(life.id()));
+	private void began(SessionValidity validity) {
+		this.sessions.keySet().retainAll(Set.of(validity.id()));
 		List<MembershipListener> current = List.copyOf(this.listeners);
 		boolean again = this.ended;
 		this.loop.execute(() -> {
 			logger.atLevel(again ? Level.INFO : Level.DEBUG)
-				.log("Session '{}' began{}", life.id(), again ? ": the coordination store has recovered" : "");
-			current.forEach((listener) -> notifySafely(listener, (each) -> each.began(life)));
+				.log("Session '{}' began{}", validity.id(), again ? ": the coordination store has recovered" : "");
+			current.forEach((listener) -> notifySafely(listener, (each) -> each.began(validity)));
 		});
 	}
 
-	private void ended(SessionValidity life, String reason) {
+	private void ended(SessionValidity validity, String reason) {
 		this.ended = true;
 		List<MembershipListener> current = List.copyOf(this.listeners);
-		current.forEach((listener) -> notifySafely(listener, (each) -> each.expired(life)));
+		current.forEach((listener) -> notifySafely(listener, (each) -> each.expired(validity)));
 		Level level = this.stopping ? Level.DEBUG : Level.WARN;
-		Long answeredAt = this.answeredAt;
-		Object silence = (answeredAt != null) ? TimeUnit.NANOSECONDS.toMillis(this.loop.now() - answeredAt) : "?";
+		Long respondedAt = this.respondedAt;
+		Object silence = (respondedAt != null) ? TimeUnit.NANOSECONDS.toMillis(this.loop.now() - respondedAt) : "?";
 		this.loop.execute(() -> {
 			logger.atLevel(level)
-				.log("Session '{}' has ended: {}; the coordination store last responded {} ms ago", life.id(), reason,
-						silence);
-			current.forEach((listener) -> notifySafely(listener, (each) -> each.ended(life, reason)));
+				.log("Session '{}' has ended: {}; the coordination store last responded {} ms ago", validity.id(),
+						reason, silence);
+			current.forEach((listener) -> notifySafely(listener, (each) -> each.ended(validity, reason)));
 		});
 	}
 
@@ -252,7 +253,7 @@ public final class SessionDriver {
 		long sentAt = this.loop.now();
 		this.opening = Futures.send(() -> this.store.openSession(ttl)).whenComplete((session, error) -> {
 			if (error == null) {
-				this.answeredAt = this.loop.now();
+				this.respondedAt = this.loop.now();
 				this.sessions.put(session.id(), session);
 				post(new SessionEvent.Opened(session.id(), session.ttl(), sentAt));
 			}
@@ -274,7 +275,7 @@ public final class SessionDriver {
 		long sentAt = this.loop.now();
 		Futures.send(session::renew).whenComplete((result, error) -> {
 			if (error == null) {
-				this.answeredAt = this.loop.now();
+				this.respondedAt = this.loop.now();
 				post(new SessionEvent.Renewed(sessionId, sentAt));
 			}
 			else if (Futures.unwrap(error) instanceof SessionLostException) {

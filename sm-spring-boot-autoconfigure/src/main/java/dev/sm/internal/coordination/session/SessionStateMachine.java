@@ -30,11 +30,11 @@ public final class SessionStateMachine {
 	/** The margin that is subtracted from the TTL: 10 percent. */
 	public static final double MARGIN = 0.1;
 
-	private static final int RENEWALS = 4;
+	private static final int RENEWALS_PER_TTL = 4;
 
-	private static final int RETRIES = 16;
+	private static final int RETRIES_PER_TTL = 16;
 
-	private static final long MAX_BACKOFF = Duration.ofSeconds(2).toNanos();
+	private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
 
 	private final Duration ttl;
 
@@ -54,9 +54,9 @@ public final class SessionStateMachine {
 
 	private long renewAt;
 
-	private long granted;
+	private long grantedTtl;
 
-	private @Nullable SessionValidity incarnation;
+	private @Nullable SessionValidity session;
 
 	/** When the store lost a session that was renewed in time. */
 	private @Nullable Long lostAt;
@@ -79,7 +79,7 @@ public final class SessionStateMachine {
 	 */
 	public List<SessionAction> on(SessionEvent event, long now) {
 		this.actions.clear();
-		if (this.incarnation != null && !this.incarnation.validAt(now)) {
+		if (this.session != null && !this.session.validAt(now)) {
 			end("it was not renewed in time", now, true);
 		}
 		take(event, now);
@@ -123,24 +123,24 @@ public final class SessionStateMachine {
 	private void opened(SessionEvent.Opened opened, long now) {
 		this.opening = false;
 		long validUntil = validUntil(opened.sentAt(), opened.ttl().toNanos());
-		if (!this.wanted || this.incarnation != null || now - validUntil >= 0) {
+		if (!this.wanted || this.session != null || now - validUntil >= 0) {
 			this.actions.add(new SessionAction.Close(opened.sessionId()));
 			retryOpen("the session was opened too late", now);
 			return;
 		}
 		this.failures = 0;
 		this.lastError = null;
-		this.granted = opened.ttl().toNanos();
-		boolean afterLoss = this.lostAt != null && now - this.lostAt - this.granted < 0;
-		this.incarnation = new SessionValidity(opened.sessionId(), opened.ttl(), validUntil, afterLoss);
+		this.grantedTtl = opened.ttl().toNanos();
+		boolean afterLoss = this.lostAt != null && now - this.lostAt - this.grantedTtl < 0;
+		this.session = new SessionValidity(opened.sessionId(), opened.ttl(), validUntil, afterLoss);
 		this.renewedAt = opened.sentAt();
-		this.renewAt = opened.sentAt() + this.granted / RENEWALS;
-		this.actions.add(new SessionAction.Began(this.incarnation));
+		this.renewAt = opened.sentAt() + this.grantedTtl / RENEWALS_PER_TTL;
+		this.actions.add(new SessionAction.Began(this.session));
 	}
 
 	private void renewed(SessionEvent.Renewed renewed) {
-		if (this.incarnation != null && isCurrent(renewed.sessionId())) {
-			this.incarnation.extendTo(validUntil(renewed.sentAt(), this.granted));
+		if (this.session != null && isCurrent(renewed.sessionId())) {
+			this.session.extendTo(validUntil(renewed.sentAt(), this.grantedTtl));
 			this.lastError = null;
 		}
 	}
@@ -148,7 +148,7 @@ public final class SessionStateMachine {
 	private void renewFailed(SessionEvent.RenewFailed failed) {
 		if (isCurrent(failed.sessionId())) {
 			this.lastError = failed.reason();
-			long soon = this.renewedAt + this.granted / RETRIES;
+			long soon = this.renewedAt + this.grantedTtl / RETRIES_PER_TTL;
 			if (soon - this.renewAt < 0) {
 				this.renewAt = soon;
 			}
@@ -156,12 +156,12 @@ public final class SessionStateMachine {
 	}
 
 	private void proceed(long now) {
-		if (this.incarnation != null && now - this.renewAt >= 0) {
+		if (this.session != null && now - this.renewAt >= 0) {
 			this.renewedAt = now;
-			this.renewAt = now + this.granted / RENEWALS;
-			this.actions.add(new SessionAction.Renew(this.incarnation.id()));
+			this.renewAt = now + this.grantedTtl / RENEWALS_PER_TTL;
+			this.actions.add(new SessionAction.Renew(this.session.id()));
 		}
-		if (this.wanted && this.incarnation == null && !this.opening && now - this.openAt >= 0) {
+		if (this.wanted && this.session == null && !this.opening && now - this.openAt >= 0) {
 			this.opening = true;
 			this.actions.add(new SessionAction.Open(this.ttl));
 		}
@@ -169,17 +169,18 @@ public final class SessionStateMachine {
 
 	private void retryOpen(String reason, long now) {
 		this.lastError = reason;
-		long backoff = ExponentialBackoff.delay(this.ttl.toNanos() / RETRIES, MAX_BACKOFF, this.failures);
+		long backoff = ExponentialBackoff.delay(this.ttl.toNanos() / RETRIES_PER_TTL, MAX_BACKOFF.toNanos(),
+				this.failures);
 		this.failures++;
 		this.openAt = now + backoff;
 	}
 
 	private void end(String reason, long now, boolean close) {
-		SessionValidity ended = this.incarnation;
+		SessionValidity ended = this.session;
 		if (ended == null) {
 			return;
 		}
-		this.incarnation = null;
+		this.session = null;
 		this.openAt = now;
 		ended.end();
 		this.actions.add(new SessionAction.Ended(ended, reason));
@@ -189,7 +190,7 @@ public final class SessionStateMachine {
 	}
 
 	private boolean isCurrent(String sessionId) {
-		return this.incarnation != null && this.incarnation.id().equals(sessionId);
+		return this.session != null && this.session.id().equals(sessionId);
 	}
 
 	private long validUntil(long sentAt, long ttlNanos) {
@@ -201,8 +202,8 @@ public final class SessionStateMachine {
 	 * @return an instant of the monotonic clock, in nanoseconds
 	 */
 	public OptionalLong wakeUpAt() {
-		if (this.incarnation != null) {
-			long validUntil = this.incarnation.validUntil();
+		if (this.session != null) {
+			long validUntil = this.session.validUntil();
 			return OptionalLong.of((validUntil - this.renewAt < 0) ? validUntil : this.renewAt);
 		}
 		return (this.wanted && !this.opening) ? OptionalLong.of(this.openAt) : OptionalLong.empty();
@@ -212,16 +213,12 @@ public final class SessionStateMachine {
 	 * Returns the current session, if there is one; it may have ended by the clock
 	 * already.
 	 */
-	public Optional<SessionValidity> incarnation() {
-		return Optional.ofNullable(this.incarnation);
+	public Optional<SessionValidity> session() {
+		return Optional.ofNullable(this.session);
 	}
 
-	/**
-	 * Returns the status of the session.
-	 * @param now the monotonic time in nanoseconds
-	 */
 	public MembershipStatus status(long now) {
-		SessionValidity current = this.incarnation;
+		SessionValidity current = this.session;
 		boolean valid = current != null && current.validAt(now);
 		return new MembershipStatus(valid, (current != null) ? current.id() : null, this.lastError);
 	}

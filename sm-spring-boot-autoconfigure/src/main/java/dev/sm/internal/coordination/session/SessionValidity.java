@@ -17,7 +17,7 @@ public final class SessionValidity {
 
 	private volatile long validUntil;
 
-	private volatile boolean over;
+	private volatile boolean ended;
 
 	SessionValidity(String id, Duration ttl, long validUntil, boolean afterLoss) {
 		this.id = id;
@@ -52,7 +52,7 @@ public final class SessionValidity {
 	 * other instance takes over the shards of this one.
 	 * @return an instant of the instance's monotonic clock, in nanoseconds
 	 */
-	public long goneAt() {
+	public long earliestExpiry() {
 		return this.validUntil + (long) (this.ttl.toNanos() * SessionStateMachine.MARGIN);
 	}
 
@@ -71,19 +71,19 @@ public final class SessionValidity {
 	 */
 	public boolean validAt(long now) {
 		if (now - this.validUntil >= 0) {
-			this.over = true;
+			this.ended = true;
 		}
-		return !this.over;
+		return !this.ended;
 	}
 
 	void extendTo(long validUntil) {
-		if (!this.over && validUntil - this.validUntil > 0) {
+		if (!this.ended && validUntil - this.validUntil > 0) {
 			this.validUntil = validUntil;
 		}
 	}
 
 	void end() {
-		this.over = true;
+		this.ended = true;
 	}
 
 	@Override

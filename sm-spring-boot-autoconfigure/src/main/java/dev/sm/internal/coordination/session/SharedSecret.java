@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver for a random secret that all instances share through one key of the store. The
- * first instance writes it, and replaces it if the store was cleared. While the store is
- * unavailable, the last known secret stays valid. Thread-safe.
+ * Random secret that all instances share through one key of the store. The first instance
+ * writes it, and replaces it if the store was cleared. While the store is unavailable,
+ * the last known secret stays valid. Thread-safe.
  */
 public final class SharedSecret implements AutoCloseable {
 
@@ -25,7 +25,7 @@ public final class SharedSecret implements AutoCloseable {
 
 	private static final int MIN_LENGTH = 20;
 
-	private static final long PAUSE = Duration.ofMillis(500).toNanos();
+	private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
 	private final CoordinationStore store;
 
@@ -37,11 +37,11 @@ public final class SharedSecret implements AutoCloseable {
 
 	private volatile List<String> secrets = List.of();
 
-	/** Creates a driver, which reads nothing before the {@linkplain #start() start}. */
+	/** Reads nothing before the {@linkplain #start() start}. */
 	public SharedSecret(CoordinationStore store, String key) {
 		this.store = store;
 		this.key = Keys.check(key);
-		this.cache = new StoreCache(store, key, this.loop, this::again, this::changed);
+		this.cache = new StoreCache(store, key, this.loop, this::retryLater, this::changed);
 	}
 
 	/** Starts to read and watch the secret. Returns at once. */
@@ -75,7 +75,7 @@ public final class SharedSecret implements AutoCloseable {
 			.whenComplete((result, error) -> {
 				if (error != null) {
 					logger.debug("The shared secret {} cannot be written", this.key, error);
-					again(this.cache::read);
+					retryLater(this.cache::read);
 				}
 				else {
 					this.loop.execute(this.cache::read);
@@ -83,8 +83,8 @@ public final class SharedSecret implements AutoCloseable {
 			});
 	}
 
-	private void again(Runnable task) {
-		this.loop.later(PAUSE, task);
+	private void retryLater(Runnable task) {
+		this.loop.later(RETRY_DELAY.toNanos(), task);
 	}
 
 	private void take(Entry entry) {
@@ -97,7 +97,7 @@ public final class SharedSecret implements AutoCloseable {
 	@Override
 	public void close() {
 		this.loop.execute(this.cache::stop);
-		this.loop.close(PAUSE);
+		this.loop.close(RETRY_DELAY.toNanos());
 	}
 
 }

@@ -61,24 +61,24 @@ public final class StoreCache {
 			return;
 		}
 		closeWatch();
-		int mine = ++this.generation;
+		int readGeneration = ++this.generation;
 		Futures.send(() -> this.store.list(this.prefix)).whenComplete((snapshot, failure) -> this.loop.execute(() -> {
-			if (mine != this.generation || this.stopped) {
+			if (readGeneration != this.generation || this.stopped) {
 				return;
 			}
 			if (failure != null) {
 				this.later.accept(() -> {
-					if (mine == this.generation) {
+					if (readGeneration == this.generation) {
 						read();
 					}
 				});
 				return;
 			}
-			take(snapshot, mine);
+			take(snapshot, readGeneration);
 		}));
 	}
 
-	private void take(Snapshot snapshot, int mine) {
+	private void take(Snapshot snapshot, int readGeneration) {
 		this.entries.clear();
 		snapshot.entries().forEach((entry) -> this.entries.put(entry.key(), entry));
 		this.revision = snapshot.revision();
@@ -86,13 +86,13 @@ public final class StoreCache {
 
 			@Override
 			public void onEvents(List<WatchEvent> events, long revision) {
-				StoreCache.this.loop.execute(() -> apply(events, revision, mine));
+				StoreCache.this.loop.execute(() -> apply(events, revision, readGeneration));
 			}
 
 			@Override
 			public void onGap(String reason) {
 				StoreCache.this.loop.execute(() -> {
-					if (mine == StoreCache.this.generation) {
+					if (readGeneration == StoreCache.this.generation) {
 						read();
 					}
 				});
@@ -102,8 +102,8 @@ public final class StoreCache {
 		this.changed.accept(this);
 	}
 
-	private void apply(List<WatchEvent> events, long revision, int mine) {
-		if (mine != this.generation || this.stopped) {
+	private void apply(List<WatchEvent> events, long revision, int readGeneration) {
+		if (readGeneration != this.generation || this.stopped) {
 			return;
 		}
 		for (WatchEvent event : events) {
@@ -121,19 +121,13 @@ public final class StoreCache {
 		}
 	}
 
-	/**
-	 * Returns an entry.
-	 * @return the entry, or {@code null} if the key is absent
-	 */
 	public @Nullable Entry get(String key) {
 		return this.entries.get(key);
 	}
 
-	/**
-	 * Returns the entries below a path.
-	 * @return the entries in the order of their keys
-	 */
+	/** Returns the entries below a path, in the order of their keys. */
 	public Iterable<Entry> below(String path) {
+		// '0' is the character after '/'
 		return this.entries.subMap(path + "/", path + "0").values();
 	}
 

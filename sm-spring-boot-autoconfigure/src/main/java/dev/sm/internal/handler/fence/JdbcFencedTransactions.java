@@ -80,7 +80,7 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	@Override
 	public void join(Shard shard) {
 		if (!TransactionSynchronizationManager.isActualTransactionActive()
-				|| this.bindsDataSource && !TransactionSynchronizationManager.hasResource(this.dataSource)) {
+				|| (this.bindsDataSource && !TransactionSynchronizationManager.hasResource(this.dataSource))) {
 			throw new IllegalTransactionStateException("shard '" + shard.id()
 					+ "' needs a transaction of its database, and there is none; annotate the method with"
 					+ " @Transactional, or use run(Shard, Runnable)");

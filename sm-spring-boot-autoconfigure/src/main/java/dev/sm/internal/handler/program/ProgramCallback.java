@@ -31,7 +31,7 @@ public final class ProgramCallback implements ShardCallback {
 
 	private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-	private static final int MAX_ANSWER = 4096;
+	private static final int MAX_RESPONSE_BYTES = 4096;
 
 	private static final JsonWriter<Map<String, Object>> JSON = JsonWriter.standard();
 
@@ -45,7 +45,6 @@ public final class ProgramCallback implements ShardCallback {
 		.build();
 
 	/**
-	 * Creates a callback.
 	 * @param url the URL of the process, without a path or with the one before
 	 * {@code /sm/admin}
 	 */
@@ -64,9 +63,9 @@ public final class ProgramCallback implements ShardCallback {
 	 */
 	@Override
 	public byte @Nullable [] drop(Shard shard) throws IOException, InterruptedException {
-		HttpResponse<byte[]> answer = send("drop-shard", shard);
-		if (answer.statusCode() != 404) {
-			require(answer, shard);
+		HttpResponse<byte[]> response = send("drop-shard", shard);
+		if (response.statusCode() != 404) {
+			require(response, shard);
 		}
 		return null;
 	}
@@ -74,12 +73,12 @@ public final class ProgramCallback implements ShardCallback {
 	/** Reads the load, which the process need not support. */
 	@Override
 	public ShardLoad load(Shard shard) throws IOException, InterruptedException {
-		HttpResponse<byte[]> answer = send("load-shard", shard);
-		if (answer.statusCode() != 200) {
+		HttpResponse<byte[]> response = send("load-shard", shard);
+		if (response.statusCode() != 200) {
 			return ShardLoad.none();
 		}
 		try {
-			Object load = JsonParserFactory.getJsonParser().parseMap(text(answer)).get("load");
+			Object load = JsonParserFactory.getJsonParser().parseMap(text(response)).get("load");
 			return (load instanceof Number number) ? ShardLoad.of(number.doubleValue()) : ShardLoad.none();
 		}
 		catch (JsonParseException ex) {
@@ -87,9 +86,9 @@ public final class ProgramCallback implements ShardCallback {
 		}
 	}
 
-	private HttpResponse<byte[]> send(String verb, Shard shard) throws IOException, InterruptedException {
+	private HttpResponse<byte[]> send(String operation, Shard shard) throws IOException, InterruptedException {
 		String base = this.url.toString();
-		URI uri = URI.create((base.endsWith("/") ? base : base + "/") + "sm/admin/" + verb);
+		URI uri = URI.create((base.endsWith("/") ? base : base + "/") + "sm/admin/" + operation);
 		HttpRequest request = HttpRequest.newBuilder(uri)
 			.header("Content-Type", "application/json")
 			.POST(BodyPublishers.ofString(JSON.writeToString(message(shard)), StandardCharsets.UTF_8))
@@ -121,16 +120,16 @@ public final class ProgramCallback implements ShardCallback {
 		return message;
 	}
 
-	private void require(HttpResponse<byte[]> answer, Shard shard) throws IOException {
-		if (answer.statusCode() != 200) {
-			throw new IOException("the process at " + this.url + " responded with status " + answer.statusCode()
-					+ " for shard '" + shard.id() + "' of service '" + shard.service() + "': " + text(answer));
+	private void require(HttpResponse<byte[]> response, Shard shard) throws IOException {
+		if (response.statusCode() != 200) {
+			throw new IOException("the process at " + this.url + " responded with status " + response.statusCode()
+					+ " for shard '" + shard.id() + "' of service '" + shard.service() + "': " + text(response));
 		}
 	}
 
-	private static String text(HttpResponse<byte[]> answer) {
-		byte[] body = answer.body();
-		return new String(body, 0, Math.min(body.length, MAX_ANSWER), StandardCharsets.UTF_8);
+	private static String text(HttpResponse<byte[]> response) {
+		byte[] body = response.body();
+		return new String(body, 0, Math.min(body.length, MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
 	}
 
 	@Override

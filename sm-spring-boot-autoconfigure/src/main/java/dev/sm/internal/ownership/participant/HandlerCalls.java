@@ -11,15 +11,16 @@ import dev.sm.internal.ownership.state.NextDeadline;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handler calls in progress, which limits their number: the timeout of a call starts with
- * its turn.
+ * Handler calls in progress. The timeout of a call starts when the state machine orders
+ * it, so their number is limited: otherwise calls would time out while they only wait for
+ * a thread.
  */
 final class HandlerCalls {
 
-	private static final int MAX = 1000;
+	private static final int MAX_CALLS = 1000;
 
-	/** The maximum after a turn in which all of as many calls returned at once. */
-	private static final int MAX_QUICK = 5000;
+	/** The limit after a full batch of calls has returned within one step. */
+	private static final int MAX_QUICK_CALLS = 5000;
 
 	private final Map<Long, LocalShard> invocations = new HashMap<>();
 
@@ -27,31 +28,30 @@ final class HandlerCalls {
 	private final Set<LocalShard> waiting = new LinkedHashSet<>();
 
 	/** The earliest time at which one of these calls times out. */
-	private OptionalLong late = OptionalLong.empty();
+	private OptionalLong nextTimeout = OptionalLong.empty();
 
-	/** Whether something else is wanted of one of these shards. */
+	/** Whether the desired state of one of these shards has changed. */
 	private boolean changed;
 
-	private int max = MAX;
+	private int limit = MAX_CALLS;
 
 	private boolean full;
 
-	/** Starts a turn. */
-	void turn() {
-		if (isPossible()) {
-			this.max = (this.full && this.invocations.isEmpty()) ? MAX_QUICK : MAX;
+	/** Sets the limit for the next batch of calls. */
+	void adjustLimit() {
+		if (hasRoom()) {
+			this.limit = (this.full && this.invocations.isEmpty()) ? MAX_QUICK_CALLS : MAX_CALLS;
 			this.full = false;
 		}
 	}
 
 	/** Whether another call may start. */
-	boolean isPossible() {
-		boolean possible = this.invocations.size() < this.max;
-		this.full |= !possible;
-		return possible;
+	boolean hasRoom() {
+		boolean room = this.invocations.size() < this.limit;
+		this.full |= !room;
+		return room;
 	}
 
-	/** Notes the start of a call. */
 	void began(long invocationId, LocalShard local) {
 		this.invocations.put(invocationId, local);
 	}
@@ -71,10 +71,10 @@ final class HandlerCalls {
 	/** Adds a shard that waits for its call. */
 	void await(LocalShard local, long now) {
 		this.waiting.add(local);
-		NextDeadline late = new NextDeadline(now);
-		this.late.ifPresent(late::at);
-		local.wake(late);
-		this.late = late.get();
+		NextDeadline nextTimeout = new NextDeadline(now);
+		this.nextTimeout.ifPresent(nextTimeout::at);
+		local.wake(nextTimeout);
+		this.nextTimeout = nextTimeout.get();
 	}
 
 	int size() {
@@ -85,28 +85,28 @@ final class HandlerCalls {
 		return this.waiting.isEmpty();
 	}
 
-	/** Notes that something else is wanted of a waiting shard. */
+	/** Notes that the desired state of a waiting shard has changed. */
 	void changed() {
 		this.changed = true;
 	}
 
-	/** Looks at the waiting shards if a call has timed out, or is no longer wanted. */
-	void watchOver(long now, Consumer<String> seen) {
-		if (!this.changed && (this.late.isEmpty() || now - this.late.getAsLong() < 0)) {
+	/** Advances the waiting shards if a call has timed out, or is no longer wanted. */
+	void checkWaiting(long now, Consumer<String> seen) {
+		if (!this.changed && (this.nextTimeout.isEmpty() || now - this.nextTimeout.getAsLong() < 0)) {
 			return;
 		}
 		this.changed = false;
-		NextDeadline late = new NextDeadline(now);
+		NextDeadline nextTimeout = new NextDeadline(now);
 		for (LocalShard local : this.waiting) {
 			local.advance(now);
-			local.wake(late);
+			local.wake(nextTimeout);
 			seen.accept(local.id());
 		}
-		this.late = late.get();
+		this.nextTimeout = nextTimeout.get();
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.late.ifPresent(wakeUp::at);
+		this.nextTimeout.ifPresent(wakeUp::at);
 	}
 
 }

@@ -27,8 +27,8 @@ record HandlerRetrySettings(long timeout, DropTimeoutPolicy onDropTimeout, long 
 				Duration.ofHours(1).toNanos(), settings.loads());
 	}
 
-	long quarantine(int strikes) {
-		return ExponentialBackoff.delay(this.quarantine, this.maxQuarantine, strikes - 1);
+	long quarantine(int failures) {
+		return ExponentialBackoff.delay(this.quarantine, this.maxQuarantine, failures - 1);
 	}
 
 	long retryDelay(int failures) {

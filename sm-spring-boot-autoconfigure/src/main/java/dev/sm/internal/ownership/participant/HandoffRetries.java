@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandoffRetries {
 
-	private static final long PATIENCE = Duration.ofMillis(50).toNanos();
+	/** How long to wait for the watch to show the change that caused a rejection. */
+	private static final Duration CONFLICT_TIMEOUT = Duration.ofMillis(50);
 
 	private static final int ATTEMPTS = 3;
 
@@ -26,7 +27,7 @@ final class HandoffRetries {
 
 	private final Map<String, Integer> refused = new HashMap<>();
 
-	private long versionThen;
+	private long refusedAtVersion;
 
 	private @Nullable Long until;
 
@@ -36,8 +37,8 @@ final class HandoffRetries {
 
 	void refused(Set<String> shards, long now) {
 		shards.forEach((shard) -> this.refused.merge(shard, 1, Integer::sum));
-		this.versionThen = this.state.version();
-		this.until = now + PATIENCE;
+		this.refusedAtVersion = this.state.version();
+		this.until = now + CONFLICT_TIMEOUT.toNanos();
 	}
 
 	/** Forgets shards that this participant no longer has to drop. */
@@ -50,7 +51,7 @@ final class HandoffRetries {
 
 	/** Whether to wait until the reason for the rejection is known. */
 	boolean waiting(long now) {
-		if (this.until != null && (this.state.version() != this.versionThen || now - this.until >= 0)) {
+		if (this.until != null && (this.state.version() != this.refusedAtVersion || now - this.until >= 0)) {
 			this.until = null;
 		}
 		return this.until != null;

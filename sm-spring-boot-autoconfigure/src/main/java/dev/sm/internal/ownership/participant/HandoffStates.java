@@ -28,21 +28,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandoffStates {
 
-	private static final long RETRY = Duration.ofMillis(200).toNanos();
+	private static final Duration FETCH_RETRY_DELAY = Duration.ofMillis(200);
 
-	static final String SESSION_OVER = "the session has expired";
+	static final String SESSION_EXPIRED = "the session has expired";
 
-	private static final String NOBODY = "no participant can take over (this also applies to shards that are dropped later)";
+	private static final String NO_SUCCESSOR = "no participant can take over (this also applies to shards that are dropped later)";
 
-	private static final int MAX_AT_ONCE = 12;
+	private static final int MAX_STATES_PER_WRITE = 12;
 
-	private static final int MAX_BYTES_AT_ONCE = 192 * 1024;
+	private static final int MAX_BYTES_PER_WRITE = 192 * 1024;
 
 	private final ServiceState state;
 
 	private final ActionQueue out;
 
-	private final Map<String, HandoffStateDocument> left = new TreeMap<>();
+	private final Map<String, HandoffStateDocument> outgoing = new TreeMap<>();
 
 	private final Map<String, Long> fetched = new TreeMap<>();
 
@@ -64,13 +64,13 @@ final class HandoffStates {
 	/** Notes that no participant can receive state any longer. */
 	void close() {
 		this.closed = true;
-		keepAll(NOBODY);
+		keepAll(NO_SUCCESSOR);
 	}
 
 	/** Lets the handler save all states that are not in the store yet. */
 	void keepAll(String reason) {
-		this.left.forEach((shard, left) -> keep(shard, left.epoch(), left.state(), reason));
-		this.left.clear();
+		this.outgoing.forEach((shard, entry) -> keep(shard, entry.epoch(), entry.state(), reason));
+		this.outgoing.clear();
 	}
 
 	/**
@@ -79,7 +79,7 @@ final class HandoffStates {
 	 * @param assign the current order in the assignment document
 	 * @param late whether the shard was handed over already
 	 */
-	void leave(String shard, long epoch, byte @Nullable [] state, AssignmentDocument.@Nullable Item assign,
+	void handOver(String shard, long epoch, byte @Nullable [] state, AssignmentDocument.@Nullable Item assign,
 			boolean late) {
 		if (state == null) {
 			return;
@@ -89,13 +89,13 @@ final class HandoffStates {
 			lost(shard, epoch, "it was returned after the handoff");
 		}
 		else if (this.closed) {
-			keep(shard, epoch, state, NOBODY);
+			keep(shard, epoch, state, NO_SUCCESSOR);
 		}
 		else if (ordered) {
-			this.left.put(shard, new HandoffStateDocument(epoch, state));
+			this.outgoing.put(shard, new HandoffStateDocument(epoch, state));
 		}
 		else {
-			keep(shard, epoch, state, SESSION_OVER);
+			keep(shard, epoch, state, SESSION_EXPIRED);
 		}
 	}
 
@@ -115,10 +115,10 @@ final class HandoffStates {
 	 * Processes the result of that call. Each state is offered to the handler once: the
 	 * last participant drops every shard.
 	 */
-	void kept(long invocationId, @Nullable String error) {
+	void keepDone(long invocationId, @Nullable String error) {
 		Orphan orphan = this.orphans.remove(invocationId);
-		if (orphan != null && error != null && !(this.warnedOfLoss && orphan.reason().equals(NOBODY))) {
-			this.warnedOfLoss |= orphan.reason().equals(NOBODY);
+		if (orphan != null && error != null && !(this.warnedOfLoss && orphan.reason().equals(NO_SUCCESSOR))) {
+			this.warnedOfLoss |= orphan.reason().equals(NO_SUCCESSOR);
 			lost(orphan.shard(), orphan.epoch(), orphan.reason() + " (" + error + ")");
 		}
 	}
@@ -135,7 +135,7 @@ final class HandoffStates {
 
 	private void lost(String shard, long epoch, String reason) {
 		String message = "the state of shard '" + shard + "' at epoch " + epoch + " is lost: " + reason;
-		if (reason.startsWith(NOBODY)) {
+		if (reason.startsWith(NO_SUCCESSOR)) {
 			// the start and the health endpoint have announced this
 			this.out.warn(message);
 		}
@@ -146,23 +146,23 @@ final class HandoffStates {
 
 	/** Forgets obsolete states, whose order to drop is gone. */
 	void ordered(Map<String, AssignmentDocument.Item> entries) {
-		this.left.entrySet().removeIf((left) -> {
-			AssignmentDocument.Item item = entries.get(left.getKey());
-			return item == null || item.mark() != Mark.DROP || item.epoch() != left.getValue().epoch();
+		this.outgoing.entrySet().removeIf((entry) -> {
+			AssignmentDocument.Item item = entries.get(entry.getKey());
+			return item == null || item.mark() != Mark.DROP || item.epoch() != entry.getValue().epoch();
 		});
 	}
 
 	Map<String, HandoffStateDocument> all() {
-		return Collections.unmodifiableMap(this.left);
+		return Collections.unmodifiableMap(this.outgoing);
 	}
 
 	/** The states for the next transaction. */
 	Map<String, HandoffStateDocument> next() {
 		Map<String, HandoffStateDocument> next = new LinkedHashMap<>();
 		int bytes = 0;
-		for (Map.Entry<String, HandoffStateDocument> entry : this.left.entrySet()) {
+		for (Map.Entry<String, HandoffStateDocument> entry : this.outgoing.entrySet()) {
 			bytes += HandoffStateDocument.bytes(entry.getValue().state());
-			if (next.size() == MAX_AT_ONCE || bytes > MAX_BYTES_AT_ONCE) {
+			if (next.size() == MAX_STATES_PER_WRITE || bytes > MAX_BYTES_PER_WRITE) {
 				break;
 			}
 			next.put(entry.getKey(), entry.getValue());
@@ -170,9 +170,9 @@ final class HandoffStates {
 		return next;
 	}
 
-	void written(Map<String, HandoffStateDocument> written, List<String> spent) {
-		written.forEach(this.left::remove);
-		spent.forEach(this.fetched::remove);
+	void written(Map<String, HandoffStateDocument> written, List<String> obsolete) {
+		written.forEach(this.outgoing::remove);
+		obsolete.forEach(this.fetched::remove);
 	}
 
 	/**
@@ -180,54 +180,54 @@ final class HandoffStates {
 	 * since.
 	 * @param localShards knows the shards that were added
 	 */
-	List<String> spent(LocalShards localShards) {
+	List<String> obsolete(LocalShards localShards) {
 		Map<String, Long> present = new TreeMap<>(this.fetched);
 		this.state.states().forEach((shard, state) -> present.put(shard, state.value().epoch()));
-		List<String> spent = new ArrayList<>();
+		List<String> obsolete = new ArrayList<>();
 		for (Map.Entry<String, Long> entry : present.entrySet()) {
 			Long epoch = localShards.addedEpoch(entry.getKey());
-			if (epoch != null && entry.getValue() < epoch && spent.size() < MAX_AT_ONCE) {
-				spent.add(entry.getKey());
+			if (epoch != null && entry.getValue() < epoch && obsolete.size() < MAX_STATES_PER_WRITE) {
+				obsolete.add(entry.getKey());
 			}
 		}
-		return spent;
+		return obsolete;
 	}
 
 	/** Looks for the state that the last owner handed to this participant. */
-	boolean fetch(String shard, IncomingHandoffState inheritance, long now) {
+	boolean fetch(String shard, IncomingHandoffState incoming, long now) {
 		Versioned<HandoffStateDocument> known = this.state.states().get(shard);
-		if (known != null && known.value().epoch() == inheritance.epoch()) {
-			inheritance.found(known.value().state());
+		if (known != null && known.value().epoch() == incoming.epoch()) {
+			incoming.found(known.value().state());
 			this.fetched.put(shard, known.value().epoch());
 		}
-		else if (inheritance.mayFetch(now)) {
-			inheritance.fetching();
+		else if (incoming.mayFetch(now)) {
+			incoming.fetching();
 			String key = this.state.keys().state(shard);
-			long epoch = inheritance.epoch();
+			long epoch = incoming.epoch();
 			this.out.list(key, (snapshot, reason, at) -> {
-				if (inheritance.epoch() == epoch) {
-					fetched(shard, inheritance, snapshot, at);
+				if (incoming.epoch() == epoch) {
+					fetched(shard, incoming, snapshot, at);
 				}
 			});
 		}
-		return inheritance.isKnown();
+		return incoming.isKnown();
 	}
 
-	private void fetched(String shard, IncomingHandoffState inheritance, @Nullable Snapshot snapshot, long now) {
+	private void fetched(String shard, IncomingHandoffState incoming, @Nullable Snapshot snapshot, long now) {
 		if (snapshot == null) {
-			inheritance.failed(now + RETRY);
+			incoming.failed(now + FETCH_RETRY_DELAY.toNanos());
 			return;
 		}
 		for (Entry entry : snapshot.entries()) {
 			HandoffStateDocument found = read(entry);
-			if (found != null && found.epoch() == inheritance.epoch()) {
-				inheritance.found(found.state());
+			if (found != null && found.epoch() == incoming.epoch()) {
+				incoming.found(found.state());
 				this.fetched.put(shard, found.epoch());
 				return;
 			}
 		}
-		lost(shard, inheritance.epoch(), "it is not in the store, or cannot be read");
-		inheritance.nothing();
+		lost(shard, incoming.epoch(), "it is not in the store, or cannot be read");
+		incoming.missing();
 	}
 
 	private static @Nullable HandoffStateDocument read(Entry entry) {

@@ -36,7 +36,7 @@ final class IncomingHandoffState {
 		return this.epoch;
 	}
 
-	byte @Nullable [] state() {
+	byte @Nullable [] bytes() {
 		return this.state;
 	}
 
@@ -44,7 +44,7 @@ final class IncomingHandoffState {
 		this.state = state;
 	}
 
-	void nothing() {
+	void missing() {
 		this.epoch = 0;
 	}
 

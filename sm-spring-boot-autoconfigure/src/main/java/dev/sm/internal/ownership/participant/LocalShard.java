@@ -1,5 +1,6 @@
 package dev.sm.internal.ownership.participant;
 
+import java.util.Locale;
 import java.util.Objects;
 
 import dev.sm.internal.ownership.document.AssignmentDocument;
@@ -46,7 +47,7 @@ final class LocalShard {
 
 	private boolean dropAcknowledged;
 
-	private final IncomingHandoffState inheritance = new IncomingHandoffState();
+	private final IncomingHandoffState incomingState = new IncomingHandoffState();
 
 	private int failures;
 
@@ -79,17 +80,17 @@ final class LocalShard {
 
 	void advance(long now) {
 		if (this.running != null) {
-			watchOver(this.running, now);
+			checkTimeouts(this.running, now);
 			return;
 		}
 		if (this.shard != null && !stays(this.shard)) {
-			leave(now);
+			drop(now);
 		}
 		else if (this.shard != null) {
 			tryAdd(this.shard, now);
 		}
 		else if (this.localShards.handoffStates().isKeeping(this.id)) {
-			// the state is to be there for the next add
+			// the next add must find the state that is being saved
 			return;
 		}
 		else if (this.desired != null && this.localShards.rules().owns(this.desired)) {
@@ -102,7 +103,7 @@ final class LocalShard {
 			this.failed = false;
 			this.added = false;
 			this.addCalled = false;
-			this.inheritance.begin(this.desired.stateEpoch());
+			this.incomingState.begin(this.desired.stateEpoch());
 			tryAdd(this.shard, now);
 		}
 		else if (prepares() && this.preparation.isDue(now)) {
@@ -135,26 +136,26 @@ final class LocalShard {
 
 	/** Whether the handoff state of the last owner is known, or there is none. */
 	private boolean knowsState(long now) {
-		return this.inheritance.isKnown() || this.localShards.handoffStates().fetch(this.id, this.inheritance, now);
+		return this.incomingState.isKnown() || this.localShards.handoffStates().fetch(this.id, this.incomingState, now);
 	}
 
-	private void leave(long now) {
+	private void drop(long now) {
 		if (this.addCalled && this.shard != null) {
 			invoke(Call.DROP, this.shard, now);
 		}
 		else if (!orders(AssignmentDocument.Mark.DROP) || knowsState(now)) {
-			left(null);
+			endOwnership(null);
 			advance(now);
 		}
 	}
 
-	/** Hands a state that was never added on to the next owner, unchanged. */
-	private void left(byte @Nullable [] state) {
+	/** Ends the ownership, with the state that the handler has returned. */
+	private void endOwnership(byte @Nullable [] state) {
 		this.localShards.urgent();
 		if (this.shard != null) {
 			this.shard.release();
 			this.localShards.dropped(this.shard);
-			bequeath(state);
+			handOverState(state);
 			if (this.addCalled && !orders(AssignmentDocument.Mark.DROP)) {
 				this.localShards.markDropped(this.id, this.shard.epoch());
 			}
@@ -170,17 +171,20 @@ final class LocalShard {
 		this.load = new SmoothedLoad(this.localShards.loads());
 	}
 
-	private void bequeath(byte @Nullable [] state) {
+	private void handOverState(byte @Nullable [] returned) {
 		if (this.shard != null) {
-			byte[] last = (state == null && !this.everAdded) ? this.inheritance.state() : state;
+			// A handler that never added the shard has not seen the previous owner's
+			// state.
+			// Pass that state on, or one failed add would lose it.
+			byte[] state = (returned == null && !this.everAdded) ? this.incomingState.bytes() : returned;
 			this.localShards.handoffStates()
-				.leave(this.id, this.shard.epoch(), last, this.desired, this.dropAcknowledged);
-			this.inheritance.begin(0);
+				.handOver(this.id, this.shard.epoch(), state, this.desired, this.dropAcknowledged);
+			this.incomingState.begin(0);
 		}
 	}
 
 	private void invoke(Call call, OwnedShard shard, long now) {
-		byte[] state = (call == Call.ADD) ? this.inheritance.state() : null;
+		byte[] state = (call == Call.ADD) ? this.incomingState.bytes() : null;
 		this.running = new RunningCall(this.localShards.invoke(this, call, shard, state), call,
 				now + this.localShards.settings().timeout());
 	}
@@ -201,11 +205,12 @@ final class LocalShard {
 			case PREPARE -> this.preparation = result.blocked() ? Preparation.blockedAt(now) : Preparation.DONE;
 			case DISCARD -> this.preparation = Preparation.NONE;
 			case ADD -> addDone((error == null && done.interrupted) ? "it did not return in time" : error, now);
-			case DROP -> left(result.state());
+			case DROP -> endOwnership(result.state());
+			case KEEP -> throw new IllegalStateException("a shard never makes this call");
 		}
 		if (error != null && done.call != Call.ADD && !result.blocked()) {
-			this.localShards.warn("the handler failed to " + done.call.name().toLowerCase(java.util.Locale.ROOT)
-					+ " shard '" + this.id + "': " + error);
+			this.localShards.warn("the handler failed to " + done.call.name().toLowerCase(Locale.ROOT) + " shard '"
+					+ this.id + "': " + error);
 		}
 	}
 
@@ -242,18 +247,18 @@ final class LocalShard {
 		this.localShards.quarantine(this.id, reason, now);
 	}
 
-	private void watchOver(RunningCall invocation, long now) {
+	private void checkTimeouts(RunningCall invocation, long now) {
 		if (!invocation.interrupted && now - invocation.deadline >= 0) {
 			invocation.interrupted = true;
 			this.localShards.interrupt(invocation.id);
 			this.localShards.warn("the handler timed out in call " + invocation.call + " of shard '" + this.id
 					+ "' and was interrupted");
 			if (invocation.call == Call.DROP) {
-				hung();
+				dropTimedOut();
 			}
 		}
 		if (invocation.call != Call.DROP && now - invocation.deadline - this.localShards.settings().timeout() >= 0) {
-			hungOtherwise(invocation, now);
+			abandonCall(invocation, now);
 		}
 		if (this.desired != null && orders(AssignmentDocument.Mark.OWN) && blocked(invocation)) {
 			this.waitingSince = (this.waitingSince != null) ? this.waitingSince : (Long) now;
@@ -268,26 +273,26 @@ final class LocalShard {
 				|| this.shard.epoch() != this.desired.epoch();
 	}
 
-	private void hungOtherwise(RunningCall invocation, long now) {
+	private void abandonCall(RunningCall invocation, long now) {
 		if (invocation.call == Call.PREPARE || invocation.call == Call.DISCARD) {
 			this.preparation = (invocation.call == Call.PREPARE) ? Preparation.DONE : Preparation.NONE;
 			this.localShards.urgent();
 		}
 		else if (this.shard != null && !stays(this.shard)) {
-			hung();
+			dropTimedOut();
 		}
 		else {
 			quarantine("its handler has not returned from add", now);
 		}
 	}
 
-	private void hung() {
+	private void dropTimedOut() {
 		if (this.dropAcknowledged) {
 			return;
 		}
 		switch (this.localShards.settings().onDropTimeout()) {
 			case FENCE -> {
-				bequeath(null);
+				handOverState(null);
 				this.dropAcknowledged = true;
 				this.localShards.urgent();
 				if (this.shard != null && this.localShards.rules().releasesHung()) {
@@ -313,8 +318,8 @@ final class LocalShard {
 	StatusDocument.@Nullable Held status() {
 		OwnedShard current = this.shard;
 		boolean leaving = current != null && !stays(current);
-		if (current == null || leaving && this.dropAcknowledged
-				&& this.localShards.settings().onDropTimeout() == DropTimeoutPolicy.FENCE) {
+		if (current == null || (leaving && this.dropAcknowledged
+				&& this.localShards.settings().onDropTimeout() == DropTimeoutPolicy.FENCE)) {
 			return (this.desired != null && orders(AssignmentDocument.Mark.OWN))
 					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), ShardLoad.none()) : null;
 		}
@@ -397,7 +402,26 @@ final class LocalShard {
 		else if (prepares()) {
 			this.preparation.wake(wakeUp);
 		}
-		this.inheritance.wake(wakeUp);
+		this.incomingState.wake(wakeUp);
+	}
+
+	/** Call of the handler that is in progress. */
+	private static final class RunningCall {
+
+		private final long id;
+
+		private final Call call;
+
+		private final long deadline;
+
+		private boolean interrupted;
+
+		private RunningCall(long id, Call call, long deadline) {
+			this.id = id;
+			this.call = call;
+			this.deadline = deadline;
+		}
+
 	}
 
 }

@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
 public final class LocalShards {
 
 	/** The number of changes that are not made in the order of ids. */
-	private static final int MANY = 1000;
+	private static final int MANY_SHARDS = 1000;
 
 	/** The maximum delay of status changes that no other participant waits for. */
-	private static final long NEWS = Duration.ofMillis(100).toNanos();
+	private static final Duration STATUS_DELAY = Duration.ofMillis(100);
 
-	private static final long NEWS_PER_SHARD = Duration.ofNanos(40_000).toNanos();
+	private static final Duration STATUS_DELAY_PER_SHARD = Duration.ofNanos(40_000);
 
-	private static final long URGENT_PER_SHARD = Duration.ofNanos(5_000).toNanos();
+	private static final Duration URGENT_STATUS_DELAY_PER_SHARD = Duration.ofNanos(5_000);
 
 	private final HandlerRetrySettings settings;
 
@@ -86,7 +86,7 @@ public final class LocalShards {
 	private final int count;
 
 	/** The epochs of shards that were dropped without an order to drop. */
-	private final Map<String, Long> markDropped = new HashMap<>();
+	private final Map<String, Long> droppedEpochs = new HashMap<>();
 
 	private final HandoffStates handoffStates;
 
@@ -115,7 +115,7 @@ public final class LocalShards {
 		this.changes++;
 		List<String> next = new ArrayList<>();
 		entries.differences(before, (id, was, item) -> next.add(id));
-		if (next.size() < MANY) {
+		if (next.size() < MANY_SHARDS) {
 			// otherwise those that are written to the same chunks come together
 			Collections.sort(next);
 		}
@@ -158,7 +158,7 @@ public final class LocalShards {
 			activate(local);
 		}
 		else {
-			this.handoffStates.kept(done.invocationId(), done.error());
+			this.handoffStates.keepDone(done.invocationId(), done.error());
 		}
 	}
 
@@ -173,21 +173,21 @@ public final class LocalShards {
 	}
 
 	public void advance(long now) {
-		boolean atWork = isAtWork();
-		this.calls.watchOver(now, this.reported::changed);
+		boolean wasBusy = isBusy();
+		this.calls.checkWaiting(now, this.reported::changed);
 		begin(now);
 		endQuarantines(now);
-		if (atWork && !isAtWork()) {
+		if (wasBusy && !isBusy()) {
 			urgent();
 		}
 	}
 
 	/** Begins as many calls as there may be. */
 	private void begin(long now) {
-		this.calls.turn();
+		this.calls.adjustLimit();
 		NextDeadline next = new NextDeadline(now);
 		Iterator<LocalShard> turns = this.active.iterator();
-		while (turns.hasNext() && this.calls.isPossible()) {
+		while (turns.hasNext() && this.calls.hasRoom()) {
 			LocalShard local = turns.next();
 			local.advance(now);
 			this.reported.changed(local.id());
@@ -210,10 +210,10 @@ public final class LocalShards {
 
 	/** Whether so many shards wait for a call that a status would be outdated at once. */
 	boolean isBusyWithMany() {
-		return this.active.size() + this.calls.size() > MANY;
+		return this.active.size() + this.calls.size() > MANY_SHARDS;
 	}
 
-	private boolean isAtWork() {
+	private boolean isBusy() {
 		return !this.active.isEmpty() || !this.calls.isEmpty();
 	}
 
@@ -228,7 +228,7 @@ public final class LocalShards {
 	}
 
 	void wake(NextDeadline wakeUp) {
-		if (this.calls.isPossible()) {
+		if (this.calls.hasRoom()) {
 			this.due.ifPresent(wakeUp::at);
 		}
 		this.calls.wake(wakeUp);
@@ -242,10 +242,10 @@ public final class LocalShards {
 	 * with such a state do not count as dropped until theirs is written
 	 * @param known the status in the store, if that is known
 	 */
-	StatusDocument status(String incarnation, long docRevision, Set<String> written, @Nullable StatusDocument known) {
-		Map<String, HandoffStateDocument> left = new TreeMap<>(this.handoffStates.all());
-		left.keySet().removeAll(written);
-		return this.reported.status(incarnation, docRevision, left, this.quarantines.reasons(), known);
+	StatusDocument status(String sessionId, long docRevision, Set<String> written, @Nullable StatusDocument known) {
+		Map<String, HandoffStateDocument> outgoing = new TreeMap<>(this.handoffStates.all());
+		outgoing.keySet().removeAll(written);
+		return this.reported.status(sessionId, docRevision, outgoing, this.quarantines.reasons(), known);
 	}
 
 	/** Notes a status change that other participants wait for. */
@@ -276,9 +276,10 @@ public final class LocalShards {
 	long statusDelay(long written) {
 		int shards = Math.max(this.count, this.localShards.size());
 		if (this.urgentChanges == written) {
-			return Math.max(isBusyWithMany() ? 20 * NEWS : NEWS, NEWS_PER_SHARD * shards);
+			return Math.max((isBusyWithMany() ? 20 : 1) * STATUS_DELAY.toNanos(),
+					STATUS_DELAY_PER_SHARD.toNanos() * shards);
 		}
-		return isAtWork() ? URGENT_PER_SHARD * shards : 0;
+		return isBusy() ? URGENT_STATUS_DELAY_PER_SHARD.toNanos() * shards : 0;
 	}
 
 	/** Whether no shard is held and no handler call is running. */
@@ -353,19 +354,18 @@ public final class LocalShards {
 	 * adds.
 	 */
 	void markDropped(String id, long epoch) {
-		this.markDropped.put(id, epoch);
+		this.droppedEpochs.put(id, epoch);
 	}
 
 	/** Whether a shard was dropped at this epoch, so that it needs a later one. */
 	boolean wasDroppedAt(String id, long epoch) {
-		Long last = this.markDropped.get(id);
+		Long last = this.droppedEpochs.get(id);
 		if (last != null && last < epoch) {
-			this.markDropped.remove(id);
+			this.droppedEpochs.remove(id);
 		}
 		return last != null && last >= epoch;
 	}
 
-	/** The handoff states of this participant. */
 	HandoffStates handoffStates() {
 		return this.handoffStates;
 	}

@@ -20,7 +20,7 @@ final class OwnedShard implements Shard {
 
 	private final LongSupplier clock;
 
-	private final @Nullable SessionValidity incarnation;
+	private final @Nullable SessionValidity session;
 
 	private volatile @Nullable String task;
 
@@ -28,18 +28,18 @@ final class OwnedShard implements Shard {
 
 	/**
 	 * Creates a shard.
-	 * @param incarnation the session that limits the ownership, or {@code null} if the
-	 * shard outlives its session
+	 * @param session the session that limits the ownership, or {@code null} if the shard
+	 * outlives its session
 	 * @param epoch its epoch; 0 if it is only prepared
 	 */
 	OwnedShard(String service, String id, @Nullable String task, long epoch, LongSupplier clock,
-			@Nullable SessionValidity incarnation) {
+			@Nullable SessionValidity session) {
 		this.service = service;
 		this.id = id;
 		this.task = task;
 		this.epoch = epoch;
 		this.clock = clock;
-		this.incarnation = incarnation;
+		this.session = session;
 		this.owned = epoch > 0;
 	}
 
@@ -65,7 +65,7 @@ final class OwnedShard implements Shard {
 
 	@Override
 	public boolean held() {
-		return this.owned && (this.incarnation == null || this.incarnation.validAt(this.clock.getAsLong()));
+		return this.owned && (this.session == null || this.session.validAt(this.clock.getAsLong()));
 	}
 
 	boolean owned() {

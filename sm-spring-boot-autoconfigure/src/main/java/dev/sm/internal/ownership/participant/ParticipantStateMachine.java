@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ParticipantStateMachine {
 
-	private static final long LOAD_INTERVAL = Duration.ofSeconds(10).toNanos();
+	private static final Duration LOAD_INTERVAL = Duration.ofSeconds(10);
 
 	private final String id;
 
@@ -58,21 +58,21 @@ public final class ParticipantStateMachine {
 
 	private final RetryTimer statusBackoff = new RetryTimer();
 
-	private final HandoffRetries refusals;
+	private final HandoffRetries handoffRetries;
 
 	private final Map<String, Long> resumed = new HashMap<>();
 
 	private boolean statusBusy;
 
-	private @Nullable SessionValidity incarnation;
+	private @Nullable SessionValidity session;
 
-	private @Nullable String earlier;
+	private @Nullable String previousSessionId;
 
-	private @Nullable Versioned<AssignmentDocument> taken;
+	private @Nullable Versioned<AssignmentDocument> appliedDocument;
 
 	private Set<String> nextOwners = Set.of();
 
-	private boolean asked;
+	private boolean documentApplied;
 
 	private boolean released;
 
@@ -92,24 +92,24 @@ public final class ParticipantStateMachine {
 		this.registrar = new Registrar(settings, service.count(), state, cache, out, rules);
 		this.localShards = new LocalShards(HandlerRetrySettings.of(service), service.count(), rules, state, out,
 				this::shard);
-		this.refusals = new HandoffRetries(state);
+		this.handoffRetries = new HandoffRetries(state);
 	}
 
 	private OwnedShard shard(String shard, long epoch) {
 		ShardSpec spec = this.state.specs().get(shard);
 		boolean bounded = this.service.ownership() == OwnershipMode.EXCLUSIVE && this.rules.endsWithSession();
 		return new OwnedShard(this.service.service(), shard, (spec != null) ? spec.task() : null, epoch, this.clock,
-				bounded ? this.incarnation : null);
+				bounded ? this.session : null);
 	}
 
 	public void announce(HandoffSupport handoff) {
 		this.registrar.announce(handoff);
 	}
 
-	public void begin(SessionValidity incarnation) {
-		this.incarnation = incarnation;
-		this.taken = null;
-		this.asked = false;
+	public void begin(SessionValidity session) {
+		this.session = session;
+		this.appliedDocument = null;
+		this.documentApplied = false;
 	}
 
 	/**
@@ -117,14 +117,14 @@ public final class ParticipantStateMachine {
 	 * keep them without the store.
 	 */
 	public void end() {
-		if (this.incarnation == null) {
+		if (this.session == null) {
 			return;
 		}
-		this.earlier = this.incarnation.id();
-		this.incarnation = null;
-		this.taken = null;
+		this.previousSessionId = this.session.id();
+		this.session = null;
+		this.appliedDocument = null;
 		if (this.service.ownership() == OwnershipMode.EXCLUSIVE) {
-			this.localShards.handoffStates().keepAll(HandoffStates.SESSION_OVER);
+			this.localShards.handoffStates().keepAll(HandoffStates.SESSION_EXPIRED);
 			this.localShards.assign(AssignmentDocument.NOTHING);
 		}
 	}
@@ -142,33 +142,33 @@ public final class ParticipantStateMachine {
 	}
 
 	public void advance(boolean draining, long now) {
-		this.registrar.advance(this.released ? null : this.incarnation, draining, now);
-		takeDocument();
+		this.registrar.advance(this.released ? null : this.session, draining, now);
+		applyDocument();
 		this.state.resumes().forEach((shard, revision) -> resume(shard, revision, now));
 		this.localShards.advance(now);
 		writeStatus(now);
 		measure(now);
 	}
 
-	private void takeDocument() {
+	private void applyDocument() {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
-		if (this.incarnation == null || this.released || !this.cache.synced() && !this.asked
-				|| this.asked && Objects.equals(this.taken, document)) {
+		if (this.session == null || this.released
+				|| (this.documentApplied ? Objects.equals(this.appliedDocument, document) : !this.cache.synced())) {
 			return;
 		}
-		this.asked = true;
-		this.taken = document;
+		this.documentApplied = true;
+		this.appliedDocument = document;
 		if (document != null) {
-			this.refusals.ordered(document.value());
+			this.handoffRetries.ordered(document.value());
 		}
 		if (document == null) {
 			this.localShards.assign(AssignmentDocument.NOTHING);
 		}
-		else if (this.rules.addressed(document.value(), this.incarnation.id())) {
+		else if (this.rules.addressed(document.value(), this.session.id())) {
 			this.localShards.assign(document.value().entries());
 		}
 		else {
-			this.localShards.assign(kept(document.value()));
+			this.localShards.assign(retained(document.value()));
 		}
 		Set<String> nextOwners = new TreeSet<>();
 		this.localShards.leaving().forEach((shard, item) -> {
@@ -192,37 +192,37 @@ public final class ParticipantStateMachine {
 	 * With affinity, returns the shards of an earlier session, which are kept until
 	 * another participant gets them.
 	 */
-	private ShardMap<AssignmentDocument.Item> kept(AssignmentDocument document) {
-		ShardMap<AssignmentDocument.Item> kept = AssignmentDocument.NOTHING;
-		if (this.service.ownership() == OwnershipMode.AFFINITY && document.sessionId().equals(this.earlier)) {
+	private ShardMap<AssignmentDocument.Item> retained(AssignmentDocument document) {
+		ShardMap<AssignmentDocument.Item> retained = AssignmentDocument.NOTHING;
+		if (this.service.ownership() == OwnershipMode.AFFINITY && document.sessionId().equals(this.previousSessionId)) {
 			for (Shard shard : this.localShards.owned().values()) {
 				AssignmentDocument.Item item = document.entries().get(shard.id());
 				if (item != null && item.epoch() == shard.epoch() && shard.held()) {
-					kept = kept.with(shard.id(), item);
+					retained = retained.with(shard.id(), item);
 				}
 			}
 		}
-		return kept;
+		return retained;
 	}
 
 	private void writeStatus(long now) {
-		if (this.incarnation == null || this.statusBusy || this.released || !this.registrar.registered(this.incarnation)
-				|| this.statusBackoff.waiting(now) || this.refusals.waiting(now) || readsNextOwners()) {
+		if (this.session == null || this.statusBusy || this.released || !this.registrar.registered(this.session)
+				|| this.statusBackoff.waiting(now) || this.handoffRetries.waiting(now) || readsNextOwners()) {
 			return;
 		}
 		Versioned<StatusDocument> known = this.state.statuses().get(this.id);
-		long revision = (this.taken != null) ? this.taken.revision() : 0;
+		long revision = (this.appliedDocument != null) ? this.appliedDocument.revision() : 0;
 		if (this.written != null && known != null
 				&& (known.value().docRevision() == revision || this.localShards.isBusyWithMany())
-				&& known.value().sessionId().equals(this.incarnation.id())
-				&& !this.written.outdated(this.localShards, now) && known.value().equals(this.written.status())
-				&& this.localShards.handoffStates().spent(this.localShards).isEmpty()) {
+				&& known.value().sessionId().equals(this.session.id()) && !this.written.outdated(this.localShards, now)
+				&& known.value().equals(this.written.status())
+				&& this.localShards.handoffStates().obsolete(this.localShards).isEmpty()) {
 			this.written = this.written.as(known.value());
 			return;
 		}
-		StatusWrite write = new StatusWrite(this.state, this.rules, this.id, this.incarnation.id(), this.localShards,
-				revision, order(this.incarnation.id()));
-		write.passOn(this.refusals.declined());
+		StatusWrite write = new StatusWrite(this.state, this.rules, this.id, this.session.id(), this.localShards,
+				revision, order(this.session.id()));
+		write.handOver(this.handoffRetries.declined());
 		this.written = new WrittenStatus(write.status(), this.localShards.changes(), this.localShards.urgentChanges(),
 				now);
 		if (known != null && known.value().equals(write.status()) && !write.hasMore()) {
@@ -237,15 +237,15 @@ public final class ParticipantStateMachine {
 			this.statusBusy = false;
 			if (outcome == ActionQueue.Outcome.APPLIED) {
 				this.statusBackoff.succeeded();
-				this.localShards.handoffStates().written(write.states(), write.spent());
+				this.localShards.handoffStates().written(write.states(), write.obsolete());
 				StatusWrite rest = write.rest();
-				if (rest != null && this.incarnation != null && !this.released) {
+				if (rest != null && this.session != null && !this.released) {
 					commit(rest);
 				}
 			}
-			else if (outcome == ActionQueue.Outcome.REFUSED && !write.passedOn().isEmpty()) {
+			else if (outcome == ActionQueue.Outcome.REFUSED && !write.handedOver().isEmpty()) {
 				this.written = null;
-				this.refusals.refused(write.passedOn(), at);
+				this.handoffRetries.refused(write.handedOver(), at);
 			}
 			else {
 				this.statusBackoff.failed(at);
@@ -259,9 +259,9 @@ public final class ParticipantStateMachine {
 		return !this.nextOwners.isEmpty() && !this.cache.synced();
 	}
 
-	private @Nullable Versioned<AssignmentDocument> order(String incarnation) {
-		Versioned<AssignmentDocument> document = this.taken;
-		return (document != null && document.value().readable() && document.value().sessionId().equals(incarnation))
+	private @Nullable Versioned<AssignmentDocument> order(String sessionId) {
+		Versioned<AssignmentDocument> document = this.appliedDocument;
+		return (document != null && document.value().readable() && document.value().sessionId().equals(sessionId))
 				? document : null;
 	}
 
@@ -274,7 +274,7 @@ public final class ParticipantStateMachine {
 		if (this.measuredAt == null) {
 			this.measuredAt = now;
 		}
-		if (now - this.measuredAt - LOAD_INTERVAL >= 0) {
+		if (now - this.measuredAt - LOAD_INTERVAL.toNanos() >= 0) {
 			this.measuredAt = now;
 			List<Shard> added = this.localShards.added();
 			if (!added.isEmpty()) {
@@ -289,7 +289,7 @@ public final class ParticipantStateMachine {
 	}
 
 	public boolean registered() {
-		return this.registrar.registered(this.incarnation);
+		return this.registrar.registered(this.session);
 	}
 
 	public LocalShards localShards() {
@@ -300,12 +300,12 @@ public final class ParticipantStateMachine {
 		this.registrar.wake(wakeUp, now);
 		this.localShards.wake(wakeUp);
 		this.statusBackoff.wake(wakeUp, now);
-		this.refusals.wake(wakeUp);
+		this.handoffRetries.wake(wakeUp);
 		if (this.written != null && this.written.changes() != this.localShards.changes()) {
 			wakeUp.at(this.written.at() + this.localShards.statusDelay(this.written.urgentChanges()));
 		}
 		if (this.measuredAt != null) {
-			wakeUp.at(this.measuredAt + LOAD_INTERVAL);
+			wakeUp.at(this.measuredAt + LOAD_INTERVAL.toNanos());
 		}
 	}
 
@@ -321,7 +321,7 @@ public final class ParticipantStateMachine {
 		 * comparison is fast.
 		 */
 		private WrittenStatus as(StatusDocument known) {
-			return (known != this.status) ? new WrittenStatus(known, this.changes, this.urgentChanges, this.at) : this;
+			return new WrittenStatus(known, this.changes, this.urgentChanges, this.at);
 		}
 
 		boolean outdated(LocalShards localShards, long now) {

@@ -18,14 +18,14 @@ record Preparation(boolean called, boolean blocked, long retryAt) {
 
 	static final Preparation DONE = new Preparation(true, false, 0);
 
-	private static final long RETRY = Duration.ofSeconds(2).toNanos();
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
 	static Preparation blockedAt(long now) {
-		return new Preparation(true, true, now + RETRY);
+		return new Preparation(true, true, now + RETRY_DELAY.toNanos());
 	}
 
 	boolean isDue(long now) {
-		return !this.called || this.blocked && now - this.retryAt >= 0;
+		return !this.called || (this.blocked && now - this.retryAt >= 0);
 	}
 
 	boolean isDone() {

@@ -23,7 +23,7 @@ final class Quarantines {
 
 	private final Map<String, Quarantine> quarantines = new TreeMap<>();
 
-	private final Map<String, Integer> strikes = new HashMap<>();
+	private final Map<String, Integer> failures = new HashMap<>();
 
 	Quarantines(HandlerRetrySettings settings, ActionQueue out) {
 		this.settings = settings;
@@ -38,7 +38,7 @@ final class Quarantines {
 		if (this.quarantines.containsKey(id)) {
 			return false;
 		}
-		long time = this.settings.quarantine(this.strikes.merge(id, 1, Integer::sum));
+		long time = this.settings.quarantine(this.failures.merge(id, 1, Integer::sum));
 		this.quarantines.put(id, new Quarantine(DocumentCodec.reason(reason), now + time));
 		this.out
 			.warn("shard '" + id + "' is quarantined here for " + Duration.ofNanos(time).toSeconds() + " s: " + reason);
@@ -47,7 +47,7 @@ final class Quarantines {
 
 	/** Notes that the handler has added a shard, which ends its series of failures. */
 	void succeeded(String id) {
-		this.strikes.remove(id);
+		this.failures.remove(id);
 	}
 
 	/**
@@ -55,7 +55,7 @@ final class Quarantines {
 	 * good, the controller first has to take it away, so that it can assign it again.
 	 */
 	void resume(String id, long now) {
-		this.strikes.remove(id);
+		this.failures.remove(id);
 		Quarantine quarantine = this.quarantines.get(id);
 		if (quarantine != null) {
 			this.quarantines.put(id, new Quarantine(quarantine.reason, now));
@@ -69,13 +69,13 @@ final class Quarantines {
 	 * @return the shards whose quarantine has ended
 	 */
 	List<String> end(Predicate<String> givenUp, long now) {
-		List<String> over = this.quarantines.entrySet()
+		List<String> ended = this.quarantines.entrySet()
 			.stream()
 			.filter((entry) -> now - entry.getValue().until >= 0 && !givenUp.test(entry.getKey()))
 			.map(Map.Entry::getKey)
 			.toList();
-		over.forEach(this.quarantines::remove);
-		return over;
+		ended.forEach(this.quarantines::remove);
+		return ended;
 	}
 
 	/** The reasons, by shard. */

@@ -42,15 +42,15 @@ final class Registrar {
 
 	private @Nullable String registered;
 
-	private @Nullable String asked;
+	private @Nullable String seenEpochSession;
 
 	private long seenEpoch;
 
-	private @Nullable String other;
+	private @Nullable String otherSession;
 
 	private long otherSince;
 
-	private boolean logged;
+	private boolean duplicateReported;
 
 	Registrar(OwnershipSettings settings, int count, ServiceState state, ServiceCache cache, ActionQueue out,
 			SafetyInvariants rules) {
@@ -66,36 +66,36 @@ final class Registrar {
 		this.handoff = handoff;
 	}
 
-	boolean registered(@Nullable SessionValidity incarnation) {
-		return incarnation != null && incarnation.id().equals(this.state.sessionId(this.settings.participantId()));
+	boolean registered(@Nullable SessionValidity session) {
+		return session != null && session.id().equals(this.state.sessionId(this.settings.participantId()));
 	}
 
-	void advance(@Nullable SessionValidity incarnation, boolean draining, long now) {
-		if (incarnation == null || !this.cache.synced()) {
-			this.other = null;
+	void advance(@Nullable SessionValidity session, boolean draining, long now) {
+		if (session == null || !this.cache.synced()) {
+			this.otherSession = null;
 			return;
 		}
 		Versioned<Registration> present = this.state.registrations().get(this.settings.participantId());
-		if (registered(incarnation)) {
-			this.registered = incarnation.id();
+		if (registered(session)) {
+			this.registered = session.id();
 		}
 		boolean overwritten = present != null && present.value().sessionId().equals(Registration.UNKNOWN);
-		if (present != null && !present.value().sessionId().equals(incarnation.id()) && this.rules.waitsForOther()
-				&& !(overwritten && restores(incarnation.id(), now))) {
+		if (present != null && !present.value().sessionId().equals(session.id()) && this.rules.waitsForOther()
+				&& !(overwritten && restores(session.id(), now))) {
 			waitFor(present.value().sessionId(), now);
 			return;
 		}
-		this.other = null;
-		if (!incarnation.id().equals(this.asked)) {
-			this.asked = incarnation.id();
+		this.otherSession = null;
+		if (!session.id().equals(this.seenEpochSession)) {
+			this.seenEpochSession = session.id();
 			this.seenEpoch = this.state.highestEpoch();
 		}
-		Registration wanted = Registration.of(this.settings, incarnation.id(), draining, this.seenEpoch, this.count,
+		Registration wanted = Registration.of(this.settings, session.id(), draining, this.seenEpoch, this.count,
 				this.handoff);
-		if (present != null && present.value().equals(wanted) || this.busy || this.backoff.waiting(now)) {
+		if ((present != null && present.value().equals(wanted)) || this.busy || this.backoff.waiting(now)) {
 			return;
 		}
-		register(wanted, (present != null) ? present : null);
+		register(wanted, present);
 	}
 
 	/**
@@ -103,9 +103,9 @@ final class Registrar {
 	 * session that owned it does so at once; another session waits until the owner would
 	 * have done so.
 	 */
-	private boolean restores(String incarnation, long now) {
-		return incarnation.equals(this.registered)
-				|| Registration.UNKNOWN.equals(this.other) && now - this.otherSince - patience() >= 0;
+	private boolean restores(String sessionId, long now) {
+		return sessionId.equals(this.registered) || (Registration.UNKNOWN.equals(this.otherSession)
+				&& now - this.otherSince - maxSessionLifetime() >= 0);
 	}
 
 	private void register(Registration wanted, @Nullable Versioned<Registration> present) {
@@ -130,28 +130,28 @@ final class Registrar {
 		});
 	}
 
-	private void waitFor(String incarnation, long now) {
-		if (!incarnation.equals(this.other)) {
-			this.other = incarnation;
+	private void waitFor(String sessionId, long now) {
+		if (!sessionId.equals(this.otherSession)) {
+			this.otherSession = sessionId;
 			this.otherSince = now;
-			this.out.notice("waiting until session '" + incarnation + "' expires, which uses the same participant id");
+			this.out.notice("waiting until session '" + sessionId + "' expires, which uses the same participant id");
 		}
-		if (!this.logged && now - this.otherSince - patience() >= 0) {
-			this.logged = true;
+		if (!this.duplicateReported && now - this.otherSince - maxSessionLifetime() >= 0) {
+			this.duplicateReported = true;
 			this.out.warn("another running instance uses the same participant id");
 			this.out.add(new ServiceAction.Duplicate());
 		}
 	}
 
 	/** How long an abandoned session may last: its TTL, or twice that in Consul. */
-	private long patience() {
+	private long maxSessionLifetime() {
 		return this.settings.sessionTtl().toNanos() * 5 / 2;
 	}
 
 	void wake(NextDeadline wakeUp, long now) {
 		this.backoff.wake(wakeUp, now);
-		if (this.other != null && !this.logged) {
-			wakeUp.at(this.otherSince + patience());
+		if (this.otherSession != null && !this.duplicateReported) {
+			wakeUp.at(this.otherSince + maxSessionLifetime());
 		}
 	}
 

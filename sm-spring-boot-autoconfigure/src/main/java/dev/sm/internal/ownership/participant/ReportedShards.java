@@ -24,10 +24,6 @@ final class ReportedShards {
 
 	private ShardMap<Boolean> prepared = StatusDocument.NONE_PREPARED;
 
-	/**
-	 * Creates a report.
-	 * @param localShards the shards that have something to do or to say, by id
-	 */
 	ReportedShards(Map<String, LocalShard> localShards) {
 		this.localShards = localShards;
 	}
@@ -37,7 +33,7 @@ final class ReportedShards {
 		this.changed.add(id);
 	}
 
-	private void look() {
+	private void update() {
 		for (String id : this.changed) {
 			LocalShard local = this.localShards.get(id);
 			this.held = this.held.set(id, (local != null) ? local.status() : null);
@@ -48,33 +44,33 @@ final class ReportedShards {
 
 	/** Whether no shard is held and no handler may act on one. */
 	boolean isEmpty() {
-		look();
+		update();
 		return this.held.isEmpty();
 	}
 
 	/**
 	 * Creates a status document, which shares what is equal with the one in the store.
 	 * @param docRevision the revision of the assignment document that it reflects
-	 * @param left the handoff states that are not written yet: their shards do not count
-	 * as dropped
+	 * @param outgoing the handoff states that are not written yet: their shards do not
+	 * count as dropped
 	 * @param quarantined the reasons for quarantines, by shard
 	 * @param known the status in the store, if that is known
 	 */
-	StatusDocument status(String incarnation, long docRevision, Map<String, HandoffStateDocument> left,
+	StatusDocument status(String sessionId, long docRevision, Map<String, HandoffStateDocument> outgoing,
 			Map<String, String> quarantined, @Nullable StatusDocument known) {
-		look();
+		update();
 		if (known != null) {
 			this.held = this.held.sharing(known.held());
 			this.prepared = this.prepared.sharing(known.prepared());
 		}
 		ShardMap<StatusDocument.Held> held = this.held;
-		for (Map.Entry<String, HandoffStateDocument> state : left.entrySet()) {
+		for (Map.Entry<String, HandoffStateDocument> state : outgoing.entrySet()) {
 			if (!held.containsKey(state.getKey())) {
 				held = held.with(state.getKey(), new StatusDocument.Held(StatusDocument.Stage.DROPPING,
 						state.getValue().epoch(), ShardLoad.none()));
 			}
 		}
-		return new StatusDocument(incarnation, docRevision, held, this.prepared,
+		return new StatusDocument(sessionId, docRevision, held, this.prepared,
 				StatusDocument.NONE_QUARANTINED.withAll(quarantined));
 	}
 

@@ -46,9 +46,9 @@ final class StatusWrite {
 
 	private final Map<String, HandoffStateDocument> states;
 
-	private final List<String> spent;
+	private final List<String> obsolete;
 
-	private final Set<String> passedOn = new TreeSet<>();
+	private final Set<String> handedOver = new TreeSet<>();
 
 	private final Map<String, AssignmentDocumentBuilder> nextOwners = new TreeMap<>();
 
@@ -66,16 +66,16 @@ final class StatusWrite {
 	 * @param order the assignment document that the status reflects, if there is one for
 	 * this session
 	 */
-	StatusWrite(ServiceState state, SafetyInvariants rules, String participant, String incarnation,
+	StatusWrite(ServiceState state, SafetyInvariants rules, String participant, String sessionId,
 			LocalShards localShards, long docRevision, @Nullable Versioned<AssignmentDocument> order) {
 		this.state = state;
 		this.rules = rules;
 		this.participant = participant;
 		this.order = order;
 		this.states = localShards.handoffStates().next();
-		this.spent = localShards.handoffStates().spent(localShards);
+		this.obsolete = localShards.handoffStates().obsolete(localShards);
 		Versioned<StatusDocument> known = state.statuses().get(participant);
-		this.status = localShards.status(incarnation, docRevision, this.states.keySet(),
+		this.status = localShards.status(sessionId, docRevision, this.states.keySet(),
 				(known != null) ? known.value() : null);
 		this.leaving = localShards.leaving();
 		this.text = new StatusText(state, rules, participant, this.status);
@@ -89,7 +89,7 @@ final class StatusWrite {
 		this.order = null;
 		this.leaving = AssignmentDocument.NOTHING;
 		this.states = Map.of();
-		this.spent = List.of();
+		this.obsolete = List.of();
 		this.text = new StatusText(begun.text);
 	}
 
@@ -115,7 +115,7 @@ final class StatusWrite {
 	 * Hands dropped shards to their next owners.
 	 * @param declined shards for which the store has rejected that too often
 	 */
-	void passOn(Set<String> declined) {
+	void handOver(Set<String> declined) {
 		if (this.order == null || !this.text.isComplete() || this.leaving.isEmpty()
 				|| this.order.revision() != own().revision()) {
 			return;
@@ -136,16 +136,19 @@ final class StatusWrite {
 				draft.put(shard,
 						new Item(Mark.OWN, nextOwner.epoch(), null, this.states.containsKey(shard) ? item.epoch() : 0));
 				own().remove(shard);
-				this.passedOn.add(shard);
+				this.handedOver.add(shard);
 			}
 		}
 	}
 
 	private boolean fits(String shard, AssignmentDocumentBuilder nextOwner) {
-		int size = this.text.size() + this.states.size() + this.spent.size() + 1 + own().putsWith(shard)
+		int size = this.text.size() + this.states.size() + this.obsolete.size() + 1 + own().putsWith(shard)
 				+ PER_NEXT_OWNER + nextOwner.putsWith(shard);
 		long bytes = this.text.bytes() + own().bytesWith(shard) + nextOwner.bytesWith(shard)
-				+ this.states.values().stream().mapToLong((left) -> HandoffStateDocument.bytes(left.state())).sum();
+				+ this.states.values()
+					.stream()
+					.mapToLong((outgoing) -> HandoffStateDocument.bytes(outgoing.state()))
+					.sum();
 		for (AssignmentDocumentBuilder other : this.nextOwners.values()) {
 			size += (other != nextOwner) ? PER_NEXT_OWNER + other.puts() : 0;
 			bytes += (other != nextOwner) ? other.bytes() : 0;
@@ -173,28 +176,28 @@ final class StatusWrite {
 	}
 
 	/** The shards whose handoff state is no longer needed. */
-	List<String> spent() {
-		return this.spent;
+	List<String> obsolete() {
+		return this.obsolete;
 	}
 
 	/** The shards that are handed to their next owners. */
-	Set<String> passedOn() {
-		return this.passedOn;
+	Set<String> handedOver() {
+		return this.handedOver;
 	}
 
 	/** Whether the transaction has more than the status. */
 	boolean hasMore() {
-		return !this.states.isEmpty() || !this.spent.isEmpty() || !this.passedOn.isEmpty();
+		return !this.states.isEmpty() || !this.obsolete.isEmpty() || !this.handedOver.isEmpty();
 	}
 
 	Transaction build() {
 		ServiceKeys keys = this.state.keys();
 		Transaction.Builder transaction = Transaction.builder();
 		// a state that is left or removed again would be that of an earlier owner
-		this.text.write(transaction, !this.states.isEmpty() || !this.spent.isEmpty());
-		this.states.forEach((shard, left) -> transaction.put(keys.state(shard), left.encode()));
-		this.spent.forEach((shard) -> transaction.delete(keys.state(shard)));
-		if (!this.passedOn.isEmpty()) {
+		this.text.write(transaction, !this.states.isEmpty() || !this.obsolete.isEmpty());
+		this.states.forEach((shard, outgoing) -> transaction.put(keys.state(shard), outgoing.encode()));
+		this.obsolete.forEach((shard) -> transaction.delete(keys.state(shard)));
+		if (!this.handedOver.isEmpty()) {
 			this.rules.compareOrder(transaction, keys.assignment(this.participant), own().revision());
 			own().write(transaction, keys.assignment(this.participant));
 		}

@@ -50,14 +50,14 @@ final class AddedShards {
 	}
 
 	/** Drops the shards of a session that has ended. */
-	void expire(SessionValidity incarnation) {
-		Expiry expiry = new Expiry(incarnation.goneAt());
+	void expire(SessionValidity session) {
+		Expiry expiry = new Expiry(session.earliestExpiry());
 		this.added.values().forEach((shard) -> {
 			if (shard.expire(expiry)) {
 				this.threads.execute(shard);
 			}
 		});
-		expiry.allKnown();
+		expiry.countDown();
 	}
 
 	/**
@@ -119,12 +119,12 @@ final class AddedShards {
 		}
 
 		private void end() {
-			if (isExpired()) {
+			if (endAdd()) {
 				run();
 			}
 		}
 
-		private synchronized boolean isExpired() {
+		private synchronized boolean endAdd() {
 			this.adding = false;
 			return this.expiry != null;
 		}
@@ -139,7 +139,7 @@ final class AddedShards {
 				return false;
 			}
 			this.expiry = expiry;
-			expiry.awaits();
+			expiry.expectDrop();
 			return !this.adding;
 		}
 
@@ -149,9 +149,9 @@ final class AddedShards {
 		}
 
 		private byte @Nullable [] callHandler() throws Exception {
-			Expiry over = this.expiry;
-			if (over != null) {
-				over.begins();
+			Expiry ended = this.expiry;
+			if (ended != null) {
+				ended.dropBegins();
 			}
 			this.thread = Thread.currentThread();
 			try {
@@ -170,6 +170,7 @@ final class AddedShards {
 					return this.drop.get();
 				}
 				catch (InterruptedException ex) {
+					// the timeout is meant for the thread that runs the drop
 					Thread other = this.thread;
 					if (other != null) {
 						other.interrupt();
@@ -192,40 +193,40 @@ final class AddedShards {
 	 */
 	private final class Expiry {
 
-		private final long others;
+		private final long earliestTakeover;
 
 		/** Drops that have not begun, and one until all are known. */
-		private int awaited = 1;
+		private int pendingDrops = 1;
 
 		private int late;
 
-		private long latest;
+		private long maxDelay;
 
-		private Expiry(long others) {
-			this.others = others;
+		private Expiry(long earliestTakeover) {
+			this.earliestTakeover = earliestTakeover;
 		}
 
-		private synchronized void awaits() {
-			this.awaited++;
+		private synchronized void expectDrop() {
+			this.pendingDrops++;
 		}
 
-		private synchronized void begins() {
-			long after = AddedShards.this.clock.getAsLong() - this.others;
+		private synchronized void dropBegins() {
+			long after = AddedShards.this.clock.getAsLong() - this.earliestTakeover;
 			if (after >= 0) {
 				AddedShards.this.late.incrementAndGet();
 				this.late++;
-				this.latest = Math.max(this.latest, after);
+				this.maxDelay = Math.max(this.maxDelay, after);
 			}
-			allKnown();
+			countDown();
 		}
 
-		private synchronized void allKnown() {
-			this.awaited--;
-			if (this.awaited == 0 && this.late > 0) {
+		private synchronized void countDown() {
+			this.pendingDrops--;
+			if (this.pendingDrops == 0 && this.late > 0) {
 				logger.warn(
 						"The session ended, and {} shards were dropped up to {} ms after another instance may have "
 								+ "added them. Raise 'sm.coordination.session-ttl', or run more instances",
-						this.late, this.latest / 1_000_000 + 1);
+						this.late, this.maxDelay / 1_000_000 + 1);
 			}
 		}
 

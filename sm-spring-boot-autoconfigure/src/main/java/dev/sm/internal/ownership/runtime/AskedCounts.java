@@ -32,38 +32,39 @@ final class AskedCounts {
 		if (count.next() != null) {
 			return "changes to " + count.next() + " when all fixed shards are dropped";
 		}
-		Map<String, TreeSet<String>> asked = new TreeMap<>();
+		Map<String, TreeSet<String>> configured = new TreeMap<>();
 		registrations.forEach(
-				(id, registration) -> asked
+				(id, registration) -> configured
 					.computeIfAbsent(Objects.toString(registration.value().count(), "an unknown number"),
 							(any) -> new TreeSet<>())
 					.add(id));
-		asked.remove(Integer.toString(count.count()));
-		if (asked.isEmpty()) {
+		configured.remove(Integer.toString(count.count()));
+		if (configured.isEmpty()) {
 			return "";
 		}
 		StringJoiner text = new StringJoiner(", ");
-		asked.forEach((number, ids) -> text.add(names(List.copyOf(ids)) + " configured with " + number));
+		configured.forEach((number, ids) -> text.add(names(List.copyOf(ids)) + " configured with " + number));
 		return text + ". The number changes when all instances are configured with the same one";
 	}
 
 	/**
 	 * Creates messages when the number in force becomes known or changes.
-	 * @param asked the number that this instance is configured with, or {@code null} if
-	 * it does not participate
+	 * @param configured the number that this instance is configured with, or {@code null}
+	 * if it does not participate
 	 */
-	static List<String> news(@Nullable ShardCount before, @Nullable ShardCount count, @Nullable Integer asked) {
-		List<String> news = new ArrayList<>();
+	static List<String> messages(@Nullable ShardCount before, @Nullable ShardCount count,
+			@Nullable Integer configured) {
+		List<String> messages = new ArrayList<>();
 		if (count != null && count.next() == null) {
 			if (before != null && before.count() != count.count()) {
-				news.add("now has " + count.count() + " fixed shards instead of " + before.count());
+				messages.add("now has " + count.count() + " fixed shards instead of " + before.count());
 			}
-			if (asked != null && asked != count.count()) {
-				news.add("has " + count.count() + " fixed shards, but this instance is configured with " + asked
-						+ ". The number changes when all instances are configured with the same one");
+			if (configured != null && configured != count.count()) {
+				messages.add("has " + count.count() + " fixed shards, but this instance is configured with "
+						+ configured + ". The number changes when all instances are configured with the same one");
 			}
 		}
-		return news;
+		return messages;
 	}
 
 	private static String names(List<String> ids) {

@@ -1,25 +1,26 @@
 package dev.sm.internal.ownership.runtime;
 
+import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.internal.coordination.session.EventLoop;
 
 /**
- * Notifier of one listener to changes, on a thread for listeners. One call covers all
+ * Notifies one listener of changes, on a thread for listeners. One call covers all
  * changes since the last one. A slow listener is called less often, but soon after the
  * last change. Thread-safe.
  */
 final class ChangeNotifier {
 
-	private static final int PAUSE = 9;
+	/** The pause after a call, as a multiple of its duration. */
+	private static final int PAUSE_FACTOR = 9;
 
 	/** The duration of a call beyond which the pause grows three times as fast. */
-	private static final long SLOW = TimeUnit.MILLISECONDS.toNanos(100);
+	private static final Duration SLOW_CALL = Duration.ofMillis(100);
 
 	/** The time without changes that ends a pause. */
-	private static final long QUIET = TimeUnit.SECONDS.toNanos(2);
+	private static final Duration QUIET_PERIOD = Duration.ofSeconds(2);
 
 	private final EventLoop loop;
 
@@ -49,9 +50,9 @@ final class ChangeNotifier {
 
 	private void notifyIfDue() {
 		long now = this.loop.now();
-		long left = Math.min(this.notBefore - now, this.changedAt + QUIET - now);
-		if (left > 0) {
-			this.next.set(OptionalLong.of(now + left), 0);
+		long delay = Math.min(this.notBefore - now, this.changedAt + QUIET_PERIOD.toNanos() - now);
+		if (delay > 0) {
+			this.next.set(OptionalLong.of(now + delay), 0);
 		}
 		else {
 			notifyListener();
@@ -66,7 +67,8 @@ final class ChangeNotifier {
 		}
 		finally {
 			long after = this.loop.now();
-			this.notBefore = after + PAUSE * (after - before + 2 * Math.max(0, after - before - SLOW));
+			this.notBefore = after
+					+ PAUSE_FACTOR * (after - before + 2 * Math.max(0, after - before - SLOW_CALL.toNanos()));
 		}
 	}
 

@@ -3,17 +3,20 @@ package dev.sm.internal.ownership.runtime;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shard manager that reads the published state of a service's driver, and writes requests
@@ -21,7 +24,12 @@ import dev.sm.shard.ShardSpec;
  */
 final class DefaultShardManager implements ShardManager {
 
-	private final RunningService source;
+	private final String service;
+
+	/** Returns {@code null} before the start. */
+	private final Supplier<@Nullable ServiceDriver> driver;
+
+	private volatile boolean needsFullSnapshot;
 
 	private final UserRequestWriter userRequests;
 
@@ -31,9 +39,10 @@ final class DefaultShardManager implements ShardManager {
 
 	private final Function<String, ShardManager> managers;
 
-	DefaultShardManager(RunningService source, UserRequestWriter userRequests, ShardRefresh refresh,
-			Runnable participate, Function<String, ShardManager> managers) {
-		this.source = source;
+	DefaultShardManager(String service, Supplier<@Nullable ServiceDriver> driver, UserRequestWriter userRequests,
+			ShardRefresh refresh, Runnable participate, Function<String, ShardManager> managers) {
+		this.service = service;
+		this.driver = driver;
 		this.userRequests = userRequests;
 		this.refresh = refresh;
 		this.participate = participate;
@@ -42,13 +51,13 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public String service() {
-		return this.source.service();
+		return this.service;
 	}
 
 	@Override
 	public Set<Shard> held() {
 		Set<Shard> held = new LinkedHashSet<>();
-		for (Shard shard : new TreeMap<>(this.source.owned()).values()) {
+		for (Shard shard : new TreeMap<>(owned()).values()) {
 			if (shard.held()) {
 				held.add(shard);
 			}
@@ -58,34 +67,34 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public Optional<Shard> held(String shardId) {
-		Shard shard = this.source.owned().get(shardId);
+		Shard shard = owned().get(shardId);
 		return Optional.ofNullable((shard != null && shard.held()) ? shard : null);
 	}
 
 	@Override
 	public Optional<String> controller() {
-		return this.source.published().controller();
+		return published().controller();
 	}
 
 	@Override
 	public OptionalInt fixedShards() {
-		return this.source.published().fixedShards();
+		return published().fixedShards();
 	}
 
 	@Override
 	public Assignment assignment() {
-		return this.source.whole().assignment();
+		return fullSnapshot().assignment();
 	}
 
 	@Override
 	public ServiceDescription describe() {
-		return this.source.whole().description();
+		return fullSnapshot().description();
 	}
 
 	@Override
 	public Optional<ServiceDescription> known() {
-		ServiceSnapshot published = this.source.published();
-		return published.whole() ? Optional.of(published.description()) : Optional.empty();
+		ServiceSnapshot published = published();
+		return published.isFull() ? Optional.of(published.description()) : Optional.empty();
 	}
 
 	@Override
@@ -140,12 +149,36 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public ShardManager forService(String service) {
-		return service.equals(this.source.service()) ? this : this.managers.apply(service);
+		return service.equals(this.service) ? this : this.managers.apply(service);
+	}
+
+	/** Whether a caller has asked for the whole service before the start. */
+	boolean needsFullSnapshot() {
+		return this.needsFullSnapshot;
+	}
+
+	private ServiceSnapshot fullSnapshot() {
+		ServiceDriver driver = this.driver.get();
+		if (driver == null) {
+			this.needsFullSnapshot = true;
+			return ServiceSnapshot.empty(this.service);
+		}
+		return driver.fullSnapshot();
+	}
+
+	private ServiceSnapshot published() {
+		ServiceDriver driver = this.driver.get();
+		return (driver != null) ? driver.published() : ServiceSnapshot.empty(this.service);
+	}
+
+	private Map<String, Shard> owned() {
+		ServiceDriver driver = this.driver.get();
+		return (driver != null) ? driver.owned() : Map.of();
 	}
 
 	@Override
 	public String toString() {
-		return "shards of service '" + this.source.service() + "'";
+		return "shards of service '" + this.service + "'";
 	}
 
 }

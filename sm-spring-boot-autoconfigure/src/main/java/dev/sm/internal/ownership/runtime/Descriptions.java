@@ -171,7 +171,7 @@ final class Descriptions {
 		String reason = (failedOwner != null) ? afterFailureOf(failedOwner) : reason(shard);
 		String failed = failure(shard);
 		return new ShardInfo(shard, null, 0, (failed != null) ? ShardState.QUARANTINED : ShardState.UNPLACED, 0,
-				List.copyOf(standbys), (failed != null) ? together(reason, failed) : reason);
+				List.copyOf(standbys), (failed != null) ? join(reason, failed) : reason);
 	}
 
 	private String reason(String shard) {
@@ -190,9 +190,9 @@ final class Descriptions {
 	}
 
 	/** Joins the reason of the controller and the failure of the handler. */
-	private static String together(String reason, String failed) {
-		String said = failed.substring(failed.indexOf(": ") + 2);
-		return reason.isEmpty() ? failed : reason.contains(said) ? reason : reason + "; " + failed;
+	private static String join(String reason, String failed) {
+		String failure = failed.substring(failed.indexOf(": ") + 2);
+		return reason.isEmpty() ? failed : reason.contains(failure) ? reason : reason + "; " + failed;
 	}
 
 	/** Why a live participant has quarantined a shard, or {@code null}. */

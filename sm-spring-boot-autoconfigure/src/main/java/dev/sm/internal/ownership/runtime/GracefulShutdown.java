@@ -32,7 +32,7 @@ final class GracefulShutdown {
 
 	private boolean leaving;
 
-	private boolean signedOff;
+	private boolean deregistering;
 
 	private boolean finished;
 
@@ -58,11 +58,11 @@ final class GracefulShutdown {
 	}
 
 	void advance(@Nullable ParticipantStateMachine participant, @Nullable ControllerStateMachine controller,
-			@Nullable SessionValidity incarnation, boolean known, long now) {
+			@Nullable SessionValidity session, boolean fullySynced, long now) {
 		if (this.deadline == null || this.finished) {
 			return;
 		}
-		if (now - this.deadline >= 0 || participant == null || controller == null || incarnation == null) {
+		if (now - this.deadline >= 0 || participant == null || controller == null || session == null) {
 			if (participant != null) {
 				participant.release();
 			}
@@ -71,17 +71,17 @@ final class GracefulShutdown {
 			}
 			return;
 		}
-		if (!known) {
-			// whether there is a participant to hand off to
+		if (!fullySynced) {
+			// it is still unknown whether another participant can take over
 			return;
 		}
 		// final, because a participant that has released its shards hands off nothing
-		this.leaving = this.leaving || !participant.registered() || !owns() && participant.localShards().isEmpty()
-				|| this.successors.foundNobody();
+		this.leaving = this.leaving || !participant.registered() || (!owns() && participant.localShards().isEmpty())
+				|| this.successors.foundNone();
 		if (this.leaving) {
 			participant.release();
-			if (participant.localShards().isEmpty() && !this.signedOff && !controller.isBusy()) {
-				signOff(participant.registered(), controller.term());
+			if (participant.localShards().isEmpty() && !this.deregistering && !controller.isBusy()) {
+				deregister(participant.registered(), controller.term());
 			}
 		}
 	}
@@ -96,8 +96,8 @@ final class GracefulShutdown {
 				&& document.value().entries().values().stream().anyMatch(AssignmentDocument.Item::owns);
 	}
 
-	private void signOff(boolean registered, long term) {
-		this.signedOff = true;
+	private void deregister(boolean registered, long term) {
+		this.deregistering = true;
 		ServiceKeys keys = this.state.keys();
 		Transaction.Builder transaction = Transaction.builder();
 		if (registered) {

@@ -99,8 +99,8 @@ final class HandlerActions {
 	}
 
 	/** Drops all shards of a session that has ended. Thread-safe. */
-	void expire(SessionValidity incarnation) {
-		this.shards.expire(incarnation);
+	void expire(SessionValidity session) {
+		this.shards.expire(session);
 	}
 
 	/**

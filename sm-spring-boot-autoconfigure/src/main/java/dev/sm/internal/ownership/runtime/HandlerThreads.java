@@ -1,5 +1,6 @@
 package dev.sm.internal.ownership.runtime;
 
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -13,22 +14,29 @@ import org.jspecify.annotations.Nullable;
  * Executor for handler calls with few threads while calls return quickly, and more while
  * calls are waiting. So many quick calls share some threads, and a slow call delays no
  * other. Thread-safe.
+ * <p>
+ * A {@code ThreadPoolExecutor} cannot do this. Below its core size it starts a thread for
+ * every call, however quick, and beyond that size it lets calls queue behind those that
+ * hang.
  */
 final class HandlerThreads implements Executor {
 
-	/** The maximum number of concurrent calls. */
-	static final int MAX = 1000;
+	/**
+	 * The state machine limits its own calls, but not the drops after the end of a
+	 * session, which come all at once.
+	 */
+	static final int MAX_THREADS = 1000;
 
-	private static final int FIRST = 16;
+	private static final int INITIAL_THREADS = 16;
 
 	/**
 	 * The number of calls that return between two {@linkplain #grow() checks} if more
 	 * threads would not help.
 	 */
-	private static final int ENOUGH = 100;
+	private static final int FAST_PROGRESS = 100;
 
 	/** How long a thread waits for another call. */
-	private static final int IDLE_MILLIS = 20;
+	private static final Duration IDLE_TIMEOUT = Duration.ofMillis(20);
 
 	private final Executor executor;
 
@@ -54,9 +62,9 @@ final class HandlerThreads implements Executor {
 	@Override
 	public void execute(Runnable call) {
 		this.waiting.add(call);
-		if (this.threads.get() < FIRST && this.waiting.size() > this.idle.get()) {
+		if (this.threads.get() < INITIAL_THREADS && this.waiting.size() > this.idle.get()) {
 			try {
-				begin();
+				startThread();
 			}
 			catch (RejectedExecutionException ex) {
 				if (this.threads.get() == 0 && this.waiting.remove(call)) {
@@ -72,14 +80,15 @@ final class HandlerThreads implements Executor {
 	 */
 	boolean grow() {
 		try {
-			boolean enough = this.returned.getAndSet(0) >= Math.min(ENOUGH, this.threads.get());
-			int more = (enough || this.starting.get() > 0) ? 0 : Math.min(this.threads.get(), MAX - this.threads.get());
+			boolean progressing = this.returned.getAndSet(0) >= Math.min(FAST_PROGRESS, this.threads.get());
+			int more = (progressing || this.starting.get() > 0) ? 0
+					: Math.min(this.threads.get(), MAX_THREADS - this.threads.get());
 			for (int i = 0; i < more && isWaiting(); i++) {
-				begin();
+				startThread();
 			}
 		}
 		catch (RejectedExecutionException ex) {
-			// those that there are have to do
+			// the running threads take the waiting calls
 		}
 		return isWaiting();
 	}
@@ -88,7 +97,7 @@ final class HandlerThreads implements Executor {
 		return !this.waiting.isEmpty();
 	}
 
-	private void begin() {
+	private void startThread() {
 		this.threads.incrementAndGet();
 		this.starting.incrementAndGet();
 		try {
@@ -110,6 +119,7 @@ final class HandlerThreads implements Executor {
 			}
 			this.threads.decrementAndGet();
 		}
+		// a call that came just now may have counted on this thread
 		while (isWaiting() && this.threads.incrementAndGet() > 0);
 	}
 
@@ -120,7 +130,7 @@ final class HandlerThreads implements Executor {
 		}
 		this.idle.incrementAndGet();
 		try {
-			return this.waiting.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS);
+			return this.waiting.poll(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (InterruptedException ex) {
 			return null;

@@ -25,16 +25,15 @@ final class Invocation implements Runnable {
 
 	private final Done done;
 
-	private byte @Nullable [] left;
+	private byte @Nullable [] outgoingState;
 
 	private @Nullable Thread thread;
 
-	private boolean givenUp;
+	private boolean cancelled;
 
 	private boolean blocked;
 
 	/**
-	 * Creates an invocation.
 	 * @param failed receives the exception of a failed call
 	 * @param done is called once, after the call has returned
 	 */
@@ -50,7 +49,7 @@ final class Invocation implements Runnable {
 	@Override
 	public void run() {
 		String error = begin() ? call() : "cancelled before it started";
-		this.done.returned(error, (error == null) ? this.left : null);
+		this.done.returned(error, (error == null) ? this.outgoingState : null);
 	}
 
 	/** Whether the call has ended with a {@link HandoffBlockedException}. */
@@ -59,7 +58,7 @@ final class Invocation implements Runnable {
 	}
 
 	synchronized void interrupt() {
-		this.givenUp = true;
+		this.cancelled = true;
 		if (this.thread != null) {
 			this.thread.interrupt();
 		}
@@ -67,7 +66,7 @@ final class Invocation implements Runnable {
 
 	/** A drop is not skipped: a handler that added a shard must also drop it. */
 	private synchronized boolean begin() {
-		if (this.givenUp && this.action.call() != ServiceAction.Call.DROP) {
+		if (this.cancelled && this.action.call() != ServiceAction.Call.DROP) {
 			return false;
 		}
 		this.thread = Thread.currentThread();
@@ -76,6 +75,7 @@ final class Invocation implements Runnable {
 
 	private synchronized void end() {
 		this.thread = null;
+		// an interrupt that came too late must not hit the next call on this thread
 		Thread.interrupted();
 	}
 
@@ -102,7 +102,7 @@ final class Invocation implements Runnable {
 			case PREPARE -> this.callback.prepare(shard);
 			case ADD -> this.shards.add(shard, (state != null) ? state.clone() : null);
 			case DISCARD -> this.callback.discard(shard);
-			case DROP -> this.left = checked(this.shards.drop(shard));
+			case DROP -> this.outgoingState = checked(this.shards.drop(shard));
 			case KEEP -> {
 				if (state == null || !this.callback.keep(shard, state)) {
 					return "no place is set for it";

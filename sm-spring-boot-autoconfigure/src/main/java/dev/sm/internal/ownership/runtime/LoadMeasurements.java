@@ -43,9 +43,9 @@ final class LoadMeasurements {
 
 	private final Consumer<Map<String, ShardLoad>> measured;
 
-	private final Set<String> hanging = ConcurrentHashMap.newKeySet();
+	private final Set<String> stuck = ConcurrentHashMap.newKeySet();
 
-	private final Set<String> broken = ConcurrentHashMap.newKeySet();
+	private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
 	private @Nullable Run run;
 
@@ -61,17 +61,17 @@ final class LoadMeasurements {
 
 	/** Starts a measurement, unless the last one is still in progress. */
 	void measure(List<Shard> shards) {
-		if (this.run != null && !this.run.isOver() && !this.run.giveUp()) {
+		if (this.run != null && !this.run.hasEnded() && !this.run.endIfStuck()) {
 			return;
 		}
-		Set<String> left = new HashSet<>(this.hanging);
-		Run next = new Run(shards.stream().filter((shard) -> !left.contains(shard.id())).toList());
+		Set<String> skipped = new HashSet<>(this.stuck);
+		Run next = new Run(shards.stream().filter((shard) -> !skipped.contains(shard.id())).toList());
 		this.run = next;
 		try {
 			this.executor.execute(next);
 		}
 		catch (RejectedExecutionException ex) {
-			next.over = true;
+			next.ended = true;
 		}
 	}
 
@@ -88,14 +88,14 @@ final class LoadMeasurements {
 
 		private long since;
 
-		private volatile boolean over;
+		private volatile boolean ended;
 
 		private Run(List<Shard> shards) {
 			this.shards = shards;
 		}
 
-		private boolean isOver() {
-			return this.over;
+		private boolean hasEnded() {
+			return this.ended;
 		}
 
 		@Override
@@ -109,19 +109,19 @@ final class LoadMeasurements {
 					return;
 				}
 			}
-			this.over = true;
+			this.ended = true;
 			LoadMeasurements.this.measured.accept(new HashMap<>(this.results));
 		}
 
 		/** Ends the measurement if the current shard takes too long. */
-		private synchronized boolean giveUp() {
+		private synchronized boolean endIfStuck() {
 			Shard shard = this.current;
-			if (this.over || shard == null
+			if (this.ended || shard == null
 					|| LoadMeasurements.this.clock.getAsLong() - this.since < LoadMeasurements.this.timeout) {
-				return this.over;
+				return this.ended;
 			}
-			this.over = true;
-			LoadMeasurements.this.hanging.add(shard.id());
+			this.ended = true;
+			LoadMeasurements.this.stuck.add(shard.id());
 			if (this.thread != null) {
 				this.thread.interrupt();
 			}
@@ -133,15 +133,15 @@ final class LoadMeasurements {
 			this.thread = Thread.currentThread();
 			this.current = shard;
 			this.since = LoadMeasurements.this.clock.getAsLong();
-			return !this.over;
+			return !this.ended;
 		}
 
 		private synchronized boolean end(Shard shard) {
 			this.thread = null;
 			this.current = null;
 			Thread.interrupted();
-			LoadMeasurements.this.hanging.remove(shard.id());
-			return !this.over;
+			LoadMeasurements.this.stuck.remove(shard.id());
+			return !this.ended;
 		}
 
 		private void measure(Shard shard) {
@@ -153,10 +153,10 @@ final class LoadMeasurements {
 				if (!load.isEmpty()) {
 					this.results.put(shard.id(), load);
 				}
-				LoadMeasurements.this.broken.remove(shard.id());
+				LoadMeasurements.this.failing.remove(shard.id());
 			}
 			catch (Throwable ex) {
-				if (LoadMeasurements.this.broken.add(shard.id())) {
+				if (LoadMeasurements.this.failing.add(shard.id())) {
 					LoadMeasurements.this.failed.failed("measure", shard, ex);
 				}
 			}

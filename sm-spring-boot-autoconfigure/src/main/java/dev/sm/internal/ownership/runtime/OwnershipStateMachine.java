@@ -2,6 +2,7 @@ package dev.sm.internal.ownership.runtime;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -53,15 +54,15 @@ public final class OwnershipStateMachine {
 
 	private final @Nullable ControllerStateMachine controller;
 
-	private @Nullable SessionValidity incarnation;
+	private @Nullable SessionValidity session;
 
 	private boolean started;
 
 	private boolean ready;
 
-	private boolean lived;
+	private boolean hadSession;
 
-	private boolean looking;
+	private boolean watchAll;
 
 	private long published = -1;
 
@@ -145,9 +146,9 @@ public final class OwnershipStateMachine {
 
 	private void receive(ServiceEvent event, long now) {
 		boolean endsSession = event instanceof ServiceEvent.SessionEnded;
-		if (this.incarnation != null && !endsSession && !this.incarnation.validAt(now)) {
-			boolean expired = now - this.incarnation.validUntil() >= 0;
-			end(this.incarnation.id(), expired ? "it was not renewed in time" : "it was ended");
+		if (this.session != null && !endsSession && !this.session.validAt(now)) {
+			boolean expired = now - this.session.validUntil() >= 0;
+			end(this.session.id(), expired ? "it was not renewed in time" : "it was ended");
 		}
 		take(event, now);
 	}
@@ -177,18 +178,18 @@ public final class OwnershipStateMachine {
 			this.participant.localShards().loads(measured.loads(), now);
 		}
 		else if (event instanceof ServiceEvent.WatchAll) {
-			this.looking = true;
+			this.watchAll = true;
 		}
 		else if (event instanceof ServiceEvent.StopRequested stop) {
 			this.shutdown.begin(now + stop.budget().toNanos());
 			this.started = true;
 		}
 		else {
-			answer(event, now);
+			takeResponse(event, now);
 		}
 	}
 
-	private void answer(ServiceEvent event, long now) {
+	private void takeResponse(ServiceEvent event, long now) {
 		if (event instanceof ServiceEvent.Listed listed) {
 			ActionQueue.ListHandler handler = this.out.takeList(listed.requestId());
 			if (handler != null) {
@@ -222,12 +223,12 @@ public final class OwnershipStateMachine {
 	}
 
 	private void begin(ServiceEvent.SessionBegan began, long now) {
-		if (this.lived) {
+		if (this.hadSession) {
 			// the store may have lost more than the session
 			this.cache.refresh();
 		}
-		this.lived = true;
-		this.incarnation = began.session();
+		this.hadSession = true;
+		this.session = began.session();
 		if (this.participant != null) {
 			this.participant.begin(began.session());
 		}
@@ -237,13 +238,13 @@ public final class OwnershipStateMachine {
 	}
 
 	private void end(String sessionId, String reason) {
-		if (this.incarnation == null || !this.incarnation.id().equals(sessionId)) {
+		if (this.session == null || !this.session.id().equals(sessionId)) {
 			return;
 		}
 		if (!this.shutdown.begun()) {
 			this.out.detail("session '" + sessionId + "' has ended: " + reason);
 		}
-		this.incarnation = null;
+		this.session = null;
 		if (this.participant != null) {
 			this.participant.end();
 		}
@@ -253,17 +254,18 @@ public final class OwnershipStateMachine {
 	}
 
 	private void advance(long now) {
-		look(now);
+		updateWatches(now);
 		if (this.participant != null && this.controller != null) {
 			boolean draining = this.shutdown.begun();
 			this.participant.advance(draining, now);
 			this.controller.advance(this.participant.registered() && !draining, now);
 		}
-		this.shutdown.advance(this.participant, this.controller, this.incarnation, isFullySynced(), now);
+		this.shutdown.advance(this.participant, this.controller, this.session, isFullySynced(), now);
 		if (this.shutdown.begun() && this.participant != null) {
+			// the shutdown may just have released the shards
 			this.participant.localShards().advance(now);
 		}
-		look(now);
+		updateWatches(now);
 		reportReady();
 		if (this.published != this.state.version() || this.publishedSynced != isFullySynced()
 				|| !this.publishedFault.equals(this.fault)) {
@@ -279,11 +281,11 @@ public final class OwnershipStateMachine {
 	 * it, on the controller, and while this instance looks for a participant to hand its
 	 * shards to.
 	 */
-	private void look(long now) {
-		boolean whole = this.looking || this.participant == null || this.shutdown.begun()
-				|| this.controller != null && this.controller.isController();
+	private void updateWatches(long now) {
+		boolean all = this.watchAll || this.participant == null || this.shutdown.begun()
+				|| (this.controller != null && this.controller.isController());
 		ServiceKeys keys = this.state.keys();
-		this.cache.cover(whole ? Set.of(keys.root()) : keys.of(this.participantId, nextOwners()), this.out);
+		this.cache.cover(all ? Set.of(keys.root()) : keys.of(this.participantId, nextOwners()), this.out);
 		settle();
 		this.cache.advance(this.out, now);
 	}
@@ -304,9 +306,9 @@ public final class OwnershipStateMachine {
 	}
 
 	private void reportReady() {
-		boolean there = (this.participant != null)
-				? this.participant.registered() && (!this.looking || this.cache.seen()) : this.cache.seen();
-		if (!this.ready && there) {
+		boolean isReady = (this.participant != null)
+				? this.participant.registered() && (!this.watchAll || this.cache.seen()) : this.cache.seen();
+		if (!this.ready && isReady) {
 			this.ready = true;
 			this.out.add(new ServiceAction.Ready());
 		}
@@ -315,8 +317,8 @@ public final class OwnershipStateMachine {
 	private void changed(String key, @Nullable Entry entry) {
 		ShardCount before = this.state.count();
 		this.state.apply(key, entry);
-		if (this.state.count() != before) {
-			AskedCounts.news(before, this.state.count(), (this.participant != null) ? this.service.count() : null)
+		if (!Objects.equals(this.state.count(), before)) {
+			AskedCounts.messages(before, this.state.count(), (this.participant != null) ? this.service.count() : null)
 				.forEach(this.out::notice);
 		}
 		warnIfUnreadable(key);
@@ -341,8 +343,8 @@ public final class OwnershipStateMachine {
 		}
 		this.cache.wake(wakeUp, now);
 		this.shutdown.wake(wakeUp);
-		if (this.incarnation != null) {
-			wakeUp.at(this.incarnation.validUntil());
+		if (this.session != null) {
+			wakeUp.at(this.session.validUntil());
 		}
 		if (this.participant != null) {
 			this.participant.wake(wakeUp, now);

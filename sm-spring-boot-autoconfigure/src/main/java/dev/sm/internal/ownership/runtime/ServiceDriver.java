@@ -9,7 +9,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -39,19 +38,19 @@ import org.slf4j.spi.LoggingEventBuilder;
  * Driver of one service, which executes the actions of its state machine and publishes
  * snapshots. It runs on the event loop, except for the methods that other threads read.
  */
-final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source {
+final class ServiceDriver implements MembershipListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
 
-	private static final long MIN_WAKE_UP = TimeUnit.MILLISECONDS.toNanos(1);
+	private static final Duration MIN_TICK_DELAY = Duration.ofMillis(1);
 
-	private static final long WAKE_UP_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(200);
+	private static final Duration TICK_DELAY_AFTER_FAILURE = Duration.ofMillis(200);
 
 	/** How long handler calls wait for a thread before more threads are started. */
-	private static final long MORE_THREADS = TimeUnit.MILLISECONDS.toNanos(10);
+	private static final Duration THREAD_GROWTH_INTERVAL = Duration.ofMillis(10);
 
 	/** The maximum time that the first request for the whole service waits. */
-	private static final long LOOK = TimeUnit.SECONDS.toNanos(1);
+	private static final Duration FULL_SNAPSHOT_TIMEOUT = Duration.ofSeconds(1);
 
 	/** What may differ between warnings of one kind. */
 	private static final Pattern NAMES_AND_NUMBERS = Pattern.compile("'[^']*'|\\d+");
@@ -72,11 +71,11 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 
 	private final EventLoop.WakeUp wakeUp;
 
-	private final EventLoop.WakeUp handlers;
+	private final EventLoop.WakeUp growth;
 
 	private final Queue<ServiceEvent> inbox = new ConcurrentLinkedQueue<>();
 
-	private final AtomicBoolean called = new AtomicBoolean();
+	private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
 	private final Consumer<String> exit;
 
@@ -92,11 +91,11 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 
 	private volatile ServiceSnapshot published;
 
-	private final CompletableFuture<Void> whole = new CompletableFuture<>();
+	private final CompletableFuture<Void> fullySynced = new CompletableFuture<>();
 
-	private volatile boolean looked;
+	private volatile boolean watchesAll;
 
-	private volatile long lookedAt;
+	private volatile long watchesAllSince;
 
 	/** Whether {@link #grow()} is called soon. */
 	private volatile boolean growing;
@@ -115,8 +114,8 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 		this.handlerActions = new HandlerActions(settings.participantId(), service,
 				(callback != null) ? callback : ShardCallback.NONE, executor, loop::now, this::post);
 		this.wakeUp = loop.wakeUp(() -> take(new ServiceEvent.Tick()));
-		this.handlers = loop.wakeUp(this::grow);
-		this.published = ServiceSnapshot.nothing(this.service);
+		this.growth = loop.wakeUp(this::grow);
+		this.published = ServiceSnapshot.empty(this.service);
 		this.handoff = (callback != null) ? callback.handoffSupport() : HandoffSupport.DEFAULT;
 		this.machine.announce(this.handoff);
 	}
@@ -124,7 +123,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	void start() {
 		if (this.handoff.stateSource() != null) {
 			// to know whom to ask for a state
-			look();
+			watchAll();
 		}
 		post(new ServiceEvent.Start());
 	}
@@ -147,8 +146,8 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	}
 
 	@Override
-	public void began(SessionValidity incarnation) {
-		take(new ServiceEvent.SessionBegan(incarnation, System.currentTimeMillis()));
+	public void began(SessionValidity session) {
+		take(new ServiceEvent.SessionBegan(session, System.currentTimeMillis()));
 	}
 
 	/**
@@ -161,40 +160,43 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	}
 
 	@Override
-	public void expired(SessionValidity incarnation) {
-		this.handlerActions.expire(incarnation);
+	public void expired(SessionValidity session) {
+		this.handlerActions.expire(session);
 	}
 
 	@Override
-	public void ended(SessionValidity incarnation, String reason) {
+	public void ended(SessionValidity session, String reason) {
 		if (!this.stopped.isDone()) {
-			take(new ServiceEvent.SessionEnded(incarnation.id(), reason));
+			take(new ServiceEvent.SessionEnded(session.id(), reason));
 		}
 	}
 
-	@Override
-	public ServiceSnapshot published() {
+	/** Returns the current snapshot without reading more from the store. */
+	ServiceSnapshot published() {
 		return this.published;
 	}
 
-	@Override
-	public ServiceSnapshot whole() {
+	/**
+	 * Returns a snapshot of the whole service. The first call waits for it for a moment;
+	 * from then on the instance follows the whole service.
+	 */
+	ServiceSnapshot fullSnapshot() {
 		ServiceSnapshot known = this.published;
-		if (known.whole()) {
+		if (known.isFull()) {
 			return known;
 		}
-		look();
+		watchAll();
 		if (!this.loop.isCurrent()) {
-			Futures.await(this.whole, Duration.ofNanos(this.lookedAt + LOOK - this.loop.now()));
+			Futures.await(this.fullySynced, FULL_SNAPSHOT_TIMEOUT.minusNanos(this.loop.now() - this.watchesAllSince));
 		}
 		return this.published;
 	}
 
 	/** Follows the whole service from now on. */
-	synchronized void look() {
-		if (!this.looked) {
-			this.lookedAt = this.loop.now();
-			this.looked = true;
+	synchronized void watchAll() {
+		if (!this.watchesAll) {
+			this.watchesAllSince = this.loop.now();
+			this.watchesAll = true;
 			post(new ServiceEvent.WatchAll());
 		}
 	}
@@ -203,8 +205,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 		return this.handlerActions.late();
 	}
 
-	@Override
-	public Map<String, Shard> owned() {
+	Map<String, Shard> owned() {
 		return this.machine.owned();
 	}
 
@@ -215,9 +216,10 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	private void post(ServiceEvent event) {
 		this.inbox.add(event);
 		if (event instanceof ServiceEvent.InvocationDone && this.handlerActions.isWaiting() && this.growing) {
+			// the next call of grow() takes it
 			return;
 		}
-		if (this.called.compareAndSet(false, true)) {
+		if (this.drainScheduled.compareAndSet(false, true)) {
 			this.loop.execute(this::takeAll);
 		}
 	}
@@ -228,7 +230,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	}
 
 	private void takeAll() {
-		this.called.set(false);
+		this.drainScheduled.set(false);
 		List<ServiceEvent> events = new ArrayList<>();
 		for (ServiceEvent event = this.inbox.poll(); event != null; event = this.inbox.poll()) {
 			events.add(event);
@@ -239,7 +241,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 	}
 
 	private void step(List<ServiceEvent> events) {
-		long minDelay = MIN_WAKE_UP;
+		Duration minDelay = MIN_TICK_DELAY;
 		try {
 			List<ServiceAction> actions = this.machine.on(events, this.loop.now());
 			if (actions.stream().anyMatch(ServiceAction.Publish.class::isInstance)) {
@@ -248,11 +250,11 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 			actions.forEach(this::performSafely);
 		}
 		catch (RuntimeException ex) {
-			this.failures.failed("The machine of service '" + this.service + "'", ex);
-			minDelay = WAKE_UP_AFTER_FAILURE;
+			this.failures.failed("The state machine of service '" + this.service + "'", ex);
+			minDelay = TICK_DELAY_AFTER_FAILURE;
 		}
 		finally {
-			this.wakeUp.set(this.machine.wakeUpAt(), minDelay);
+			this.wakeUp.set(this.machine.wakeUpAt(), minDelay.toNanos());
 		}
 		if (!this.growing && this.handlerActions.isWaiting()) {
 			growLater();
@@ -261,7 +263,7 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 
 	private void growLater() {
 		this.growing = true;
-		this.handlers.set(OptionalLong.of(this.loop.now() + MORE_THREADS), 0);
+		this.growth.set(OptionalLong.of(this.loop.now() + THREAD_GROWTH_INTERVAL.toNanos()), 0);
 	}
 
 	private void grow() {
@@ -315,8 +317,8 @@ final class ServiceDriver implements MembershipListener, ServiceSnapshot.Source 
 
 	private void publish() {
 		this.published = this.machine.snapshot();
-		if (this.published.whole() && this.looked) {
-			this.whole.complete(null);
+		if (this.published.isFull() && this.watchesAll) {
+			this.fullySynced.complete(null);
 		}
 		this.changed.run();
 	}

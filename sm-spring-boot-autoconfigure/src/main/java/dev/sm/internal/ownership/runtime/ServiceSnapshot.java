@@ -11,7 +11,6 @@ import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.state.DocumentSnapshot;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.shard.Assignment;
-import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ final class ServiceSnapshot {
 
 	private final @Nullable DocumentSnapshot documents;
 
-	private final boolean whole;
+	private final boolean full;
 
 	private @Nullable Descriptions descriptions;
 
@@ -37,17 +36,17 @@ final class ServiceSnapshot {
 	/**
 	 * Creates a snapshot.
 	 * @param documents the known documents, or {@code null} for none
-	 * @param whole whether these are all documents, and not only those that this instance
+	 * @param full whether these are all documents, and not only those that this instance
 	 * needs itself
 	 */
-	ServiceSnapshot(ServiceSettings settings, ServiceKeys keys, @Nullable DocumentSnapshot documents, boolean whole) {
+	ServiceSnapshot(ServiceSettings settings, ServiceKeys keys, @Nullable DocumentSnapshot documents, boolean full) {
 		this.settings = settings;
 		this.keys = keys;
 		this.documents = documents;
-		this.whole = whole;
+		this.full = full;
 	}
 
-	static ServiceSnapshot nothing(String service) {
+	static ServiceSnapshot empty(String service) {
 		return new ServiceSnapshot(ServiceSettings.of(service, 0), ServiceKeys.of("/sm", service), null, false);
 	}
 
@@ -55,13 +54,13 @@ final class ServiceSnapshot {
 	 * Whether this is the whole service, and not only the data that this instance needs
 	 * itself.
 	 */
-	boolean whole() {
-		return this.whole;
+	boolean isFull() {
+		return this.full;
 	}
 
 	/** The participant that computes the assignment, if the whole service is known. */
 	Optional<String> controller() {
-		return Optional.ofNullable((this.documents != null && this.whole) ? this.documents.controllerId() : null);
+		return Optional.ofNullable((this.documents != null && this.full) ? this.documents.controllerId() : null);
 	}
 
 	/** The number of fixed shards of all instances, if it is known. */
@@ -75,54 +74,32 @@ final class ServiceSnapshot {
 		return (this.documents != null) ? this.documents.stateSource(shard) : null;
 	}
 
-	/** The last known assignment. */
 	synchronized Assignment assignment() {
-		Assignment made = this.assignment;
-		if (made == null) {
-			made = (this.documents != null) ? descriptions(this.documents).assignment() : new Assignment(0, Map.of());
-			this.assignment = made;
+		Assignment cached = this.assignment;
+		if (cached == null) {
+			cached = (this.documents != null) ? descriptions(this.documents).assignment() : new Assignment(0, Map.of());
+			this.assignment = cached;
 		}
-		return made;
+		return cached;
 	}
 
-	/** The description of the service. */
 	synchronized ServiceDescription description() {
-		ServiceDescription made = this.description;
-		if (made == null) {
-			made = (this.documents != null) ? descriptions(this.documents).describe()
+		ServiceDescription cached = this.description;
+		if (cached == null) {
+			cached = (this.documents != null) ? descriptions(this.documents).describe()
 					: new ServiceDescription(this.settings.service(), 0, null, List.of(), List.of());
-			this.description = made;
+			this.description = cached;
 		}
-		return made;
+		return cached;
 	}
 
 	private Descriptions descriptions(DocumentSnapshot documents) {
-		Descriptions made = this.descriptions;
-		if (made == null) {
-			made = new Descriptions(this.settings, this.keys, documents);
-			this.descriptions = made;
+		Descriptions cached = this.descriptions;
+		if (cached == null) {
+			cached = new Descriptions(this.settings, this.keys, documents);
+			this.descriptions = cached;
 		}
-		return made;
-	}
-
-	/** Source of the current snapshot. Thread-safe. */
-	interface Source {
-
-		/** Returns the current snapshot without reading more from the store. */
-		ServiceSnapshot published();
-
-		/**
-		 * Returns a snapshot of the whole service. The first call waits for it for a
-		 * moment; from then on the instance follows the whole service.
-		 */
-		ServiceSnapshot whole();
-
-		/**
-		 * The shards that this instance has added or is adding, by id. They follow all
-		 * changes.
-		 */
-		Map<String, Shard> owned();
-
+		return cached;
 	}
 
 }

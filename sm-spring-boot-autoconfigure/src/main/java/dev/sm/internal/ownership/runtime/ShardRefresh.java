@@ -28,7 +28,7 @@ final class ShardRefresh {
 	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
 
 	/** The number of shards that one refresh may always remove. */
-	private static final int FEW = 10;
+	private static final int ALWAYS_REMOVABLE = 10;
 
 	private final String service;
 
@@ -43,7 +43,6 @@ final class ShardRefresh {
 	private Map<String, ShardSpec> last = Map.of();
 
 	/**
-	 * Creates a refresh.
 	 * @param source returns the shards, or nothing if the handler does not define them
 	 * @param known the service as last known, if this instance follows all of it
 	 * @param maxRemoval the largest part of the shards that one refresh may remove; 1 for
@@ -64,28 +63,28 @@ final class ShardRefresh {
 	 */
 	synchronized void refresh() {
 		Set<String> before = this.known.get().map(ShardRefresh::ids).orElseGet(this.writer::ids);
-		Map<String, ShardSpec> named = ask();
+		Map<String, ShardSpec> named = callHandler();
 		if (named == null) {
 			return;
 		}
-		Set<String> gone = new HashSet<>(before);
-		gone.removeAll(named.keySet());
-		if (isSuspicious(named.size(), gone.size(), before.size())) {
+		Set<String> removed = new HashSet<>(before);
+		removed.removeAll(named.keySet());
+		if (isSuspicious(named.size(), removed.size(), before.size())) {
 			logger.warn(
 					"Service '{}': the @ShardIds method returned {} shards, but there are {}. No shard is removed. If the result is correct,"
 							+ " set 'sm.shards.max-removal' to 1 or remove them with ShardManager.remove",
 					this.service, named.size(), before.size());
-			gone = Set.of();
+			removed = Set.of();
 		}
-		if (gone.isEmpty() && named.equals(this.last) && before.containsAll(named.keySet())) {
+		if (removed.isEmpty() && named.equals(this.last) && before.containsAll(named.keySet())) {
 			return;
 		}
-		this.writer.write(named.values(), gone);
+		this.writer.write(named.values(), removed);
 		this.last = named;
 		logger.info("Service '{}' now has {} shards, as returned by its @ShardIds method", this.service, named.size());
 	}
 
-	private @Nullable Map<String, ShardSpec> ask() {
+	private @Nullable Map<String, ShardSpec> callHandler() {
 		try {
 			Collection<ShardSpec> specs = this.source.call();
 			if (specs == null) {
@@ -103,9 +102,9 @@ final class ShardRefresh {
 		}
 	}
 
-	private boolean isSuspicious(int named, int gone, int before) {
-		boolean many = named == 0 || gone > FEW && gone > this.maxRemoval * before;
-		return gone > 0 && many && this.maxRemoval < 1;
+	private boolean isSuspicious(int named, int removed, int before) {
+		boolean many = named == 0 || (removed > ALWAYS_REMOVABLE && removed > this.maxRemoval * before);
+		return removed > 0 && many && this.maxRemoval < 1;
 	}
 
 	private static Set<String> ids(ServiceDescription description) {

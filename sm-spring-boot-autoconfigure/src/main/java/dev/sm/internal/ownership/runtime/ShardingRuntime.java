@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver of shard ownership for one application instance. It runs the session and all
+ * Runtime of shard ownership for one application instance. It runs the session and all
  * services of the instance on one thread that never blocks, and handlers on the executor.
  * Thread-safe.
  */
@@ -51,7 +51,7 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
 
-	private static final Duration MAX_RESERVE = Duration.ofSeconds(1);
+	private static final Duration MAX_CLOSE_RESERVE = Duration.ofSeconds(1);
 
 	private final CoordinationStore store;
 
@@ -61,7 +61,7 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private final Map<String, ServiceSettings> services = new TreeMap<>();
 
-	private final Map<String, ShardManager> managers = new TreeMap<>();
+	private final Map<String, DefaultShardManager> managers = new TreeMap<>();
 
 	private final Map<String, ShardCallback> callbacks = new ConcurrentHashMap<>();
 
@@ -69,12 +69,9 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private final EventLoop changes = new EventLoop("sm-changes");
 
-	/** The services that were read as a whole before the start. */
-	private final Set<String> looked = ConcurrentHashMap.newKeySet();
-
 	private final EventLoop loop = new EventLoop("sm-ownership");
 
-	private final SessionDriver membership;
+	private final SessionDriver sessionDriver;
 
 	private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -89,8 +86,8 @@ public final class ShardingRuntime implements AutoCloseable {
 	private boolean stopped;
 
 	/**
-	 * Creates a driver that does nothing before it is {@linkplain #start() started}.
-	 * @param store the coordination store; it is not closed by the driver
+	 * Creates a runtime that does nothing before it is {@linkplain #start() started}.
+	 * @param store the coordination store; it is not closed by the runtime
 	 * @param services the services in which it participates, by distinct names
 	 * @param handlerExecutor runs handlers; should not reject work, and should have as
 	 * many threads as there may be slow handlers at once
@@ -100,7 +97,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		this.store = store;
 		this.settings = settings;
 		this.handlerExecutor = handlerExecutor;
-		this.membership = new SessionDriver(store, settings.sessionTtl(), this.loop);
+		this.sessionDriver = new SessionDriver(store, settings.sessionTtl(), this.loop);
 		services.forEach(this::addService);
 	}
 
@@ -112,15 +109,14 @@ public final class ShardingRuntime implements AutoCloseable {
 		UserRequestWriter userRequests = new UserRequestWriter(this.store, this.settings, service);
 		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), userRequests.batch(),
 				() -> manager(name).known(), service.maxRemoval());
-		RunningService running = new RunningService(name, () -> this.running.get(name), () -> this.looked.add(name));
-		this.managers.put(name,
-				new DefaultShardManager(running, userRequests, refresh, () -> participate(name), this::manager));
+		this.managers.put(name, new DefaultShardManager(name, () -> this.running.get(name), userRequests, refresh,
+				() -> participate(name), this::manager));
 	}
 
 	/**
 	 * Registers the callback for the shards of a service. Without one, this instance
 	 * participates in the service but holds none of its shards.
-	 * @throws IllegalStateException if the driver was started, or the service has a
+	 * @throws IllegalStateException if the runtime was started, or the service has a
 	 * callback
 	 * @throws IllegalArgumentException if this instance does not participate in the
 	 * service
@@ -170,15 +166,15 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	/**
-	 * Starts as {@link #start()} does, at an address that was not known when the driver
+	 * Starts as {@link #start()} does, at an address that was not known when the runtime
 	 * was created, such as one with the port of a web server.
 	 * @param address the address for requests to this instance's shards, in place of that
 	 * of the settings, or {@code null} if it serves none
-	 * @throws IllegalStateException if the driver was started before
+	 * @throws IllegalStateException if the runtime was started before
 	 */
 	public synchronized CompletionStage<Void> start(@Nullable URI address) {
 		if (this.started || this.stopped) {
-			throw new IllegalStateException("the driver must be started only once");
+			throw new IllegalStateException("the runtime must be started only once");
 		}
 		this.started = true;
 		this.address = address;
@@ -187,16 +183,19 @@ public final class ShardingRuntime implements AutoCloseable {
 		this.running = drivers;
 		// before the start, so that it is known when this instance is ready
 		drivers.forEach((name, driver) -> {
-			if (this.looked.contains(name)) {
-				driver.look();
+			if (Objects.requireNonNull(this.managers.get(name)).needsFullSnapshot()) {
+				driver.watchAll();
 			}
 		});
 		CompletableFuture<Void> session = new CompletableFuture<>();
-		// not at once, so that the status shows the session to waiting callers
-		this.membership.addListener(new FirstSessionListener(() -> this.loop.execute(() -> session.complete(null))));
-		drivers.values().forEach(this.membership::addListener);
+		this.sessionDriver.addListener((validity) -> {
+			// later, so that the services, which are notified next, have the session by
+			// then
+			this.loop.execute(() -> session.complete(null));
+		});
+		drivers.values().forEach(this.sessionDriver::addListener);
 		drivers.values().forEach(ServiceDriver::start);
-		this.membership.start();
+		this.sessionDriver.start();
 		drivers.values().forEach((driver) -> driver.ready().exceptionally(this::fail));
 		CompletableFuture.allOf(session, CompletableFuture.allOf(each(drivers, ServiceDriver::ready)))
 			.thenRun(() -> this.ready.complete(null));
@@ -211,16 +210,16 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	/** Replaces a driver that only observes a service by one that participates. */
 	private synchronized void participate(String service) {
-		ServiceDriver onlooker = this.running.get(service);
-		if (this.stopped || this.callbacks.putIfAbsent(service, ShardCallback.NONE) != null || onlooker == null) {
+		ServiceDriver observer = this.running.get(service);
+		if (this.stopped || this.callbacks.putIfAbsent(service, ShardCallback.NONE) != null || observer == null) {
 			return;
 		}
 		Map<String, ServiceDriver> drivers = new TreeMap<>(this.running);
 		ServiceDriver driver = driver(service);
 		drivers.put(service, driver);
 		this.running = drivers;
-		onlooker.stop(Duration.ZERO).thenRun(onlooker::close);
-		this.membership.addListener(driver);
+		observer.stop(Duration.ZERO).thenRun(observer::close);
+		this.sessionDriver.addListener(driver);
 		driver.start();
 	}
 
@@ -274,7 +273,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	/**
 	 * Hands off all shards, ends the session and stops the thread. Returns when that is
 	 * done or the budget is used up; the end of the session then fences the remaining
-	 * shards. Has no effect if the driver was stopped before.
+	 * shards. Has no effect if the runtime was stopped before.
 	 */
 	public void stop(Duration budget) {
 		if (!markStopped()) {
@@ -292,7 +291,7 @@ public final class ShardingRuntime implements AutoCloseable {
 						this.settings.participantId(), handoffBudget.toMillis());
 			}
 		}
-		Futures.await(this.membership.stop().toCompletableFuture(), Duration.ofNanos(deadline - this.loop.now()));
+		Futures.await(this.sessionDriver.stop().toCompletableFuture(), Duration.ofNanos(deadline - this.loop.now()));
 		drivers.values().forEach(ServiceDriver::close);
 		this.ready.completeExceptionally(new ShardManagerException(Kind.UNAVAILABLE, "stopped"));
 		this.loop.close(Math.max(deadline - this.loop.now(), 0));
@@ -335,16 +334,18 @@ public final class ShardingRuntime implements AutoCloseable {
 		return this.settings.participantId();
 	}
 
-	/** Returns the services in which this instance participates. */
 	public Set<String> services() {
 		return Collections.unmodifiableSet(this.services.keySet());
 	}
 
-	/** Returns the state of this instance's session. */
+	/**
+	 * Never calls the store. Stays invalid once a drop has timed out under the policy
+	 * {@code EXIT}.
+	 */
 	public MembershipStatus status() {
-		MembershipStatus status = this.membership.status();
+		MembershipStatus status = this.sessionDriver.status();
 		String reason = this.exited.getNow("");
-		return reason.isEmpty() ? status : new MembershipStatus(false, status.incarnation(), reason);
+		return reason.isEmpty() ? status : new MembershipStatus(false, status.sessionId(), reason);
 	}
 
 	/**
@@ -353,7 +354,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	 */
 	private static Duration reserve(Duration budget) {
 		Duration tenth = budget.dividedBy(10);
-		return (tenth.compareTo(MAX_RESERVE) < 0) ? tenth : MAX_RESERVE;
+		return (tenth.compareTo(MAX_CLOSE_RESERVE) < 0) ? tenth : MAX_CLOSE_RESERVE;
 	}
 
 	/**
@@ -384,7 +385,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	private void exit(String reason) {
 		if (this.exited.complete(reason)) {
 			logger.error("Participant '{}' closed its session: {}", this.settings.participantId(), reason);
-			this.membership.stop();
+			this.sessionDriver.stop();
 		}
 	}
 

@@ -28,13 +28,13 @@ final class SpecBatchWriter {
 
 	private static final int ATTEMPTS = 8;
 
-	private static final int IN_FLIGHT = 16;
+	private static final int MAX_IN_FLIGHT = 16;
 
 	/**
 	 * The number of specs up to which they are read one by one; more are read with a list
 	 * of all.
 	 */
-	private static final int FEW = 16;
+	private static final int MAX_SINGLE_READS = 16;
 
 	private final ServiceKeys keys;
 
@@ -66,7 +66,8 @@ final class SpecBatchWriter {
 	 */
 	void write(Collection<ShardSpec> specs, Collection<String> removed) {
 		for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-			Map<String, Entry> stored = (specs.size() + removed.size() > FEW) ? readAll() : read(specs, removed);
+			Map<String, Entry> stored = (specs.size() + removed.size() > MAX_SINGLE_READS) ? readAll()
+					: read(specs, removed);
 			if (commit(transactions(specs, removed, stored))) {
 				return;
 			}
@@ -101,9 +102,9 @@ final class SpecBatchWriter {
 			String key = this.keys.spec(spec.id());
 			String value = UserRequests.spec(spec);
 			Entry entry = stored.get(key);
-			boolean there = (entry != null) ? entry.value().equals(value)
+			boolean unchanged = (entry != null) ? entry.value().equals(value)
 					: ShardCount.isFixed(spec.id(), this.fixedCount) && spec.equals(ShardSpec.of(spec.id()));
-			if (!there) {
+			if (!unchanged) {
 				batches.next(value.length()).ifUnchanged(key, revision(entry)).put(key, value);
 			}
 		}
@@ -130,10 +131,10 @@ final class SpecBatchWriter {
 	 */
 	private boolean commit(List<Transaction> transactions) {
 		boolean applied = true;
-		for (int from = 0; from < transactions.size(); from += IN_FLIGHT) {
+		for (int from = 0; from < transactions.size(); from += MAX_IN_FLIGHT) {
 			BlockingStore store = this.operation.begin();
 			List<CompletableFuture<CommitResult>> results = transactions
-				.subList(from, Math.min(from + IN_FLIGHT, transactions.size()))
+				.subList(from, Math.min(from + MAX_IN_FLIGHT, transactions.size()))
 				.stream()
 				.map((transaction) -> this.operation.store().commit(transaction).toCompletableFuture())
 				.toList();
@@ -148,7 +149,7 @@ final class SpecBatchWriter {
 	private static final class Batches {
 
 		/** The maximum number of compares and operations for one shard. */
-		private static final int SHARD = 4;
+		private static final int SIZE_PER_SHARD = 4;
 
 		private static final int MAX_VALUE_CHARS = Transaction.MAX_BYTES / 4;
 
@@ -156,7 +157,7 @@ final class SpecBatchWriter {
 
 		Transaction.Builder next(int valueChars) {
 			Transaction.Builder last = this.builders.isEmpty() ? null : this.builders.get(this.builders.size() - 1);
-			if (last == null || last.size() + SHARD > Transaction.MAX_SIZE
+			if (last == null || last.size() + SIZE_PER_SHARD > Transaction.MAX_SIZE
 					|| last.bytes() / 3 + valueChars > MAX_VALUE_CHARS) {
 				last = Transaction.builder();
 				this.builders.add(last);

@@ -36,7 +36,7 @@ final class SuccessorSearch {
 	 * Returns whether no participant can take over, and starts a read if that is unknown.
 	 * If the read fails, the watch decides.
 	 */
-	boolean foundNobody() {
+	boolean foundNone() {
 		if (this.state.registrations()
 			.entrySet()
 			.stream()

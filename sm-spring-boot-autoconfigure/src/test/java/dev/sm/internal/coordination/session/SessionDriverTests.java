@@ -29,79 +29,79 @@ class SessionDriverTests {
 
 	private final EventLoop loop = new EventLoop("sm-membership-test");
 
-	private final SessionDriver membership = new SessionDriver(this.store, Duration.ofSeconds(2), this.loop);
+	private final SessionDriver driver = new SessionDriver(this.store, Duration.ofSeconds(2), this.loop);
 
-	private final List<String> told = Collections.synchronizedList(new ArrayList<>());
+	private final List<String> notifications = Collections.synchronizedList(new ArrayList<>());
 
 	@AfterEach
 	void close() {
-		this.membership.stop();
+		this.driver.stop();
 		this.loop.close(TimeUnit.SECONDS.toNanos(5));
 		this.store.close();
 	}
 
 	@Test
 	void statusBeforeTheStartIsNotValid() {
-		assertThat(this.membership.status()).isEqualTo(new MembershipStatus(false, null, "not started"));
+		assertThat(this.driver.status()).isEqualTo(new MembershipStatus(false, null, "not started"));
 	}
 
 	@Test
 	void startedDriverHasASessionAndKeepsIt() {
-		this.membership.addListener(new Recorder());
-		this.membership.start();
-		eventually(() -> this.membership.status().valid());
-		String incarnation = this.membership.status().incarnation();
+		this.driver.addListener(new Recorder());
+		this.driver.start();
+		eventually(() -> this.driver.status().valid());
+		String sessionId = this.driver.status().sessionId();
 		long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2500);
 		eventually(() -> System.nanoTime() - until > 0);
-		assertThat(this.membership.status().incarnation()).isEqualTo(incarnation);
-		assertThat(this.told).containsExactly("began " + incarnation);
+		assertThat(this.driver.status().sessionId()).isEqualTo(sessionId);
+		assertThat(this.notifications).containsExactly("began " + sessionId);
 	}
 
 	@Test
-	void lateListenerIsToldOfThePresentLife() {
-		this.membership.start();
-		eventually(() -> this.membership.status().valid());
-		this.membership.addListener(new Recorder());
-		eventually(() -> this.told.size() == 1);
+	void lateListenerIsNotifiedOfTheCurrentSession() {
+		this.driver.start();
+		eventually(() -> this.driver.status().valid());
+		this.driver.addListener(new Recorder());
+		eventually(() -> this.notifications.size() == 1);
 	}
 
 	@Test
 	void lostSessionIsReplaced() {
-		this.membership.addListener(new Recorder());
-		this.membership.start();
-		eventually(() -> this.membership.status().valid());
-		String first = this.membership.status().incarnation();
+		this.driver.addListener(new Recorder());
+		this.driver.start();
+		eventually(() -> this.driver.status().valid());
+		String first = this.driver.status().sessionId();
 		this.store.cut();
-		eventually(() -> !this.membership.status().valid());
-		assertThat(this.membership.status().lastError()).contains("the store is away");
+		eventually(() -> !this.driver.status().valid());
+		assertThat(this.driver.status().lastError()).contains("the store is away");
 		this.store.join();
-		eventually(() -> this.told.size() == 3);
-		assertThat(this.told).containsExactly("began " + first, "ended " + first,
-				"began " + this.membership.status().incarnation());
+		eventually(() -> this.notifications.size() == 3);
+		assertThat(this.notifications).containsExactly("began " + first, "ended " + first,
+				"began " + this.driver.status().sessionId());
 	}
 
 	@Test
 	void loopThatIsBusyForLongerThanTheTimeToLiveLosesNoSession() {
-		this.membership.addListener(new Recorder());
-		this.membership.start();
-		eventually(() -> this.told.size() == 1);
+		this.driver.addListener(new Recorder());
+		this.driver.start();
+		eventually(() -> this.notifications.size() == 1);
 		long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2500);
 		CountDownLatch busy = hold();
 		eventually(() -> System.nanoTime() - until > 0);
-		assertThat(this.membership.status().valid()).isTrue();
+		assertThat(this.driver.status().valid()).isTrue();
 		busy.countDown();
-		assertThat(this.told).hasSize(1);
+		assertThat(this.notifications).hasSize(1);
 	}
 
 	@Test
-	void loopThatNeverAnswersGivesTheSessionUpUntilItDoes() {
+	void stuckLoopEndsTheSessionUntilItResponds() {
 		SessionDriver impatient = new SessionDriver(this.store, Duration.ofMillis(300), this.loop,
 				Duration.ofMillis(900));
 		impatient.start();
 		eventually(() -> impatient.status().valid());
 		CountDownLatch stuck = hold();
 		eventually(() -> !impatient.status().valid());
-		assertThat(impatient.status().lastError()).contains("has not answered");
+		assertThat(impatient.status().lastError()).contains("has not responded");
 		stuck.countDown();
 		eventually(() -> impatient.status().valid());
 		impatient.stop();
@@ -123,41 +123,41 @@ class SessionDriverTests {
 
 	@Test
 	void stopRemovesWhatIsBoundToTheSession() throws Exception {
-		this.membership.start();
-		eventually(() -> this.membership.status().valid());
-		this.store.commit(Transaction.builder().put("/sm/key", "value", this.membership.status().incarnation()).build())
+		this.driver.start();
+		eventually(() -> this.driver.status().valid());
+		this.store.commit(Transaction.builder().put("/sm/key", "value", this.driver.status().sessionId()).build())
 			.toCompletableFuture()
 			.get();
-		this.membership.stop().toCompletableFuture().get(10, TimeUnit.SECONDS);
+		this.driver.stop().toCompletableFuture().get(10, TimeUnit.SECONDS);
 		assertThat(this.store.get("/sm/key").toCompletableFuture().get()).isNull();
-		assertThat(this.membership.status().valid()).isFalse();
+		assertThat(this.driver.status().valid()).isFalse();
 	}
 
 	@Test
 	void sessionThatIsStillBeingOpenedIsClosedByTheStop() throws Exception {
-		CompletableFuture<Void> answers = new CompletableFuture<>();
-		this.store.delayAnswers(answers);
-		this.membership.start();
-		CompletionStage<Void> stopped = this.membership.stop();
-		answers.complete(null);
+		CompletableFuture<Void> responses = new CompletableFuture<>();
+		this.store.delayAnswers(responses);
+		this.driver.start();
+		CompletionStage<Void> stopped = this.driver.stop();
+		responses.complete(null);
 		stopped.toCompletableFuture().get(10, TimeUnit.SECONDS);
 		assertThat(this.store.openSessions()).isEmpty();
 	}
 
 	@Test
 	void listenerThatThrowsHarmsNoOther() {
-		this.membership.addListener(new Recorder() {
+		this.driver.addListener(new Recorder() {
 
 			@Override
-			public void began(SessionValidity incarnation) {
+			public void began(SessionValidity validity) {
 				throw new IllegalStateException("expected by a test");
 			}
 
 		});
-		this.membership.addListener(new Recorder());
-		this.membership.start();
-		eventually(() -> this.told.size() == 1);
-		assertThat(this.membership.status().valid()).isTrue();
+		this.driver.addListener(new Recorder());
+		this.driver.start();
+		eventually(() -> this.notifications.size() == 1);
+		assertThat(this.driver.status().valid()).isTrue();
 	}
 
 	private static void eventually(Callable<Boolean> condition) {
@@ -165,18 +165,18 @@ class SessionDriverTests {
 	}
 
 	/**
-	 * Records what it is told.
+	 * Records its notifications.
 	 */
 	private class Recorder implements MembershipListener {
 
 		@Override
-		public void began(SessionValidity incarnation) {
-			SessionDriverTests.this.told.add("began " + incarnation.id());
+		public void began(SessionValidity validity) {
+			SessionDriverTests.this.notifications.add("began " + validity.id());
 		}
 
 		@Override
-		public void ended(SessionValidity incarnation, String reason) {
-			SessionDriverTests.this.told.add("ended " + incarnation.id());
+		public void ended(SessionValidity validity, String reason) {
+			SessionDriverTests.this.notifications.add("ended " + validity.id());
 		}
 
 	}

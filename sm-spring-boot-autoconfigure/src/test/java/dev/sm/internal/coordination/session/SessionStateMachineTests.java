@@ -26,14 +26,14 @@ class SessionStateMachineTests {
 	@Test
 	void validityCountsFromWhenTheRequestWasSent() {
 		open();
-		assertThat(this.machine.incarnation()).hasValueSatisfying((life) -> {
-			assertThat(life.validAt(START + 9 * SECOND - 1)).isTrue();
-			assertThat(life.validAt(START + 9 * SECOND)).isFalse();
+		assertThat(this.machine.session()).hasValueSatisfying((validity) -> {
+			assertThat(validity.validAt(START + 9 * SECOND - 1)).isTrue();
+			assertThat(validity.validAt(START + 9 * SECOND)).isFalse();
 		});
 	}
 
 	@Test
-	void renewsEveryQuarterOfTheTimeToLiveWhetherAnsweredOrNot() {
+	void renewsEveryQuarterOfTheTtlWhetherConfirmedOrNot() {
 		open();
 		for (long at = 5 * SECOND / 2; at < 9 * SECOND; at += 5 * SECOND / 2) {
 			assertThat(this.machine.wakeUpAt()).hasValue(START + at);
@@ -42,19 +42,19 @@ class SessionStateMachineTests {
 	}
 
 	@Test
-	void answeredRenewalExtendsValidityFromItsSending() {
+	void confirmedRenewalExtendsValidityFromItsSending() {
 		open();
 		tick(START + 3 * SECOND);
 		this.machine.on(new SessionEvent.Renewed("s1", START + 3 * SECOND), START + 5 * SECOND);
-		assertThat(this.machine.incarnation().orElseThrow().validUntil()).isEqualTo(START + 12 * SECOND);
+		assertThat(this.machine.session().orElseThrow().validUntil()).isEqualTo(START + 12 * SECOND);
 	}
 
 	@Test
-	void answersThatOvertakeEachOtherNeverShortenValidity() {
+	void reorderedResponsesNeverShortenValidity() {
 		open();
 		this.machine.on(new SessionEvent.Renewed("s1", START + 4 * SECOND), START + 5 * SECOND);
 		this.machine.on(new SessionEvent.Renewed("s1", START + 2 * SECOND), START + 6 * SECOND);
-		assertThat(this.machine.incarnation().orElseThrow().validUntil()).isEqualTo(START + 13 * SECOND);
+		assertThat(this.machine.session().orElseThrow().validUntil()).isEqualTo(START + 13 * SECOND);
 	}
 
 	@Test
@@ -68,14 +68,14 @@ class SessionStateMachineTests {
 	}
 
 	@Test
-	void lifeThatWasOverOnceStaysOverWhateverIsAnswered() {
+	void endedSessionStaysInvalidAfterALateResponse() {
 		open();
-		SessionValidity life = this.machine.incarnation().orElseThrow();
+		SessionValidity validity = this.machine.session().orElseThrow();
 		List<SessionAction> actions = this.machine.on(new SessionEvent.Renewed("s1", START + 8 * SECOND),
 				START + 9 * SECOND);
-		assertThat(actions).contains(new SessionAction.Ended(life, "it was not renewed in time"),
+		assertThat(actions).contains(new SessionAction.Ended(validity, "it was not renewed in time"),
 				new SessionAction.Open(TTL));
-		assertThat(life.validAt(START + SECOND)).isFalse();
+		assertThat(validity.validAt(START + SECOND)).isFalse();
 	}
 
 	@Test
@@ -84,34 +84,34 @@ class SessionStateMachineTests {
 		assertThat(this.machine.on(new SessionEvent.Lost("s1"), START + SECOND)).hasSize(2)
 			.last()
 			.isEqualTo(new SessionAction.Open(TTL));
-		assertThat(this.machine.incarnation()).isEmpty();
+		assertThat(this.machine.session()).isEmpty();
 	}
 
 	@Test
 	void sessionKnowsThatTheStoreHasJustLostTheOneBefore() {
 		open();
-		assertThat(this.machine.incarnation().orElseThrow().afterLoss()).isFalse();
+		assertThat(this.machine.session().orElseThrow().afterLoss()).isFalse();
 		this.machine.on(new SessionEvent.Lost("s1"), START + SECOND);
 		this.machine.on(new SessionEvent.Opened("s2", TTL, START + SECOND), START + SECOND);
-		assertThat(this.machine.incarnation().orElseThrow().afterLoss()).isTrue();
+		assertThat(this.machine.session().orElseThrow().afterLoss()).isTrue();
 		this.machine.on(new SessionEvent.Tick(), START + 30 * SECOND);
 		this.machine.on(new SessionEvent.Opened("s3", TTL, START + 30 * SECOND), START + 30 * SECOND);
-		assertThat(this.machine.incarnation().orElseThrow().afterLoss()).isFalse();
+		assertThat(this.machine.session().orElseThrow().afterLoss()).isFalse();
 	}
 
 	@Test
 	void newsOfAnEarlierSessionIsIgnored() {
 		open();
 		assertThat(this.machine.on(new SessionEvent.Lost("s0"), START + SECOND)).isEmpty();
-		assertThat(this.machine.incarnation()).isPresent();
+		assertThat(this.machine.session()).isPresent();
 	}
 
 	@Test
-	void answerThatComesAfterItsValidityIsClosedAgain() {
+	void sessionThatOpensAfterItsValidityIsClosedAgain() {
 		this.machine.on(new SessionEvent.Start(), START);
 		assertThat(this.machine.on(new SessionEvent.Opened("s1", TTL, START), START + 9 * SECOND))
 			.containsExactly(new SessionAction.Close("s1"));
-		assertThat(this.machine.incarnation()).isEmpty();
+		assertThat(this.machine.session()).isEmpty();
 	}
 
 	@Test
@@ -130,7 +130,7 @@ class SessionStateMachineTests {
 	}
 
 	@Test
-	void stopEndsTheLifeAndClosesTheSession() {
+	void stopEndsAndClosesTheSession() {
 		open();
 		assertThat(this.machine.on(new SessionEvent.Stop(), START + SECOND)).hasSize(2)
 			.last()

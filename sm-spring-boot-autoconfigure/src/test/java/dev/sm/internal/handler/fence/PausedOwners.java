@@ -85,7 +85,7 @@ final class PausedOwners implements AutoCloseable {
 				write(shard);
 			}
 			catch (ShardNotHeldException ex) {
-				// what a former owner is told
+				// what a former owner gets
 			}
 			this.untilPause = -1;
 			this.takeover.join();

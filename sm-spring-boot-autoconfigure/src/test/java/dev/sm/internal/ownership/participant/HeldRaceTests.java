@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whoever has been told that a shard is not held is never told again that it is, whatever
- * happens to the session or the shard at that instant.
+ * A thread that has seen a shard not held never sees it held again, whatever happens to
+ * the session or the shard at that instant.
  */
 @Tag("full")
 class HeldRaceTests {
@@ -29,21 +29,20 @@ class HeldRaceTests {
 			SessionStateMachine machine = new SessionStateMachine(TTL);
 			machine.on(new SessionEvent.Start(), 0);
 			machine.on(new SessionEvent.Opened("s", TTL, 0), 0);
-			SessionValidity life = machine.incarnation().orElseThrow();
-			OwnedShard shard = new OwnedShard("orders", "1", null, 1, clock::get, life);
-			lookAgainst(shard::held, () -> machine.on(new SessionEvent.Renewed("s", 800), clock.get()),
-					() -> clock.set(950));
+			SessionValidity validity = machine.session().orElseThrow();
+			OwnedShard shard = new OwnedShard("orders", "1", null, 1, clock::get, validity);
+			race(shard::held, () -> machine.on(new SessionEvent.Renewed("s", 800), clock.get()), () -> clock.set(950));
 		});
 	}
 
 	@Test
-	void aSessionThatEndsTakesItsShardsForEver() {
+	void shardsOfAnEndedSessionAreNeverHeldAgain() {
 		Races.holds("held, session lost", () -> {
 			SessionStateMachine machine = new SessionStateMachine(TTL);
 			machine.on(new SessionEvent.Start(), 0);
 			machine.on(new SessionEvent.Opened("s", TTL, 0), 0);
-			SessionValidity life = machine.incarnation().orElseThrow();
-			OwnedShard shard = new OwnedShard("orders", "1", null, 1, () -> 0, life);
+			SessionValidity validity = machine.session().orElseThrow();
+			OwnedShard shard = new OwnedShard("orders", "1", null, 1, () -> 0, validity);
 			AtomicBoolean lost = new AtomicBoolean();
 			Runnable reader = () -> {
 				boolean before = lost.get();
@@ -61,16 +60,16 @@ class HeldRaceTests {
 	void aShardThatIsReleasedIsNotHeldAgain() {
 		Races.holds("held, released", () -> {
 			OwnedShard shard = new OwnedShard("orders", "1", null, 1, () -> 0, null);
-			lookAgainst(shard::held, shard::release, () -> shard.task("other"));
+			race(shard::held, shard::release, () -> shard.task("other"));
 		});
 	}
 
 	@Test
-	void aLifeThatEndsByTheClockAloneIsCaught() {
+	void validityThatDependsOnlyOnTheClockIsCaught() {
 		Races.breaks("held, by the clock alone", () -> {
 			AtomicLong clock = new AtomicLong();
 			AtomicLong validUntil = new AtomicLong(900);
-			lookAgainst(() -> clock.get() < validUntil.get(), () -> {
+			race(() -> clock.get() < validUntil.get(), () -> {
 				if (clock.get() < validUntil.get()) {
 					validUntil.set(1700);
 				}
@@ -93,7 +92,7 @@ class HeldRaceTests {
 		});
 	}
 
-	private static void lookAgainst(BooleanSupplier held, Runnable... others) {
+	private static void race(BooleanSupplier held, Runnable... others) {
 		Runnable reader = () -> {
 			boolean first = held.getAsBoolean();
 			Races.require(first || !held.getAsBoolean(), "never held again");

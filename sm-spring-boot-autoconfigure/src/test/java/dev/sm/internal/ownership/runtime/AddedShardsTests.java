@@ -21,11 +21,11 @@ class AddedShardsTests {
 
 	private final List<Runnable> drops = new ArrayList<>();
 
-	private final SessionValidity incarnation = incarnation();
+	private final SessionValidity session = validity();
 
 	private final Seven seven = new Seven();
 
-	private long now = this.incarnation.validUntil();
+	private long now = this.session.validUntil();
 
 	private final AddedShards shards = new AddedShards(new Handler(), this.drops::add, () -> this.now);
 
@@ -33,8 +33,8 @@ class AddedShardsTests {
 	void endOfTheSessionDropsAShardOnce() throws Exception {
 		this.shards.add(this.seven, null);
 		this.seven.held = false;
-		this.shards.expire(this.incarnation);
-		this.shards.expire(this.incarnation);
+		this.shards.expire(this.session);
+		this.shards.expire(this.session);
 		this.drops.forEach(Runnable::run);
 		assertThat(this.shards.drop(this.seven)).asString(StandardCharsets.UTF_8).isEqualTo("left");
 		assertThat(this.calls).containsExactly("add", "drop");
@@ -45,8 +45,8 @@ class AddedShardsTests {
 	void dropThatBeginsWhenAnotherInstanceMayHaveTheShardIsCounted() throws Exception {
 		this.shards.add(this.seven, null);
 		this.seven.held = false;
-		this.shards.expire(this.incarnation);
-		this.now = this.incarnation.goneAt();
+		this.shards.expire(this.session);
+		this.now = this.session.earliestExpiry();
 		this.drops.forEach(Runnable::run);
 		assertThat(this.shards.late()).isOne();
 	}
@@ -54,7 +54,7 @@ class AddedShardsTests {
 	@Test
 	void shardThatIsStillOwnedStays() throws Exception {
 		this.shards.add(this.seven, null);
-		this.shards.expire(this.incarnation);
+		this.shards.expire(this.session);
 		assertThat(this.drops).isEmpty();
 	}
 
@@ -70,18 +70,18 @@ class AddedShardsTests {
 	void shardThatIsLostWhileItIsAddedIsDroppedAfterwards() throws Exception {
 		this.seven.whileAdding = () -> {
 			this.seven.held = false;
-			this.shards.expire(this.incarnation);
+			this.shards.expire(this.session);
 		};
 		this.shards.add(this.seven, null);
 		assertThat(this.drops).isEmpty();
 		assertThat(this.calls).containsExactly("add", "drop");
 	}
 
-	private static SessionValidity incarnation() {
+	private static SessionValidity validity() {
 		SessionStateMachine session = new SessionStateMachine(Duration.ofSeconds(10));
 		session.on(new SessionEvent.Start(), 0);
 		session.on(new SessionEvent.Opened("s1", Duration.ofSeconds(10), 0), 0);
-		return session.incarnation().orElseThrow();
+		return session.session().orElseThrow();
 	}
 
 	private final class Handler implements ShardCallback {

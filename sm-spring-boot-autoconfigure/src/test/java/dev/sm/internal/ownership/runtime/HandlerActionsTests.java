@@ -25,14 +25,14 @@ class HandlerActionsTests {
 	private final List<String> calls = new ArrayList<>();
 
 	@Test
-	void invocationIsAnsweredUnderItsId() {
+	void resultHasTheIdOfItsInvocation() {
 		handler(Runnable::run).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), null));
 		assertThat(this.calls).containsExactly("add 7");
 		assertThat(this.posted).containsExactly(new ServiceEvent.InvocationDone(42, null));
 	}
 
 	@Test
-	void refusedInvocationIsAnsweredToo() {
+	void rejectedInvocationHasAResult() {
 		handler((task) -> {
 			throw new RejectedExecutionException("full");
 		}).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), null));
@@ -41,7 +41,7 @@ class HandlerActionsTests {
 	}
 
 	@Test
-	void invocationThatIsInterruptedBeforeItBeganIsAnsweredWhenItIsItsTurn() {
+	void invocationInterruptedBeforeItBeganEndsInItsTurn() {
 		List<Runnable> waiting = new ArrayList<>();
 		HandlerActions handler = handler(waiting::add);
 		handler.perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), null));

@@ -33,16 +33,16 @@ class HandlerThreadsTests {
 	void callsThatWaitGetMoreThreads() {
 		Semaphore end = new Semaphore(0);
 		HandlerThreads real = new HandlerThreads((work) -> new Thread(work).start());
-		for (int i = 0; i < 2 * HandlerThreads.MAX; i++) {
+		for (int i = 0; i < 2 * HandlerThreads.MAX_THREADS; i++) {
 			real.execute(end::acquireUninterruptibly);
 		}
 		try {
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(60))
-				.until(() -> real.grow() && end.getQueueLength() == HandlerThreads.MAX);
+				.until(() -> real.grow() && end.getQueueLength() == HandlerThreads.MAX_THREADS);
 		}
 		finally {
-			end.release(2 * HandlerThreads.MAX);
+			end.release(2 * HandlerThreads.MAX_THREADS);
 		}
 	}
 

@@ -24,14 +24,14 @@ class InvocationTests {
 	private final List<Throwable> failures = new ArrayList<>();
 
 	@Test
-	void returnIsToldWithoutError() {
+	void returnIsReportedWithoutError() {
 		invocation(ServiceAction.Call.ADD, (shard) -> {
 		}).run();
 		assertThat(this.done).containsExactly((String) null);
 	}
 
 	@Test
-	void whatIsThrownIsTold() {
+	void exceptionIsReported() {
 		invocation(ServiceAction.Call.ADD, (shard) -> {
 			throw new IOException("no disk");
 		}).run();
@@ -40,7 +40,7 @@ class InvocationTests {
 	}
 
 	@Test
-	void errorsAreToldToo() {
+	void errorIsReported() {
 		invocation(ServiceAction.Call.ADD, (shard) -> {
 			throw new StackOverflowError();
 		}).run();
@@ -71,7 +71,7 @@ class InvocationTests {
 	}
 
 	@Test
-	void lateInterruptHarmsNobody() {
+	void lateInterruptHasNoEffect() {
 		Invocation invocation = invocation(ServiceAction.Call.ADD, (shard) -> {
 		});
 		invocation.run();

@@ -32,7 +32,7 @@ class LoadMeasurementsTests {
 	private final List<String> failures = Collections.synchronizedList(new ArrayList<>());
 
 	@Test
-	void loadsOfAllHeldShardsAreTold() {
+	void loadsOfAllHeldShardsAreReported() {
 		measurements((shard) -> Double.parseDouble(shard.id()), Runnable::run)
 			.measure(List.of(TestShard.held("1"), TestShard.lost("2"), TestShard.held("3")));
 		assertThat(this.measured).containsExactly(Map.of("1", 1.0, "3", 3.0));
@@ -72,7 +72,7 @@ class LoadMeasurementsTests {
 	}
 
 	@Test
-	void shardThatHangsIsLeftOutUntilItAnswers() throws Exception {
+	void stuckShardIsSkippedUntilItsCallReturns() throws Exception {
 		CountDownLatch began = new CountDownLatch(1);
 		CountDownLatch release = new CountDownLatch(1);
 		LoadMeasurements measurements = measurements((shard) -> {

@@ -33,7 +33,7 @@ class StoreActionsTests {
 	}
 
 	@Test
-	void listIsAnsweredUnderItsId() {
+	void listResponseHasTheRequestId() {
 		this.actions.perform(new ServiceAction.ListKeys(42, "/sm"));
 		assertThat(this.posted).singleElement()
 			.isInstanceOfSatisfying(ServiceEvent.Listed.class,
@@ -41,7 +41,7 @@ class StoreActionsTests {
 	}
 
 	@Test
-	void commitIsAnsweredUnderItsId() {
+	void commitResponseHasTheRequestId() {
 		this.actions.perform(new ServiceAction.Commit(42, Transaction.builder().put("/sm/k", "v").build()));
 		assertThat(this.posted).singleElement().isInstanceOfSatisfying(ServiceEvent.Committed.class, (committed) -> {
 			assertThat(committed.requestId()).isEqualTo(42);
@@ -50,7 +50,7 @@ class StoreActionsTests {
 	}
 
 	@Test
-	void failuresAreAnswers() {
+	void failuresBecomeEvents() {
 		this.store.cut();
 		this.actions.perform(new ServiceAction.ListKeys(1, "/sm"));
 		this.actions.perform(new ServiceAction.Commit(2, Transaction.builder().put("/sm/k", "v").build()));
@@ -59,7 +59,7 @@ class StoreActionsTests {
 	}
 
 	@Test
-	void whatARequestThrowsIsAnAnswer() {
+	void exceptionOfARequestBecomesAnEvent() {
 		this.actions.perform(new ServiceAction.ListKeys(1, "no path"));
 		assertThat(this.posted).singleElement().isInstanceOf(ServiceEvent.ListFailed.class);
 	}

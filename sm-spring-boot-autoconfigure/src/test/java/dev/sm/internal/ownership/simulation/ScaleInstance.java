@@ -80,10 +80,10 @@ final class ScaleInstance {
 					? new SessionEvent.Renewed(renew.sessionId(), sent) : new SessionEvent.Lost(renew.sessionId())));
 		}
 		else if (action instanceof SessionAction.Began began) {
-			tell(new ServiceEvent.SessionBegan(began.incarnation(), 1_700_000_000_000L));
+			tell(new ServiceEvent.SessionBegan(began.session(), 1_700_000_000_000L));
 		}
 		else if (action instanceof SessionAction.Ended ended) {
-			tell(new ServiceEvent.SessionEnded(ended.incarnation().id(), ended.reason()));
+			tell(new ServiceEvent.SessionEnded(ended.session().id(), ended.reason()));
 		}
 	}
 

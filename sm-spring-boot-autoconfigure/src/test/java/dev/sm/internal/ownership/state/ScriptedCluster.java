@@ -287,7 +287,7 @@ public final class ScriptedCluster {
 		}
 
 		public SessionValidity session() {
-			return this.session.incarnation().orElseThrow();
+			return this.session.session().orElseThrow();
 		}
 
 		private long now() {
@@ -303,7 +303,7 @@ public final class ScriptedCluster {
 				for (SessionAction action : this.session.on(new SessionEvent.Tick(), now())) {
 					if (action instanceof SessionAction.Ended ended) {
 						this.alive = false;
-						deliver(new ServiceEvent.SessionEnded(ended.incarnation().id(), ended.reason()));
+						deliver(new ServiceEvent.SessionEnded(ended.session().id(), ended.reason()));
 					}
 				}
 			}
