@@ -12,19 +12,21 @@ import redis.clients.jedis.RedisClient;
  */
 final class JedisByHand implements Contender {
 
+	static final String NAME = "Jedis by hand";
+
 	private final List<RedisClient> servers = new ArrayList<>();
 
 	JedisByHand(List<Integer> ports) {
 		ConnectionPoolConfig config = new ConnectionPoolConfig();
-		config.setMaxTotal(Turn.THREADS_AT_ONCE);
-		config.setMaxIdle(Turn.THREADS_AT_ONCE);
+		config.setMaxTotal(Turn.MAX_THREADS);
+		config.setMaxIdle(Turn.MAX_THREADS);
 		ports.forEach((port) -> this.servers
 			.add(RedisClient.builder().hostAndPort("127.0.0.1", port).poolConfig(config).build()));
 	}
 
 	@Override
 	public String name() {
-		return "Jedis by hand";
+		return NAME;
 	}
 
 	@Override

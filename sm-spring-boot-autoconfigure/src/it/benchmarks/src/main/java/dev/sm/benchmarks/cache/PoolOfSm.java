@@ -1,33 +1,47 @@
 package dev.sm.benchmarks.cache;
 
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.cache.ShardedTemplate;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
 
 /**
- * A pool of sm.
+ * A pool of sm in an application that has the actuator, so that every read pays for
+ * metrics and observations.
  */
 final class PoolOfSm implements Contender {
 
-	private final PoolApplication pools;
+	private final ConfigurableApplicationContext application;
 
 	private final ShardedTemplate template;
 
 	PoolOfSm(List<Integer> ports) {
-		Map<String, Object> properties = new HashMap<>();
+		List<String> properties = new ArrayList<>(List.of("logging.level.root=warn"));
 		for (int i = 0; i < ports.size(); i++) {
-			properties.put("sm.cache.pools.p.nodes.n" + (i + 1) + ".url", "redis://127.0.0.1:" + ports.get(i));
+			properties.add("sm.cache.pools.default.nodes.n" + (i + 1) + ".url=redis://127.0.0.1:" + ports.get(i));
 		}
-		this.pools = PoolApplication.start(properties);
-		this.template = this.pools.get("p");
-	}
-
-	ShardedTemplate template() {
-		return this.template;
+		this.application = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+			.bannerMode(Banner.Mode.OFF)
+			.properties(properties.toArray(String[]::new))
+			.run();
+		this.template = this.application.getBean(ShardedTemplate.class);
+		this.template.get("first", String.class);
+		if (this.application.getBean(ObservationRegistry.class).isNoop()
+				|| this.application.getBean(MeterRegistry.class).find("sm.cache.operations").timer() == null) {
+			throw new IllegalStateException("the application must have metrics and observations");
+		}
 	}
 
 	@Override
@@ -57,7 +71,13 @@ final class PoolOfSm implements Contender {
 
 	@Override
 	public void close() {
-		this.pools.close();
+		this.application.close();
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	static class Application {
+
 	}
 
 }

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
+import dev.sm.benchmarks.cache.SpeedTable.Figure;
 import dev.sm.benchmarks.migration.Servers;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -18,13 +19,16 @@ import org.springframework.boot.logging.LoggingSystem;
 
 /**
  * What reading through a pool of three Redis servers costs, beside everybody else who
- * could read from three: one value, many in flight, and a hundred at once. Everything
- * runs in this process, against real servers on loopback; everybody has turns of about a
- * second, one after the other, and the medians of the turns are compared.
+ * could read from three: one value, by 1, 16 and 64 threads, many in flight, and a
+ * hundred at once. Everything runs in this process, against real servers on loopback;
+ * everybody has turns of half a second, one after the other, and the medians of the turns
+ * are compared with the goals.
  */
 public final class SpeedBenchmark {
 
 	static final int KEYS = 10_000;
+
+	private static final String LETTUCE = "Lettuce by hand";
 
 	private final List<Contender> contenders = new ArrayList<>();
 
@@ -35,14 +39,14 @@ public final class SpeedBenchmark {
 
 	/**
 	 * Runs it.
-	 * @param args how many turns each has (7), how long a turn is in milliseconds (1000),
+	 * @param args how many turns each has (7), how long a turn is in milliseconds (500),
 	 * and anything more for sm, Jedis and Lettuce alone
 	 */
 	public static void main(String[] args) {
 		LoggingSystem.get(SpeedBenchmark.class.getClassLoader())
 			.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
 		int turns = (args.length > 0) ? Integer.parseInt(args[0]) : 7;
-		long millis = (args.length > 1) ? Long.parseLong(args[1]) : 1000;
+		long millis = (args.length > 1) ? Long.parseLong(args[1]) : 500;
 		SpeedBenchmark program = new SpeedBenchmark();
 		try {
 			program.start(args.length < 3);
@@ -68,9 +72,8 @@ public final class SpeedBenchmark {
 	private void start(boolean all) {
 		List<Integer> ports = List.of(this.servers.redis(), this.servers.redis(), this.servers.redis());
 		ports.forEach(this::fill);
-		this.contenders.add(new PoolOfSm(ports));
-		this.contenders.add(new JedisByHand(ports));
-		this.contenders.add(new LettuceByHand("Lettuce by hand", ports, false));
+		this.contenders
+			.addAll(List.of(new PoolOfSm(ports), new JedisByHand(ports), new LettuceByHand(LETTUCE, ports, false)));
 		if (!all) {
 			return;
 		}
@@ -131,21 +134,25 @@ public final class SpeedBenchmark {
 
 	private void run(int turns, long nanos) {
 		List<String> keys = keys();
-		SpeedTable one = new SpeedTable("GET, one thread", this.contenders);
-		SpeedTable threads = new SpeedTable("GET, 64 threads", this.contenders);
-		SpeedTable later = new SpeedTable("GET without waiting, 256 in flight",
+		SpeedTable one = new SpeedTable("GET, one thread", Figure.P50, this.contenders);
+		SpeedTable few = new SpeedTable("GET, 16 threads", Figure.RATE, this.contenders);
+		SpeedTable threads = new SpeedTable("GET, 64 threads", Figure.RATE, this.contenders);
+		SpeedTable later = new SpeedTable("GET without waiting, 256 in flight", Figure.RATE,
 				this.contenders.stream().filter(Contender::hasLater).toList());
-		SpeedTable many = new SpeedTable("100 keys at once", this.contenders);
+		SpeedTable many = new SpeedTable("100 keys at once", Figure.P50, this.contenders);
 		for (int turn = -2; turn < turns; turn++) {
 			one.turn(turn, (contender) -> Turn.one(contender, keys, nanos));
-			threads.turn(turn, (contender) -> Turn.threads(contender, keys, nanos));
+			few.turn(turn, (contender) -> Turn.threads(contender, keys, nanos, 16));
+			threads.turn(turn, (contender) -> Turn.threads(contender, keys, nanos, Turn.MAX_THREADS));
 			later.turn(turn, (contender) -> Turn.later(contender, keys, nanos));
 			many.turn(turn, (contender) -> Turn.many(contender, keys, nanos));
 		}
-		one.print("p50 at most 1.10", true);
-		threads.print("ops/s at least 1.00", false);
-		later.print("ops/s at least 0.95", false);
-		many.print("p50 at most 1.00", true);
+		List.of(one, few, threads, later, many).forEach((table) -> table.print(LETTUCE));
+		System.out.printf("%nGoals of sm%n%n| | goal | ratios | |%n|---|---|---|---|%n");
+		one.printGoal("at most 1.10", (ratio) -> ratio <= 1.10, LETTUCE);
+		few.printGoal("level: at least 0.95", (ratio) -> ratio >= 0.95, JedisByHand.NAME, LETTUCE);
+		threads.printGoal("above 1.00", (ratio) -> ratio > 1, JedisByHand.NAME, LETTUCE);
+		many.printGoal("below 1.00", (ratio) -> ratio < 1, JedisByHand.NAME, LETTUCE);
 	}
 
 }

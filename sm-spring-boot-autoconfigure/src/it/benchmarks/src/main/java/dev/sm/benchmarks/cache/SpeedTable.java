@@ -5,22 +5,28 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.DoublePredicate;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
- * The turns of all contenders at one task. The second contender is the one that others
- * are compared with, turn by turn.
+ * The turns of all contenders at one task. The first contender is sm. A ratio is the
+ * median of the ratios of each turn, so that a slow minute affects both sides.
  */
 final class SpeedTable {
 
 	private final String title;
 
+	private final Figure figure;
+
 	private final List<Contender> contenders;
 
 	private final Map<String, List<Turn>> turns = new LinkedHashMap<>();
 
-	SpeedTable(String title, List<Contender> contenders) {
+	SpeedTable(String title, Figure figure, List<Contender> contenders) {
+		this.figure = figure;
 		this.title = title;
 		this.contenders = contenders;
 		contenders.forEach((contender) -> this.turns.put(contender.name(), new ArrayList<>()));
@@ -37,22 +43,33 @@ final class SpeedTable {
 		}
 	}
 
-	void print(String mark, boolean latency) {
-		List<Turn> base = of(this.contenders.get(1));
-		ToDoubleFunction<Turn> figure = latency ? Turn::p50 : Turn::rate;
-		System.out.printf(Locale.ROOT, "%n%s (mark of sm: %s of %s)%n%n", this.title, mark,
-				this.contenders.get(1).name());
-		System.out.println("| | ops/s | p50 us | p99 us | bytes/op | ratio of " + (latency ? "p50" : "ops/s") + " |");
+	void print(String peer) {
+		System.out.printf("%n%s%n%n| | ops/s | p50 us | p99 us | bytes/op | %s, relative to %s |%n", this.title,
+				this.figure.label, peer);
 		System.out.println("|---|---:|---:|---:|---:|---:|");
-		this.turns.forEach((name, all) -> {
-			List<Double> ratios = new ArrayList<>();
-			for (int i = 0; i < all.size(); i++) {
-				ratios.add(figure.applyAsDouble(all.get(i)) / figure.applyAsDouble(base.get(i)));
-			}
-			System.out.printf(Locale.ROOT, "| %s | %,.0f | %.1f | %.1f | %,.0f | %.2f |%n", name,
-					median(all, Turn::rate), median(all, Turn::p50), median(all, Turn::p99), median(all, Turn::bytes),
-					median(ratios, Double::doubleValue));
-		});
+		this.turns.forEach((name, all) -> System.out.printf(Locale.ROOT,
+				"| %s | %,.0f | %.1f | %.1f | %,.0f | %.2f |%n", name, median(all, Turn::rate), median(all, Turn::p50),
+				median(all, Turn::p99), median(all, Turn::bytes), ratio(name, peer)));
+	}
+
+	/** Prints a goal, which sm must meet against each of the peers. */
+	void printGoal(String goal, DoublePredicate met, String... peers) {
+		StringJoiner ratios = new StringJoiner(", ");
+		boolean allMet = true;
+		for (String peer : peers) {
+			double ratio = ratio(this.contenders.get(0).name(), peer);
+			ratios.add(String.format(Locale.ROOT, "%.2f of %s", ratio, peer));
+			allMet &= met.test(ratio);
+		}
+		System.out.printf("| %s | %s %s | %s | %s |%n", this.title, this.figure.label, goal, ratios,
+				allMet ? "met" : "MISSED");
+	}
+
+	private double ratio(String name, String peer) {
+		List<Turn> own = this.turns.get(name);
+		List<Turn> other = this.turns.get(peer);
+		return median(IntStream.range(0, own.size()).boxed().toList(),
+				(i) -> this.figure.of(own.get(i)) / this.figure.of(other.get(i)));
 	}
 
 	private List<Turn> of(Contender contender) {
@@ -62,6 +79,23 @@ final class SpeedTable {
 	private static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
 		double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
 		return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+	}
+
+	/** The figure by which contenders are compared. */
+	enum Figure {
+
+		P50("p50"), RATE("ops/s");
+
+		private final String label;
+
+		Figure(String label) {
+			this.label = label;
+		}
+
+		double of(Turn turn) {
+			return (this == P50) ? turn.p50() : turn.rate();
+		}
+
 	}
 
 }

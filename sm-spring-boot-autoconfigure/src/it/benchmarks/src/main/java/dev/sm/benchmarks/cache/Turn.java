@@ -9,7 +9,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 import com.sun.management.ThreadMXBean;
@@ -28,7 +30,7 @@ record Turn(double rate, double p50, double p99, double bytes) {
 
 	static final int MANY = 100;
 
-	static final int THREADS_AT_ONCE = 64;
+	static final int MAX_THREADS = 64;
 
 	private static final int SAMPLED = 16;
 
@@ -37,7 +39,11 @@ record Turn(double rate, double p50, double p99, double bytes) {
 	private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
 	static Turn one(Contender contender, List<String> keys, long nanos) {
-		return waiting(nanos, (i) -> {
+		return one(contender, keys, nanos, new Phaser(1));
+	}
+
+	private static Turn one(Contender contender, List<String> keys, long nanos, Phaser start) {
+		return waiting(nanos, start, (i) -> {
 			if (contender.get(keys.get(i % keys.size())) == null) {
 				throw new IllegalStateException(contender.name() + " misses a key");
 			}
@@ -49,16 +55,18 @@ record Turn(double rate, double p50, double p99, double bytes) {
 		for (int i = 0; i < keys.size(); i += MANY) {
 			batches.add(keys.subList(i, i + MANY));
 		}
-		return waiting(nanos, (i) -> {
+		return waiting(nanos, new Phaser(1), (i) -> {
 			if (contender.count(contender.getMany(batches.get(i % batches.size()))) != MANY) {
 				throw new IllegalStateException(contender.name() + " misses a key");
 			}
 		});
 	}
 
-	private static Turn waiting(long nanos, IntConsumer operation) {
+	private static Turn waiting(long nanos, Phaser start, IntConsumer operation) {
 		long[] took = new long[MOST];
 		long allocated = allocated();
+		// The rates of threads add up only if they read at the same time.
+		start.arriveAndAwaitAdvance();
 		long started = System.nanoTime();
 		long now = started;
 		int operations = 0;
@@ -75,23 +83,27 @@ record Turn(double rate, double p50, double p99, double bytes) {
 	 * Many threads read at once, each one value after the other. What they allocate is
 	 * not measured.
 	 */
-	static Turn threads(Contender contender, List<String> keys, long nanos) {
-		ExecutorService threads = Executors.newFixedThreadPool(THREADS_AT_ONCE);
+	static Turn threads(Contender contender, List<String> keys, long nanos, int count) {
+		Phaser start = new Phaser(count);
+		ExecutorService threads = Executors.newFixedThreadPool(count);
 		try {
 			List<Future<Turn>> turns = new ArrayList<>();
-			for (int i = 0; i < THREADS_AT_ONCE; i++) {
+			for (int i = 0; i < count; i++) {
 				List<String> own = new ArrayList<>(keys);
-				Collections.rotate(own, i * keys.size() / THREADS_AT_ONCE);
-				turns.add(threads.submit(() -> one(contender, own, nanos)));
+				Collections.rotate(own, i * keys.size() / count);
+				turns.add(threads.submit(() -> one(contender, own, nanos, start)));
 			}
 			double rate = 0;
 			double p50 = 0;
 			double p99 = 0;
 			for (Future<Turn> turn : turns) {
 				rate += turn.get().rate();
-				p50 += turn.get().p50() / THREADS_AT_ONCE;
+				p50 += turn.get().p50() / count;
 				p99 = Math.max(p99, turn.get().p99());
 			}
+			// A thread that ends during the next turn would falsify its allocations.
+			threads.shutdown();
+			threads.awaitTermination(10, TimeUnit.SECONDS);
 			return new Turn(rate, p50, p99, Double.NaN);
 		}
 		catch (InterruptedException | ExecutionException ex) {
