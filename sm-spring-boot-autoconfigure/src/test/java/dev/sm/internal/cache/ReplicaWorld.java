@@ -19,7 +19,7 @@ import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.command.ValueSerializer;
 import dev.sm.internal.cache.node.NodeBulkhead;
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.pool.CommandDispatcher;
 import dev.sm.internal.cache.replication.Hints;
 import dev.sm.internal.cache.replication.Replica;
@@ -310,7 +310,7 @@ final class ReplicaWorld {
 			}
 			Topology topology = new Topology(Continuum.of(spec), poolNodes, weights);
 			TopologyHistory topologies = new TopologyHistory(topology, false);
-			TimeoutDriver deadlines = new TimeoutDriver(in.time::now, this::later);
+			PoolTimer deadlines = new PoolTimer(in.time::now, this::later);
 			ReplicaFactory plan = new ReplicaFactory(in.settings, poolNodes, null,
 					(node) -> in.disks.computeIfAbsent(this.number + node.id(), (name) -> new Disk(in.plant)));
 			this.requests = new RequestFactory("p", new KeyEncoder(""),

@@ -19,7 +19,7 @@ import dev.sm.internal.cache.migration.MigrationSupport;
 import dev.sm.internal.cache.migration.Phase;
 import dev.sm.internal.cache.node.ConfiguredNodes;
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.pool.CommandDispatcher;
 import dev.sm.internal.cache.pool.InFlightLoads;
 import dev.sm.internal.cache.pool.Pool;
@@ -43,7 +43,7 @@ final class PoolFactory {
 
 	private final PoolComponents components;
 
-	private final TimeoutDriver deadlines;
+	private final PoolTimer deadlines;
 
 	private final MigrationRuntime runtime;
 
@@ -53,7 +53,7 @@ final class PoolFactory {
 
 	private final InitialPhaseLoader phases;
 
-	PoolFactory(PoolCoordination coordination, PoolComponents components, TimeoutDriver deadlines,
+	PoolFactory(PoolCoordination coordination, PoolComponents components, PoolTimer deadlines,
 			MigrationRuntime runtime) {
 		this.coordination = coordination;
 		this.components = components;

@@ -16,7 +16,7 @@ import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.InitialWeights;
 import dev.sm.internal.cache.migration.MigrationRuntime;
-import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import org.slf4j.Logger;
@@ -34,7 +34,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 
 	private final Map<String, ShardedTemplate> templates = new LinkedHashMap<>();
 
-	private final TimeoutDriver deadlines;
+	private final PoolTimer deadlines;
 
 	private final MigrationRuntime runtime;
 
@@ -49,7 +49,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	 * time
 	 */
 	public Pools(List<PoolSettings> settings, PoolCoordination coordination, PoolComponents components) {
-		this.deadlines = new TimeoutDriver(components.clock());
+		this.deadlines = new PoolTimer(components.clock());
 		this.runtime = new MigrationRuntime(coordination.store(), coordination.participantId(),
 				coordination.sessionTtl());
 		PoolFactory factory = new PoolFactory(coordination, components, this.deadlines, this.runtime);

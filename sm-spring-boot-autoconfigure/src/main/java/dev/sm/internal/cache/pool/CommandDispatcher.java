@@ -20,7 +20,7 @@ import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
 import dev.sm.internal.cache.node.NodeProbes;
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.replication.ReadReplicaRouter;
 import dev.sm.internal.cache.replication.ReplicaFactory;
 import dev.sm.internal.cache.replication.Replicas;
@@ -51,7 +51,7 @@ public final class CommandDispatcher {
 
 	private final Failures failures;
 
-	private final TimeoutDriver deadlines;
+	private final PoolTimer deadlines;
 
 	private final CacheListener listener;
 
@@ -71,7 +71,7 @@ public final class CommandDispatcher {
 
 	private final MultiKeyDispatcher multi = new MultiKeyDispatcher(this);
 
-	public CommandDispatcher(String pool, Duration timeout, TimeoutDriver deadlines, CacheListener listener,
+	public CommandDispatcher(String pool, Duration timeout, PoolTimer deadlines, CacheListener listener,
 			MigratingRequest.Context migration, @Nullable ReplicaFactory replicas) {
 		this.migration = migration;
 		this.pool = pool;

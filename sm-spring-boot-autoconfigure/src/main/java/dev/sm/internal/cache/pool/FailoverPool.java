@@ -16,7 +16,7 @@ import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.replication.MissedWriteRepair;
 import dev.sm.internal.cache.replication.PendingWrites;
 import dev.sm.internal.cache.replication.Replica;
@@ -59,7 +59,7 @@ public final class FailoverPool {
 	}
 
 	/** Creates the failover pool of a sharded pool. */
-	static FailoverPool create(PoolSettings settings, FailoverCommands target, TimeoutDriver deadlines,
+	static FailoverPool create(PoolSettings settings, FailoverCommands target, PoolTimer deadlines,
 			BooleanSupplier closed, ReplicaContext.Recorder recorder, CacheListener listener) {
 		ReplicaSettings repair = settings.replicas();
 		ReplicaContext context = new ReplicaContext(settings.name(),

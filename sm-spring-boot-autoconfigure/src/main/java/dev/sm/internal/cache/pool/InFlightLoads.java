@@ -7,7 +7,7 @@ import java.util.concurrent.TimeoutException;
 
 import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.LoadSettings;
-import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +28,9 @@ public final class InFlightLoads {
 
 	private final LoadSettings settings;
 
-	private final TimeoutDriver deadlines;
+	private final PoolTimer deadlines;
 
-	public InFlightLoads(String pool, LoadSettings settings, TimeoutDriver deadlines) {
+	public InFlightLoads(String pool, LoadSettings settings, PoolTimer deadlines) {
 		this.pool = pool;
 		this.settings = settings;
 		this.deadlines = deadlines;

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.node.PoolTimer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ public record ReplicaFactory(PoolSettings settings, List<PoolNode> nodes, @Nulla
 		this(settings, nodes, zone, (node) -> missed(settings, node));
 	}
 
-	public Replicas make(TimeoutDriver deadlines, BooleanSupplier closed, ReplicaContext.Recorder recorder,
+	public Replicas make(PoolTimer deadlines, BooleanSupplier closed, ReplicaContext.Recorder recorder,
 			CacheListener listener) {
 		ReplicaContext context = new ReplicaContext(this.settings.name(),
 				this.settings.keyPrefix().getBytes(StandardCharsets.UTF_8), this.settings.replicas(),

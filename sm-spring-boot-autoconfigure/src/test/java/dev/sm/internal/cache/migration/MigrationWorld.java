@@ -38,8 +38,8 @@ import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.node.ConfiguredNodes;
 import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.node.TestPools;
-import dev.sm.internal.cache.node.TimeoutDriver;
 import dev.sm.internal.cache.pool.CommandDispatcher;
 import dev.sm.internal.cache.pool.InFlightLoads;
 import dev.sm.internal.cache.pool.InFlightRequest;
@@ -448,7 +448,7 @@ final class MigrationWorld {
 			long timeout = this.world.faults.is(Fault.NO_BARRIER) ? 0 : 6_000 * MS;
 			MigrationContext parts = new MigrationContext("p", NAMES, name(), client, topologies, this::topology,
 					new ConfiguredNodes(this.world.settings, this.poolNodes), (node, places) -> "f", timeout);
-			TimeoutDriver deadlines = new TimeoutDriver(this.world.time::now);
+			PoolTimer deadlines = new PoolTimer(this.world.time::now);
 			CommandDispatcher dispatcher = new CommandDispatcher("p", Duration.ofSeconds(2), deadlines,
 					CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, this::later, this.world.time::now), null);

@@ -9,7 +9,7 @@ import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.node.KnownFences;
 import dev.sm.internal.cache.node.NodeBulkhead;
-import dev.sm.internal.cache.node.TimeoutDriver;
+import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.race.Races;
 import dev.sm.storage.Fence;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +26,7 @@ class LoadRaceTests {
 
 	private static final InFlightLoads.Key KEY = new InFlightLoads.Key("k", null, false);
 
-	private static final TimeoutDriver driver = new TimeoutDriver(() -> 0);
+	private static final PoolTimer driver = new PoolTimer(() -> 0);
 
 	@BeforeAll
 	static void startItsThread() {

@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership;
+package dev.sm.internal.ownership.runtime;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,9 +13,12 @@ import java.util.concurrent.Executors;
 
 import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallInterceptor.Call;
 import dev.sm.internal.ownership.ShardCallInterceptor.Event;
-import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;

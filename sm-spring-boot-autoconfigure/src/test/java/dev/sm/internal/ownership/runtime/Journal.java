@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership;
+package dev.sm.internal.ownership.runtime;
 
 import java.util.ArrayList;
 import java.util.List;

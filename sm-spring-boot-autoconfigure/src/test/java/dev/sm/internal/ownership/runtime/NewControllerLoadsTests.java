@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership;
+package dev.sm.internal.ownership.runtime;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.shard.Shard;

@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership;
+package dev.sm.internal.ownership.runtime;
 
 import java.net.URI;
 import java.time.Duration;
@@ -14,7 +14,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.coordination.session.DuplicateParticipantException;
-import dev.sm.internal.ownership.Instances.Instance;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.Instances.Instance;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ShardManager;

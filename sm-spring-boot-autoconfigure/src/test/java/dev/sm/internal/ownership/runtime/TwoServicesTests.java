@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership;
+package dev.sm.internal.ownership.runtime;
 
 import java.time.Duration;
 import java.util.List;
@@ -8,7 +8,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
-import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -12,9 +12,9 @@ import dev.sm.internal.concurrent.TimeoutScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Driver with the clock, the timeouts and the delayed tasks of all pools.
+ * Timer with the clock, the timeouts and the delayed tasks of all pools.
  */
-public final class TimeoutDriver implements AutoCloseable {
+public final class PoolTimer implements AutoCloseable {
 
 	private final TimeoutScheduler deadlines;
 
@@ -26,11 +26,11 @@ public final class TimeoutDriver implements AutoCloseable {
 
 	private final AtomicLong names = new AtomicLong();
 
-	public TimeoutDriver(@Nullable LongSupplier clock) {
+	public PoolTimer(@Nullable LongSupplier clock) {
 		this(clock, new Timer());
 	}
 
-	public TimeoutDriver(@Nullable LongSupplier clock, Scheduler later) {
+	public PoolTimer(@Nullable LongSupplier clock, Scheduler later) {
 		this.clock = (clock != null) ? clock : System::nanoTime;
 		this.later = later;
 		this.deadlines = new TimeoutScheduler("sm-cache-deadlines", this.clock);

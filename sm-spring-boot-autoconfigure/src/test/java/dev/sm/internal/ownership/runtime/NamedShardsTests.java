@@ -1,4 +1,4 @@
-package dev.sm.internal.ownership;
+package dev.sm.internal.ownership.runtime;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,7 +9,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
-import dev.sm.internal.ownership.Instances.Instance;
+import dev.sm.internal.ownership.RunLog;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.TestShard;
+import dev.sm.internal.ownership.runtime.Instances.Instance;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;

@@ -1,11 +1,13 @@
-package dev.sm.internal.ownership;
+package dev.sm.internal.ownership.runtime;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-import dev.sm.internal.ownership.Instances.Instance;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.Instances.Instance;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
 import dev.sm.shard.ShardSpec;

@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
  * What lives between the add and the drop of a shard, on real threads.
  */
 @Timeout(30)
-class ShardLifeTests {
+class BeanShardCallbackTests {
 
 	private static final Shard SHARD = new HeldShard();
 
