@@ -1,7 +1,7 @@
 package dev.sm.internal.routing.servlet;
 
 import dev.sm.internal.routing.BootEndpoints;
-import dev.sm.internal.routing.ShutdownNotice;
+import dev.sm.internal.routing.forward.ShutdownNotice;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;

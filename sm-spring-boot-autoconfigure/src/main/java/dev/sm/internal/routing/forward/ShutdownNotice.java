@@ -1,9 +1,9 @@
-package dev.sm.internal.routing;
+package dev.sm.internal.routing.forward;
 
 import java.util.Map;
 import java.util.function.Function;
 
-import dev.sm.internal.routing.forward.ShardHeaders;
+import dev.sm.internal.routing.ShutdownGracePeriod;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.availability.AvailabilityChangeEvent;
