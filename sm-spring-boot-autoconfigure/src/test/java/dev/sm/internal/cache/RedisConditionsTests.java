@@ -7,8 +7,6 @@ import dev.sm.cache.PoolDescription;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.ReplicaSettings.Write;
-import dev.sm.internal.cache.node.RedisServers;
-import dev.sm.internal.cache.node.TestPools;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.UUID;
 
+import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.node.TestPools;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.Shard;

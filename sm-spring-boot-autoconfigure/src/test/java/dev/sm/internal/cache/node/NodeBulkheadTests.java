@@ -15,6 +15,8 @@ import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.HealthSettings;
+import dev.sm.internal.cache.ScriptedNodes;
+import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.storage.NodeCommand;
 import org.junit.jupiter.api.AfterEach;

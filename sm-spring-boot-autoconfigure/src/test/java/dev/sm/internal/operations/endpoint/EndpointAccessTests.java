@@ -6,8 +6,8 @@ import java.util.Map;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.SwitchedNodes;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.node.SwitchedNodes;
 import dev.sm.internal.ownership.RecordingShardManager;
 import org.junit.jupiter.api.Test;
 

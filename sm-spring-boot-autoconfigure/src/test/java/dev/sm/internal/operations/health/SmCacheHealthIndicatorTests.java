@@ -6,8 +6,8 @@ import java.util.Optional;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.SwitchedNodes;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.node.SwitchedNodes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package dev.sm.internal.operations.metrics;
 
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.SwitchedNodes;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.node.SwitchedNodes;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
