@@ -15,6 +15,7 @@ import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.operations.metrics.PoolMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
 import dev.sm.internal.operations.metrics.StoreMetrics;
+import dev.sm.internal.operations.observation.CommandMeterBypass;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -106,6 +107,12 @@ public final class SmMetricsAutoConfiguration {
 	MeterFilter smObservationMeterFilter() {
 		return MeterFilter
 			.deny((id) -> id.getName().startsWith("sm.cache.command") || id.getName().startsWith("sm.handler.call"));
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	CommandMeterBypass commandMeterBypass() {
+		return new CommandMeterBypass();
 	}
 
 	@Bean

@@ -1,15 +1,19 @@
 package dev.sm.internal.operations.observation;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.TimeoutQueue;
+import dev.sm.internal.concurrent.TimeoutScheduler;
 import dev.sm.storage.FencedOffException;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
+import dev.sm.storage.NodeStorage;
+import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -21,62 +25,58 @@ final class CommandObservations {
 
 	static final String NAME = "sm.cache.command";
 
+	private static final KeyValue SUCCESS = KeyValue.of("outcome", "success");
+
 	private final ObservationRegistry registry;
 
-	private final String pool;
+	private final TimeoutScheduler timeouts;
 
-	private final String node;
+	private final KeyValue pool;
+
+	private final KeyValue node;
 
 	private final long timeout;
 
-	CommandObservations(ObservationRegistry registry, String pool, String node, Duration timeout) {
+	CommandObservations(ObservationRegistry registry, TimeoutScheduler timeouts, String pool, String node,
+			Duration timeout) {
 		this.registry = registry;
-		this.pool = pool;
-		this.node = node;
+		this.timeouts = timeouts;
+		this.pool = KeyValue.of("pool", pool);
+		this.node = KeyValue.of("node", node);
 		this.timeout = timeout.toNanos();
 	}
 
-	<R> CompletionStage<R> observe(NodeCommand<R> command, Function<NodeCommand<R>, CompletionStage<R>> node) {
-		String verb = this.registry.isNoop() ? null : CommandNames.of(command);
-		Observation observation = (verb != null) ? Observation.createNotStarted(NAME, this.registry) : Observation.NOOP;
-		if (verb == null || observation.isNoop()) {
-			return node.apply(command);
+	<R> CompletionStage<R> observe(NodeCommand<R> command, NodeStorage storage) {
+		String operation = this.registry.isNoop() ? null : CommandNames.of(command);
+		Observation observation = (operation != null) ? Observation.createNotStarted(NAME, this.registry)
+				: Observation.NOOP;
+		if (operation == null || observation.isNoop()) {
+			return storage.execute(command);
 		}
-		observation.contextualName(verb + " " + this.node)
-			.lowCardinalityKeyValue("pool", this.pool)
-			.lowCardinalityKeyValue("node", this.node)
-			.lowCardinalityKeyValue("operation", verb)
+		observation.contextualName(operation + " " + this.node.getValue())
+			.lowCardinalityKeyValue(this.pool)
+			.lowCardinalityKeyValue(this.node)
+			.lowCardinalityKeyValue("operation", operation)
 			// all meters of one name must have the same tags
-			.lowCardinalityKeyValue("outcome", "success")
+			.lowCardinalityKeyValue(SUCCESS)
 			.start();
-		return execute(command, node, observation);
-	}
-
-	private <R> CompletionStage<R> execute(NodeCommand<R> command, Function<NodeCommand<R>, CompletionStage<R>> node,
-			Observation observation) {
-		CompletionStage<R> answer;
+		Running running = new Running(observation, this.timeouts.now() + this.timeout);
+		CompletionStage<R> response;
 		try {
 			// so that observations of the node's client become its children
-			answer = observation.scoped(() -> node.apply(command));
+			response = observation.scoped(() -> storage.execute(command));
 		}
 		catch (RuntimeException | Error ex) {
-			end(observation, ex);
+			running.accept(null, ex);
 			throw ex;
 		}
-		CompletableFuture<R> seen = answer.toCompletableFuture().copy();
-		if (!seen.isDone()) {
-			seen.orTimeout(this.timeout, TimeUnit.NANOSECONDS);
+		response.whenComplete(running);
+		if (!running.isDone()) {
+			// Not orTimeout(): it takes a lock, and can wake its thread for every
+			// command.
+			this.timeouts.add(running);
 		}
-		seen.whenComplete((result, failure) -> end(observation, failure));
-		return answer;
-	}
-
-	private static void end(Observation observation, @Nullable Throwable failure) {
-		if (failure != null) {
-			Throwable cause = Futures.unwrap(failure);
-			observation.lowCardinalityKeyValue("outcome", outcome(cause)).error(cause);
-		}
-		observation.stop();
+		return response;
 	}
 
 	private static String outcome(Throwable failure) {
@@ -84,6 +84,50 @@ final class CommandObservations {
 			return "stale_epoch";
 		}
 		return (failure instanceof NodeCommandException) ? "error" : "unavailable";
+	}
+
+	/** Observation that ends once, with the response or at the deadline. */
+	private static final class Running
+			implements BiConsumer<@Nullable Object, @Nullable Throwable>, TimeoutQueue.Expiring {
+
+		private final AtomicBoolean done = new AtomicBoolean();
+
+		private final Observation observation;
+
+		private final long deadline;
+
+		private Running(Observation observation, long deadline) {
+			this.observation = observation;
+			this.deadline = deadline;
+		}
+
+		@Override
+		public void accept(@Nullable Object response, @Nullable Throwable failure) {
+			if (this.done.getAndSet(true)) {
+				return;
+			}
+			if (failure != null) {
+				Throwable cause = Futures.unwrap(failure);
+				this.observation.lowCardinalityKeyValue("outcome", outcome(cause)).error(cause);
+			}
+			this.observation.stop();
+		}
+
+		@Override
+		public boolean isDone() {
+			return this.done.get();
+		}
+
+		@Override
+		public long deadline() {
+			return this.deadline;
+		}
+
+		@Override
+		public void expire() {
+			accept(null, new TimeoutException("no response in time"));
+		}
+
 	}
 
 }

@@ -22,7 +22,7 @@ class ObservedNode<S extends NodeStorage> implements NodeStorage {
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
-		return this.observations.observe(command, this.delegate::execute);
+		return this.observations.observe(command, this.delegate);
 	}
 
 	@Override

@@ -37,7 +37,7 @@ public final class ApplicationRedis {
 		Map<String, String> properties = Binder.get(environment)
 			.bind("spring.data.redis", Bindable.mapOf(String.class, String.class))
 			.orElse(Map.of());
-		return properties.keySet().stream().anyMatch((key) -> PLACES.contains(key.split("\\.")[0])) || Stream
+		return properties.keySet().stream().anyMatch((key) -> PLACES.contains(key.split("\\.", 2)[0])) || Stream
 			.of(RedisConnectionFactory.class, DataRedisConnectionDetails.class)
 			.flatMap((type) -> Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false)))
 			.anyMatch((name) -> !isMadeByBoot(beans, name));

@@ -15,6 +15,7 @@ import dev.sm.storage.TrackingStorage;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +29,13 @@ class ObservedNodesTests {
 	private final RecordedObservations recorded = new RecordedObservations();
 
 	private final Node node = new Node();
+
+	private final ObservedNodes nodes = new ObservedNodes(this.registry);
+
+	@AfterEach
+	void close() {
+		this.nodes.close();
+	}
 
 	@Test
 	void withoutObservationsANodeIsUsedAsItIs() {
@@ -75,13 +83,12 @@ class ObservedNodesTests {
 
 	@Test
 	void aNodeThatTellsOfChangesStillDoes() {
-		NodeStorage tracking = new ObservedNodes(this.registry).decorate("p", "n", Duration.ofSeconds(1),
-				new TrackingNode());
+		NodeStorage tracking = this.nodes.decorate("p", "n", Duration.ofSeconds(1), new TrackingNode());
 		assertThat(tracking).isInstanceOf(TrackingStorage.class);
 	}
 
 	private NodeStorage observed(Duration timeout) {
-		return new ObservedNodes(this.registry).decorate("p", "n", timeout, this.node);
+		return this.nodes.decorate("p", "n", timeout, this.node);
 	}
 
 	private class Node implements NodeStorage {
