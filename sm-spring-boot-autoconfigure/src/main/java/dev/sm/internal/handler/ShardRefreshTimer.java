@@ -1,6 +1,7 @@
 package dev.sm.internal.handler;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import dev.sm.manager.ServiceDescription;
@@ -19,7 +20,7 @@ public final class ShardRefreshTimer implements Runnable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardRefreshTimer.class);
 
-	private static final Duration RETRY = Duration.ofSeconds(5);
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
 	private final ShardManager manager;
 
@@ -29,17 +30,11 @@ public final class ShardRefreshTimer implements Runnable {
 
 	private final Supplier<? extends TaskScheduler> scheduler;
 
-	private volatile long term;
+	/** Grows when the controller changes, which cancels the scheduled refresh. */
+	private final AtomicLong term = new AtomicLong();
 
 	private boolean controller;
 
-	/**
-	 * Creates a timer.
-	 * @param manager manages the service's shards
-	 * @param participantId this instance
-	 * @param interval the interval between two refreshes
-	 * @param scheduler runs them
-	 */
 	public ShardRefreshTimer(ShardManager manager, String participantId, Duration interval,
 			Supplier<? extends TaskScheduler> scheduler) {
 		this.manager = manager;
@@ -51,15 +46,15 @@ public final class ShardRefreshTimer implements Runnable {
 	/** Handles a change of the managers' data: there may be another controller. */
 	@Override
 	public void run() {
-		boolean now = this.manager.known()
+		boolean isController = this.manager.known()
 			.map(ServiceDescription::controller)
 			.filter(this.participantId::equals)
 			.isPresent();
-		if (now != this.controller) {
-			this.controller = now;
-			this.term++;
-			if (now) {
-				schedule(this.term, Duration.ZERO);
+		if (isController != this.controller) {
+			this.controller = isController;
+			long term = this.term.incrementAndGet();
+			if (isController) {
+				schedule(term, Duration.ZERO);
 			}
 		}
 	}
@@ -70,7 +65,7 @@ public final class ShardRefreshTimer implements Runnable {
 	}
 
 	private void refresh(long term) {
-		if (term != this.term) {
+		if (term != this.term.get()) {
 			return;
 		}
 		Duration next = this.interval;
@@ -79,7 +74,7 @@ public final class ShardRefreshTimer implements Runnable {
 		}
 		catch (ShardManagerException ex) {
 			logger.warn("{}", ex.getMessage());
-			next = (RETRY.compareTo(this.interval) < 0) ? RETRY : this.interval;
+			next = (RETRY_DELAY.compareTo(this.interval) < 0) ? RETRY_DELAY : this.interval;
 		}
 		schedule(term, next);
 	}

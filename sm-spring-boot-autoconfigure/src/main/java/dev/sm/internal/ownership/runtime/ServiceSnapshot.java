@@ -25,7 +25,7 @@ final class ServiceSnapshot {
 
 	private final @Nullable DocumentSnapshot documents;
 
-	private final boolean full;
+	private final boolean complete;
 
 	private @Nullable Descriptions descriptions;
 
@@ -34,16 +34,16 @@ final class ServiceSnapshot {
 	private @Nullable ServiceDescription description;
 
 	/**
-	 * Creates a snapshot.
 	 * @param documents the known documents, or {@code null} for none
-	 * @param full whether these are all documents, and not only those that this instance
-	 * needs itself
+	 * @param complete whether these are all documents, and not only those that this
+	 * instance needs itself
 	 */
-	ServiceSnapshot(ServiceSettings settings, ServiceKeys keys, @Nullable DocumentSnapshot documents, boolean full) {
+	ServiceSnapshot(ServiceSettings settings, ServiceKeys keys, @Nullable DocumentSnapshot documents,
+			boolean complete) {
 		this.settings = settings;
 		this.keys = keys;
 		this.documents = documents;
-		this.full = full;
+		this.complete = complete;
 	}
 
 	static ServiceSnapshot empty(String service) {
@@ -55,12 +55,12 @@ final class ServiceSnapshot {
 	 * itself.
 	 */
 	boolean isFull() {
-		return this.full;
+		return this.complete;
 	}
 
 	/** The participant that computes the assignment, if the whole service is known. */
 	Optional<String> controller() {
-		return Optional.ofNullable((this.documents != null && this.full) ? this.documents.controllerId() : null);
+		return Optional.ofNullable((this.documents != null && this.complete) ? this.documents.controllerId() : null);
 	}
 
 	/** The number of fixed shards of all instances, if it is known. */
