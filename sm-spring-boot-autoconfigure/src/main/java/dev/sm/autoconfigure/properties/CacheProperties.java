@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.MigrationFence;
 import dev.sm.internal.cache.PoolSettings.OnChange;
-import dev.sm.internal.cache.PoolSettings.Type;
 import dev.sm.internal.cache.ReplicaSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -133,7 +133,7 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * @param migration Limits of migrations.
 	 * @param load Loading of missing values with getOrLoad.
 	 */
-	public record Pool(@DefaultValue("sharded") Type type, @DefaultValue("weighted") String continuum,
+	public record Pool(@DefaultValue("sharded") PoolSettings.Type type, @DefaultValue("weighted") String continuum,
 			@Nullable String hash, @Nullable String hashTag, @DefaultValue("") String keyPrefix,
 			@Nullable Duration defaultTtl, @DefaultValue("2s") Duration timeout,
 			@DefaultValue("keep") OnChange onChange, @DefaultValue Map<String, Node> nodes,

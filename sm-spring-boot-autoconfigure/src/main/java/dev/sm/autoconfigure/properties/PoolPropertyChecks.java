@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.MigrationFence;
-import dev.sm.internal.cache.PoolSettings.Type;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import org.jspecify.annotations.Nullable;
 
@@ -96,13 +96,14 @@ public final class PoolPropertyChecks {
 		requireConnectionFence(prefix, pool, "failover-pool");
 		CacheProperties.Pool target = all.get(pool.failoverPool());
 		PropertyChecks.require(
-				target != null && target.type() == Type.SHARDED && !StringUtils.hasText(target.failoverPool()),
+				target != null && target.type() == PoolSettings.Type.SHARDED
+						&& !StringUtils.hasText(target.failoverPool()),
 				prefix + "failover-pool", pool.failoverPool(),
 				"the name of another sharded pool that has no failover pool of its own");
 	}
 
 	private static void requireSharded(String prefix, CacheProperties.Pool pool, String feature) {
-		PropertyChecks.require(pool.type() == Type.SHARDED, prefix + "type", "replicated",
+		PropertyChecks.require(pool.type() == PoolSettings.Type.SHARDED, prefix + "type", "replicated",
 				"'sharded' with '" + feature + "'");
 	}
 

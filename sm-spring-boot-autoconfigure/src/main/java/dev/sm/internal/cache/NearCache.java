@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
 public interface NearCache {
 
 	/**
-	 * Wraps a node so that some of its reads are answered from memory.
+	 * Wraps a node so that some of its reads are served from memory.
 	 * @param node the node, which must not have been used yet
 	 * @return the node to use instead; closing it closes the given one
 	 */
 	NearStorage of(TrackingStorage node);
 
-	/** Returns the statistics since the start. */
 	NearCacheStatistics counts();
 
 	/** Factory of near caches, called for each pool that has one. */
@@ -28,9 +27,8 @@ public interface NearCache {
 	interface Factory {
 
 		/**
-		 * Creates a near cache.
+		 * Creates the near cache of one pool.
 		 * @param clock returns nanoseconds from an arbitrary origin
-		 * @return the near cache of one pool
 		 */
 		NearCache create(NearSettings settings, LongSupplier clock);
 

@@ -47,7 +47,6 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 				this.username, this.password, this.ssl, this.zone, List.of());
 	}
 
-	/** Returns these settings with another weight. */
 	public NodeSettings weight(int weight) {
 		return new NodeSettings(this.id, this.url, weight, this.label, this.index, this.username, this.password,
 				this.ssl, this.zone, this.readFrom);

@@ -46,7 +46,6 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 		hashTag = (hashTag != null) ? hashTag : standardTag(algorithm);
 	}
 
-	/** Returns these settings with other nodes. */
 	public PoolSettings withNodes(List<NodeSettings> others) {
 		return new PoolSettings(this.name, this.type, this.algorithm, this.hash, this.hashTag, this.keyPrefix,
 				this.defaultTtl, this.timeout, this.load, this.onChange, this.migrationRate, this.migrationFence,

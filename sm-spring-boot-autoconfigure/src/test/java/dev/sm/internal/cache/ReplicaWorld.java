@@ -304,7 +304,7 @@ final class ReplicaWorld {
 			for (int i = 0; i < NODES; i++) {
 				NodeSettings node = in.settings.nodes().get(i);
 				poolNodes.add(new PoolNode(node, i, in.nodes.get(i).client(this::receive),
-						new NodeBulkhead(in.settings.health(), LossyNode.TIMEOUT, in.time::now)));
+						new NodeBulkhead(in.settings.health(), LossyNode.TIMEOUT, in.time::now), List.of()));
 				weights.put(node.id(), 1);
 				spec = spec.with(node.id(), 1);
 			}

@@ -133,6 +133,8 @@ final class LivePoolMigrations implements PoolMigrations {
 	private void checkNode(Pool pool, PoolNode node) {
 		try {
 			CompletableFuture<?> read = node.send(new MigrationCommand.ReadRecord(PoolNames.encode(pool.name())), null);
+			// no connection has a line break in its name, so this only tests the
+			// permission
 			CompletableFuture<?> checked = pool.topologies().scripted() ? read : read
 				.thenCompose((record) -> node.send(new MigrationCommand.CloseConnections("\n", Set.of()), null));
 			checked.get(NODE_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -154,8 +154,9 @@ final class SameValue {
 		while (!known(base)) {
 			base = base.getSuperclass();
 		}
-		boolean told = !FIELDS.get(one.getClass()).isEmpty() && (base == Object.class || base == Record.class);
-		return (told || one.equals(other)) && fields(one, other);
+		boolean comparedByFields = !FIELDS.get(one.getClass()).isEmpty()
+				&& (base == Object.class || base == Record.class);
+		return (comparedByFields || one.equals(other)) && fields(one, other);
 	}
 
 	/** A collection that is intentionally decoded as another type has none. */

@@ -33,7 +33,6 @@ final class LeasedLoad extends CompletableFuture<byte @Nullable []> {
 	private final long maxPause;
 
 	/**
-	 * Creates a load.
 	 * @param deadline when to stop waiting for another instance
 	 * @param loading receives the end of the lease, once this instance has acquired it
 	 */

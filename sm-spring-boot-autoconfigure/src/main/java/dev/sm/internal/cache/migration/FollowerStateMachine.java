@@ -39,7 +39,6 @@ final class FollowerStateMachine {
 	private long retryAt;
 
 	/**
-	 * Creates a state machine.
 	 * @param first the view in which the instance starts
 	 * @param revision the revision of the phase that the view belongs to
 	 */

@@ -56,7 +56,6 @@ final class MigrationStateMachine {
 	private boolean waiting;
 
 	/**
-	 * Creates a state machine.
 	 * @param names the keys of the pool's documents
 	 * @param name the name of this instance in the key of the election
 	 * @param confirmationTimeout the time that a live participant has to confirm before

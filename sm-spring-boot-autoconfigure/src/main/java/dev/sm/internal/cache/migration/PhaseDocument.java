@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Text format of a phase: a first line with the version, then lines {@code name=value},
  * with weights as {@code from.node=weight}. Unknown names are ignored. Version 2 names
- * the continuum of both layouts. An instance that only knows version 1 would look for
- * keys on the wrong nodes, so it must not follow.
+ * the continuum of both layouts. Version 1 uses the configured one.
  */
 public final class PhaseDocument {
 

@@ -23,8 +23,6 @@ public final class CaffeineNearCaching implements NearCache {
 	private final NearCounters counters = new NearCounters();
 
 	/**
-	 * Creates an empty cache.
-	 * @param settings the settings of the near cache
 	 * @param clock returns nanoseconds from an arbitrary origin
 	 */
 	public CaffeineNearCaching(NearSettings settings, LongSupplier clock) {

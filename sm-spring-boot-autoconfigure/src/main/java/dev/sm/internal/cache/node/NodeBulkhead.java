@@ -53,8 +53,6 @@ public final class NodeBulkhead {
 	private volatile String lastError = "";
 
 	/**
-	 * Creates a bulkhead.
-	 * @param settings the settings of the circuit breaker
 	 * @param timeout the timeout of an operation in nanoseconds; a quarter of it, or half
 	 * a second, counts as slow
 	 * @param clock returns nanoseconds

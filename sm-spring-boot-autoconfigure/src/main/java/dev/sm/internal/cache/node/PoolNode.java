@@ -39,10 +39,6 @@ public final class PoolNode {
 
 	private volatile boolean up = true;
 
-	public PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeBulkhead bulkhead) {
-		this(settings, position, storage, bulkhead, List.of());
-	}
-
 	public PoolNode(NodeSettings settings, int position, NodeStorage storage, NodeBulkhead bulkhead,
 			List<PoolNode> readReplicas) {
 		this.readReplicas = List.copyOf(readReplicas);
@@ -65,8 +61,8 @@ public final class PoolNode {
 	}
 
 	/**
-	 * Returns the same node, which answers from memory only in {@link #getIfPresent}.
-	 * Replaces this node from the start.
+	 * Returns the same node, which serves reads from memory only in
+	 * {@link #getIfPresent}. Replaces this node from the start.
 	 */
 	public PoolNode withExplicitNearReads() {
 		return (this.near != null) ? new PoolNode(this, this.near) : this;

@@ -86,12 +86,10 @@ public final class CommandDispatcher {
 				: null;
 	}
 
-	/** Returns the failover pool, or {@code null} if there is none. */
 	public @Nullable FailoverPool failover() {
 		return this.failover;
 	}
 
-	/** Sets the failover pool. */
 	void startFailover(PoolSettings settings, FailoverCommands target, List<PoolNode> nodes) {
 		FailoverPool created = FailoverPool.create(settings, target, this.deadlines, () -> this.closed,
 				this::recordNode, this.listener);
@@ -103,7 +101,6 @@ public final class CommandDispatcher {
 		return this.failures;
 	}
 
-	/** Returns the runner of requests for several keys. */
 	public MultiKeyDispatcher multi() {
 		return this.multi;
 	}

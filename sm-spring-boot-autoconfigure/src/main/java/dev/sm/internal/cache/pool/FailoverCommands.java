@@ -51,9 +51,9 @@ public record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 		if (command instanceof NodeCommand.Delete delete) {
 			return (CompletableFuture<R>) delete(operation, delete.keys());
 		}
-		if (command instanceof NodeCommand.GetWithTtl look) {
-			return (CompletableFuture<R>) send(operation, new NodeCommand.GetWithTtl(named(look.key())),
-					named(look.key()));
+		if (command instanceof NodeCommand.GetWithTtl read) {
+			return (CompletableFuture<R>) send(operation, new NodeCommand.GetWithTtl(named(read.key())),
+					named(read.key()));
 		}
 		if (command instanceof NodeCommand.PutIfAbsent put) {
 			byte[] key = named(put.entry().key());

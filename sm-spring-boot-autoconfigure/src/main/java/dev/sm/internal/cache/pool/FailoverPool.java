@@ -46,7 +46,6 @@ public final class FailoverPool {
 	private final Map<PoolNode, StandIn> nodes = new ConcurrentHashMap<>();
 
 	/**
-	 * Creates a failover pool.
 	 * @param commands sends commands to the failover pool
 	 * @param context the context that the pool's nodes share
 	 * @param writes creates the pending writes of a node
@@ -58,7 +57,6 @@ public final class FailoverPool {
 		this.repair = new MissedWriteRepair(context);
 	}
 
-	/** Creates the failover pool of a sharded pool. */
 	static FailoverPool create(PoolSettings settings, FailoverCommands target, PoolTimer deadlines,
 			BooleanSupplier closed, ReplicaContext.Recorder recorder, CacheListener listener) {
 		ReplicaSettings repair = settings.replicas();

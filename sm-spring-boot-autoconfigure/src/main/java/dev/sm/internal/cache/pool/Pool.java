@@ -78,7 +78,6 @@ public final class Pool {
 		return this.configured;
 	}
 
-	/** Returns the near cache, or {@code null} if there is none. */
 	public @Nullable NearCache near() {
 		return this.near;
 	}

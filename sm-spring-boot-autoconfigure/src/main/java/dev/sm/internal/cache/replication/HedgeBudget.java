@@ -13,7 +13,6 @@ final class HedgeBudget {
 	private double saved;
 
 	/**
-	 * Creates a budget.
 	 * @param part the share of all requests: 0 to 1
 	 */
 	HedgeBudget(double part) {

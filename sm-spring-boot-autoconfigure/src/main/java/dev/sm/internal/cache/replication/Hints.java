@@ -30,7 +30,6 @@ public interface Hints {
 
 	};
 
-	/** Returns the stored hints. */
 	Content read();
 
 	/**

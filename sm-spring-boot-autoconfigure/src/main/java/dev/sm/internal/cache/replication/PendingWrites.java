@@ -167,7 +167,6 @@ public final class PendingWrites {
 		return state(key) != State.KNOWN;
 	}
 
-	/** Returns the state of a key. */
 	State state(byte[] key) {
 		if (this.empty) {
 			return State.KNOWN;

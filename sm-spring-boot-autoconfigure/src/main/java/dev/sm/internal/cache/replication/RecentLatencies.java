@@ -18,7 +18,6 @@ final class RecentLatencies {
 	private volatile long p95;
 
 	/**
-	 * Creates an estimator.
 	 * @param first the assumed latency before the first request, in nanoseconds
 	 */
 	RecentLatencies(long first) {

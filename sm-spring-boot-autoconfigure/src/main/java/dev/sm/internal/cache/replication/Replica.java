@@ -63,7 +63,6 @@ public final class Replica {
 	private volatile long warmAt;
 
 	/**
-	 * Creates a replica.
 	 * @param writes the pending and missed writes of the node
 	 * @param near whether the node is in the same zone as this instance
 	 */

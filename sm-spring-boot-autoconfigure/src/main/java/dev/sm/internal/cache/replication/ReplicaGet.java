@@ -190,14 +190,14 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 	}
 
 	private void repair(List<byte @Nullable []> values, List<ReplicaRead.Miss> repairs) {
-		repairs
-			.forEach((miss) -> this.replicas.copies().repair(this.nodes.get(miss.node()), this.keys.get(miss.key())));
+		repairs.forEach(
+				(miss) -> this.replicas.readRepair().repair(this.nodes.get(miss.node()), this.keys.get(miss.key())));
 		long now = this.replicas.context().clock().getAsLong();
 		for (Replica replica : this.replicas.all()) {
 			if (replica.filling(now)) {
 				for (int key = 0; key < values.size(); key++) {
 					if (values.get(key) != null) {
-						this.replicas.copies().fill(replica, this.keys.get(key));
+						this.replicas.readRepair().fill(replica, this.keys.get(key));
 					}
 				}
 			}

@@ -40,7 +40,6 @@ final class ReplicaRead {
 	private boolean late;
 
 	/**
-	 * Creates a read.
 	 * @param nodes the number of nodes to read from, 1 or more
 	 * @param needed the number of nodes that must lack a key before it counts as absent
 	 * @param others whether to read from other nodes what one node lacks

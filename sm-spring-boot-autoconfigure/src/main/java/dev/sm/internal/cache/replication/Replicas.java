@@ -40,7 +40,7 @@ public final class Replicas {
 
 	private final MissedWriteRepair repair;
 
-	private final ReplicaCopy copies = new ReplicaCopy(this);
+	private final ReplicaCopy readRepair = new ReplicaCopy(this);
 
 	Replicas(ReplicaContext context, List<Replica> all) {
 		this.context = context;
@@ -196,9 +196,8 @@ public final class Replicas {
 		return this.writeLock;
 	}
 
-	/** Returns the read repair. */
-	ReplicaCopy copies() {
-		return this.copies;
+	ReplicaCopy readRepair() {
+		return this.readRepair;
 	}
 
 	/** Returns the number of nodes that must lack a key before it counts as absent. */

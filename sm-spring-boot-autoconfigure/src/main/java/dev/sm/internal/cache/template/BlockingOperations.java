@@ -129,7 +129,7 @@ public class BlockingOperations implements ShardedOperations {
 			throw new InvalidDataAccessApiUsageException("execute is not supported in pool '" + this.pool.name()
 					+ "', which is replicated; use a sharded pool");
 		}
-		return new NodeCallbackExecutor(pool, key, stored, this.requests).run((node) -> callback
+		return new NodeCallbackExecutor(pool, key, stored, this.requests.fence()).run((node) -> callback
 			.doInNode(this.pool.settings().keyPrefix().concat(key), node.storage().nativeOperations()));
 	}
 

@@ -9,7 +9,6 @@ import java.util.function.Function;
 
 import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
-import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
@@ -40,16 +39,14 @@ final class NodeCallbackExecutor {
 
 	private final @Nullable Fence fence;
 
-	private final RequestFactory requests;
-
 	private final long deadline;
 
-	NodeCallbackExecutor(Pool pool, String key, byte[] stored, RequestFactory requests) {
+	NodeCallbackExecutor(Pool pool, String key, byte[] stored, @Nullable Fence fence) {
 		this.pool = pool;
 		this.key = key;
 		this.stored = stored;
-		this.requests = requests;
-		this.fence = requests.fence();
+
+		this.fence = fence;
 		this.deadline = pool.dispatcher().clock() + pool.settings().timeout().toNanos();
 	}
 

@@ -37,7 +37,6 @@ public final class KeyMover {
 	private final AtomicLong counter = new AtomicLong();
 
 	/**
-	 * Creates a mover.
 	 * @param pool the encoded name of the pool
 	 * @param name the unique name of this mover
 	 */

@@ -48,7 +48,6 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	private int attempts;
 
 	/**
-	 * Creates a request.
 	 * @param context the context that all requests of the pool share
 	 * @param fence the ownership whose epoch the nodes must know first, or {@code null}
 	 * @param deadline the time after which no further command may be sent

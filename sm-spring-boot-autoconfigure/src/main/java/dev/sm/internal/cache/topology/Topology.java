@@ -43,7 +43,6 @@ public final class Topology {
 	}
 
 	/**
-	 * Creates a topology.
 	 * @param continuum the current continuum, or the old one while keys move
 	 * @param target the new continuum while keys move, or {@code null}
 	 * @param weights the weight of each node by id

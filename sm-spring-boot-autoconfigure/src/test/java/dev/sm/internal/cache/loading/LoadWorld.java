@@ -82,7 +82,7 @@ final class LoadWorld {
 				: PoolSettingsBuilder.loadWithin(DEADLINE);
 		Topology topology = new Topology(Continuum.of(ContinuumSpec.of("weighted").with("n1", 1)),
 				List.of(new PoolNode(NodeSettingsBuilder.of("n1", "memory:", 1).build(), 0, this.node,
-						TestPools.permissiveBulkhead())),
+						TestPools.permissiveBulkhead(), List.of())),
 				Map.of("n1", 1));
 		this.requests = new RequestFactory("p", new KeyEncoder(""),
 				new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), () -> topology, null);

@@ -63,10 +63,7 @@ class InitialWeightsTests {
 	void changedWeightsFailTheStartIfAsked() {
 		assertThatExceptionOfType(PoolWeightsChangedException.class)
 			.isThrownBy(() -> InitialWeights.of(settings(OnChange.FAIL), Map.of("n1", 1, "n2", 150)))
-			.satisfies((ex) -> {
-				assertThat(ex.getStored()).isEqualTo(Map.of("n1", 1, "n2", 150));
-				assertThat(ex.getConfigured()).isEqualTo(Map.of("n1", 100, "n2", 150));
-			});
+			.withMessageContainingAll("stored weights {n1=1, n2=150}", "configured weights {n1=100, n2=150}");
 	}
 
 	@Test

@@ -434,7 +434,8 @@ final class MigrationWorld {
 			Phase phase = PhaseDocument.parse(entry.value());
 			for (int i = 0; i < NODES; i++) {
 				this.poolNodes.add(new PoolNode(this.world.settings.nodes().get(i), i,
-						this.world.nodes.get(i).client(new Guard(), this::receive), TestPools.permissiveBulkhead()));
+						this.world.nodes.get(i).client(new Guard(), this::receive), TestPools.permissiveBulkhead(),
+						List.of()));
 			}
 			CoordinationStore client = new GatedStore(this.world.store.client(() -> !this.dead), this::gated);
 			TopologyHistory topologies = new TopologyHistory(topology(phase.view()), this.world.scripted) {
