@@ -40,14 +40,12 @@ function nodes(one, migration) {
   const shares = all.map((node) => shareOf(node, migration));
   const most = Math.max(...shares, 0.01) * 1.35;
   const figures = all.map((node) => model.nodes.get(`${one.name}/${node.name}`) ?? {});
-  const keys = figures.some((each) => each.keys !== null && each.keys !== undefined);
-  return h('table', {}, h('thead', {}, h('tr', {}, h('th', {}, 'Node'), h('th', {}, 'Share of keys'), keys ? h('th', { class: 'n hide' }, 'Keys') : null,
+  return h('table', {}, h('thead', {}, h('tr', {}, h('th', {}, 'Node'), h('th', {}, 'Share of keys'),
     h('th', { class: 'n hide' }, 'Commands/s'), h('th', { class: 'n' }, 'p99'), h('th', {}))),
   h('tbody', {}, all.map((node, place) => h('tr', {}, h('td', {}, h('b', {}, node.name), ' ', h('span', { class: 'soft hide' }, figures[place].address ?? '')),
     h('td', {}, h('div', { class: 'share' }, h('div', { class: 'meter' }, h('i', { css: { width: `${100 * shares[place] / most}%` } })), percent(shares[place]))),
-    keys ? h('td', { class: 'n hide' }, figures[place].keys === null ? '' : count(figures[place].keys)) : null,
     h('td', { class: 'n hide' }, figures[place].commands ? amount(figures[place].commands) : '0'),
-    h('td', { class: 'n' }, figures[place].slow ? `${amount(figures[place].slow)} ms` : '\u2013'), h('td', { class: 'n' }, state(node, migration))))));
+    h('td', { class: 'n' }, figures[place].p99 ? `${amount(figures[place].p99)} ms` : '\u2013'), h('td', { class: 'n' }, state(node, migration))))));
 }
 
 function state(node, migration) {

@@ -49,7 +49,7 @@ function later(name) {
 function connection() {
   const place = byId('connection');
   const seen = model.session ? `, seen from ${model.session.participant}` : '';
-  const old = model.cutSince || (model.session && !model.session.valid ? model.session.answeredAt : 0);
+  const old = model.cutSince || (model.session && !model.session.valid ? model.session.respondedAt : 0);
   const state = model.cutSince || (model.session && !model.session.valid) ? 'old' : model.session ? 'live' : 'connecting';
   place.dataset.state = state;
   const text = state === 'connecting' ? 'Connecting' : state === 'live' ? `Live${seen}` : `Old${old ? ` since ${clock(old, true)}` : ''}${seen}`;

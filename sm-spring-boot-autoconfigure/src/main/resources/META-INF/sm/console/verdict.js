@@ -75,8 +75,8 @@ function cutOff() {
 }
 
 function storeAway(issues) {
-  const { participant, store, answeredAt, error, affinity } = model.session;
-  const silent = answeredAt ? `last answered ${duration(now() - answeredAt)} ago` : 'has not answered yet';
+  const { participant, store, respondedAt, error, affinity } = model.session;
+  const silent = respondedAt ? `last answered ${duration(now() - respondedAt)} ago` : 'has not answered yet';
   const what = [h('b', {}, `The coordination store (${store})`), ` ${silent}${error ? ':' : ''}`];
   if (affinity) {
     return { level: 'warn', text: [h('em', {}, 'The coordination store does not respond.'), ' Shards stay where they are.'], issues: [{ level: '', what, code: error, soft: 'Nothing moves until it responds. This page shows the last known state.' }, ...issues] };

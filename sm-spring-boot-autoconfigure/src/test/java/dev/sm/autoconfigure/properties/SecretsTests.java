@@ -214,7 +214,8 @@ class SecretsTests {
 	void nothingIsToldByWhatHoldsSecrets() {
 		String url = "redis://u:" + MARK + "@h";
 		assertThat(Stream
-			.of(new NodeConfig("n", url, MARK, MARK, Duration.ofSeconds(1), null), NodeSettingsBuilder.of("n", url, 1),
+			.of(new NodeConfig("n", url, MARK, MARK, Duration.ofSeconds(1), null),
+					NodeSettingsBuilder.of("n", url, 1).build(),
 					new CoordinationProperties.Etcd(List.of(url), "u", MARK, new CoordinationProperties.Ssl(null)),
 					new CoordinationProperties.Http(true, MARK),
 					new CacheProperties.Node(url, 1, null, null, MARK, MARK, new CoordinationProperties.Ssl(null), null,

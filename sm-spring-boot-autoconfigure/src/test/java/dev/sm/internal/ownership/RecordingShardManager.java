@@ -20,14 +20,14 @@ import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows what it is told to show, and notes what is wished.
+ * Describes the given shards, and records requests.
  */
 public final class RecordingShardManager implements ShardManager {
 
-	/** What was wished, in order. */
-	public final List<Object> wishes = new ArrayList<>();
+	/** The requests, in order. */
+	public final List<Object> requests = new ArrayList<>();
 
-	/** What every wish is answered with, if not {@code null}. */
+	/** What every request throws, if not {@code null}. */
 	public @Nullable ShardManagerException refusal;
 
 	private final String service;
@@ -134,11 +134,11 @@ public final class RecordingShardManager implements ShardManager {
 		return this;
 	}
 
-	private void note(Object wish) {
+	private void note(Object request) {
 		if (this.refusal != null) {
 			throw this.refusal;
 		}
-		this.wishes.add(wish);
+		this.requests.add(request);
 	}
 
 }

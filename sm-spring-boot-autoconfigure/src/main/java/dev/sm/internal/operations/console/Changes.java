@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Changes {
 
-	/**
-	 * The part of the shards above which all shards are sent: more than a quarter have
-	 * changed.
-	 */
-	private static final int PART = 4;
+	/** If a larger share of the shards has changed, the table of all is sent. */
+	private static final double MAX_CHANGED_SHARE = 0.25;
 
 	private Changes() {
 	}
 
+	// A manager returns the same description until something changes; equals would
+	// compare all shards.
+	@SuppressWarnings("ReferenceEquality")
 	static List<Message> between(ConsoleView before, ConsoleView after) {
 		List<Message> messages = new ArrayList<>();
 		after.services().forEach((name, service) -> {
@@ -51,7 +51,7 @@ final class Changes {
 					new ServiceState(now.service(), now.generation(), now.controller(), now.participants())));
 		}
 		ShardChanges changes = (seen != null) ? changes(seen, now) : null;
-		if (changes == null || changes.rows().size() > now.shards().size() / PART) {
+		if (changes == null || changes.rows().size() > now.shards().size() * MAX_CHANGED_SHARE) {
 			messages.add(new Message("shards", new AllShards(now.service(), ShardRows.of(now.shards()))));
 		}
 		else if (!changes.rows().isEmpty() || !changes.gone().isEmpty()) {

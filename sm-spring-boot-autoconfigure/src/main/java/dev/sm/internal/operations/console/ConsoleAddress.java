@@ -19,10 +19,6 @@ public final class ConsoleAddress implements ApplicationListener<WebServerInitia
 
 	private final Environment environment;
 
-	/**
-	 * Creates the listener.
-	 * @param environment has the address of the web server
-	 */
 	public ConsoleAddress(String path, Environment environment) {
 		this.path = path;
 		this.environment = environment;

@@ -2,6 +2,7 @@ package dev.sm.internal.operations.console;
 
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -18,18 +19,17 @@ import org.springframework.http.MediaType;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * Driver of the console: it reads the state once a second, and sends the changes to
- * browsers. Each browser has a thread that compares the last sent state with the current
- * one. So a slow browser gets fewer updates and does not delay others. Thread-safe.
+ * Reads the state once a second, and sends the changes to browsers. Each browser has a
+ * thread that compares the last sent state with the current one. So a slow browser gets
+ * fewer updates and does not delay others. Thread-safe.
  */
 public final class ConsoleBroadcaster implements AutoCloseable {
 
-	/** The maximum number of connected browsers. */
 	static final int MAX_VIEWERS = 20;
 
 	private static final Logger logger = LoggerFactory.getLogger(ConsoleBroadcaster.class);
 
-	private static final long KEEP_ALIVE_MILLIS = 10_000;
+	private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
 	private final ConsoleSource source;
 
@@ -41,32 +41,31 @@ public final class ConsoleBroadcaster implements AutoCloseable {
 
 	private final MigrationFlows flows = new MigrationFlows();
 
-	private final ScheduledExecutorService looker = Executors
+	private final ScheduledExecutorService poller = Executors
 		.newSingleThreadScheduledExecutor(DaemonThreads.named("sm-console"));
 
 	private final ExecutorService writers = Executors.newCachedThreadPool(DaemonThreads.named("sm-console-viewer"));
 
 	private final Set<SseEmitter> viewers = ConcurrentHashMap.newKeySet();
 
-	private final Object turn = new Object();
+	private final Object frameLock = new Object();
 
 	private Frame frame = Frame.NOTHING;
 
 	private volatile boolean closed;
 
 	/**
-	 * Creates a driver, which starts to read the state at once.
+	 * Starts to read the state at once.
 	 * @param hello the first message to a browser, for JSON
-	 * @param clock supplies the time of the samples
 	 */
 	public ConsoleBroadcaster(ConsoleSource source, Object hello, Clock clock) {
 		this.source = source;
 		this.hello = hello;
 		this.clock = clock;
-		this.looker.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
+		this.poller.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
 	}
 
-	private void look() {
+	private void poll() {
 		try {
 			ConsoleView view = this.source.view();
 			this.samples.add(view, this.clock.millis());
@@ -78,9 +77,9 @@ public final class ConsoleBroadcaster implements AutoCloseable {
 	}
 
 	private void show(Frame next) {
-		synchronized (this.turn) {
+		synchronized (this.frameLock) {
 			this.frame = next;
-			this.turn.notifyAll();
+			this.frameLock.notifyAll();
 		}
 	}
 
@@ -134,10 +133,12 @@ public final class ConsoleBroadcaster implements AutoCloseable {
 	}
 
 	/** Waits until there is another frame to show, or some time has passed. */
+	// A spurious wakeup only sends the time early, and equals would compare all shards.
+	@SuppressWarnings({ "WaitNotInLoop", "ReferenceEquality" })
 	private Frame next(Frame seen) throws InterruptedException {
-		synchronized (this.turn) {
+		synchronized (this.frameLock) {
 			if (this.frame == seen && !this.closed) {
-				this.turn.wait(KEEP_ALIVE_MILLIS);
+				this.frameLock.wait(KEEP_ALIVE_INTERVAL.toMillis());
 			}
 			return this.frame;
 		}
@@ -150,7 +151,7 @@ public final class ConsoleBroadcaster implements AutoCloseable {
 	@Override
 	public void close() {
 		this.closed = true;
-		this.looker.shutdownNow();
+		this.poller.shutdownNow();
 		this.viewers.clear();
 		this.writers.shutdownNow();
 	}

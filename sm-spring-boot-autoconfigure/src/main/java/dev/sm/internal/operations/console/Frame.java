@@ -22,7 +22,7 @@ record Frame(ConsoleView view, List<MigrationFlow> flows, List<Sample> samples) 
 	/** Returns the messages for a browser that has received an earlier frame. */
 	List<Message> after(Frame seen) {
 		List<Message> messages = new ArrayList<>();
-		if (seen == NOTHING || !this.view.session().equals(seen.view.session())) {
+		if (seen.equals(NOTHING) || !this.view.session().equals(seen.view.session())) {
 			messages.add(new Message("session", this.view.session()));
 		}
 		messages.addAll(Changes.between(seen.view, this.view));

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LiveConsoleSource implements ConsoleSource {
 
-	/** The interval at which commands are counted: 5 s. */
-	private static final long STEP = 5000;
-
 	private final Supplier<SessionState> session;
 
 	private final Supplier<Map<String, ShardManager>> services;
@@ -46,17 +43,14 @@ public final class LiveConsoleSource implements ConsoleSource {
 
 	private final Map<String, CompletableFuture<PoolDescription>> probes = new HashMap<>();
 
-	private final Map<String, PoolDescription> answers = new HashMap<>();
+	private final Map<String, PoolDescription> lastProbed = new HashMap<>();
 
 	private List<NodeMetrics> nodes = List.of();
 
 	private long countedAt;
 
 	/**
-	 * Creates a source.
-	 * @param session returns the state of this instance's session
-	 * @param services supplies the managers of the services by name
-	 * @param migrations their migrations, or {@code null} if there are none
+	 * @param migrations {@code null} if the pools cannot migrate
 	 * @param addresses the address of each node, by {@code pool/node}, without secrets
 	 * @param clock supplies the time in milliseconds since 1970
 	 */
@@ -103,25 +97,25 @@ public final class LiveConsoleSource implements ConsoleSource {
 		CompletableFuture<PoolDescription> probe = this.probes.get(described.name());
 		if (probe == null || probe.isDone()) {
 			if (probe != null && !probe.isCompletedExceptionally()) {
-				this.answers.put(described.name(), probe.join());
+				this.lastProbed.put(described.name(), probe.join());
 			}
 			this.probes.put(described.name(), template.probe());
 		}
-		return this.answers.get(described.name());
+		return this.lastProbed.get(described.name());
 	}
 
 	private void count(Map<String, PoolDescription> pools) {
 		long now = this.clock.getAsLong();
 		double seconds = (now - this.countedAt) / 1000.0;
-		if (seconds < STEP / 1000.0) {
+		if (seconds < Samples.INTERVAL.toSeconds()) {
 			return;
 		}
 		List<NodeMetrics> nodes = new ArrayList<>();
 		pools.forEach((pool, description) -> description.nodes().forEach((node) -> {
 			NodeTraffic.Taken taken = this.traffic.take(pool, node.name());
 			double rate = (this.countedAt == 0) ? 0 : taken.commands() / seconds;
-			nodes.add(new NodeMetrics(pool, node.name(), this.addresses.get(pool + "/" + node.name()), null,
-					Math.round(rate * 10) / 10.0, taken.slow()));
+			nodes.add(new NodeMetrics(pool, node.name(), this.addresses.get(pool + "/" + node.name()),
+					Math.round(rate * 10) / 10.0, taken.p99()));
 		}));
 		this.countedAt = now;
 		this.nodes = nodes;

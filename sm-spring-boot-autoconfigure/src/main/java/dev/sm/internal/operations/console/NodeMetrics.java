@@ -9,13 +9,11 @@ import org.jspecify.annotations.Nullable;
  * Metrics of a cache node, as this instance sees it. Immutable.
  *
  * @param address its address, without user and password, or {@code null}
- * @param keys the number of keys, or {@code null} if that is unknown
  * @param commands the number of commands per second that this instance sends
- * @param slow the 99th percentile of the command duration, in milliseconds; {@code null}
+ * @param p99 the 99th percentile of the command duration, in milliseconds; {@code null}
  * without commands
  */
-public record NodeMetrics(String pool, String node, @Nullable String address, @Nullable Long keys, double commands,
-		@Nullable Double slow) {
+public record NodeMetrics(String pool, String node, @Nullable String address, double commands, @Nullable Double p99) {
 
 	private static final Pattern ADDRESS = Pattern.compile("//(?:[^/@]*@)?([^/?;@]+)");
 

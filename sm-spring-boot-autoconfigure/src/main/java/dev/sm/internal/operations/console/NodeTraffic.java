@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeTraffic implements CacheListener {
 
-	/** The number of buckets for each doubling of the duration. */
-	private static final int PARTS = 4;
+	private static final int BUCKETS_PER_DOUBLING = 4;
 
-	private static final int BUCKETS = PARTS * 48;
+	private static final int BUCKETS = BUCKETS_PER_DOUBLING * 48;
 
 	private final Map<String, Map<String, AtomicLongArray>> counts = new ConcurrentHashMap<>();
 
 	@Override
 	public void onCommand(String pool, String node, String operation, Outcome outcome, long nanos) {
+		// Called for every command: get never locks, but computeIfAbsent may.
 		Map<String, AtomicLongArray> nodes = this.counts.get(pool);
 		if (nodes == null) {
 			nodes = this.counts.computeIfAbsent(pool, (any) -> new ConcurrentHashMap<>());
@@ -34,16 +34,16 @@ public final class NodeTraffic implements CacheListener {
 	}
 
 	private static int bucket(long nanos) {
-		long time = Math.max(nanos, PARTS);
+		long time = Math.max(nanos, BUCKETS_PER_DOUBLING);
 		int doublings = Long.SIZE - 1 - Long.numberOfLeadingZeros(time);
-		int part = (int) (time >> (doublings - 2)) & (PARTS - 1);
-		return Math.min(doublings * PARTS + part, BUCKETS - 1);
+		int part = (int) (time >> (doublings - 2)) & (BUCKETS_PER_DOUBLING - 1);
+		return Math.min(doublings * BUCKETS_PER_DOUBLING + part, BUCKETS - 1);
 	}
 
 	/** Returns the middle of a bucket, in milliseconds. */
 	private static double millis(int bucket) {
-		double start = Math.scalb(1.0, bucket / PARTS);
-		return start * (1 + (bucket % PARTS + 0.5) / PARTS) / 1e6;
+		double start = Math.scalb(1.0, bucket / BUCKETS_PER_DOUBLING);
+		return start * (1 + (bucket % BUCKETS_PER_DOUBLING + 0.5) / BUCKETS_PER_DOUBLING) / 1e6;
 	}
 
 	/**
@@ -71,9 +71,9 @@ public final class NodeTraffic implements CacheListener {
 	/**
 	 * Counted commands.
 	 *
-	 * @param slow the 99th percentile of their duration, in milliseconds
+	 * @param p99 the 99th percentile of their duration, in milliseconds
 	 */
-	record Taken(long commands, @Nullable Double slow) {
+	record Taken(long commands, @Nullable Double p99) {
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.sm.internal.operations.console;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class PageResources {
 		try {
 			byte[] content = resource.getContentAsByteArray();
 			return ResponseEntity.ok()
-				.contentType(new MediaType(type, java.nio.charset.StandardCharsets.UTF_8))
+				.contentType(new MediaType(type, StandardCharsets.UTF_8))
 				.eTag('"' + DigestUtils.md5DigestAsHex(content) + '"')
 				.cacheControl(CacheControl.noCache())
 				.header("Content-Security-Policy", POLICY)

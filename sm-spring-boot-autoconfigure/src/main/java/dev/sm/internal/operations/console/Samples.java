@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.console;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -11,10 +12,9 @@ import dev.sm.internal.operations.event.Timeline.Handoffs;
  */
 final class Samples {
 
-	/** The interval of the samples: 5 s. */
-	static final long STEP = 5000;
+	static final Duration INTERVAL = Duration.ofSeconds(5);
 
-	private static final int MAX = 180;
+	private static final int MAX_SAMPLES = 180;
 
 	private final Deque<Sample> samples = new ArrayDeque<>();
 
@@ -34,10 +34,10 @@ final class Samples {
 		if (now < this.next) {
 			return;
 		}
-		this.next = now + STEP;
+		this.next = now + INTERVAL.toMillis();
 		long moved = (this.count < 0) ? 0 : handoffs.count() - this.count;
 		this.samples.addLast(new Sample(now, moved, this.gap, 1 - this.unserved));
-		if (this.samples.size() > MAX) {
+		if (this.samples.size() > MAX_SAMPLES) {
 			this.samples.removeFirst();
 		}
 		this.count = handoffs.count();

@@ -107,8 +107,8 @@ public final class BodyLimit extends RequestBodyAdviceAdapter {
 	}
 
 	/**
-	 * Exception for a body that is too long, which Spring MVC answers with status 413
-	 * even without advices.
+	 * Exception for a body that is too long, which Spring MVC turns into status 413 even
+	 * without advices.
 	 */
 	@SuppressWarnings("serial")
 	static final class TooLongException extends ResponseStatusException {

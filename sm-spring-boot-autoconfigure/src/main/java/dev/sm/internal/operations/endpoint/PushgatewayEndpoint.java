@@ -26,10 +26,6 @@ public class PushgatewayEndpoint {
 
 	private final Supplier<PushgatewayStatus> status;
 
-	/**
-	 * Creates the endpoint.
-	 * @param status supplies the status of the gateways
-	 */
 	public PushgatewayEndpoint(PushgatewayRouter router, Supplier<PushgatewayStatus> status) {
 		this.router = router;
 		this.status = status;

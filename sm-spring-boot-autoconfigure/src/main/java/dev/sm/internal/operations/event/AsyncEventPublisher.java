@@ -1,8 +1,8 @@
 package dev.sm.internal.operations.event;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Driver that publishes events on a thread, which exists only while there are events.
- * Thread-safe.
+ * Publishes events on a thread, which exists only while there are events. Thread-safe.
  */
 public final class AsyncEventPublisher implements AutoCloseable {
 
@@ -27,9 +26,9 @@ public final class AsyncEventPublisher implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(AsyncEventPublisher.class);
 
-	private static final int KEEP_SECONDS = 10;
+	private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
-	private final List<Consumer<? super SmEvent>> listeners = new CopyOnWriteArrayList<>();
+	private final List<Consumer<? super SmEvent>> listeners;
 
 	private final AtomicLong lost = new AtomicLong();
 
@@ -39,11 +38,11 @@ public final class AsyncEventPublisher implements AutoCloseable {
 	private final ThreadPoolExecutor work = thread("sm-timeline");
 
 	public AsyncEventPublisher(List<Consumer<? super SmEvent>> listeners) {
-		this.listeners.addAll(listeners);
+		this.listeners = List.copyOf(listeners);
 	}
 
 	private static ThreadPoolExecutor thread(String name) {
-		ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, KEEP_SECONDS, TimeUnit.SECONDS,
+		ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS,
 				new LinkedBlockingQueue<>(MAX_WAITING), DaemonThreads.named(name));
 		thread.allowCoreThreadTimeOut(true);
 		return thread;
@@ -51,16 +50,16 @@ public final class AsyncEventPublisher implements AutoCloseable {
 
 	/**
 	 * Runs a task that finds out what has changed: one task after the other, never on the
-	 * caller's thread. After the driver was closed, no task runs.
-	 * @param delay the delay in milliseconds
+	 * caller's thread. After {@link #close()}, no task runs.
 	 */
-	void execute(Runnable task, long delay) {
+	void execute(Runnable task, Duration delay) {
 		Executor executor = (later) -> {
 			if (!this.work.isShutdown()) {
 				this.work.execute(later);
 			}
 		};
-		((delay > 0) ? CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, executor) : executor)
+		(delay.isZero() ? executor
+				: CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, executor))
 			.execute(() -> {
 				try {
 					task.run();

@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.event;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,7 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipEvents.class);
 
-	/** The interval at which entries are checked that end after some time: 500 ms. */
-	private static final long PAUSE = 500;
+	private static final Duration SETTLE_CHECK_INTERVAL = Duration.ofMillis(500);
 
 	private final String participantId;
 
@@ -46,11 +46,9 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 
 	private final List<HandoffListener> listeners;
 
-	private final AtomicBoolean waiting = new AtomicBoolean();
+	private final AtomicBoolean settleScheduled = new AtomicBoolean();
 
 	/**
-	 * Creates an observer.
-	 * @param services supplies the managers of the services by name
 	 * @param events publishes the events, and runs slow tasks
 	 * @param clock supplies the time in milliseconds since 1970
 	 * @param listeners receive the observations of this instance while it is the
@@ -74,7 +72,7 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 		Map<String, ServiceDescription> known = new LinkedHashMap<>();
 		this.services.get().forEach((name, manager) -> manager.known().ifPresent((one) -> known.put(name, one)));
 		if (!known.isEmpty()) {
-			this.events.execute(() -> known.values().forEach(this::compare), 0);
+			this.events.execute(() -> known.values().forEach(this::compare), Duration.ZERO);
 		}
 	}
 
@@ -104,11 +102,11 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 	}
 
 	private void settleLater() {
-		if (this.waiting.compareAndSet(false, true)) {
+		if (this.settleScheduled.compareAndSet(false, true)) {
 			this.events.execute(() -> {
-				this.waiting.set(false);
+				this.settleScheduled.set(false);
 				settle();
-			}, PAUSE);
+			}, SETTLE_CHECK_INTERVAL);
 		}
 	}
 

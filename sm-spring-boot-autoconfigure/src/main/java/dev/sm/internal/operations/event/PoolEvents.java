@@ -21,7 +21,6 @@ public final class PoolEvents implements CacheListener {
 	private final Map<String, Map<String, Integer>> weights = new ConcurrentHashMap<>();
 
 	/**
-	 * Creates a listener.
 	 * @param events receives the events; must not block
 	 */
 	public PoolEvents(Consumer<SmEvent> events) {

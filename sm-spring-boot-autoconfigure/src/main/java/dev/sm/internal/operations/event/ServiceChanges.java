@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceChanges {
 
-	private static final Set<ShardState> NOWHERE = Set.of(ShardState.UNPLACED, ShardState.QUARANTINED);
+	private static final Set<ShardState> OWNERLESS = Set.of(ShardState.UNPLACED, ShardState.QUARANTINED);
 
 	private final String participantId;
 
@@ -37,7 +37,7 @@ final class ServiceChanges {
 	 * The shards that the last events reported as unplaced or quarantined, with that
 	 * state.
 	 */
-	private final Map<String, ShardState> nowhere = new HashMap<>();
+	private final Map<String, ShardState> ownerless = new HashMap<>();
 
 	private @Nullable ServiceDescription seen;
 
@@ -131,7 +131,7 @@ final class ServiceChanges {
 			}
 			return over;
 		});
-		this.nowhere.keySet().retainAll(next.keySet());
+		this.ownerless.keySet().retainAll(next.keySet());
 		this.removed = this.shards.keySet();
 		this.shards = next;
 	}
@@ -141,12 +141,12 @@ final class ServiceChanges {
 	 * reason is about to be assigned.
 	 */
 	private void place(String service, ShardInfo shard, List<SmEvent> events) {
-		if (!NOWHERE.contains(shard.state())) {
-			if (shard.owner() != null && this.nowhere.remove(shard.id()) != null) {
+		if (!OWNERLESS.contains(shard.state())) {
+			if (shard.owner() != null && this.ownerless.remove(shard.id()) != null) {
 				events.add(new ShardEvent(service, shard.id(), shard.epoch(), ShardEvent.Kind.PLACED, shard.reason()));
 			}
 		}
-		else if (!shard.reason().isEmpty() && shard.state() != this.nowhere.put(shard.id(), shard.state())) {
+		else if (!shard.reason().isEmpty() && shard.state() != this.ownerless.put(shard.id(), shard.state())) {
 			events.add(new ShardEvent(service, shard.id(), shard.epoch(),
 					(shard.state() == ShardState.UNPLACED) ? ShardEvent.Kind.UNPLACED : ShardEvent.Kind.QUARANTINED,
 					shard.reason()));

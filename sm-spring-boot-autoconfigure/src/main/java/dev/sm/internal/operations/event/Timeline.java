@@ -182,6 +182,8 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	}
 
 	/**
+	 * Figures of all services together.
+	 *
 	 * @param count the handoffs since the start
 	 * @param longestGap the longest time that a shard had no owner since the last call of
 	 * {@link #handoffs()}, in milliseconds

@@ -55,7 +55,7 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 			builder.withDetail("lastError", status.lastError());
 		}
 		if (!status.valid() && status.silence() != null) {
-			builder.withDetail("storeAnswered", status.silence().toSeconds() + " s ago");
+			builder.withDetail("storeResponded", status.silence().toSeconds() + " s ago");
 		}
 		builder.withDetails(this.states.details());
 		Map<String, Object> details = new LinkedHashMap<>();

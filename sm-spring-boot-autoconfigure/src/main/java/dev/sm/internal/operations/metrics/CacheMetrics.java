@@ -53,12 +53,10 @@ public class CacheMetrics implements CacheListener, MeterBinder {
 			.register(registry);
 	}
 
-	/** Key of the counter for an event of a node. */
 	private record NodeEvent(String pool, String node, Event event) {
 
 	}
 
-	/** Key of the timer for a command. */
 	private record Command(String pool, String node, String operation, Outcome outcome) {
 
 	}

@@ -45,7 +45,6 @@ public class HandlerMetrics implements MeterBinder, ShardCallInterceptor {
 			.register(registry);
 	}
 
-	/** Key of the timer for a call. */
 	private record TimedCall(String service, Event event, String outcome) {
 
 	}

@@ -21,10 +21,6 @@ public final class PushgatewayMetrics implements MeterBinder {
 
 	private final Supplier<PushgatewayStatus> status;
 
-	/**
-	 * Creates the metrics.
-	 * @param status supplies the status of the gateways
-	 */
 	public PushgatewayMetrics(Supplier<PushgatewayStatus> status) {
 		this.status = status;
 	}

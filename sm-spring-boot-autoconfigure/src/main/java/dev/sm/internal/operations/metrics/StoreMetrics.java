@@ -64,18 +64,15 @@ public class StoreMetrics implements MeterBinder {
 			.register(registry);
 	}
 
-	/** Outcome of a request. */
 	private enum Outcome {
 
 		SUCCESS, SESSION_LOST, ERROR
 
 	}
 
-	/** Key of the timer for a request. */
 	private record Request(String operation, Outcome outcome) {
 	}
 
-	/** Coordination store whose requests are timed. */
 	private final class TimedStore implements CoordinationStore {
 
 		private final CoordinationStore delegate;
@@ -116,7 +113,6 @@ public class StoreMetrics implements MeterBinder {
 
 	}
 
-	/** Session whose requests are timed. */
 	private final class TimedSession implements Session {
 
 		private final Session delegate;

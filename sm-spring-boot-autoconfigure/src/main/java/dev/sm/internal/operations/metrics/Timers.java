@@ -38,7 +38,6 @@ final class Timers<K> {
 		}
 	}
 
-	/** Registry with its timers. */
 	private record Bound<K>(MeterRegistry registry, ConcurrentMap<K, Timer> timers) {
 
 	}

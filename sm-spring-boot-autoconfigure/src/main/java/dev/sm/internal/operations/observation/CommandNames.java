@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandNames {
 
-	private static final Map<Class<?>, String> VERBS = Map.of(NodeCommand.Get.class, "get",
+	private static final Map<Class<?>, String> NAMES = Map.of(NodeCommand.Get.class, "get",
 			NodeCommand.MultiGetWithTtl.class, "get", NodeCommand.GetWithTtl.class, "get", NodeCommand.Put.class, "set",
 			NodeCommand.PutIfAbsent.class, "setIfAbsent", NodeCommand.Delete.class, "delete",
 			NodeCommand.Increment.class, "increment", NodeCommand.Expire.class, "expire", NodeCommand.Replace.class,
@@ -25,7 +25,7 @@ final class CommandNames {
 		if (command instanceof MigrationCommand.Step step) {
 			return step.operations().isEmpty() ? null : of(step.operations().get(0).command());
 		}
-		return (command instanceof NodeCommand.Scan) ? "scan" : VERBS.get(command.getClass());
+		return (command instanceof NodeCommand.Scan) ? "scan" : NAMES.get(command.getClass());
 	}
 
 }

@@ -1,7 +1,7 @@
 package dev.sm.internal.operations.observation;
 
+import java.time.Duration;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.shard.Shard;
@@ -18,7 +18,7 @@ public final class ObservedHandlers implements ShardCallInterceptor {
 
 	private static final int MAX_CALLS = 500;
 
-	private static final long PERIOD = TimeUnit.SECONDS.toNanos(10);
+	private static final Duration RATE_LIMIT_PERIOD = Duration.ofSeconds(10);
 
 	private final ObservationRegistry registry;
 
@@ -49,7 +49,7 @@ public final class ObservedHandlers implements ShardCallInterceptor {
 
 	private synchronized boolean hasRoom() {
 		long now = System.nanoTime();
-		if (now - this.periodStart >= PERIOD) {
+		if (now - this.periodStart >= RATE_LIMIT_PERIOD.toNanos()) {
 			this.periodStart = now;
 			this.calls = 0;
 		}

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import dev.sm.internal.cache.NodeDecorator;
 import dev.sm.internal.concurrent.TimeoutScheduler;
+import dev.sm.storage.KeyTracking;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.TrackingStorage;
 import io.micrometer.observation.ObservationRegistry;
@@ -35,6 +36,19 @@ public final class ObservedNodes implements NodeDecorator, AutoCloseable {
 	@Override
 	public void close() {
 		this.timeouts.close();
+	}
+
+	private static final class ObservedTrackingNode extends ObservedNode<TrackingStorage> implements TrackingStorage {
+
+		private ObservedTrackingNode(TrackingStorage delegate, CommandObservations observations) {
+			super(delegate, observations);
+		}
+
+		@Override
+		public void track(KeyTracking tracking) {
+			this.delegate.track(tracking);
+		}
+
 	}
 
 }

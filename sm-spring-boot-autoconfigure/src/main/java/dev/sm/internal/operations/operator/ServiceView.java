@@ -45,6 +45,8 @@ public record ServiceView(long generation, @Nullable String controller, @Nullabl
 	}
 
 	/**
+	 * A shard, whose state is {@code UNKNOWN} while the view is outdated.
+	 *
 	 * @param since when it got its owner, or {@code null} if that was before this
 	 * instance started to watch
 	 */

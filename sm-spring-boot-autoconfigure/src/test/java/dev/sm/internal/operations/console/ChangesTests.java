@@ -24,11 +24,11 @@ class ChangesTests {
 
 	@Test
 	void tellsAllShardsToWhoHasSeenNothing() {
-		List<Message> told = Changes.between(ConsoleView.NOTHING,
+		List<Message> received = Changes.between(ConsoleView.NOTHING,
 				Views.of(service(1, held("0", "p1", 5), held("1", "p2", 6), new ShardInfo("2", null, 0,
 						ShardState.UNPLACED, 0, List.of("p2"), "no participant has the tag 'gpu'"))));
-		assertThat(told).extracting(Message::name).containsExactly("service", "shards");
-		ShardRows rows = ((AllShards) told.get(1).data()).shards();
+		assertThat(received).extracting(Message::name).containsExactly("service", "shards");
+		ShardRows rows = ((AllShards) received.get(1).data()).shards();
 		assertThat(rows.names()).containsExactly("p1", "p2");
 		assertThat(rows.ids()).containsExactly("0", "1", "2");
 		assertThat(rows.owners()).containsExactly(0, 1, -1);
@@ -51,9 +51,9 @@ class ChangesTests {
 		ShardInfo[] after = before.clone();
 		after[7] = held("7", "p2", 2);
 		after[19] = held("new", "p2", 2);
-		List<Message> told = Changes.between(Views.of(service(1, before)), Views.of(service(2, after)));
-		assertThat(told).extracting(Message::name).containsExactly("service", "changes");
-		ShardChanges changes = (ShardChanges) told.get(1).data();
+		List<Message> received = Changes.between(Views.of(service(1, before)), Views.of(service(2, after)));
+		assertThat(received).extracting(Message::name).containsExactly("service", "changes");
+		ShardChanges changes = (ShardChanges) received.get(1).data();
 		assertThat(changes.rows()).extracting(ShardRow::id).containsExactly("7", "new");
 		assertThat(changes.rows().get(0).owner()).isEqualTo("p2");
 		assertThat(changes.gone()).containsExactly("19");

@@ -48,32 +48,31 @@ class ConsolePageTests {
 		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class,
 				"server.servlet.context-path=/app", "sm.console.read-only=false")) {
 			browser.open(application.url() + "/app/sm/console");
-			patiently().until(() -> browser.text("#connection").equals("Live, seen from me"));
+			await().until(() -> browser.text("#connection").equals("Live, seen from me"));
 			assertThat(browser.text("#application")).isEqualTo("orders");
-			patiently().until(() -> browser.text(".says").equals("7 of 8 shards are served. 1 is not."));
+			await().until(() -> browser.text(".says").equals("7 of 8 shards are served. 1 is not."));
 			assertThat(browser.text(".issue")).contains("orders 5 cannot be opened", "IllegalStateException",
 					"Try now");
-			patiently().until(() -> browser.text("#timeline").contains("orders 5 not served"));
-			patiently().until(() -> browser.text("[data-pool=default]").contains("every key can be read"));
+			await().until(() -> browser.text("#timeline").contains("orders 5 not served"));
+			await().until(() -> browser.text("[data-pool=default]").contains("every key can be read"));
 
 			browser.picture("application");
 			browser.find("body").sendKeys("/");
 			browser.driver().switchTo().activeElement().sendKeys("session:17");
-			patiently().until(() -> browser.text("#answer").contains("Its cached value is on pool default"));
+			await().until(() -> browser.text("#answer").contains("Its cached value is on pool default"));
 			assertThat(browser.text("#answer")).contains("session:17 \u2192 shard", "me");
 			assertThat(browser.run("return document.querySelectorAll('.tile.found').length")).isEqualTo(1L);
 			browser.find("#find").sendKeys(Keys.ESCAPE);
 			// by keyboard alone: to a participant, to what would happen, and back
 			browser.find("[data-participant=me]").sendKeys(Keys.ENTER);
-			patiently().until(() -> browser.text("#dialog-title").equals("me"));
+			await().until(() -> browser.text("#dialog-title").equals("me"));
 			browser.find("#dialog button.main").sendKeys(Keys.ENTER);
-			patiently()
-				.until(() -> browser.text("#dialog").contains("Drain me? No other participant can take its shards"));
+			await().until(() -> browser.text("#dialog").contains("Drain me? No other participant can take its shards"));
 			browser.driver().switchTo().activeElement().sendKeys(Keys.ESCAPE);
-			patiently().until(() -> !browser.find("#dialog").isDisplayed());
+			await().until(() -> !browser.find("#dialog").isDisplayed());
 			assertThat(loadedFromElsewhere(application.url())).isEmpty();
 		}
-		patiently().until(() -> browser.text(".says").startsWith("Cut off from me. This is how it was at"));
+		await().until(() -> browser.text(".says").startsWith("Cut off from me. This is how it was at"));
 		browser.picture("cut-off");
 		// only that the application is gone
 		assertThat(browser.errors()).allMatch((error) -> error.contains("ERR_") && error.contains("api/events"));
@@ -83,7 +82,7 @@ class ConsolePageTests {
 	void saysThatNothingIsServedWithoutASession() {
 		try (ConsoleApplication application = ConsoleApplication.start(Away.class)) {
 			browser.open(application.url() + "/sm/console/");
-			patiently().until(() -> browser.text(".says")
+			await().until(() -> browser.text(".says")
 				.equals("No shard is served here. The coordination store does not respond."));
 			assertThat(browser.text(".issue")).contains("The coordination store (etcd) last answered",
 					"no route to host");
@@ -100,7 +99,7 @@ class ConsolePageTests {
 		browser.driver().manage().window().setSize(new Dimension(500, 900));
 		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class)) {
 			browser.open(application.url() + "/sm/console/");
-			patiently().until(() -> browser.text(".issue").contains("IllegalStateException"));
+			await().until(() -> browser.text(".issue").contains("IllegalStateException"));
 			assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth")).isEqualTo(true);
 			assertThat(browser.run(
 					"return [...document.querySelectorAll('.issue, .issue *')].every((one) => one.scrollWidth <= Math.max(one.clientWidth, innerWidth))"))
@@ -116,10 +115,10 @@ class ConsolePageTests {
 	void staysUsableWithAThousandParticipantsAndAHundredThousandShards() {
 		try (ConsoleApplication application = ConsoleApplication.start(Large.class)) {
 			browser.open(application.url() + "/sm/console/");
-			patiently().until(() -> browser.text(".says").contains("100,000 shards"));
+			await().until(() -> browser.text(".says").contains("100,000 shards"));
 			assertThat(browser.text(".says")).isEqualTo("99,900 of 100,000 shards are served. 100 are not.");
 			assertThat(browser.text(".issue")).contains("devices 7, 1007, 2007 and 97 more", "no space left on device");
-			patiently().until(() -> browser.text(".migration").contains("Moving a quarter of the keys to n4"));
+			await().until(() -> browser.text(".migration").contains("Moving a quarter of the keys to n4"));
 			assertThat(browser.text("[data-pool=default]")).contains("does not respond");
 			Object longest = browser.driver()
 				.executeAsyncScript("const done = arguments[0]; let longest = 0; let last = performance.now();"
@@ -136,7 +135,7 @@ class ConsolePageTests {
 			browser.find("#theme").click();
 			browser.find(".filter").sendKeys("worker-77");
 			browser.find(".crowd").sendKeys(Keys.ARROW_DOWN, Keys.ENTER);
-			patiently().until(() -> browser.text("#dialog-title").startsWith("worker-77"));
+			await().until(() -> browser.text("#dialog-title").startsWith("worker-77"));
 			assertThat(browser.errors()).isEmpty();
 		}
 	}
@@ -145,15 +144,15 @@ class ConsolePageTests {
 	void whateverNamesSayTheyAreText() {
 		try (ConsoleApplication application = ConsoleApplication.start(Hostile.class, "sm.console.read-only=false")) {
 			browser.open(application.url() + "/sm/console/");
-			patiently().until(() -> browser.text("#timeline").contains("<img"));
+			await().until(() -> browser.text("#timeline").contains("<img"));
 			assertThat(browser.text(".issue")).contains(MARKUP);
 			assertThat(browser.text("#lanes")).contains(MARKUP);
 			assertThat(browser.text(".migration")).contains("<img");
 			browser.find("#find").sendKeys(MARKUP);
-			patiently().until(() -> browser.text("#answer").contains("<img"));
+			await().until(() -> browser.text("#answer").contains("<img"));
 			browser.find("#find").sendKeys(Keys.ESCAPE);
 			browser.find("[data-participant]").sendKeys(Keys.ENTER);
-			patiently().until(() -> browser.text("#dialog-title").contains("<img"));
+			await().until(() -> browser.text("#dialog-title").contains("<img"));
 			assertThat(browser.run("return String(window.owned)")).isEqualTo("undefined");
 			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
 			assertThat(browser.errors()).isEmpty();
@@ -165,7 +164,7 @@ class ConsolePageTests {
 				+ ".filter((name) => !name.startsWith('" + url + "'))");
 	}
 
-	private static ConditionFactory patiently() {
+	private static ConditionFactory await() {
 		return Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions();
 	}
 

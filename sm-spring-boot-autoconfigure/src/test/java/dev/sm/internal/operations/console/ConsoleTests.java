@@ -59,9 +59,9 @@ class ConsoleTests {
 				.doesNotContain("unsafe");
 			assertThat(page.body()).doesNotContain("http:").doesNotContain("https:").doesNotContain("=\"/");
 			for (String file : List.of("main.js", "console.css", "icon.svg")) {
-				HttpResponse<String> answer = application.get("/app/ops/sm/" + file);
-				assertThat(answer.statusCode()).as(file).isEqualTo(200);
-				assertThat(answer.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
+				HttpResponse<String> response = application.get("/app/ops/sm/" + file);
+				assertThat(response.statusCode()).as(file).isEqualTo(200);
+				assertThat(response.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
 			}
 			assertThat(application.get("/app/ops/sm/nothing.js").statusCode()).isEqualTo(404);
 			assertThat(application.get("/app/ops/sm/..%2findex.html").statusCode()).isBetween(400, 404);
@@ -69,7 +69,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void tellsWhatThereIsAndStopsAtOnceWithABrowserOpen() throws IOException {
+	void sendsTheStateAndStopsAtOnceWithABrowserOpen() throws IOException {
 		HttpResponse<java.io.InputStream> stream;
 		long stopped;
 		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class)) {
@@ -77,13 +77,13 @@ class ConsoleTests {
 			stream = application.stream("/sm/console/api/events");
 			assertThat(stream.headers().firstValue("Content-Type").orElse("")).startsWith("text/event-stream");
 			BufferedReader lines = new BufferedReader(new InputStreamReader(stream.body(), StandardCharsets.UTF_8));
-			List<String> told = new ArrayList<>();
-			while (told.stream().noneMatch((line) -> line.contains("IllegalStateException"))) {
-				told.add(lines.readLine());
+			List<String> received = new ArrayList<>();
+			while (received.stream().noneMatch((line) -> line.contains("IllegalStateException"))) {
+				received.add(lines.readLine());
 			}
-			assertThat(told.get(0)).isEqualTo("event:hello");
-			assertThat(told.get(1)).contains("\"application\":\"orders\"");
-			assertThat(String.join("\n", told)).contains("event:service", "event:shards", "\"me\"");
+			assertThat(received.get(0)).isEqualTo("event:hello");
+			assertThat(received.get(1)).contains("\"application\":\"orders\"");
+			assertThat(String.join("\n", received)).contains("event:service", "event:shards", "\"me\"");
 			stopped = System.nanoTime();
 		}
 		// far less than the web server's grace for requests under way
@@ -98,7 +98,7 @@ class ConsoleTests {
 			for (int i = 0; i < ConsoleBroadcaster.MAX_VIEWERS; i++) {
 				open.add(application.stream("/sm/console/api/events"));
 			}
-			assertThat(open).allMatch((answer) -> answer.statusCode() == 200);
+			assertThat(open).allMatch((response) -> response.statusCode() == 200);
 			HttpResponse<String> refused = application.get("/sm/console/api/events");
 			assertThat(refused.statusCode()).isEqualTo(503);
 			assertThat(refused.body()).contains("at most 20 browsers");

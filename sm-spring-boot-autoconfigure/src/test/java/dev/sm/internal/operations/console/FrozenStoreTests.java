@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A real Redis that is frozen while an application coordinates through it: everything
- * that says how the shards are must tell when the session is over.
+ * that says how the shards are must report when the session is over.
  */
 @Tag("full")
 @Timeout(200)
@@ -53,7 +53,7 @@ class FrozenStoreTests {
 			assertThat(sources).noneSatisfy((name, source) -> assertThat(source.getAsBoolean()).isTrue());
 			redis.pause();
 			long frozen = System.nanoTime();
-			// whoever asks from now on is told, however long the answer takes
+			// Every request from now on reports it, however long the response takes.
 			Awaitility.await().pollDelay(TTL).until(() -> true);
 			assertThat(sources).allSatisfy((name, source) -> assertThat(source.getAsBoolean()).as(name).isTrue());
 			sources.clear();
@@ -62,7 +62,7 @@ class FrozenStoreTests {
 			sources.forEach((name, source) -> {
 				Awaitility.await().atMost(Duration.ofSeconds(30)).until(source::getAsBoolean);
 				System.getLogger(getClass().getName())
-					.log(System.Logger.Level.INFO, "{0} told {1} ms after the store froze", name,
+					.log(System.Logger.Level.INFO, "{0} reported it {1} ms after the store froze", name,
 							TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - frozen));
 			});
 			redis.resume();

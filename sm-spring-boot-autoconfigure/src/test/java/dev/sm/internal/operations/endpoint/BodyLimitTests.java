@@ -89,9 +89,9 @@ class BodyLimitTests {
 		byte[] tooLong = (DRAIN + " ".repeat(BodyLimit.MAX - DRAIN.length() + 1)).getBytes(StandardCharsets.UTF_8);
 		for (BodyPublisher body : List.of(BodyPublishers.ofByteArray(tooLong),
 				BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(tooLong)))) {
-			HttpResponse<String> answer = post(server, path, body);
-			assertThat(answer.statusCode()).as(answer.body()).isEqualTo(413);
-			assertThat(answer.body()).isEqualTo(REFUSED);
+			HttpResponse<String> response = post(server, path, body);
+			assertThat(response.statusCode()).as(response.body()).isEqualTo(413);
+			assertThat(response.body()).isEqualTo(REFUSED);
 		}
 		assertThat(post(server, path, BodyPublishers.ofByteArray(longest)).statusCode()).isIn(400, 404, 409);
 	}

@@ -29,7 +29,7 @@ class EndpointAccessTests {
 			assertThat(server.post("shards/orders", "{\"action\":\"remove\",\"shard\":\"1\"}").status()).isEqualTo(405);
 			assertThat(server.post("migration/default", "{\"action\":\"end\"}").status()).isIn(404, 405);
 			assertThat(server.get("shards").status()).isEqualTo(200);
-			assertThat(orders.wishes).isEmpty();
+			assertThat(orders.requests).isEmpty();
 		}
 	}
 

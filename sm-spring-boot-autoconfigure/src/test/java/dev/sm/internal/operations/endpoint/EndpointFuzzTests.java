@@ -26,8 +26,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Garbage in the bodies and parameters of the endpoints: always an answer, and no wish
- * that is not well-formed.
+ * Garbage in the bodies and parameters of the endpoints: always a response, and no
+ * request that is not well-formed.
  */
 public class EndpointFuzzTests {
 
@@ -42,23 +42,23 @@ public class EndpointFuzzTests {
 	 */
 	public static List<FuzzTarget> targets() {
 		MigrationEndpoint migration = new MigrationEndpoint(OperatorServices.ofPools(new OnePool(), new Refusing()));
-		return List.of(FuzzTarget.text("wish of shards", Set.of(), (text) -> {
+		return List.of(FuzzTarget.text("request of shards", Set.of(), (text) -> {
 			RecordingShardManager manager = new RecordingShardManager("orders");
 			ShardsEndpoint shards = new ShardsEndpoint(OperatorServices.ofShards(Map.of("orders", manager)));
 			String[] fields = fields(text, 9);
-			answered(shards.execute(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1], fields[2],
-					fields[3], fields[4], fields[5], fields[6], fields[7], fields[8]));
-			manager.wishes.stream().filter(ShardSpec.class::isInstance).forEach((wish) -> {
-				ShardSpec spec = (ShardSpec) wish;
+			assertHandled(shards.execute(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1],
+					fields[2], fields[3], fields[4], fields[5], fields[6], fields[7], fields[8]));
+			manager.requests.stream().filter(ShardSpec.class::isInstance).forEach((request) -> {
+				ShardSpec spec = (ShardSpec) request;
 				assertThat(spec.toBuilder().build()).isEqualTo(spec);
 			});
-			answered(shards.service("orders", fields[1], fields[2], null));
+			assertHandled(shards.service("orders", fields[1], fields[2], null));
 		}, "orders|add|s9||task|2|a,b|p1|g", "orders|move|s9|p2|||||", "orders|drain||p1|||||",
 				"orders|resume|s9||||||", "orders|update|s9|||-1|||"),
 				FuzzTarget.text("migration", Set.of(), (text) -> {
 					String[] fields = fields(text, 6);
-					answered(migration.execute(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "", fields[1],
-							fields[2], fields[3], fields[4], fields[5]));
+					assertHandled(migration.execute(SecurityContext.NONE, (fields[0] != null) ? fields[0] : "",
+							fields[1], fields[2], fields[3], fields[4], fields[5]));
 				}, "p|plan|n1=100,n2=150|||", "p|begin|n1=1|passive|jump|fnv1a_64", "p|end||||", "x|abort||||"));
 	}
 
@@ -71,7 +71,7 @@ public class EndpointFuzzTests {
 		return fields;
 	}
 
-	private static void answered(WebEndpointResponse<?> response) {
+	private static void assertHandled(WebEndpointResponse<?> response) {
 		assertThat(response.getStatus()).isIn(200, 400, 404, 409);
 		assertThat(response.getBody().toString().length()).isLessThan(1 << 18);
 	}

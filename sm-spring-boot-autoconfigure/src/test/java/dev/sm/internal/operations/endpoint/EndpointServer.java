@@ -39,20 +39,20 @@ final class EndpointServer implements AutoCloseable {
 				+ "/actuator/";
 	}
 
-	Answer get(String path) {
+	Response get(String path) {
 		return send(HttpRequest.newBuilder(URI.create(this.base + path)).GET());
 	}
 
-	Answer post(String path, String body) {
+	Response post(String path, String body) {
 		return send(HttpRequest.newBuilder(URI.create(this.base + path))
 			.header("Content-Type", "application/json")
 			.POST(HttpRequest.BodyPublishers.ofString(body)));
 	}
 
-	private Answer send(HttpRequest.Builder request) {
+	private Response send(HttpRequest.Builder request) {
 		try {
 			HttpResponse<String> response = this.client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-			return new Answer(response.statusCode(), response.body());
+			return new Response(response.statusCode(), response.body());
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
@@ -68,7 +68,7 @@ final class EndpointServer implements AutoCloseable {
 		this.context.close();
 	}
 
-	record Answer(int status, String body) {
+	record Response(int status, String body) {
 
 	}
 

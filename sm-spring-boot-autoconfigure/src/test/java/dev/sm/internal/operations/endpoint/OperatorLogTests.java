@@ -27,24 +27,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 class OperatorLogTests {
 
 	@Test
-	void writesAreKeptWithTheirOutcome() {
-		List<OperatorAction> kept = new CopyOnWriteArrayList<>();
+	void writesAreRecordedWithTheirOutcome() {
+		List<OperatorAction> recorded = new CopyOnWriteArrayList<>();
 		RecordingShardManager orders = new RecordingShardManager("orders");
 		try (EndpointServer server = new EndpointServer(
-				List.of(new ShardsEndpoint(OperatorServices.ofShards(Map.of("orders", orders), kept::add))),
+				List.of(new ShardsEndpoint(OperatorServices.ofShards(Map.of("orders", orders), recorded::add))),
 				"management.endpoint.shards.access=unrestricted")) {
 			server.post("shards/orders", "{\"action\":\"add\",\"shard\":\"s9\",\"task\":\"password\"}");
 			server.post("shards/orders", "{\"action\":\"move\",\"shard\":\"s9\"}");
 			server.post("shards/none", "{\"action\":\"drain\",\"participant\":\"p\\n1\"}");
 			server.get("shards/orders");
 		}
-		assertThat(kept).extracting(OperatorAction::outcome)
+		assertThat(recorded).extracting(OperatorAction::outcome)
 			.containsExactly(Outcome.DONE, Outcome.REFUSED, Outcome.REFUSED);
-		assertThat(kept.get(0)).hasToString("OperatorAction[who=anonymous, where=SHARDS, action=add, "
+		assertThat(recorded.get(0)).hasToString("OperatorAction[who=anonymous, where=SHARDS, action=add, "
 				+ "details={service=orders, shard=s9}, outcome=DONE, reason=]");
-		assertThat(kept.get(1).reason()).contains("participant");
-		assertThat(kept.get(2).details()).containsEntry("participant", "p?1");
-		assertThat(kept.get(2).reason()).contains("there is no service 'none'");
+		assertThat(recorded.get(1).reason()).contains("participant");
+		assertThat(recorded.get(2).details()).containsEntry("participant", "p?1");
+		assertThat(recorded.get(2).reason()).contains("there is no service 'none'");
 	}
 
 	@Test

@@ -9,7 +9,7 @@ import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.SwitchedNodes;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.operations.endpoint.EndpointServer.Answer;
+import dev.sm.internal.operations.endpoint.EndpointServer.Response;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,7 +57,7 @@ class PoolEndpointsTests {
 
 	@Test
 	void poolsAreShownExactly() {
-		assertThat(server.get("continuum")).isEqualTo(new Answer(200,
+		assertThat(server.get("continuum")).isEqualTo(new Response(200,
 				"{\"continua\":{\"default\":{\"algorithm\":\"weighted\",\"nodes\":["
 						+ "{\"name\":\"n1\",\"weight\":100,\"share\":" + share(0) + ",\"up\":true},"
 						+ "{\"name\":\"n2\",\"weight\":300,\"share\":" + share(1) + ",\"up\":true}]}}}"));
@@ -72,50 +72,51 @@ class PoolEndpointsTests {
 
 	@Test
 	void placementOfAKeyIsExplained() {
-		Answer answer = server.get("continuum/default?key=user%3A1");
+		Response response = server.get("continuum/default?key=user%3A1");
 		String node = pools.get("default").nodeFor("user:1");
 		String other = node.equals("n1") ? "n2" : "n1";
-		assertThat(answer.status()).isEqualTo(200);
-		assertThat(answer.body()).startsWith("{\"key\":\"user:1\",\"node\":\"" + node + "\",\"nodes\":[\"" + node
+		assertThat(response.status()).isEqualTo(200);
+		assertThat(response.body()).startsWith("{\"key\":\"user:1\",\"node\":\"" + node + "\",\"nodes\":[\"" + node
 				+ "\",\"" + other + "\"],\"why\":{");
 	}
 
 	@Test
 	void keyWithoutAPoolIsRefused() {
-		Answer answer = server.get("continuum?key=k");
-		assertThat(answer.status()).isEqualTo(400);
-		assertThat(answer.body()).contains("continuum/POOL?key=KEY");
+		Response response = server.get("continuum?key=k");
+		assertThat(response.status()).isEqualTo(400);
+		assertThat(response.body()).contains("continuum/POOL?key=KEY");
 	}
 
 	@Test
 	void unknownPoolIsNotFound() {
 		assertThat(server.get("continuum/nope?key=k"))
-			.isEqualTo(new Answer(404, "{\"error\":\"there is no pool 'nope' (there is [default])\"}"));
+			.isEqualTo(new Response(404, "{\"error\":\"there is no pool 'nope' (there is [default])\"}"));
 	}
 
 	@Test
 	void migrationIsStable() {
-		assertThat(server.get("migration")).isEqualTo(new Answer(200,
+		assertThat(server.get("migration")).isEqualTo(new Response(200,
 				"{\"pools\":{\"default\":{\"phase\":\"STABLE\",\"mode\":null,"
 						+ "\"from\":{\"n1\":100,\"n2\":300},\"to\":{\"n1\":100,\"n2\":300},"
 						+ "\"moved\":0,\"remaining\":0,\"share\":0.0,\"startedAt\":null}}}"));
 	}
 
 	@Test
-	void planTellsWhatMoves() {
+	void planShowsWhatMoves() {
 		MigrationPlan plan = pools.migrations().plan("default", Map.of("n1", 100, "n2", 100));
 		double share = plan.share();
 		assertThat(share).isCloseTo(0.25, within(0.01));
 		String size = "\"keys\":" + plan.keys() + ",\"bytes\":" + plan.bytes();
 		assertThat(server.post("migration/default", "{\"action\":\"plan\",\"nodes\":\"n1=100,n2=100\"}"))
-			.isEqualTo(new Answer(200, "{\"share\":" + share + "," + size
+			.isEqualTo(new Response(200, "{\"share\":" + share + "," + size
 					+ ",\"moves\":[{\"from\":\"n2\",\"to\":\"n1\",\"share\":" + share + "," + size + "}]}"));
 	}
 
 	@Test
 	void whatTheMigrationsRefuseIsAConflict() {
-		Answer answer = server.post("migration/default", "{\"action\":\"end\"}");
-		assertThat(answer).isEqualTo(new Answer(409, "{\"error\":\"there is no migration of pool 'default' to end\"}"));
+		Response response = server.post("migration/default", "{\"action\":\"end\"}");
+		assertThat(response)
+			.isEqualTo(new Response(409, "{\"error\":\"there is no migration of pool 'default' to end\"}"));
 	}
 
 	@Test
@@ -137,7 +138,8 @@ class PoolEndpointsTests {
 					""",
 			quoteCharacter = '~')
 	void actionThatMakesNoSenseIsRefused(String body, String error) {
-		assertThat(server.post("migration/default", body)).isEqualTo(new Answer(400, "{\"error\":\"" + error + "\"}"));
+		assertThat(server.post("migration/default", body))
+			.isEqualTo(new Response(400, "{\"error\":\"" + error + "\"}"));
 	}
 
 	private static double share(int node) {

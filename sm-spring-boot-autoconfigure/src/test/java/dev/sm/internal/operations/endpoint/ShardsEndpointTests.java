@@ -3,7 +3,7 @@ package dev.sm.internal.operations.endpoint;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.internal.operations.endpoint.EndpointServer.Answer;
+import dev.sm.internal.operations.endpoint.EndpointServer.Response;
 import dev.sm.internal.ownership.RecordingShardManager;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
@@ -60,19 +60,19 @@ class ShardsEndpointTests {
 
 	@BeforeEach
 	void reset() {
-		orders.wishes.clear();
+		orders.requests.clear();
 		orders.refusal = null;
 	}
 
 	@Test
 	void everyIdReachesTheManagerUnchanged() {
 		for (String id : AwkwardIds.ALL) {
-			orders.wishes.clear();
+			orders.requests.clear();
 			for (String action : List.of("add", "resume", "remove")) {
 				server.post("shards/orders",
 						new JsonMapper().writeValueAsString(Map.of("action", action, "shard", id)));
 			}
-			assertThat(orders.wishes).containsExactly(List.of("add", ShardSpec.of(id)), List.of("resumeShard", id),
+			assertThat(orders.requests).containsExactly(List.of("add", ShardSpec.of(id)), List.of("resumeShard", id),
 					List.of("remove", id));
 		}
 	}
@@ -134,42 +134,43 @@ class ShardsEndpointTests {
 
 	@Test
 	void addsAShardWithAllFields() {
-		Answer answer = server.post("shards/orders", """
+		Response response = server.post("shards/orders", """
 				{"action":"add","shard":"s9","task":"t","weight":2,"tags":"a, b","pin":"p1","group":"g"}""");
-		assertThat(answer).isEqualTo(new Answer(200, "{\"service\":\"orders\",\"action\":\"add\",\"shard\":\"s9\"}"));
+		assertThat(response)
+			.isEqualTo(new Response(200, "{\"service\":\"orders\",\"action\":\"add\",\"shard\":\"s9\"}"));
 		ShardSpec spec = ShardSpec.builder("s9").task("t").weight(2).tags("a", "b").pin("p1").group("g").build();
-		assertThat(orders.wishes).containsExactly(List.of("add", spec));
+		assertThat(orders.requests).containsExactly(List.of("add", spec));
 	}
 
 	@Test
 	void addsAShardWithDefaults() {
 		server.post("shards/orders", "{\"action\":\"add\",\"shard\":\"s9\"}");
-		assertThat(orders.wishes).containsExactly(List.of("add", ShardSpec.of("s9")));
+		assertThat(orders.requests).containsExactly(List.of("add", ShardSpec.of("s9")));
 	}
 
 	@Test
 	void numberMayBeAString() {
 		server.post("shards/orders", "{\"action\":\"update\",\"shard\":\"s9\",\"weight\":\"2.5\"}");
-		assertThat(orders.wishes).containsExactly(List.of("update", ShardSpec.builder("s9").weight(2.5).build()));
+		assertThat(orders.requests).containsExactly(List.of("update", ShardSpec.builder("s9").weight(2.5).build()));
 	}
 
 	@Test
 	void shardMayBeANumber() {
 		server.post("shards/orders", "{\"action\":\"remove\",\"shard\":9}");
-		assertThat(orders.wishes).containsExactly(List.of("remove", "9"));
+		assertThat(orders.requests).containsExactly(List.of("remove", "9"));
 	}
 
 	@Test
 	void movesAShard() {
 		server.post("shards/orders", "{\"action\":\"move\",\"shard\":\"s9\",\"participant\":\"p2\"}");
-		assertThat(orders.wishes).containsExactly(List.of("move", "s9", "p2"));
+		assertThat(orders.requests).containsExactly(List.of("move", "s9", "p2"));
 	}
 
 	@Test
 	void drainsAndResumesAParticipant() {
 		server.post("shards/orders", "{\"action\":\"drain\",\"participant\":\"p1\"}");
 		server.post("shards/orders", "{\"action\":\"resume\",\"participant\":\"p1\"}");
-		assertThat(orders.wishes).containsExactly(List.of("drain", "p1"), List.of("resume", "p1"));
+		assertThat(orders.requests).containsExactly(List.of("drain", "p1"), List.of("resume", "p1"));
 	}
 
 	@ParameterizedTest
@@ -186,9 +187,9 @@ class ShardsEndpointTests {
 					{"action":"add","shard":"s","group":"a/b"}    | 'group' of a shard must be 1 to 200 letters, digits or one of ._-:@+= (was 'a/b')
 					""",
 			quoteCharacter = '~')
-	void wishThatMakesNoSenseIsRefused(String body, String error) {
+	void requestThatMakesNoSenseIsRefused(String body, String error) {
 		assertThat(server.post("shards/orders", body)).isEqualTo(error(400, error));
-		assertThat(orders.wishes).isEmpty();
+		assertThat(orders.requests).isEmpty();
 	}
 
 	@Test
@@ -198,19 +199,19 @@ class ShardsEndpointTests {
 
 	@ParameterizedTest
 	@CsvSource({ "NOT_FOUND,404", "CONFLICT,409", "UNAVAILABLE,503" })
-	void refusalOfTheManagerIsTold(Kind kind, int status) {
+	void refusalOfTheManagerIsReturned(Kind kind, int status) {
 		orders.refusal = new ShardManagerException(kind, "because");
 		assertThat(server.post("shards/orders", "{\"action\":\"remove\",\"shard\":\"s9\"}"))
 			.isEqualTo(error(status, "because"));
 	}
 
 	@Test
-	void wishForAnUnknownServiceIsNotFound() {
+	void requestForAnUnknownServiceIsNotFound() {
 		assertThat(server.post("shards/nope", "{\"action\":\"remove\",\"shard\":\"s9\"}").status()).isEqualTo(404);
 	}
 
-	private static Answer error(int status, String error) {
-		return new Answer(status, "{\"error\":\"" + error + "\"}");
+	private static Response error(int status, String error) {
+		return new Response(status, "{\"error\":\"" + error + "\"}");
 	}
 
 }

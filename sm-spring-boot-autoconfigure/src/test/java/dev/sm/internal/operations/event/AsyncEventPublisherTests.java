@@ -23,11 +23,11 @@ class AsyncEventPublisherTests {
 	void aListenerThatHangsHoldsUpNobodyAndItsEventsAreBounded() throws Exception {
 		CountDownLatch entered = new CountDownLatch(1);
 		CountDownLatch released = new CountDownLatch(1);
-		List<SmEvent> told = Collections.synchronizedList(new ArrayList<>());
+		List<SmEvent> received = Collections.synchronizedList(new ArrayList<>());
 		AsyncEventPublisher events = new AsyncEventPublisher(List.of((event) -> {
 			entered.countDown();
 			await(released);
-			told.add(event);
+			received.add(event);
 		}));
 		int sent = AsyncEventPublisher.MAX_WAITING + 100;
 		events.publish(event(0));
@@ -36,23 +36,23 @@ class AsyncEventPublisherTests {
 			events.publish(event(number));
 		}
 		released.countDown();
-		Awaitility.await().until(() -> told.size() > AsyncEventPublisher.MAX_WAITING);
+		Awaitility.await().until(() -> received.size() > AsyncEventPublisher.MAX_WAITING);
 		events.close();
-		assertThat(told).hasSize(AsyncEventPublisher.MAX_WAITING + 1).startsWith(event(0), event(1), event(2));
+		assertThat(received).hasSize(AsyncEventPublisher.MAX_WAITING + 1).startsWith(event(0), event(1), event(2));
 		events.publish(event(-1));
-		assertThat(told).doesNotContain(event(-1));
+		assertThat(received).doesNotContain(event(-1));
 	}
 
 	@Test
 	void aListenerThatFailsKeepsNothingFromTheOthers() {
-		List<SmEvent> told = new CopyOnWriteArrayList<>();
+		List<SmEvent> received = new CopyOnWriteArrayList<>();
 		AsyncEventPublisher events = new AsyncEventPublisher(List.of((event) -> {
 			throw new IllegalStateException("on purpose");
-		}, told::add));
+		}, received::add));
 		events.publish(event(1));
 		events.publish(event(2));
 		events.close();
-		assertThat(told).containsExactly(event(1), event(2));
+		assertThat(received).containsExactly(event(1), event(2));
 	}
 
 	private static SmEvent event(long migration) {

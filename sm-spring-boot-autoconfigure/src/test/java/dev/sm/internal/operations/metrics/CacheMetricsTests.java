@@ -59,7 +59,7 @@ class CacheMetricsTests {
 	}
 
 	@Test
-	void everyRegistryIsTold() {
+	void everyRegistryIsReturned() {
 		SimpleMeterRegistry other = new SimpleMeterRegistry();
 		this.metrics.bindTo(this.registry);
 		this.metrics.bindTo(other);

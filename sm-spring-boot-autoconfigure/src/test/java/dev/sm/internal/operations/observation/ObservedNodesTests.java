@@ -45,7 +45,7 @@ class ObservedNodesTests {
 
 	@Test
 	void withoutHandlersTheAnswerIsTheNodesOwn() {
-		assertThat(observed(Duration.ofSeconds(1)).execute(GET)).isSameAs(this.node.answer);
+		assertThat(observed(Duration.ofSeconds(1)).execute(GET)).isSameAs(this.node.response);
 	}
 
 	@Test
@@ -57,7 +57,7 @@ class ObservedNodesTests {
 			assertThat(this.node.current.get()).isNotSameAs(request).isNotNull();
 		});
 		assertThat(this.recorded.named("sm.cache.command")).isEmpty();
-		this.node.answer.completeExceptionally(new NodeUnavailableException("gone", null));
+		this.node.response.completeExceptionally(new NodeUnavailableException("gone", null));
 		assertThat(this.recorded.named("sm.cache.command")).hasSize(1).allSatisfy((context) -> {
 			assertThat(context.getParentObservation()).isSameAs(request);
 			assertThat(context.getLowCardinalityKeyValue("outcome").getValue()).isEqualTo("unavailable");
@@ -68,16 +68,16 @@ class ObservedNodesTests {
 	@Test
 	void anObservationEndsWhenNobodyWaitsAnyLonger() {
 		this.registry.observationConfig().observationHandler(this.recorded);
-		CompletionStage<?> answer = observed(Duration.ofMillis(20)).execute(GET);
+		CompletionStage<?> response = observed(Duration.ofMillis(20)).execute(GET);
 		Awaitility.await().until(() -> this.recorded.named("sm.cache.command").size() == 1);
-		assertThat(answer.toCompletableFuture()).isNotDone();
+		assertThat(response.toCompletableFuture()).isNotDone();
 	}
 
 	@Test
 	void whatSmSendsForItsOwnSakeIsNotObserved() {
 		this.registry.observationConfig().observationHandler(this.recorded);
 		observed(Duration.ofSeconds(1)).execute(new NodeCommand.Ping());
-		this.node.answer.complete(null);
+		this.node.response.complete(null);
 		assertThat(this.recorded.named("sm.cache.command")).isEmpty();
 	}
 
@@ -93,7 +93,7 @@ class ObservedNodesTests {
 
 	private class Node implements NodeStorage {
 
-		private final CompletableFuture<Object> answer = new CompletableFuture<>();
+		private final CompletableFuture<Object> response = new CompletableFuture<>();
 
 		private final AtomicReference<Observation> current = new AtomicReference<>();
 
@@ -101,7 +101,7 @@ class ObservedNodesTests {
 		@SuppressWarnings("unchecked")
 		public <R> CompletionStage<R> execute(NodeCommand<R> command) {
 			this.current.set(ObservedNodesTests.this.registry.getCurrentObservation());
-			return (CompletionStage<R>) this.answer;
+			return (CompletionStage<R>) this.response;
 		}
 
 		@Override
@@ -111,7 +111,7 @@ class ObservedNodesTests {
 
 		@Override
 		public void close() {
-			this.answer.cancel(false);
+			this.response.cancel(false);
 		}
 
 	}

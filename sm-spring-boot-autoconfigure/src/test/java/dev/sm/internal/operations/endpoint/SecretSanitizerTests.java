@@ -7,7 +7,7 @@ import org.springframework.boot.actuate.endpoint.SanitizableData;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class SecretSettingsTests {
+class SecretSanitizerTests {
 
 	@ParameterizedTest
 	@CsvSource({ "sm.coordination.etcd.password, secret", "SM_COORDINATION_ETCD_PASSWORD, secret",
