@@ -34,9 +34,13 @@ final class Md5 {
 	}
 
 	static long word(byte[] digest, int word) {
-		int at = word * 4;
-		return (digest[at] & 0xffL) | (digest[at + 1] & 0xffL) << 8 | (digest[at + 2] & 0xffL) << 16
-				| (digest[at + 3] & 0xffL) << 24;
+		return littleEndian(digest, word * 4);
+	}
+
+	/** Reads four bytes as an unsigned number. */
+	static long littleEndian(byte[] bytes, int at) {
+		return (bytes[at] & 0xffL) | (bytes[at + 1] & 0xffL) << 8 | (bytes[at + 2] & 0xffL) << 16
+				| (bytes[at + 3] & 0xffL) << 24;
 	}
 
 }

@@ -40,7 +40,7 @@ final class StaticAlgorithm implements ContinuumAlgorithm {
 		spread(starts, bits, nodes.total());
 		long mask = (1L << bits) - 1;
 		CompatibleHash hash = new CompatibleHash("first-bytes-" + bits + "-bits",
-				(key, from, length) -> ((length < 4) ? 0 : Md5.word(key, from)) & mask, 1L << bits);
+				(key, from, length) -> ((length < 4) ? 0 : Md5.littleEndian(key, from)) & mask, 1L << bits);
 		return SegmentContinuum.slots(spec, nodes.names(), hash, Segments.slots(starts, bits), null);
 	}
 

@@ -20,6 +20,13 @@ class HashTagTests {
 	}
 
 	@ParameterizedTest
+	@CsvSource({ "{abcd},abcd", "user:{abcdef}:cart,abcdef", "{zyxw}-and-a-long-rest,zyxw" })
+	void theStaticAlgorithmReadsTheFirstBytesOfTheTag(String key, String tag) {
+		Continuum continuum = Continuum.of(ContinuumSpec.of("static").hashTag("{}").with("a", 128).with("b", 128));
+		assertThat(continuum.explain(key).why()).isEqualTo(continuum.explain(tag).why());
+	}
+
+	@ParameterizedTest
 	@CsvSource({ "a$b$c,b", "a$b,a$b", "$$x,$$x" })
 	void oneCharacterMayBeBoth(String key, String hashed) {
 		KeyHash hash = KeyHash.named("weighted", null);
