@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Conditional;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Conditional(OnCoordinationCondition.class)
-public @interface ConditionalOnCoordination {
+@interface ConditionalOnCoordination {
 
 	/**
 	 * Returns the required type.

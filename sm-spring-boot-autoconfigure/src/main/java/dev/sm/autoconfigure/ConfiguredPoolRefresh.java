@@ -4,15 +4,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
-import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 
-import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
-import org.springframework.core.env.Environment;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Refresh that reloads the settings of pools from the application's environment.
@@ -25,7 +25,7 @@ record ConfiguredPoolRefresh(Pools pools, ApplicationContext context, boolean sh
 
 	@Override
 	public Map<String, Outcome> refresh() {
-		CacheProperties cache = bound(this.context.getEnvironment());
+		CacheProperties cache = bind();
 		if (cache.pools().isEmpty()) {
 			return unconfigured(this.pools);
 		}
@@ -43,11 +43,14 @@ record ConfiguredPoolRefresh(Pools pools, ApplicationContext context, boolean sh
 		return outcomes;
 	}
 
-	/** Binds and checks the properties as during the start. */
-	private static CacheProperties bound(Environment environment) {
-		CacheProperties cache = Binder.get(environment).bindOrCreate("sm.cache", Bindable.of(CacheProperties.class));
-		PoolPropertyChecks.check(cache);
-		return cache;
+	private CacheProperties bind() {
+		try {
+			return Binder.get(this.context.getEnvironment()).bindOrCreate("sm.cache", CacheProperties.class);
+		}
+		catch (BindException ex) {
+			// only the cause names the property and its valid values
+			throw (NestedExceptionUtils.getRootCause(ex) instanceof InvalidPropertyException invalid) ? invalid : ex;
+		}
 	}
 
 }

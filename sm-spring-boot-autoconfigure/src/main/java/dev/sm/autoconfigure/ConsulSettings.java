@@ -28,7 +28,7 @@ import org.springframework.core.env.Environment;
  * Factory for the connection settings of Consul, from the properties of Spring Cloud
  * Consul.
  */
-public final class ConsulSettings {
+final class ConsulSettings {
 
 	private static final String TLS = ConsulProperties.PREFIX + ".tls";
 

@@ -27,7 +27,7 @@ import org.springframework.core.env.Environment;
  * @param explicit whether {@code sm.coordination.type} selects it
  * @param reason why it was selected
  */
-public record CoordinationChoice(CoordinationType type, boolean explicit, String reason) {
+record CoordinationChoice(CoordinationType type, boolean explicit, String reason) {
 
 	private static final String TYPE = "sm.coordination.type";
 
@@ -36,7 +36,7 @@ public record CoordinationChoice(CoordinationType type, boolean explicit, String
 	 * @param context has the configuration and the beans
 	 * @return the choice
 	 */
-	public static CoordinationChoice of(ApplicationContext context) {
+	static CoordinationChoice of(ApplicationContext context) {
 		return of(context.getEnvironment(), context);
 	}
 
@@ -102,7 +102,7 @@ public record CoordinationChoice(CoordinationType type, boolean explicit, String
 	 * Creates the exception for a store whose client library is missing.
 	 * @return the exception
 	 */
-	public MissingClientException missingClient() {
+	MissingClientException missingClient() {
 		ClientLibrary library = switch (this.type) {
 			case JDBC -> ClientLibrary.JDBC;
 			case REDIS -> ClientLibrary.REDIS;

@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnCoordination(CoordinationType.JDBC)
 @ConditionalOnClass(name = { "org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource" })
 @ConditionalOnMissingBean(CoordinationStore.class)
-public class JdbcCoordinationConfiguration {
+class JdbcCoordinationConfiguration {
 
 	private static final String DATA_SOURCE = "sm.coordination.jdbc.data-source";
 
@@ -48,7 +48,7 @@ public class JdbcCoordinationConfiguration {
 	 * @param name the configured name of the bean, or {@code null}
 	 * @return the data source
 	 */
-	public static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
+	static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
 		List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
 		if (name != null) {
 			if (!names.contains(name)) {

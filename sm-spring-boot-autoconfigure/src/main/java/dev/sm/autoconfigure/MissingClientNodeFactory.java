@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
@@ -42,7 +41,7 @@ final class MissingClientNodeFactory implements NodeFactory {
 	public NodeStorage create(NodeConfig config) {
 		String scheme = config.url().substring(0, config.url().indexOf(':')).toLowerCase(Locale.ROOT);
 		throw Objects.requireNonNull(LIBRARIES.get(scheme))
-			.missing(PoolPropertyChecks.PREFIX + "*.nodes." + config.id() + ".url", scheme + ":...");
+			.missing(PoolSettingsMapper.PREFIX + "*.nodes." + config.id() + ".url", scheme + ":...");
 	}
 
 }

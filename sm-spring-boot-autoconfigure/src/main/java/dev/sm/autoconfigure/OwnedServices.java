@@ -1,74 +1,86 @@
 package dev.sm.autoconfigure;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 import dev.sm.autoconfigure.properties.BalanceProperties;
 import dev.sm.autoconfigure.properties.ShardsProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.coordination.Keys;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.services.pushgateway.PushgatewayShard;
+import org.jspecify.annotations.Nullable;
 
-import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
  * Services in which an application participates: its own, the configured ones, and those
  * whose handlers define the shards. The latter have no fixed shards.
  *
- * @param settings the settings of each service
  * @param refreshIntervals how often each handler is asked for its shards, by service
+ * @param programs the URLs of external processes that replace handlers, by service
  */
-record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refreshIntervals) {
+record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refreshIntervals,
+		Map<String, URI> programs) {
 
-	static OwnedServices of(SmProperties properties, ConfigurableApplicationContext context) {
-		ShardsProperties own = properties.shards();
-		List<ServiceSettings> services = new ArrayList<>();
-		String name = properties.determineService(context.getEnvironment());
-		Set<String> named = ShardHandlers.servicesWithNamedShards(context.getBeanFactory(), name);
-		services.add(service(name, own, ShardsProperties.Service.NONE, properties.balance(), named));
+	static OwnedServices of(SmProperties properties, String own, ConfigurableListableBeanFactory beans) {
+		ShardsProperties shards = properties.shards();
+		if (shards.services().containsKey(own)) {
+			throw new InvalidPropertyException("sm.shards.services." + own,
+					"'sm.shards.services." + own + "' has the name of the application's own service.",
+					"Move what is below it to 'sm.shards', or name another service.");
+		}
+		Map<String, ShardsProperties.Service> services = new TreeMap<>(shards.services());
+		services.put(own, inheriting(null, shards.program()));
 		if (properties.pushgateway().enabled()) {
-			services.add(service(PushgatewayShard.SERVICE, own, ShardsProperties.Service.NONE.withCount(1),
-					properties.balance(), named));
+			services.putIfAbsent(PushgatewayShard.SERVICE, inheriting(1, null));
 		}
-		own.services().forEach((further, service) -> {
-			if (further.equals(name)) {
-				throw new InvalidPropertyException("sm.shards.services." + further,
-						"'sm.shards.services." + further + "' has the name of the application's own service.",
-						"Move what is below it to 'sm.shards', or name another service.");
+		Set<String> named = ShardHandlers.servicesWithNamedShards(beans, own);
+		for (String name : named) {
+			PropertyChecks.checkService("@ShardHandler", name);
+			services.putIfAbsent(name, inheriting(null, null));
+		}
+		OwnedServices owned = new OwnedServices(new ArrayList<>(), new TreeMap<>(), new TreeMap<>());
+		services.forEach((name, service) -> {
+			owned.settings.add(settings(name, named.contains(name), service, properties));
+			if (named.contains(name)) {
+				owned.refreshIntervals.put(name,
+						Objects.requireNonNullElse(service.refreshInterval(), shards.refreshInterval()));
 			}
-			services.add(service(further, own, service, properties.balance(), named));
+			ShardsProperties.Program program = service.program();
+			if (program != null && program.url() != null) {
+				owned.programs.put(name, program.url());
+			}
 		});
-		Set<String> configured = services.stream().map(ServiceSettings::service).collect(Collectors.toSet());
-		named.stream()
-			.filter((other) -> !configured.contains(other))
-			.forEach((other) -> services
-				.add(service(other, own, ShardsProperties.Service.NONE, properties.balance(), named)));
-		Map<String, Duration> intervals = new TreeMap<>();
-		for (String service : named) {
-			ShardsProperties.Service further = own.services().getOrDefault(service, ShardsProperties.Service.NONE);
-			intervals.put(service, Optional.ofNullable(further.refreshInterval()).orElse(own.refreshInterval()));
-		}
-		return new OwnedServices(services, intervals);
+		return owned;
 	}
 
-	private static ServiceSettings service(String name, ShardsProperties own, ShardsProperties.Service service,
-			BalanceProperties balance, Set<String> named) {
-		int count = named.contains(name) ? 0 : Optional.ofNullable(service.count()).orElse(own.count());
-		return new ServiceSettings(name, count, Optional.ofNullable(service.ownership()).orElse(own.ownership()),
-				Optional.ofNullable(service.handlerTimeout()).orElse(own.handlerTimeout()),
-				Optional.ofNullable(service.onDropTimeout()).orElse(own.onDropTimeout()), balance.maxMovesInFlight(),
+	private static ShardsProperties.Service inheriting(@Nullable Integer count,
+			ShardsProperties.@Nullable Program program) {
+		return new ShardsProperties.Service(count, null, null, null, null, null, program);
+	}
+
+	private static ServiceSettings settings(String name, boolean namedShards, ShardsProperties.Service service,
+			SmProperties properties) {
+		ShardsProperties shards = properties.shards();
+		BalanceProperties balance = properties.balance();
+		return new ServiceSettings(name, namedShards ? 0 : Objects.requireNonNullElse(service.count(), shards.count()),
+				Objects.requireNonNullElse(service.ownership(), shards.ownership()),
+				Objects.requireNonNullElse(service.handlerTimeout(), shards.handlerTimeout()),
+				Objects.requireNonNullElse(service.onDropTimeout(), shards.onDropTimeout()), balance.maxMovesInFlight(),
 				balance.tolerance(), balance.recoveryGrace(), balance.zoneSpread(),
-				new LoadTrackingSettings(balance.loadHalfLife(), balance.loadMaxAge(), balance.coolDown()))
-			.withMaxRemoval(Optional.ofNullable(service.maxRemoval()).orElse(own.maxRemoval()));
+				new LoadTrackingSettings(balance.loadHalfLife(), balance.loadMaxAge(), balance.coolDown()),
+				Keys.MAX_VALUE_BYTES, Objects.requireNonNullElse(service.maxRemoval(), shards.maxRemoval()));
 	}
 
 }

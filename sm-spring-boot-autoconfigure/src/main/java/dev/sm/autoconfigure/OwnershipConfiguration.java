@@ -3,7 +3,6 @@ package dev.sm.autoconfigure;
 import java.time.Duration;
 
 import dev.sm.autoconfigure.properties.ParticipantProperties;
-import dev.sm.autoconfigure.properties.ProgramChecks;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.StoreDecorator;
@@ -66,7 +65,7 @@ class OwnershipConfiguration {
 
 	@Bean
 	OwnedServices ownedServices() {
-		return OwnedServices.of(this.properties, this.context);
+		return OwnedServices.of(this.properties, this.service, this.context.getBeanFactory());
 	}
 
 	@Bean
@@ -89,10 +88,10 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	OwnershipLifecycle ownershipLifecycle(ShardingRuntime runtime, ShardStates states, ShardScheduling scheduling,
-			ObjectProvider<ShardCallInterceptor> interceptors) {
+	OwnershipLifecycle ownershipLifecycle(ShardingRuntime runtime, OwnedServices services, ShardStates states,
+			ShardScheduling scheduling, ObjectProvider<ShardCallInterceptor> interceptors) {
 		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors,
-				scheduling, states, ProgramChecks.urls(this.properties.shards(), this.service));
+				scheduling, states, services.programs());
 		return new OwnershipLifecycle(this.properties, this.context, runtime, states, callbacks);
 	}
 

@@ -1,6 +1,5 @@
 package dev.sm.autoconfigure;
 
-import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.internal.cache.bootstrap.Pools;
 import org.slf4j.Logger;
@@ -34,7 +33,7 @@ class PoolRefreshConfiguration {
 	}
 
 	private static boolean concerns(String key) {
-		return key.startsWith(PoolPropertyChecks.PREFIX);
+		return key.startsWith(PoolSettingsMapper.PREFIX);
 	}
 
 	/**

@@ -3,12 +3,12 @@ package dev.sm.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
-import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.internal.cache.FailoverSettings;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.LoadSettings;
@@ -17,6 +17,7 @@ import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ValueSettings;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.operations.diagnostics.SslBundleCheck;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,8 @@ import org.springframework.util.unit.DataSize;
 
 /** Mapper from properties to the settings of pools. */
 final class PoolSettingsMapper {
+
+	static final String PREFIX = "sm.cache.pools.";
 
 	private final ObjectProvider<SslBundles> sslBundles;
 
@@ -64,7 +67,7 @@ final class PoolSettingsMapper {
 
 	private PoolSettings map(String name, CacheProperties.Pool pool) {
 		Map<String, NodeConnectionDetails> details = this.connected.of(name, pool);
-		PoolPropertyChecks.checkUrls(name, pool.nodes(), details.keySet());
+		checkUrls(name, pool.nodes(), details.keySet());
 		List<NodeSettings> nodes = new ArrayList<>();
 		pool.nodes().forEach((id, node) -> nodes.add(node(name, id, pool, node, details.get(id))));
 		if (pool.nodes().isEmpty()) {
@@ -72,6 +75,15 @@ final class PoolSettingsMapper {
 				.forEach((id, detail) -> nodes.add(node(name, id, pool, defaults(CacheProperties.Node.class), detail)));
 		}
 		return settings(name, pool, nodes);
+	}
+
+	private static void checkUrls(String pool, Map<String, CacheProperties.Node> nodes, Set<String> connected) {
+		String key = PREFIX + pool + ".nodes";
+		connected.forEach((id) -> PropertyChecks.checkPoolOrNode(key + "." + id, id));
+		PropertyChecks.require(!nodes.isEmpty() || !connected.isEmpty(), key, null,
+				"a map with one node or more, each with its 'url'");
+		nodes.forEach((id, node) -> PropertyChecks.require(StringUtils.hasText(node.url()) || connected.contains(id),
+				key + "." + id + ".url", null, "a URL such as 'redis://localhost:6379' or 'memory:'"));
 	}
 
 	/** The default pool with one node, and with the defaults of all properties. */
@@ -91,9 +103,11 @@ final class PoolSettingsMapper {
 		FailoverSettings failover = StringUtils.hasText(pool.failoverPool())
 				? new FailoverSettings(pool.failoverPool(), pool.failoverTtl()) : null;
 		ValueSettings values = new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove()));
-		return new PoolSettings(name, pool.type(), pool.continuum(), pool.hash(), pool.hashTag(), pool.keyPrefix(),
-				pool.defaultTtl(), pool.timeout(), load(pool.load()), pool.onChange(), pool.migration().rate(),
-				pool.migration().fence(), health(pool.health()), replicas(pool), near, failover, values, nodes);
+		return new PoolSettings(name, PoolSettings.Type.valueOf(pool.type().name()), pool.continuum(), pool.hash(),
+				pool.hashTag(), pool.keyPrefix(), pool.defaultTtl(), pool.timeout(), load(pool.load()),
+				PoolSettings.OnChange.valueOf(pool.onChange().name()), pool.migration().rate(),
+				PoolSettings.MigrationFence.valueOf(pool.migration().fence().name()), health(pool.health()),
+				replicas(pool), near, failover, values, nodes);
 	}
 
 	private static @Nullable Integer bytes(@Nullable DataSize size) {
@@ -112,8 +126,8 @@ final class PoolSettingsMapper {
 	private static ReplicaSettings replicas(CacheProperties.Pool pool) {
 		CacheProperties.Repair repair = pool.repair();
 		double budget = Integer.parseInt(pool.read().hedgeBudget().replace("%", "")) / 100.0;
-		return new ReplicaSettings(pool.write(), budget, pool.read().askOthers(), repair.ttl(), repair.warmUp(),
-				repair.maxMissed(), repair.directory());
+		return new ReplicaSettings(ReplicaSettings.Write.valueOf(pool.write().name()), budget, pool.read().askOthers(),
+				repair.ttl(), repair.warmUp(), repair.maxMissed(), repair.directory());
 	}
 
 	private NodeSettings node(String pool, String id, CacheProperties.Pool settings, CacheProperties.Node node,
@@ -128,8 +142,8 @@ final class PoolSettingsMapper {
 	private NodeSettings configured(String pool, String id, CacheProperties.Node node) {
 		return new NodeSettings(id, String.valueOf(node.url()).trim(), node.weight(), node.label(), node.index(),
 				node.username(), node.password(),
-				ssl(PoolPropertyChecks.PREFIX + pool + ".nodes." + id + ".ssl.bundle", node.ssl().bundle()),
-				node.zone(), node.readFrom().stream().map(String::trim).toList());
+				ssl(PREFIX + pool + ".nodes." + id + ".ssl.bundle", node.ssl().bundle()), node.zone(),
+				node.readFrom().stream().map(String::trim).toList());
 	}
 
 	private static NodeSettings connected(String id, CacheProperties.Node node, NodeConnectionDetails details) {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.autoconfigure.properties.PropertyChecks;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 

@@ -1,6 +1,5 @@
 package dev.sm.autoconfigure;
 
-import dev.sm.autoconfigure.properties.PoolPropertyChecks;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 
 /** Thrown when each instance would have its own memory node instead of a shared node. */
@@ -12,7 +11,7 @@ final class PrivateNodesException extends StartFailureException {
 	}
 
 	static PrivateNodesException configured(String pool, String node) {
-		String key = PoolPropertyChecks.PREFIX + pool;
+		String key = PoolSettingsMapper.PREFIX + pool;
 		return new PrivateNodesException(
 				"The node '" + node + "' of the pool '" + pool
 						+ "' is local to each JVM, but the instances share a coordination store. "
@@ -23,7 +22,7 @@ final class PrivateNodesException extends StartFailureException {
 	}
 
 	static PrivateNodesException unconfigured(String pool) {
-		String key = PoolPropertyChecks.PREFIX + pool;
+		String key = PoolSettingsMapper.PREFIX + pool;
 		return new PrivateNodesException(
 				"The pool '" + pool + "' is not configured, so its values would be local to each JVM. But the "
 						+ "instances share a coordination store. " + "Each instance would see different values.",

@@ -14,7 +14,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.StringUtils;
 
 /** Connection details of etcd from properties. */
-public final class PropertiesEtcdConnectionDetails implements EtcdConnectionDetails {
+final class PropertiesEtcdConnectionDetails implements EtcdConnectionDetails {
 
 	private final CoordinationProperties.Etcd properties;
 

@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.Set;
 
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.storage.redis.ApplicationRedis;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;

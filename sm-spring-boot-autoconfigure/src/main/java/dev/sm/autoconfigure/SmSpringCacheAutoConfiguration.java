@@ -9,7 +9,6 @@ import dev.sm.cache.CacheCodec;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.cache.spring.ShardedCacheManager;
-import dev.sm.internal.operations.metrics.ShardedCacheMeters;
 import io.micrometer.core.instrument.MeterRegistry;
 import tools.jackson.databind.json.JsonMapper;
 

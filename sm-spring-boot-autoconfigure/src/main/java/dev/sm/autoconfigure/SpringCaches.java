@@ -20,7 +20,7 @@ import org.springframework.boot.thread.Threading;
 import org.springframework.core.env.Environment;
 
 /** Factory that creates Spring's cache manager from the properties. */
-public final class SpringCaches {
+final class SpringCaches {
 
 	private static final String POOL = "sm.cache.spring.pool";
 
@@ -30,13 +30,13 @@ public final class SpringCaches {
 
 	private final Environment environment;
 
-	public SpringCaches(CacheProperties properties, ShardedTemplates templates, Environment environment) {
+	SpringCaches(CacheProperties properties, ShardedTemplates templates, Environment environment) {
 		this.properties = properties;
 		this.templates = templates;
 		this.environment = environment;
 	}
 
-	public ShardedCacheManager manager(CacheCodec codec) {
+	ShardedCacheManager manager(CacheCodec codec) {
 		CacheProperties.Spring spring = this.properties.spring();
 		ShardedCacheManager.Builder builder = ShardedCacheManager.builder(this.templates::get, codec)
 			.transactionAware(spring.transactionAware())

@@ -18,7 +18,7 @@ import org.springframework.context.ApplicationContext;
  * Diagnosis of the addresses of an unreachable store, because clients report their last
  * error and not its cause.
  */
-public final class StoreAddresses {
+final class StoreAddresses {
 
 	private static final int TIMEOUT_MILLIS = 1000;
 
@@ -32,7 +32,7 @@ public final class StoreAddresses {
 	 * @param context has the addresses
 	 * @return a sentence for each; empty for stores without a known address
 	 */
-	public static String look(ApplicationContext context) {
+	static String look(ApplicationContext context) {
 		return switch (CoordinationChoice.of(context).type()) {
 			case ETCD -> look(context.getBeanProvider(EtcdConnectionDetails.class)
 				.stream()

@@ -2,12 +2,12 @@ package dev.sm.autoconfigure;
 
 import java.time.Duration;
 
-import dev.sm.autoconfigure.properties.PropertyChecks;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 
 /** Thrown when the coordination store did not respond during startup. */
 @SuppressWarnings("serial")
-public final class StoreNotReachedException extends StartFailureException {
+final class StoreNotReachedException extends StartFailureException {
 
 	/**
 	 * Creates an exception.
@@ -16,7 +16,7 @@ public final class StoreNotReachedException extends StartFailureException {
 	 * @param addresses the diagnosis of the store's addresses, or {@code ""}
 	 * @param cause the failure of the last request
 	 */
-	public StoreNotReachedException(String store, Duration startTimeout, String addresses, Throwable cause) {
+	StoreNotReachedException(String store, Duration startTimeout, String addresses, Throwable cause) {
 		super("The coordination store (" + store + ") was not available within " + PropertyChecks.text(startTimeout)
 				+ ". " + (addresses.isEmpty() ? "" : addresses + " ") + "The last request: " + cause.getMessage(),
 				"Check that the store is running and that the properties below 'sm.coordination' are correct, or set "

@@ -1,7 +1,5 @@
 package dev.sm.autoconfigure;
 
-import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.internal.operations.diagnostics.UnknownPropertiesCheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,14 +8,15 @@ import org.springframework.core.env.Environment;
 
 /**
  * Registrar without beans, which logs a warning for unknown keys below {@code sm}. They
- * do not fail the start, because a newer version may know them.
+ * do not fail the start, because a newer version may know them. A registrar runs before
+ * the properties are bound, so the warning also comes if they are invalid.
  */
-public final class UnknownPropertiesRegistrar implements ImportBeanDefinitionRegistrar {
+final class UnknownPropertiesRegistrar implements ImportBeanDefinitionRegistrar {
 
 	private static final Logger logger = LoggerFactory.getLogger(UnknownPropertiesRegistrar.class);
 
 	UnknownPropertiesRegistrar(Environment environment) {
-		UnknownPropertiesCheck.check(SmProperties.class, environment).forEach(logger::warn);
+		UnknownPropertiesCheck.check(environment).forEach(logger::warn);
 	}
 
 }

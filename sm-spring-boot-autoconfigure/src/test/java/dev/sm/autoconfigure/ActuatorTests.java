@@ -76,8 +76,8 @@ class ActuatorTests {
 	@Test
 	void asksNoRedisThatNobodyConfigured() {
 		ApplicationContextRunner redis = this.runner
-			.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class,
-					DataRedisHealthContributorAutoConfiguration.class))
+			.withConfiguration(AutoConfigurations.of(SmRedisHealthAutoConfiguration.class,
+					DataRedisAutoConfiguration.class, DataRedisHealthContributorAutoConfiguration.class))
 			.withPropertyValues("sm.cache.pools.p.nodes.n1.url=redis://127.0.0.1:1");
 		redis.run((context) -> assertThat(
 				context.getBean("redisHealthContributor", HealthIndicator.class).health().getStatus())

@@ -6,13 +6,14 @@ import java.util.function.Function;
 
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.simulation.TestSettings;
 
 import org.springframework.context.ApplicationContext;
 
 /** Makes a {@link SimulatedCluster}. */
 public final class ClusterBuilder {
 
-	ServiceSettings service = ServiceSettings.of("test", 8);
+	ServiceSettings service = TestSettings.service("test", 8);
 
 	Duration sessionTtl = Duration.ofSeconds(10);
 

@@ -26,6 +26,7 @@ import dev.sm.internal.ownership.state.ServiceAction.Invoke;
 import dev.sm.internal.simulation.SimulatedNetwork;
 import dev.sm.internal.simulation.SimulatedSite;
 import dev.sm.internal.simulation.SimulatedStore;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.internal.simulation.Timeline;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateRepository;
@@ -102,7 +103,7 @@ public final class SimulatedCluster implements AutoCloseable {
 		this.callbacks = builder.callbacks;
 		this.beans = (builder.classes.isEmpty()) ? (id) -> null
 				: (id) -> new ParticipantBeans(id, this, builder.parent, builder.classes);
-		this.wishes = new ShardingRuntime(new SimulatedCoordination(store), OwnershipSettings.of("/sm", "person"),
+		this.wishes = new ShardingRuntime(new SimulatedCoordination(store), TestSettings.participant("/sm", "person"),
 				List.of(this.settings), Runnable::run);
 		this.wishes.register(this.settings.service(), new NamedShards());
 		if (builder.classes.stream().anyMatch(ShardHandlers::namesShards)) {
@@ -156,7 +157,7 @@ public final class SimulatedCluster implements AutoCloseable {
 		if (this.all.stream().anyMatch((other) -> other.id().equals(id) && other.running())) {
 			throw new IllegalArgumentException("participant '" + id + "' runs already");
 		}
-		OwnershipSettings defaults = OwnershipSettings.of("/sm", id);
+		OwnershipSettings defaults = TestSettings.participant("/sm", id);
 		OwnershipSettings settings = new OwnershipSettings("/sm", id, null, zone, weight, null, Set.of(tags), true,
 				this.sessionTtl, defaults.requestTimeout());
 		note(id, "starts");

@@ -8,8 +8,8 @@ import java.util.Set;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ShardManagerException;
@@ -36,7 +36,7 @@ class SimulatedClusterTests {
 
 	private SimulatedCluster cluster(long seed, Duration grace) {
 		return SimulatedCluster.builder()
-			.service(new ServiceSettings("test", 6, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2),
+			.service(TestSettings.service("test", 6, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2),
 					DropTimeoutPolicy.FENCE, null, 0.1, grace, true))
 			.sessionTtl(Duration.ofSeconds(4))
 			.seed(seed)

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -69,7 +70,7 @@ final class SmTestExtension implements BeforeEachCallback, AfterEachCallback, Pa
 			annotation = AnnotatedElementUtils.findMergedAnnotation(outer, SmTest.class);
 		}
 		int shards = Stream.of(annotation.value()).anyMatch(ShardHandlers::namesShards) ? 0 : annotation.shards();
-		ServiceSettings service = new ServiceSettings(annotation.service(), shards, OwnershipMode.EXCLUSIVE,
+		ServiceSettings service = TestSettings.service(annotation.service(), shards, OwnershipMode.EXCLUSIVE,
 				duration(annotation.handlerTimeout()), DropTimeoutPolicy.FENCE, null, 0.1,
 				duration(annotation.recoveryGrace()), true);
 		SimulatedCluster cluster = SimulatedCluster.builder()

@@ -16,7 +16,7 @@ import org.springframework.test.context.MergedContextConfiguration;
  * its own {@code sm.coordination.prefix}, unless the test sets one. The framework keeps
  * contexts open for further tests. With the same prefix, they would share their shards.
  */
-public final class TestContextIsolation implements ContextCustomizerFactory {
+final class TestContextIsolation implements ContextCustomizerFactory {
 
 	@Override
 	public ContextCustomizer createContextCustomizer(Class<?> testClass,

@@ -16,24 +16,16 @@ import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.data.redis.health.DataRedisHealthIndicator;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 
 /**
  * Auto-configuration of the health indicators for coordination, ownership and pools.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
-@AutoConfiguration(after = SmAutoConfiguration.class,
-		afterName = "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
-		beforeName = {
-				"org.springframework.boot.data.redis.autoconfigure.health.DataRedisHealthContributorAutoConfiguration",
-				"org.springframework.boot.data.redis.autoconfigure.health.DataRedisReactiveHealthContributorAutoConfiguration" })
+@AutoConfiguration(after = SmAutoConfiguration.class)
 @ConditionalOnClass({ HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class })
 @ConditionalOnBean(SmProperties.class)
 public final class SmHealthAutoConfiguration {
@@ -50,27 +42,6 @@ public final class SmHealthAutoConfiguration {
 	@ConditionalOnMissingBean(name = "smCacheHealthIndicator")
 	SmCacheHealthIndicator smCacheHealthIndicator(ConfigurableListableBeanFactory beans) {
 		return new SmCacheHealthIndicator(() -> CreatedBeans.of(beans, ShardedTemplates.class).stream().findFirst());
-	}
-
-	/**
-	 * Configuration that replaces Boot's check of a Redis on localhost if the application
-	 * has only Redis nodes.
-	 */
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(DataRedisHealthIndicator.class)
-	@Conditional(OnRedisNodesOnlyCondition.class)
-	static class NoOtherRedis {
-
-		@Bean
-		@ConditionalOnEnabledHealthIndicator("redis")
-		@ConditionalOnMissingBean(name = { "redisHealthIndicator", "redisHealthContributor" })
-		HealthIndicator redisHealthContributor() {
-			return () -> Health.unknown()
-				.withDetail("reason",
-						"nothing below 'spring.data.redis' is configured; for the nodes of pools see smCache")
-				.build();
-		}
-
 	}
 
 }

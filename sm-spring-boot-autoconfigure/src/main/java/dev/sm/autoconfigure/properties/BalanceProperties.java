@@ -2,6 +2,7 @@ package dev.sm.autoconfigure.properties;
 
 import java.time.Duration;
 
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -28,5 +29,15 @@ public record BalanceProperties(@Nullable Integer maxMovesInFlight, @DefaultValu
 		@DefaultValue("0s") Duration recoveryGrace, @DefaultValue("true") boolean zoneSpread,
 		@DefaultValue("2m") Duration loadHalfLife, @DefaultValue("5m") Duration loadMaxAge,
 		@DefaultValue("5m") Duration coolDown) {
+
+	public BalanceProperties {
+		PropertyChecks.positive("sm.balance.max-moves-in-flight", maxMovesInFlight);
+		PropertyChecks.require(tolerance >= 0 && tolerance <= 1, "sm.balance.tolerance", tolerance,
+				"between 0 and 1, where 0.1 is 10 percent");
+		PropertyChecks.notNegative("sm.balance.recovery-grace", recoveryGrace);
+		PropertyChecks.notNegative("sm.balance.load-half-life", loadHalfLife);
+		PropertyChecks.positive("sm.balance.load-max-age", loadMaxAge);
+		PropertyChecks.notNegative("sm.balance.cool-down", coolDown);
+	}
 
 }

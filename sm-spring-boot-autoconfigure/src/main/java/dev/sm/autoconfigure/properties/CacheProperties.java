@@ -5,10 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.MigrationFence;
 import dev.sm.internal.cache.PoolSettings.OnChange;
-import dev.sm.internal.cache.ReplicaSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -26,6 +24,10 @@ import org.springframework.util.unit.DataSize;
  */
 public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultValue Spring spring,
 		@DefaultValue Map<String, Cache> caches, @DefaultValue Jdbc jdbc) {
+
+	public CacheProperties {
+		PoolPropertyChecks.check(pools, spring, caches, jdbc);
+	}
 
 	/**
 	 * Settings of database nodes.
@@ -133,14 +135,14 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * @param migration Limits of migrations.
 	 * @param load Loading of missing values with getOrLoad.
 	 */
-	public record Pool(@DefaultValue("sharded") PoolSettings.Type type, @DefaultValue("weighted") String continuum,
+	public record Pool(@DefaultValue("sharded") PoolType type, @DefaultValue("weighted") String continuum,
 			@Nullable String hash, @Nullable String hashTag, @DefaultValue("") String keyPrefix,
 			@Nullable Duration defaultTtl, @DefaultValue("2s") Duration timeout,
 			@DefaultValue("keep") OnChange onChange, @DefaultValue Map<String, Node> nodes,
-			@DefaultValue("false") boolean allowPrivateNodes, @DefaultValue("all") ReplicaSettings.Write write,
-			@DefaultValue Read read, @DefaultValue Repair repair, @Nullable String failoverPool,
-			@DefaultValue("10s") Duration failoverTtl, @DefaultValue Values values, @DefaultValue NearCache nearCache,
-			@DefaultValue Health health, @DefaultValue Migration migration, @DefaultValue Load load) {
+			@DefaultValue("false") boolean allowPrivateNodes, @DefaultValue("all") Write write, @DefaultValue Read read,
+			@DefaultValue Repair repair, @Nullable String failoverPool, @DefaultValue("10s") Duration failoverTtl,
+			@DefaultValue Values values, @DefaultValue NearCache nearCache, @DefaultValue Health health,
+			@DefaultValue Migration migration, @DefaultValue Load load) {
 
 	}
 
@@ -269,6 +271,59 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 */
 	public record Load(@DefaultValue("10s") Duration deadline, @DefaultValue("0s") Duration staleTtl,
 			@DefaultValue("0") double earlyRefresh, @Nullable Duration negativeTtl) {
+
+	}
+
+	/** Type of a pool. */
+	public enum PoolType {
+
+		/** Each key is stored on one node. */
+		SHARDED,
+
+		/** Each key is stored on every node. */
+		REPLICATED
+
+	}
+
+	/** Action at startup if the stored weights differ from the configured ones. */
+	public enum OnChange {
+
+		/** Use the stored weights and warn. */
+		KEEP,
+
+		/** Migrate to the configured weights. */
+		MIGRATE,
+
+		/** Fail startup. */
+		FAIL
+
+	}
+
+	/** Nodes of a replicated pool that must acknowledge a write. */
+	public enum Write {
+
+		/** All nodes. */
+		ALL,
+
+		/** More than half of the nodes. */
+		MAJORITY,
+
+		/** One node; the others receive the write at the same time. */
+		ASYNC
+
+	}
+
+	/** Protection against late commands of an earlier phase of a migration. */
+	public enum MigrationFence {
+
+		/**
+		 * The server closes the connections of instances that have not confirmed the new
+		 * phase.
+		 */
+		CONNECTION,
+
+		/** Every command is a script that compares the id of the migration. */
+		SCRIPT
 
 	}
 

@@ -3,6 +3,9 @@ package dev.sm.autoconfigure.properties;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.coordination.Keys;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -23,6 +26,32 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record CoordinationProperties(@Nullable CoordinationType type, @DefaultValue("/sm") String prefix,
 		@DefaultValue("10s") Duration sessionTtl, @DefaultValue("60s") Duration startTimeout, @DefaultValue Jdbc jdbc,
 		@DefaultValue Etcd etcd, @DefaultValue Raft raft) {
+
+	private static final Duration MIN_SESSION_TTL = Duration.ofSeconds(1);
+
+	private static final Duration MAX_SESSION_TTL = Duration.ofMinutes(10);
+
+	public CoordinationProperties {
+		try {
+			Keys.check(prefix);
+		}
+		catch (IllegalArgumentException ex) {
+			throw InvalidPropertyException.of("sm.coordination.prefix", prefix,
+					"a path such as '/sm': with a leading slash, without an empty segment, '.' or '..'");
+		}
+		if (sessionTtl.compareTo(MIN_SESSION_TTL) < 0 || sessionTtl.compareTo(MAX_SESSION_TTL) > 0) {
+			throw new InvalidPropertyException("sm.coordination.session-ttl",
+					"'sm.coordination.session-ttl' must be between " + PropertyChecks.text(MIN_SESSION_TTL) + " and "
+							+ PropertyChecks.text(MAX_SESSION_TTL) + " (was '" + PropertyChecks.text(sessionTtl)
+							+ "'). Instances renew their session every quarter of this time, here every "
+							+ PropertyChecks.text(sessionTtl.dividedBy(4))
+							+ ". With a shorter time, a single late renewal ends the session. "
+							+ "With a longer time, the shards of a crashed instance have no owner for as long.",
+					"Set 'sm.coordination.session-ttl' to a value between " + PropertyChecks.text(MIN_SESSION_TTL)
+							+ " and " + PropertyChecks.text(MAX_SESSION_TTL) + "; 10s is the default.");
+		}
+		PropertyChecks.positive("sm.coordination.start-timeout", startTimeout);
+	}
 
 	/**
 	 * Coordination through a relational database.

@@ -1,11 +1,18 @@
 package dev.sm.autoconfigure.properties;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
 
 /**
  * This instance as a participant that can own shards.
@@ -29,5 +36,61 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record ParticipantProperties(@DefaultValue("true") boolean enabled, @Nullable String id,
 		@Nullable String address, @DefaultValue("") String zone, @DefaultValue("1") double weight,
 		@Nullable Integer maxShards, @DefaultValue Set<String> tags, @DefaultValue("0s") Duration stopDelay) {
+
+	private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[\\p{L}\\p{N}._\\-:@+=]{1,200}");
+
+	private static final Pattern HOST = Pattern.compile("([\\p{Alnum}.\\-]+|\\[[\\p{XDigit}:]+])(:\\d{1,5})?");
+
+	public ParticipantProperties {
+		if (StringUtils.hasLength(id)) {
+			checkName("sm.participant.id", id);
+		}
+		if (StringUtils.hasLength(address)) {
+			checkAddress(address);
+		}
+		if (!zone.isEmpty()) {
+			checkName("sm.participant.zone", zone);
+		}
+		PropertyChecks.between("sm.participant.weight", weight, 0, 1_000_000);
+		PropertyChecks.require(maxShards == null || maxShards >= 0, "sm.participant.max-shards", maxShards,
+				"0 or more");
+		tags.forEach((tag) -> checkName("sm.participant.tags", tag));
+		PropertyChecks.notNegative("sm.participant.stop-delay", stopDelay);
+	}
+
+	private static void checkName(String key, String name) {
+		PropertyChecks.require(NAME.matcher(name).matches(), key, name,
+				"1 to 200 letters, digits or characters of '._-:@+='");
+	}
+
+	private static void checkAddress(String address) {
+		boolean valid = address.contains("://") ? isUri(address) : isHost(address);
+		if (!valid) {
+			throw new InvalidPropertyException("sm.participant.address",
+					"'sm.participant.address' must be a URI such as 'http://10.0.0.1:8080', a host, or a host and port, "
+							+ "without user and password.",
+					"Change 'sm.participant.address', or remove it to use the address of the web server.");
+		}
+	}
+
+	private static boolean isHost(String address) {
+		Matcher host = HOST.matcher(address);
+		return host.matches() && (host.group(2) == null || isPort(Integer.parseInt(host.group(2).substring(1))));
+	}
+
+	private static boolean isPort(int port) {
+		return port >= 1 && port <= 65_535;
+	}
+
+	private static boolean isUri(String address) {
+		try {
+			URI uri = new URI(address);
+			return uri.getHost() != null && uri.getRawUserInfo() == null
+					&& (uri.getPort() == -1 || isPort(uri.getPort()));
+		}
+		catch (URISyntaxException ex) {
+			return false;
+		}
+	}
 
 }

@@ -7,43 +7,35 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 import dev.sm.internal.cache.NodeSettings;
-import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.PoolSettings.MigrationFence;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /** Checks of the properties of pools: their ranges, and what cannot work together. */
-public final class PoolPropertyChecks {
+final class PoolPropertyChecks {
 
-	public static final String PREFIX = "sm.cache.pools.";
+	private static final String PREFIX = "sm.cache.pools.";
 
 	private static final Pattern PERCENT = Pattern.compile("(100|\\d{1,2})%");
 
 	private static final Pattern HASH_TAG = Pattern.compile("(\\p{Graph}{2})?");
-
-	/**
-	 * Names become parts of store keys, of stored documents and of requests to the
-	 * endpoint.
-	 */
-	private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[^/=,\\p{Cntrl}]{1,200}");
 
 	private static final Duration MIN_STALENESS = Duration.ofMillis(10);
 
 	private PoolPropertyChecks() {
 	}
 
-	public static void check(CacheProperties cache) {
-		int connections = cache.jdbc().connections();
-		PropertyChecks.require(connections >= 1 && connections <= 1000, "sm.cache.jdbc.connections", connections,
-				"between 1 and 1000");
-		PropertyChecks.positive("sm.cache.jdbc.sweep-interval", cache.jdbc().sweepInterval());
-		cache.pools().forEach(PoolPropertyChecks::checkPool);
-		cache.pools().forEach((name, pool) -> checkFailover(name, pool, cache.pools()));
-		PropertyChecks.positive("sm.cache.spring.ttl", cache.spring().ttl());
-		cache.caches().forEach((name, settings) -> {
+	static void check(Map<String, CacheProperties.Pool> pools, CacheProperties.Spring spring,
+			Map<String, CacheProperties.Cache> caches, CacheProperties.Jdbc jdbc) {
+		PropertyChecks.between("sm.cache.jdbc.connections", jdbc.connections(), 1, 1000);
+		PropertyChecks.positive("sm.cache.jdbc.sweep-interval", jdbc.sweepInterval());
+		pools.forEach(PoolPropertyChecks::checkPool);
+		pools.forEach((name, pool) -> checkFailover(name, pool, pools));
+		PropertyChecks.positive("sm.cache.spring.ttl", spring.ttl());
+		caches.forEach((name, settings) -> {
 			String key = "sm.cache.caches." + name;
 			PropertyChecks.require(!name.isBlank() && name.length() <= 200 && !name.contains("::"), key, name,
 					"the name of a cache: 1 to 200 characters without '::'");
@@ -52,7 +44,7 @@ public final class PoolPropertyChecks {
 	}
 
 	private static void checkPool(String name, CacheProperties.Pool pool) {
-		checkName(PREFIX + name, name);
+		PropertyChecks.checkPoolOrNode(PREFIX + name, name);
 		String prefix = PREFIX + name + ".";
 		PropertyChecks.require(!pool.continuum().isBlank(), prefix + "continuum", pool.continuum(),
 				"the name of an algorithm, such as 'weighted'");
@@ -96,25 +88,21 @@ public final class PoolPropertyChecks {
 		requireConnectionFence(prefix, pool, "failover-pool");
 		CacheProperties.Pool target = all.get(pool.failoverPool());
 		PropertyChecks.require(
-				target != null && target.type() == PoolSettings.Type.SHARDED
+				target != null && target.type() == CacheProperties.PoolType.SHARDED
 						&& !StringUtils.hasText(target.failoverPool()),
 				prefix + "failover-pool", pool.failoverPool(),
 				"the name of another sharded pool that has no failover pool of its own");
 	}
 
 	private static void requireSharded(String prefix, CacheProperties.Pool pool, String feature) {
-		PropertyChecks.require(pool.type() == PoolSettings.Type.SHARDED, prefix + "type", "replicated",
+		PropertyChecks.require(pool.type() == CacheProperties.PoolType.SHARDED, prefix + "type", "replicated",
 				"'sharded' with '" + feature + "'");
 	}
 
 	private static void requireConnectionFence(String prefix, CacheProperties.Pool pool, String feature) {
-		PropertyChecks.require(pool.migration().fence() == MigrationFence.CONNECTION, prefix + "migration.fence",
-				"script", "'connection' with '" + feature + "', which does not support scripts");
-	}
-
-	private static void checkName(String key, String name) {
-		PropertyChecks.require(!name.isBlank() && NAME.matcher(name).matches(), key, name,
-				"named with 1 to 200 characters, none of them '/', '=', ',' or a control character");
+		PropertyChecks.require(pool.migration().fence() == CacheProperties.MigrationFence.CONNECTION,
+				prefix + "migration.fence", "script",
+				"'connection' with '" + feature + "', which does not support scripts");
 	}
 
 	private static void checkSize(String key, @Nullable DataSize size, int least) {
@@ -124,9 +112,8 @@ public final class PoolPropertyChecks {
 
 	private static void checkLoad(String prefix, CacheProperties.Load load) {
 		PropertyChecks.positive(prefix + "deadline", load.deadline());
-		PropertyChecks.require(!load.staleTtl().isNegative(), prefix + "stale-ttl", load.staleTtl(), "0s or more");
-		PropertyChecks.require(load.earlyRefresh() >= 0 && load.earlyRefresh() <= 100, prefix + "early-refresh",
-				load.earlyRefresh(), "between 0 and 100");
+		PropertyChecks.notNegative(prefix + "stale-ttl", load.staleTtl());
+		PropertyChecks.between(prefix + "early-refresh", load.earlyRefresh(), 0, 100);
 		PropertyChecks.positive(prefix + "negative-ttl", load.negativeTtl());
 	}
 
@@ -141,29 +128,14 @@ public final class PoolPropertyChecks {
 
 	private static void checkRepair(String prefix, CacheProperties.Repair repair) {
 		PropertyChecks.positive(prefix + "ttl", repair.ttl());
-		PropertyChecks.require(!repair.warmUp().isNegative(), prefix + "warm-up", repair.warmUp(), "0s or more");
+		PropertyChecks.notNegative(prefix + "warm-up", repair.warmUp());
 		PropertyChecks.positive(prefix + "max-missed", repair.maxMissed());
-	}
-
-	/**
-	 * Checks that each node has an address.
-	 * @param pool the pool's name
-	 * @param nodes its nodes
-	 * @param connected the ids of nodes that have connection details
-	 */
-	public static void checkUrls(String pool, Map<String, CacheProperties.Node> nodes, Set<String> connected) {
-		String key = PREFIX + pool + ".nodes";
-		connected.forEach((id) -> checkName(key + "." + id, id));
-		PropertyChecks.require(!nodes.isEmpty() || !connected.isEmpty(), key, null,
-				"a map with one node or more, each with its 'url'");
-		nodes.forEach((id, node) -> PropertyChecks.require(StringUtils.hasText(node.url()) || connected.contains(id),
-				key + "." + id + ".url", null, "a URL such as 'redis://localhost:6379' or 'memory:'"));
 	}
 
 	private static void checkNodes(String key, Map<String, CacheProperties.Node> nodes) {
 		Set<String> labels = new HashSet<>();
 		nodes.forEach((id, node) -> {
-			checkName(key + "." + id, id);
+			PropertyChecks.checkPoolOrNode(key + "." + id, id);
 			checkNode(key + "." + id + ".", node);
 			String label = (node.label() != null) ? node.label() : id;
 			PropertyChecks.require(labels.add(label), key + "." + id + ".label", label, "unique in its pool");
@@ -177,8 +149,7 @@ public final class PoolPropertyChecks {
 	}
 
 	private static void checkNode(String prefix, CacheProperties.Node node) {
-		PropertyChecks.require(node.weight() >= 0 && node.weight() <= NodeSettings.MAX_WEIGHT, prefix + "weight",
-				node.weight(), "between 0 and " + NodeSettings.MAX_WEIGHT);
+		PropertyChecks.between(prefix + "weight", node.weight(), 0, NodeSettings.MAX_WEIGHT);
 		Integer index = node.index();
 		PropertyChecks.require(index == null || index >= 0, prefix + "index", index, "0 or more");
 	}

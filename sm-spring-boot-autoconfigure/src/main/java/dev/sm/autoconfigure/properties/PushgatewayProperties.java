@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -34,7 +35,7 @@ public record PushgatewayProperties(@DefaultValue("false") boolean enabled, @Def
 		@DefaultValue("10s") Duration timeout, @DefaultValue("1s") Duration probeInterval,
 		@DefaultValue("3s") Duration stabilizationWindow) {
 
-	static final String PREFIX = "sm.pushgateway.";
+	private static final String PREFIX = "sm.pushgateway.";
 
 	private static final Pattern GATEWAY = Pattern.compile("([\\p{Alnum}.\\-]+|\\[[\\p{XDigit}:]+]):\\d{1,5}");
 

@@ -3,6 +3,9 @@ package dev.sm.autoconfigure.properties;
 import java.time.Duration;
 import java.util.Map;
 
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.routing.key.RequestKey;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -14,6 +17,49 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param forward Forwarding of requests to the owner of their shard.
  */
 public record RoutingProperties(@DefaultValue Map<String, Service> services, @DefaultValue Forward forward) {
+
+	public RoutingProperties {
+		services.forEach((name, service) -> checkRouted("sm.routing.services." + name + ".", service));
+		checkForward("sm.routing.forward.", forward);
+	}
+
+	private static void checkRouted(String prefix, Service service) {
+		checkKey(prefix + "key", service.key());
+		PropertyChecks.notNegative(prefix + "keep-instances", service.keepInstances());
+		Double maxLoad = service.maxLoad();
+		PropertyChecks.require(maxLoad == null || (maxLoad > 1 && maxLoad <= 1000), prefix + "max-load", maxLoad,
+				"more than 1 and at most 1000");
+		PropertyChecks.between(prefix + "retries", service.retries(), 0, 10);
+	}
+
+	private static void checkForward(String prefix, Forward forward) {
+		PropertyChecks.notNegative(prefix + "owner-wait", forward.ownerWait());
+		PropertyChecks.positive(prefix + "timeout", forward.timeout());
+		PropertyChecks.positive(prefix + "connect-timeout", forward.connectTimeout());
+		PropertyChecks.notNegative(prefix + "drain-timeout", forward.drainTimeout());
+		PropertyChecks.notNegative(prefix + "shutdown-grace-period", forward.shutdownGracePeriod());
+		PropertyChecks.between(prefix + "max-hops", forward.maxHops(), 1, 10);
+		forward.routes().forEach((name, route) -> checkRoute(prefix + "routes." + name + ".", route));
+	}
+
+	private static void checkRoute(String prefix, Route route) {
+		String path = route.path();
+		PropertyChecks.require(path != null && path.startsWith("/"), prefix + "path", path,
+				"a pattern such as '/carts/{id}'");
+		PropertyChecks.require(route.key() != null, prefix + "key", null,
+				"the source of the key, such as 'path:id' or 'header:X-Tenant'");
+		checkKey(prefix + "key", String.valueOf(route.key()));
+	}
+
+	private static void checkKey(String key, String value) {
+		try {
+			RequestKey.parse(value);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidPropertyException(key, "'" + key + "' is not a valid key source: " + ex.getMessage() + ".",
+					"Change '" + key + "' to one of these forms.");
+		}
+	}
 
 	/**
 	 * Forwarding of requests to the owner of their shard.

@@ -3,7 +3,11 @@ package dev.sm.autoconfigure.properties;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,16 @@ public record ShardsProperties(@DefaultValue("64") int count, @DefaultValue("exc
 		@Nullable String stateStore, @DefaultValue("0s") Duration snapshotInterval,
 		@DefaultValue Map<String, Service> services, @Nullable Program program) {
 
+	public ShardsProperties {
+		new Service(count, ownership, handlerTimeout, onDropTimeout, refreshInterval, maxRemoval, program)
+			.check("sm.shards");
+		PropertyChecks.notNegative("sm.shards.snapshot-interval", snapshotInterval);
+		services.forEach((name, service) -> {
+			PropertyChecks.checkService("sm.shards.services." + name, name);
+			service.check("sm.shards.services." + name);
+		});
+	}
+
 	/**
 	 * Further service. The application's own settings are the defaults.
 	 *
@@ -61,12 +75,15 @@ public record ShardsProperties(@DefaultValue("64") int count, @DefaultValue("exc
 			@Nullable DropTimeoutPolicy onDropTimeout, @Nullable Duration refreshInterval, @Nullable Double maxRemoval,
 			@Nullable Program program) {
 
-		/** A service that uses all settings of the application's own service. */
-		public static final Service NONE = new Service(null, null, null, null, null, null, null);
-
-		public Service withCount(int count) {
-			return new Service(count, this.ownership, this.handlerTimeout, this.onDropTimeout, this.refreshInterval,
-					this.maxRemoval, this.program);
+		private void check(String prefix) {
+			PropertyChecks.between(prefix + ".count", this.count, 0, ServiceSettings.MAX_COUNT);
+			PropertyChecks.positive(prefix + ".handler-timeout", this.handlerTimeout);
+			PropertyChecks.positive(prefix + ".refresh-interval", this.refreshInterval);
+			PropertyChecks.require(this.maxRemoval == null || (this.maxRemoval >= 0 && this.maxRemoval <= 1),
+					prefix + ".max-removal", this.maxRemoval, "between 0 and 1, where 0.5 is half of the shards");
+			if (this.program != null) {
+				this.program.check(prefix + ".program");
+			}
 		}
 
 	}
@@ -78,7 +95,24 @@ public record ShardsProperties(@DefaultValue("64") int count, @DefaultValue("exc
 	 * 'http://127.0.0.1:9000'.
 	 * @param remote Whether the process may run on another host.
 	 */
-	record Program(@Nullable URI url, @DefaultValue("false") boolean remote) {
+	public record Program(@Nullable URI url, @DefaultValue("false") boolean remote) {
+
+		private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[(0*:)+0*1]");
+
+		private void check(String prefix) {
+			URI url = this.url;
+			boolean valid = url != null && url.getHost() != null && url.getRawUserInfo() == null
+					&& ("http".equals(url.getScheme()) || "https".equals(url.getScheme()));
+			PropertyChecks.require(valid, prefix + ".url", (url != null) ? url.getHost() : null,
+					"a URL such as 'http://127.0.0.1:9000'");
+			if (url != null && !this.remote && !LOOPBACK.matcher(url.getHost()).matches()) {
+				throw new InvalidPropertyException(prefix + ".url", "'" + prefix + ".url' names the host '"
+						+ url.getHost()
+						+ "', which is another host. If this instance crashes, the process there keeps its shards.",
+						"Run the process on this host, or set '" + prefix
+								+ ".remote' to true if the process sends the epoch with its writes.");
+			}
+		}
 
 	}
 

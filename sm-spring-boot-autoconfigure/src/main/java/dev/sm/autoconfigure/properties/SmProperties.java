@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure.properties;
 
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -9,7 +10,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Configuration of sm. Immutable; checked as a whole when it is bound.
+ * Configuration of sm. Immutable; checked when it is bound.
  *
  * @param enabled Whether sm is active. If not, it registers no beans.
  * @param service Name of the service whose shards this application owns. The
@@ -38,9 +39,9 @@ public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable Stri
 
 	public SmProperties {
 
-		PropertyChecks.check(service, coordination, participant, shards, balance);
-		PoolPropertyChecks.check(cache);
-		RoutingPropertyChecks.check(routing);
+		if (StringUtils.hasLength(service)) {
+			PropertyChecks.checkService("sm.service", service);
+		}
 	}
 
 	/**

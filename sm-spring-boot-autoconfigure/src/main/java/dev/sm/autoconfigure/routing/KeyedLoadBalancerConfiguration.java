@@ -20,7 +20,7 @@ import org.springframework.core.env.Environment;
  */
 @Configuration(proxyBeanMethods = false)
 @Conditional(OnKeyedServiceCondition.class)
-public class KeyedLoadBalancerConfiguration {
+class KeyedLoadBalancerConfiguration {
 
 	@Bean
 	InFlightRequests inFlight() {

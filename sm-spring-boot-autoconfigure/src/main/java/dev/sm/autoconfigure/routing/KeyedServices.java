@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import dev.sm.autoconfigure.properties.RoutingPropertyChecks;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.continuum.ContinuumAlgorithms;
@@ -19,15 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Settings of the discovered services that are routed to by key, created from the
  * properties.
  */
-public final class KeyedServices {
+final class KeyedServices {
 
 	private final Map<String, KeyedService> services = new TreeMap<>();
 
-	public KeyedServices(SmProperties properties, List<KeyCanonicalizer> canonicalizers,
-			List<ContinuumAlgorithm> algorithms) {
+	KeyedServices(SmProperties properties, List<KeyCanonicalizer> canonicalizers, List<ContinuumAlgorithm> algorithms) {
 		ContinuumAlgorithms known = new ContinuumAlgorithms(algorithms);
 		properties.routing().services().forEach((name, service) -> {
-			String prefix = RoutingPropertyChecks.SERVICES + name + ".";
+			String prefix = "sm.routing.services." + name + ".";
 			if (!known.names().contains(service.continuum())) {
 				throw InvalidPropertyException.of(prefix + "continuum", service.continuum(), "one of " + known.names());
 			}
@@ -61,7 +59,7 @@ public final class KeyedServices {
 		return (found != null) ? canonicalizer.canonical(found) : null;
 	}
 
-	public Map<String, KeyedService> byName() {
+	Map<String, KeyedService> byName() {
 		return this.services;
 	}
 

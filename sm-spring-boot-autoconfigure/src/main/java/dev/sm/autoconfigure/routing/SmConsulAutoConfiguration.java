@@ -8,9 +8,9 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.coordination.consul.ConsulToken;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.routing.consul.ConsulHealth;
 import dev.sm.internal.routing.consul.ConsulMetadata;
 import dev.sm.internal.routing.consul.ConsulServiceWatch;
+import dev.sm.internal.routing.loadbalancer.ConsulHealth;
 import dev.sm.internal.routing.loadbalancer.InstanceHealth;
 import dev.sm.internal.services.pushgateway.GatewayRegistration;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import dev.sm.internal.cache.PoolSettings.OnChange;
+import dev.sm.autoconfigure.properties.CacheProperties.OnChange;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
@@ -119,10 +119,12 @@ class SmPropertiesTests {
 			"sm.shards.handler-timeout | 0s", "sm.shards.services.other.count | -1",
 			"sm.shards.services.other.handler-timeout | 0s", "sm.shards.refresh-interval | 0s",
 			"sm.shards.max-removal | 1.5", "sm.shards.services.other.max-removal | -0.1",
-			"sm.balance.max-moves-in-flight | 0", "sm.balance.tolerance | 11", "sm.balance.recovery-grace | -1s",
-			"sm.balance.load-half-life | -1s", "sm.balance.load-max-age | 0s", "sm.balance.cool-down | -1s",
-			"sm.cache.pools.p.continuum | ''", "sm.cache.pools.p.hash-tag | {", "sm.cache.pools.p.default-ttl | 0s",
-			"sm.cache.pools.p.timeout | 0s", "sm.cache.pools.p.load.deadline | 0s",
+			"sm.balance.max-moves-in-flight | 0", "sm.balance.tolerance | 1.1", "sm.balance.tolerance | -1",
+			"sm.balance.tolerance | NaN", "sm.participant.weight | NaN", "sm.participant.weight | 1000001",
+			"sm.participant.id | ..", "sm.participant.id | a/b", "sm.service | ..", "sm.shards.snapshot-interval | -1s",
+			"sm.balance.recovery-grace | -1s", "sm.balance.load-half-life | -1s", "sm.balance.load-max-age | 0s",
+			"sm.balance.cool-down | -1s", "sm.cache.pools.p.continuum | ''", "sm.cache.pools.p.hash-tag | {",
+			"sm.cache.pools.p.default-ttl | 0s", "sm.cache.pools.p.timeout | 0s", "sm.cache.pools.p.load.deadline | 0s",
 			"sm.cache.pools.p.near-cache.max-entries | 0", "sm.cache.pools.p.near-cache.max-staleness | 9ms",
 			"sm.cache.pools.p.migration.rate | 0", "sm.cache.pools.p.read.hedge-budget | 5",
 			"sm.cache.pools.p.nodes.n1.weight | 1000001", "sm.cache.pools.p.nodes.n1.index | -1",

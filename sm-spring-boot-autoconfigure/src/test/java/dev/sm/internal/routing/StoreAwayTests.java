@@ -8,9 +8,9 @@ import java.util.Map;
 import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
 import org.awaitility.Awaitility;
@@ -27,7 +27,7 @@ class StoreAwayTests {
 		SwitchableStore store = new SwitchableStore(LocalCoordinationStore.shared("away-" + System.nanoTime()));
 		OwnershipSettings settings = new OwnershipSettings("/sm", "p1", URI.create("http://p1:8080"), "", 1, null,
 				java.util.Set.of(), true, Duration.ofMillis(500), Duration.ofSeconds(1));
-		try (ShardingRuntime runtime = new ShardingRuntime(store, settings, List.of(ServiceSettings.of("orders", 4)),
+		try (ShardingRuntime runtime = new ShardingRuntime(store, settings, List.of(TestSettings.service("orders", 4)),
 				Runnable::run)) {
 			runtime.register("orders", ShardCallback.NONE);
 			runtime.start();

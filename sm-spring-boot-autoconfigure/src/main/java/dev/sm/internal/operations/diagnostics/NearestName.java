@@ -30,7 +30,7 @@ public final class NearestName {
 	 * @param known the valid keys
 	 * @return the most similar one
 	 */
-	static Optional<String> ofKey(List<String> key, Collection<List<String>> known) {
+	public static Optional<String> ofKey(List<String> key, Collection<List<String>> known) {
 		return known.stream()
 			.min(Comparator.<List<String>>comparingInt((candidate) -> distance(key, candidate))
 				.thenComparing((candidate) -> String.join(".", candidate)))

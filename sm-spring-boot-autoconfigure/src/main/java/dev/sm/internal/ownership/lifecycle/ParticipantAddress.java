@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -77,9 +77,18 @@ public final class ParticipantAddress {
 	}
 
 	private static Optional<String> serverHost(Environment environment) {
-		return Optional.ofNullable(Binder.get(environment).bind("server.address", InetAddress.class).orElse(null))
-			.filter((address) -> !address.isAnyLocalAddress())
-			.map(ParticipantAddress::text);
+		String host = environment.getProperty("server.address");
+		if (!StringUtils.hasText(host)) {
+			return Optional.empty();
+		}
+		try {
+			InetAddress address = InetAddress.getByName(host.trim());
+			return address.isAnyLocalAddress() ? Optional.empty() : Optional.of(text(address));
+		}
+		catch (UnknownHostException ex) {
+			throw new IllegalStateException("'server.address' must be an address of this host (was '" + host + "')",
+					ex);
+		}
 	}
 
 	/** The first address at which others may reach this host. */

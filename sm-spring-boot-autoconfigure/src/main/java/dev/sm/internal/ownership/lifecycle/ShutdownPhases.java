@@ -2,7 +2,7 @@ package dev.sm.internal.ownership.lifecycle;
 
 import java.time.Duration;
 
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 
@@ -28,9 +28,8 @@ public final class ShutdownPhases {
 
 	/** How long Spring waits for the beans of one phase to stop. */
 	public static Duration timeout(Environment environment) {
-		return Binder.get(environment)
-			.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
-			.orElse(Duration.ofSeconds(30));
+		return DurationStyle
+			.detectAndParse(environment.getProperty("spring.lifecycle.timeout-per-shutdown-phase", "30s"));
 	}
 
 	/**

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Assignment;
@@ -26,6 +27,8 @@ final class DefaultShardManager implements ShardManager {
 
 	private final String service;
 
+	private final ServiceSnapshot beforeStart;
+
 	/** Returns {@code null} before the start. */
 	private final Supplier<@Nullable ServiceDriver> driver;
 
@@ -39,9 +42,11 @@ final class DefaultShardManager implements ShardManager {
 
 	private final Function<String, ShardManager> managers;
 
-	DefaultShardManager(String service, Supplier<@Nullable ServiceDriver> driver, UserRequestWriter userRequests,
-			ShardRefresh refresh, Runnable participate, Function<String, ShardManager> managers) {
-		this.service = service;
+	DefaultShardManager(ServiceSettings settings, Supplier<@Nullable ServiceDriver> driver,
+			UserRequestWriter userRequests, ShardRefresh refresh, Runnable participate,
+			Function<String, ShardManager> managers) {
+		this.service = settings.service();
+		this.beforeStart = ServiceSnapshot.empty(settings);
 		this.driver = driver;
 		this.userRequests = userRequests;
 		this.refresh = refresh;
@@ -161,14 +166,14 @@ final class DefaultShardManager implements ShardManager {
 		ServiceDriver driver = this.driver.get();
 		if (driver == null) {
 			this.needsFullSnapshot = true;
-			return ServiceSnapshot.empty(this.service);
+			return this.beforeStart;
 		}
 		return driver.fullSnapshot();
 	}
 
 	private ServiceSnapshot published() {
 		ServiceDriver driver = this.driver.get();
-		return (driver != null) ? driver.published() : ServiceSnapshot.empty(this.service);
+		return (driver != null) ? driver.published() : this.beforeStart;
 	}
 
 	private Map<String, Shard> owned() {

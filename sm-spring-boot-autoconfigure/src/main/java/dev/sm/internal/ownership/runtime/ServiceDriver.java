@@ -115,7 +115,7 @@ final class ServiceDriver implements MembershipListener {
 				(callback != null) ? callback : ShardCallback.NONE, executor, loop::now, this::post);
 		this.wakeUp = loop.wakeUp(() -> take(new ServiceEvent.Tick()));
 		this.growth = loop.wakeUp(this::grow);
-		this.published = ServiceSnapshot.empty(this.service);
+		this.published = ServiceSnapshot.empty(service);
 		this.handoff = (callback != null) ? callback.handoffSupport() : HandoffSupport.DEFAULT;
 		this.machine.announce(this.handoff);
 	}

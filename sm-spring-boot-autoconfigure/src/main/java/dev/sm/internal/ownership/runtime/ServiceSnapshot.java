@@ -46,8 +46,8 @@ final class ServiceSnapshot {
 		this.complete = complete;
 	}
 
-	static ServiceSnapshot empty(String service) {
-		return new ServiceSnapshot(ServiceSettings.of(service, 0), ServiceKeys.of("/sm", service), null, false);
+	static ServiceSnapshot empty(ServiceSettings settings) {
+		return new ServiceSnapshot(settings, ServiceKeys.of("/sm", settings.service()), null, false);
 	}
 
 	/**

@@ -109,7 +109,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		UserRequestWriter userRequests = new UserRequestWriter(this.store, this.settings, service);
 		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), userRequests.batch(),
 				() -> manager(name).known(), service.maxRemoval());
-		this.managers.put(name, new DefaultShardManager(name, () -> this.running.get(name), userRequests, refresh,
+		this.managers.put(name, new DefaultShardManager(service, () -> this.running.get(name), userRequests, refresh,
 				() -> participate(name), this::manager));
 	}
 

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.simulation.TestSettings;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -109,7 +109,8 @@ class EtcdLargeDocumentTests {
 		this.stores.add(store);
 		ShardingRuntime runtime = new ShardingRuntime(store,
 				new OwnershipSettings("/sm", id, null, "", 1, null, Set.of(), true, TTL, Duration.ofSeconds(5)),
-				List.of(ServiceSettings.of("orders", SHARDS).withDocumentBytes(DOCUMENT_BYTES)), this.executor);
+				List.of(TestSettings.withDocumentBytes(TestSettings.service("orders", SHARDS), DOCUMENT_BYTES)),
+				this.executor);
 		this.runtimes.add(runtime);
 		runtime.register("orders", ShardCallback.NONE);
 		runtime.start();

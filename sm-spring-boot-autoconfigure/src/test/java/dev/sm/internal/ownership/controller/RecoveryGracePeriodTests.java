@@ -3,10 +3,10 @@ package dev.sm.internal.ownership.controller;
 import java.time.Duration;
 import java.util.List;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.internal.ownership.state.ScriptedCluster;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +21,7 @@ class RecoveryGracePeriodTests {
 
 	private static final Duration GRACE = Duration.ofSeconds(30);
 
-	private final ScriptedCluster cluster = new ScriptedCluster(new ServiceSettings("orders", 6,
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 6,
 			OwnershipMode.EXCLUSIVE, Duration.ofSeconds(1), DropTimeoutPolicy.FENCE, null, 0.1, GRACE, true));
 
 	private final ScriptedCluster.Member p1 = this.cluster.start("p1");

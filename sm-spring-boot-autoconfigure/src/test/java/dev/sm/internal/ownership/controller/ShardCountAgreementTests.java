@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.internal.ownership.state.ScriptedCluster;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ShardCountAgreementTests {
 
-	private final ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 4));
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 4));
 
 	private ScriptedCluster.Member old;
 

@@ -5,11 +5,11 @@ import java.util.Map;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
-import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.state.SafetyInvariants;
 import dev.sm.internal.ownership.state.ServiceState;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.ShardLoad;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,7 @@ class ShardLoadTrackerTests {
 	private final ServiceState state = new ServiceState(new ServiceKeys("/sm/orders"), new SafetyInvariants(),
 			Keys.MAX_VALUE_BYTES);
 
-	private final ShardLoadTracker loads = new ShardLoadTracker(this.state, LoadTrackingSettings.defaults());
+	private final ShardLoadTracker loads = new ShardLoadTracker(this.state, TestSettings.LOADS);
 
 	private long revision;
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Random;
 
 import dev.sm.internal.ownership.LoadTrackingSettings;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.ShardLoad;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,7 @@ import static org.assertj.core.api.Assertions.within;
 
 class SmoothedLoadTests {
 
-	private final LoadTrackingSettings settings = LoadTrackingSettings.defaults();
+	private final LoadTrackingSettings settings = TestSettings.LOADS;
 
 	private final SmoothedLoad load = new SmoothedLoad(this.settings);
 

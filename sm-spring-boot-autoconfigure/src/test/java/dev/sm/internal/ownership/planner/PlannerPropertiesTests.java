@@ -202,7 +202,7 @@ class PlannerPropertiesTests {
 	void manySmallShardsEndWithinTheTolerance() {
 		forAll(RandomRequests::heavy, (given) -> {
 			if (given.shards.size() > 15 * given.participants.size()) {
-				given.options = PlanOptions.defaults();
+				given.options = new PlanOptions(0.1, true);
 				given.settle();
 				double[] loads = loads(given);
 				double even = Arrays.stream(loads).sum() / loads.length;

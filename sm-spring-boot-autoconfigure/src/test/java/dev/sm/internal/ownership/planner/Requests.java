@@ -35,7 +35,7 @@ final class Requests {
 
 	Map<String, Set<String>> excluded = new HashMap<>();
 
-	PlanOptions options = PlanOptions.defaults();
+	PlanOptions options = new PlanOptions(0.1, true);
 
 	static Participant participant(String id) {
 		return new Participant(id, "", 1, null, Set.of(), false);

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.ownership.state.ServiceAction;
 import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +70,7 @@ class HandlerActionsTests {
 	}
 
 	private HandlerActions handler(Executor executor) {
-		return new HandlerActions("p1", ServiceSettings.of("orders", 8), new ShardCallback() {
+		return new HandlerActions("p1", TestSettings.service("orders", 8), new ShardCallback() {
 
 			@Override
 			public void add(Shard shard, byte @Nullable [] state) {

@@ -19,6 +19,7 @@ import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallInterceptor.Call;
 import dev.sm.internal.ownership.ShardCallInterceptor.Event;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;
@@ -47,7 +48,7 @@ final class Instances implements AutoCloseable {
 
 	final Journal journal = new Journal();
 
-	private ServiceSettings service = ServiceSettings.of(SERVICE, 8);
+	private ServiceSettings service = TestSettings.service(SERVICE, 8);
 
 	private Duration ttl = Duration.ofSeconds(5);
 

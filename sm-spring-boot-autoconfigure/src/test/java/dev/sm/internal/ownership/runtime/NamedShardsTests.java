@@ -10,10 +10,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 import dev.sm.internal.ownership.RunLog;
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.ownership.runtime.Instances.Instance;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @Timeout(60)
 class NamedShardsTests {
 
-	private final Instances instances = new Instances().with(ServiceSettings.of(Instances.SERVICE, 0));
+	private final Instances instances = new Instances().with(TestSettings.service(Instances.SERVICE, 0));
 
 	private final List<String> rows = new CopyOnWriteArrayList<>();
 
@@ -69,7 +69,7 @@ class NamedShardsTests {
 
 	@Test
 	void handlerNamesAndRemovesEveryId() {
-		this.instances.with(ServiceSettings.of(Instances.SERVICE, 0).withMaxRemoval(1));
+		this.instances.with(TestSettings.withMaxRemoval(TestSettings.service(Instances.SERVICE, 0), 1));
 		Instance one = this.instances.start("p1", new Rows());
 		this.rows.addAll(AwkwardIds.ALL);
 		one.manager().refresh();
@@ -127,7 +127,7 @@ class NamedShardsTests {
 
 	@Test
 	void allGoWhereThatIsAllowed() {
-		this.instances.with(ServiceSettings.of(Instances.SERVICE, 0).withMaxRemoval(1));
+		this.instances.with(TestSettings.withMaxRemoval(TestSettings.service(Instances.SERVICE, 0), 1));
 		Instance one = this.instances.start("p1", new Rows());
 		this.rows.addAll(List.of("a", "b"));
 		one.manager().refresh();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.shard.Shard;
@@ -51,7 +51,7 @@ class NewControllerLoadsTests {
 
 	private static SimulatedCluster cluster() {
 		return SimulatedCluster.builder()
-			.service(new ServiceSettings("test", 64, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2),
+			.service(TestSettings.service("test", 64, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2),
 					DropTimeoutPolicy.FENCE, null, 0.1, Duration.ZERO, true))
 			.sessionTtl(Duration.ofSeconds(4))
 			.seed(1)

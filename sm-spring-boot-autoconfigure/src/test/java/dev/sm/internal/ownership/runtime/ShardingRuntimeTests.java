@@ -17,6 +17,7 @@ import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.Instances.Instance;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ShardManager;
@@ -233,7 +234,7 @@ class ShardingRuntimeTests {
 
 	@Test
 	void handlerFindsItsShardAmongThoseHeldHoweverManyThereAre() {
-		this.instances.with(ServiceSettings.of(Instances.SERVICE, 3000));
+		this.instances.with(TestSettings.service(Instances.SERVICE, 3000));
 		AtomicReference<ShardManager> manager = new AtomicReference<>();
 		Set<String> missing = ConcurrentHashMap.newKeySet();
 		Instance one = this.instances.create(this.instances.settings("p1"), new ShardCallback() {
@@ -406,7 +407,7 @@ class ShardingRuntimeTests {
 	}
 
 	private static ServiceSettings service(Duration handlerTimeout, DropTimeoutPolicy onDropTimeout) {
-		return new ServiceSettings(Instances.SERVICE, 8, OwnershipMode.EXCLUSIVE, handlerTimeout, onDropTimeout, null,
+		return TestSettings.service(Instances.SERVICE, 8, OwnershipMode.EXCLUSIVE, handlerTimeout, onDropTimeout, null,
 				0.1, Duration.ZERO, true);
 	}
 

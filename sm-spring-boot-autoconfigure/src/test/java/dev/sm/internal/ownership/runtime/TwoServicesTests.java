@@ -11,6 +11,7 @@ import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,8 +26,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 @Timeout(60)
 class TwoServicesTests {
 
-	private static final List<ServiceSettings> SERVICES = List.of(ServiceSettings.of("orders", 3),
-			ServiceSettings.of("bills", 2));
+	private static final List<ServiceSettings> SERVICES = List.of(TestSettings.service("orders", 3),
+			TestSettings.service("bills", 2));
 
 	private final ExecutorService executor = Executors.newCachedThreadPool();
 
@@ -40,7 +41,7 @@ class TwoServicesTests {
 
 	@Test
 	void shardsOfBothAreHeld() {
-		try (ShardingRuntime runtime = started(OwnershipSettings.of("/sm", "p1"))) {
+		try (ShardingRuntime runtime = started(TestSettings.participant("/sm", "p1"))) {
 			Instances.eventually().until(() -> held(runtime, "orders") == 3 && held(runtime, "bills") == 2);
 			assertThat(runtime.services()).containsExactly("bills", "orders");
 			assertThat(runtime.manager("orders").forService("bills").held()).extracting(Shard::service)
@@ -50,8 +51,8 @@ class TwoServicesTests {
 
 	@Test
 	void stopHandsOffTheShardsOfBoth() {
-		try (ShardingRuntime one = started(OwnershipSettings.of("/sm", "p1"));
-				ShardingRuntime two = started(OwnershipSettings.of("/sm", "p2"))) {
+		try (ShardingRuntime one = started(TestSettings.participant("/sm", "p1"));
+				ShardingRuntime two = started(TestSettings.participant("/sm", "p2"))) {
 			Instances.eventually()
 				.until(() -> held(one, "orders") + held(two, "orders") == 3 && held(two, "orders") > 0
 						&& held(one, "bills") == 1 && held(two, "bills") == 1);
@@ -65,7 +66,7 @@ class TwoServicesTests {
 	void instanceThatDoesNotParticipateHoldsNothing() {
 		OwnershipSettings settings = new OwnershipSettings("/sm", "observer", null, "", 1, null, Set.of(), false,
 				Duration.ofSeconds(5), Duration.ofSeconds(5));
-		try (ShardingRuntime one = started(OwnershipSettings.of("/sm", "p1"));
+		try (ShardingRuntime one = started(TestSettings.participant("/sm", "p1"));
 				ShardingRuntime observer = started(settings)) {
 			Instances.eventually()
 				.until(() -> observer.manager("orders").assignment().shardsOf("p1").size() == 3
@@ -78,7 +79,8 @@ class TwoServicesTests {
 	void serviceIsNamedOnce() {
 		List<ServiceSettings> twice = List.of(SERVICES.get(0), SERVICES.get(0));
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> new ShardingRuntime(this.store, OwnershipSettings.of("/sm", "p1"), twice, this.executor))
+			.isThrownBy(
+					() -> new ShardingRuntime(this.store, TestSettings.participant("/sm", "p1"), twice, this.executor))
 			.withMessageContaining("'orders'");
 	}
 

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.Instances.Instance;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
 import dev.sm.shard.ShardSpec;
@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @Timeout(60)
 class UserRequestTests {
 
-	private final Instances instances = new Instances().with(ServiceSettings.of(Instances.SERVICE, 4));
+	private final Instances instances = new Instances().with(TestSettings.service(Instances.SERVICE, 4));
 
 	private Instance one;
 

@@ -7,11 +7,11 @@ import java.util.OptionalLong;
 import dev.sm.internal.coordination.session.SessionAction;
 import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
-import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.internal.ownership.state.ServiceAction;
 import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.internal.simulation.TestSettings;
 
 /**
  * One instance of a large cluster: the machines of production, which never fail.
@@ -32,7 +32,7 @@ final class ScaleInstance {
 
 	ScaleInstance(ScaleSimulation world, String id, ServiceSettings settings) {
 		this.world = world;
-		this.service = new OwnershipStateMachine(OwnershipSettings.of("/sm", id), settings, true, world.time::now);
+		this.service = new OwnershipStateMachine(TestSettings.participant("/sm", id), settings, true, world.time::now);
 	}
 
 	void start() {

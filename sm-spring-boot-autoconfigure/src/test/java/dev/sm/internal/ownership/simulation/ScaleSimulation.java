@@ -14,6 +14,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.simulation.SimulatedStore;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.internal.simulation.Timeline;
 
 /**
@@ -51,7 +52,7 @@ public final class ScaleSimulation {
 	private ScaleSimulation(int participants, int shards) {
 		this.shards = shards;
 		this.store.listen(this::changed);
-		ServiceSettings settings = ServiceSettings.of("orders", shards);
+		ServiceSettings settings = TestSettings.service("orders", shards);
 		for (int number = 0; number < participants; number++) {
 			ScaleInstance instance = new ScaleInstance(this, "p" + number, settings);
 			this.time.after(this.time.between(0, SECOND / 10), instance::start);

@@ -17,6 +17,7 @@ import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.simulation.SimulatedNetwork;
 import dev.sm.internal.simulation.SimulatedSite;
 import dev.sm.internal.simulation.SimulatedStore;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.internal.simulation.Timeline;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
@@ -88,11 +89,11 @@ final class SimulatedWorld {
 		this.varied = time.chance(0.3);
 		this.stranger = time.chance(0.2);
 		this.lossy = time.chance(0.3);
-		ServiceSettings settings = new ServiceSettings("orders", FIXED_SHARDS, mode, Duration.ofMillis(400),
+		ServiceSettings settings = TestSettings.service("orders", FIXED_SHARDS, mode, Duration.ofMillis(400),
 				onDropTimeout, time.chance(0.5) ? 1 : null, 0.1, grace, true);
 		this.chunked = chunked;
 		this.slowWork = slowWork;
-		this.settings = chunked ? settings.withDocumentBytes(SMALL_DOCUMENT) : settings;
+		this.settings = chunked ? TestSettings.withDocumentBytes(settings, SMALL_DOCUMENT) : settings;
 		this.checks = new OwnershipChecks(this);
 		this.store.listen(new DocumentChecks(this)::changed);
 		fixedShardsOnly();
@@ -240,7 +241,7 @@ final class SimulatedWorld {
 	SimulatedInstance start(String id) {
 		int life = this.lives.merge(id, 1, Integer::sum);
 		this.time.note("person", "starts " + id + "." + life);
-		OwnershipSettings defaults = OwnershipSettings.of("/sm", id);
+		OwnershipSettings defaults = TestSettings.participant("/sm", id);
 		SimulatedInstance instance = new SimulatedInstance(this, id, life,
 				new OwnershipSettings("/sm", id, null, this.varied ? this.time.oneOf(List.of("z1", "z2")) : "",
 						this.varied ? this.time.oneOf(List.of(0.5, 1.0, 3.0)) : 1, null,

@@ -3,7 +3,7 @@ package dev.sm.internal.ownership.state;
 import java.time.Duration;
 
 import dev.sm.internal.ownership.HandoffSupport;
-import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests of a drain in which the state of shard 0 cannot be handed over. */
 class BlockedHandoffTests {
 
-	private final ScriptedCluster cluster = new ScriptedCluster(new ServiceSettings("orders", 3,
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 3,
 			OwnershipMode.EXCLUSIVE, Duration.ofSeconds(4), DropTimeoutPolicy.FENCE, 1, 0.1, Duration.ZERO, true));
 
 	private final ScriptedCluster.Member owner = this.cluster.start("p1");

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ShardState;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,8 @@ class ChunkedDocumentTests {
 	private final ScriptedCluster cluster = cluster(160);
 
 	private ScriptedCluster cluster(int documentBytes) {
-		return new ScriptedCluster(ServiceSettings.of("orders", SHARDS).withDocumentBytes(documentBytes));
+		return new ScriptedCluster(
+				TestSettings.withDocumentBytes(TestSettings.service("orders", SHARDS), documentBytes));
 	}
 
 	@Test
@@ -174,7 +175,8 @@ class ChunkedDocumentTests {
 
 	@Test
 	void shardThatFitsIntoNoChunkIsReported() {
-		ScriptedCluster small = new ScriptedCluster(ServiceSettings.of("orders", 0).withDocumentBytes(60));
+		ScriptedCluster small = new ScriptedCluster(
+				TestSettings.withDocumentBytes(TestSettings.service("orders", 0), 60));
 		ScriptedCluster.Member p1 = small.start("p1");
 		List<String> sameHash = List.of("s87705", "s239349", "s339762", "s574668");
 		sameHash.forEach((id) -> small.write("specs/" + id, UserRequests.spec(ShardSpec.of(id))));

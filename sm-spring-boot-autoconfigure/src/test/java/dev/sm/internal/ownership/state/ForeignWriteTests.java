@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Set;
 
 import dev.sm.internal.ownership.HandoffSupport;
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.DocumentCodec;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class ForeignWriteTests {
 
 	private static final long HIGH = 5_000_000_000L;
 
-	private final ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 2));
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 2));
 
 	private ScriptedCluster.Member p1;
 
@@ -125,7 +125,7 @@ class ForeignWriteTests {
 
 	@Test
 	void instanceThatHasReadNothingKnowsTheLossFromThatOfItsSession() {
-		ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 2));
+		ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 2));
 		ScriptedCluster.Member p3 = cluster.startAfterLoss("p3");
 		cluster.pass(Duration.ofMillis(1900));
 		assertThat(p3.heldShards()).isEmpty();

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
 import dev.sm.internal.ownership.document.HandoffStateDocument;
 import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class HandoffTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-	private final ScriptedCluster cluster = new ScriptedCluster(new ServiceSettings("orders", 2,
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 2,
 			OwnershipMode.EXCLUSIVE, TIMEOUT, DropTimeoutPolicy.FENCE, null, 0.1, Duration.ZERO, true));
 
 	private final ScriptedCluster.Member p1 = this.cluster.start("p1");

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.Ownership;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -24,7 +24,7 @@ class LeanWatchTests {
 
 	private static final int PARTICIPANTS = Integer.getInteger("sm.watch.participants", 25);
 
-	private final ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 4 * PARTICIPANTS));
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 4 * PARTICIPANTS));
 
 	@Test
 	void participantReceivesOnlyItsOwnChanges() {

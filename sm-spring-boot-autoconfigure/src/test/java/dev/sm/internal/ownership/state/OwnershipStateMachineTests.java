@@ -7,6 +7,7 @@ import java.util.Map;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ShardState;
@@ -24,7 +25,7 @@ class OwnershipStateMachineTests {
 			settings(2, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 
 	private static ServiceSettings settings(int count, OwnershipMode mode, DropTimeoutPolicy onDropTimeout) {
-		return new ServiceSettings("orders", count, mode, TIMEOUT, onDropTimeout, null, 0.1, Duration.ZERO, true);
+		return TestSettings.service("orders", count, mode, TIMEOUT, onDropTimeout, null, 0.1, Duration.ZERO, true);
 	}
 
 	@Test
@@ -334,7 +335,7 @@ class OwnershipStateMachineTests {
 
 	@Test
 	void moveBudgetGrowsWithAddedShards() {
-		this.cluster = new ScriptedCluster(ServiceSettings.of("orders", 0));
+		this.cluster = new ScriptedCluster(TestSettings.service("orders", 0));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		for (int i = 0; i < 160; i++) {
 			this.cluster.write("specs/s" + i, UserRequests.spec(ShardSpec.of("s" + i)));

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +60,7 @@ class PlantedScenarioTests {
 
 	/** A give of a deposed controller arrives when the shard was given to another. */
 	private static List<String> lateGive(Supplier<SafetyInvariants> rules) {
-		ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 3), rules);
+		ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 3), rules);
 		ScriptedCluster.Member p1 = cluster.start("p1");
 		ScriptedCluster.Member p2 = cluster.start("p2");
 		ScriptedCluster.Member p3 = cluster.start("p3");
@@ -82,7 +82,7 @@ class PlantedScenarioTests {
 
 	/** A new controller gives at once. */
 	private static TreeSet<String> heldTwice(Supplier<SafetyInvariants> rules) {
-		ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 6), rules);
+		ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 6), rules);
 		ScriptedCluster.Member p1 = cluster.start("p1");
 		ScriptedCluster.Member p2 = cluster.start("p2");
 		ScriptedCluster.Member p3 = cluster.start("p3");

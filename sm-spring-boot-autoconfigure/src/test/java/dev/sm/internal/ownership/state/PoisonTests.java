@@ -3,8 +3,8 @@ package dev.sm.internal.ownership.state;
 import java.time.Duration;
 import java.util.List;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardState;
 import dev.sm.shard.ShardSpec;
@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class PoisonTests {
 
-	private final ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 0));
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 0));
 
 	private final List<ScriptedCluster.Member> members = List.of("p1", "p2", "p3", "p4", "p5")
 		.stream()

@@ -22,9 +22,9 @@ import dev.sm.internal.coordination.session.SessionAction;
 import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
 import dev.sm.internal.coordination.session.SessionValidity;
-import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.Shard;
 import org.slf4j.event.Level;
 
@@ -69,7 +69,7 @@ public final class ScriptedCluster {
 
 	/** Starts an instance that is configured with another number of fixed shards. */
 	public Member start(String id, int count) {
-		return start(id, ServiceSettings.of(this.settings.service(), count), false);
+		return start(id, TestSettings.service(this.settings.service(), count), false);
 	}
 
 	Member start(String id, boolean looking) {
@@ -265,7 +265,7 @@ public final class ScriptedCluster {
 
 		Member(String id, ServiceSettings settings) {
 			this.id = id;
-			this.machine = new OwnershipStateMachine(OwnershipSettings.of("/sm", id), settings, true,
+			this.machine = new OwnershipStateMachine(TestSettings.participant("/sm", id), settings, true,
 					() -> ScriptedCluster.this.now, ScriptedCluster.this.rules.get());
 		}
 

@@ -2,7 +2,7 @@ package dev.sm.internal.ownership.state;
 
 import java.time.Duration;
 
-import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.simulation.TestSettings;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +12,7 @@ class ShutdownBesideStartTests {
 
 	private static final Duration BUDGET = Duration.ofSeconds(30);
 
-	private final ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 1));
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 1));
 
 	private final ScriptedCluster.Member old = this.cluster.start("p1");
 

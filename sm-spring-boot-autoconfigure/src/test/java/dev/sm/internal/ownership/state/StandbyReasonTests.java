@@ -2,8 +2,8 @@ package dev.sm.internal.ownership.state;
 
 import java.time.Duration;
 
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class StandbyReasonTests {
 
-	private final ScriptedCluster cluster = new ScriptedCluster(ServiceSettings.of("orders", 2));
+	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 2));
 
 	private final ScriptedCluster.Member p1 = this.cluster.start("p1");
 

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.simulation.TestSettings;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -186,10 +186,10 @@ class BrokenOwnerTests {
 		all[properties.length] = List.of(properties).toString().contains("owner-wait") ? "sm.test=1"
 				: "sm.routing.forward.owner-wait=1s";
 		this.instance = start(prefix, "p1", all);
-		OwnershipSettings settings = OwnershipSettings.of(prefix, "broken")
+		OwnershipSettings settings = TestSettings.participant(prefix, "broken")
 			.withAddress(URI.create("http://127.0.0.1:" + this.server.getLocalPort()));
 		this.owner = new ShardingRuntime(this.instance.bean(CoordinationStore.class), settings,
-				List.of(ServiceSettings.of("routed", 8)), HandlerExecutors.create("broken-", false));
+				List.of(TestSettings.service("routed", 8)), HandlerExecutors.create("broken-", false));
 		this.owner.register("routed", ShardCallback.NONE);
 		this.owner.start();
 		Awaitility.await()

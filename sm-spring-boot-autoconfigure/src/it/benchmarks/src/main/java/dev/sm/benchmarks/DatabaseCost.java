@@ -5,16 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.coordination.Keys;
 import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
+import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.OwnershipMode;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -25,6 +30,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * statements of MariaDB and MySQL. Each instance has its own connections.
  */
 public final class DatabaseCost {
+
+	/** The defaults of the properties. */
+	private static final ServiceSettings SERVICE = new ServiceSettings("orders", 64, OwnershipMode.EXCLUSIVE,
+			Duration.ofSeconds(20), DropTimeoutPolicy.FENCE, null, 0.1, Duration.ZERO, true,
+			new LoadTrackingSettings(Duration.ofMinutes(2), Duration.ofMinutes(5), Duration.ofMinutes(5)),
+			Keys.MAX_VALUE_BYTES, 0.5);
 
 	private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -59,8 +70,9 @@ public final class DatabaseCost {
 		for (int number = 1; number <= count; number++) {
 			JdbcCoordinationStore store = new JdbcCoordinationStore(
 					new JdbcCoordinationStore.Settings(this.database, "SM_", true, TTL.dividedBy(4), null));
-			ShardingRuntime driver = new ShardingRuntime(store, OwnershipSettings.of("/cost/" + count, "p" + number),
-					List.of(ServiceSettings.of("orders", 64)), this.handlers);
+			ShardingRuntime driver = new ShardingRuntime(store, new OwnershipSettings("/cost/" + count, "p" + number,
+					null, "", 1, null, Set.of(), true, Duration.ofSeconds(10), Duration.ofSeconds(5)), List.of(SERVICE),
+					this.handlers);
 			driver.start();
 			instances.add(driver);
 			instances.add(store);

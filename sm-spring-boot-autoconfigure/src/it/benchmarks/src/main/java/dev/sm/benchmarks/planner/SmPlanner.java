@@ -19,7 +19,7 @@ import dev.sm.shard.ShardSpec;
  */
 final class SmPlanner implements Contestant {
 
-	private static final PlanOptions OPTIONS = PlanOptions.defaults();
+	private static final PlanOptions OPTIONS = new PlanOptions(0.1, true);
 
 	@Override
 	public Task prepare(Scenario scenario) {

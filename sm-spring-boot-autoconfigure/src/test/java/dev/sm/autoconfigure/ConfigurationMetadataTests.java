@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure.properties;
+package dev.sm.autoconfigure;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +11,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import dev.sm.internal.operations.diagnostics.KnownProperties;
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.CoordinationProperties;
+import dev.sm.autoconfigure.properties.RoutingProperties;
+import dev.sm.autoconfigure.properties.ShardsProperties;
+import dev.sm.autoconfigure.properties.SmProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

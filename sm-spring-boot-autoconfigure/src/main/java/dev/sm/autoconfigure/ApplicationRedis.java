@@ -1,4 +1,4 @@
-package dev.sm.internal.storage.redis;
+package dev.sm.autoconfigure;
 
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * Check for a Redis that the application has configured. Boot's default connection to
  * localhost does not count.
  */
-public final class ApplicationRedis {
+final class ApplicationRedis {
 
 	private static final String BOOT = DataRedisConnectionDetails.class.getPackageName() + ".";
 
@@ -33,7 +33,7 @@ public final class ApplicationRedis {
 	 * @param environment the properties
 	 * @return whether there is one
 	 */
-	public static boolean isConfigured(ConfigurableListableBeanFactory beans, Environment environment) {
+	static boolean isConfigured(ConfigurableListableBeanFactory beans, Environment environment) {
 		Map<String, String> properties = Binder.get(environment)
 			.bind("spring.data.redis", Bindable.mapOf(String.class, String.class))
 			.orElse(Map.of());

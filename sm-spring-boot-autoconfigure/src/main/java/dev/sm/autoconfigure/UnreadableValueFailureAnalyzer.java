@@ -1,4 +1,4 @@
-package dev.sm.internal.operations.diagnostics;
+package dev.sm.autoconfigure;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.BindException;

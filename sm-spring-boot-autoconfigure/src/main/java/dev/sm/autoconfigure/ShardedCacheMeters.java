@@ -1,4 +1,4 @@
-package dev.sm.internal.operations.metrics;
+package dev.sm.autoconfigure;
 
 import dev.sm.internal.cache.spring.ShardedCacheManager.Counted;
 import dev.sm.internal.cache.spring.ShardedCacheManager.Counts;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
 
 /** Provider of Micrometer's cache metrics for caches on pools. */
-public final class ShardedCacheMeters extends CacheMeterBinder<Counted> {
+final class ShardedCacheMeters extends CacheMeterBinder<Counted> {
 
 	private ShardedCacheMeters(Counted cache, Iterable<Tag> tags) {
 		super(cache, cache.getName(), tags);
@@ -57,7 +57,7 @@ public final class ShardedCacheMeters extends CacheMeterBinder<Counted> {
 	}
 
 	/** Provider that Boot uses to bind the metrics of a cache. */
-	public static final class Provider implements CacheMeterBinderProvider<Counted> {
+	static final class Provider implements CacheMeterBinderProvider<Counted> {
 
 		@Override
 		public MeterBinder getMeterBinder(Counted cache, Iterable<Tag> tags) {

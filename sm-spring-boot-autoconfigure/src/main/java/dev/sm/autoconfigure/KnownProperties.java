@@ -1,4 +1,4 @@
-package dev.sm.internal.operations.diagnostics;
+package dev.sm.autoconfigure;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
  * Tree of all known properties, which is read on access from the records that they are
  * bound to. Not thread-safe.
  */
-public final class KnownProperties {
+final class KnownProperties {
 
 	private static final KnownProperties ELEMENT = new KnownProperties(Kind.VALUE, null);
 
@@ -55,7 +55,7 @@ public final class KnownProperties {
 		this.type = type;
 	}
 
-	public static KnownProperties of(Class<?> record) {
+	static KnownProperties of(Class<?> record) {
 		return new KnownProperties(Kind.GROUP, record);
 	}
 
@@ -128,7 +128,7 @@ public final class KnownProperties {
 	 * @param names the parts of an unknown key, which replace names that the user chooses
 	 * @return the keys, each as its parts
 	 */
-	public List<List<String>> values(List<String> names) {
+	List<List<String>> values(List<String> names) {
 		List<List<String>> values = new ArrayList<>();
 		visit(List.of(), names, (path, property) -> {
 			if (property.kind == Kind.VALUE || property.kind == Kind.LIST) {

@@ -1,4 +1,4 @@
-package dev.sm.internal.operations.diagnostics;
+package dev.sm.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.operations.diagnostics.NearestName;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -23,27 +25,25 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * variables: their names are ambiguous, and an unrelated one may start with {@code SM_}.
  * It ignores keys below {@code sm.test}, which tests use.
  */
-public final class UnknownPropertiesCheck {
+final class UnknownPropertiesCheck {
 
 	private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("sm");
 
 	private static final String TESTS = "test";
 
-	private final KnownProperties known;
+	private final KnownProperties known = KnownProperties.of(SmProperties.class);
 
 	private final Map<String, String> unknown = new TreeMap<>();
 
-	private UnknownPropertiesCheck(Class<?> properties) {
-		this.known = KnownProperties.of(properties);
+	private UnknownPropertiesCheck() {
 	}
 
 	/**
 	 * Checks all enumerable sources of an environment.
-	 * @param properties the record that {@code sm} is bound to
 	 * @return a sentence for each unknown key, with the most similar one
 	 */
-	public static Collection<String> check(Class<?> properties, Environment environment) {
-		UnknownPropertiesCheck check = new UnknownPropertiesCheck(properties);
+	static Collection<String> check(Environment environment) {
+		UnknownPropertiesCheck check = new UnknownPropertiesCheck();
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
 			check.checkSource(source);
 		}

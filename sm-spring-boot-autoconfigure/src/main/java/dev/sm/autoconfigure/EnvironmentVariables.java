@@ -1,4 +1,4 @@
-package dev.sm.internal.operations.diagnostics;
+package dev.sm.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import dev.sm.internal.operations.diagnostics.KnownProperties.Kind;
+import dev.sm.autoconfigure.KnownProperties.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,7 @@
-package dev.sm.internal.operations.diagnostics;
+package dev.sm.autoconfigure;
 
 import java.util.Map;
 
-import dev.sm.autoconfigure.properties.SmProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,8 +65,7 @@ class UnknownPropertiesCheckTests {
 	void readsSystemProperties() {
 		System.setProperty("sm.balance.tolerence", "0.2");
 		try {
-			assertThat(UnknownPropertiesCheck.check(SmProperties.class, new StandardEnvironment()))
-				.singleElement(STRING)
+			assertThat(UnknownPropertiesCheck.check(new StandardEnvironment())).singleElement(STRING)
 				.contains("sm.balance.tolerence");
 		}
 		finally {
@@ -126,7 +124,7 @@ class UnknownPropertiesCheckTests {
 		environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
 		environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
 		environment.getPropertySources().addFirst(source);
-		return String.join("\n", UnknownPropertiesCheck.check(SmProperties.class, environment));
+		return String.join("\n", UnknownPropertiesCheck.check(environment));
 	}
 
 }

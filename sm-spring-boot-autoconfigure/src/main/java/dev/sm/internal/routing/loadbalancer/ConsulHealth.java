@@ -1,6 +1,4 @@
-package dev.sm.internal.routing.consul;
-
-import dev.sm.internal.routing.loadbalancer.InstanceHealth;
+package dev.sm.internal.routing.loadbalancer;
 
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.consul.discovery.ConsulServiceInstance;

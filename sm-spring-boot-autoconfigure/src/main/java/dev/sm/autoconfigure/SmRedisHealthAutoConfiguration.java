@@ -1,0 +1,85 @@
+package dev.sm.autoconfigure;
+
+import java.util.Map;
+import java.util.Objects;
+
+import dev.sm.autoconfigure.properties.SmProperties;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionMessage;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.data.redis.health.DataRedisHealthIndicator;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.ConfigurationCondition;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/**
+ * Auto-configuration that replaces Boot's health check of a Redis on localhost, if the
+ * application's only Redis servers are nodes of pools.
+ */
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@AutoConfiguration(after = SmAutoConfiguration.class,
+		afterName = "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
+		beforeName = {
+				"org.springframework.boot.data.redis.autoconfigure.health.DataRedisHealthContributorAutoConfiguration",
+				"org.springframework.boot.data.redis.autoconfigure.health.DataRedisReactiveHealthContributorAutoConfiguration" })
+@ConditionalOnClass({ HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class,
+		DataRedisHealthIndicator.class })
+@ConditionalOnBean(SmProperties.class)
+@Conditional(SmRedisHealthAutoConfiguration.OnRedisNodesOnlyCondition.class)
+public final class SmRedisHealthAutoConfiguration {
+
+	@Bean
+	@ConditionalOnEnabledHealthIndicator("redis")
+	@ConditionalOnMissingBean(name = { "redisHealthIndicator", "redisHealthContributor" })
+	HealthIndicator redisHealthContributor() {
+		return () -> Health.unknown()
+			.withDetail("reason", "nothing below 'spring.data.redis' is configured; for the nodes of pools see smCache")
+			.build();
+	}
+
+	/**
+	 * Condition that pools have Redis nodes, and the application has configured no other
+	 * Redis.
+	 */
+	static final class OnRedisNodesOnlyCondition extends SpringBootCondition implements ConfigurationCondition {
+
+		@Override
+		public ConfigurationPhase getConfigurationPhase() {
+			return ConfigurationPhase.REGISTER_BEAN;
+		}
+
+		@Override
+		public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+			Environment environment = context.getEnvironment();
+			boolean nodes = Binder.get(environment)
+				.bind("sm.cache.pools", Bindable.mapOf(String.class, String.class))
+				.orElse(Map.of())
+				.entrySet()
+				.stream()
+				.anyMatch((entry) -> entry.getKey().endsWith(".url") && entry.getValue().trim().startsWith("redis"));
+			boolean other = "redis".equalsIgnoreCase(environment.getProperty("sm.coordination.type"))
+					|| ApplicationRedis.isConfigured(Objects.requireNonNull(context.getBeanFactory()), environment);
+			return new ConditionOutcome(nodes && !other,
+					ConditionMessage.forCondition("Redis nodes only")
+						.because("pools have " + (nodes ? "" : "no ") + "Redis nodes, and the application has "
+								+ (other ? "another" : "no other") + " Redis"));
+		}
+
+	}
+
+}

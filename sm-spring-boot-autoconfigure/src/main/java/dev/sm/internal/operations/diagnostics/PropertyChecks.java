@@ -1,0 +1,70 @@
+package dev.sm.internal.operations.diagnostics;
+
+import java.time.Duration;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Range checks for properties, which throw {@link InvalidPropertyException}. A missing
+ * value passes.
+ */
+public final class PropertyChecks {
+
+	/**
+	 * Such names become parts of store keys, of stored documents and of requests to the
+	 * endpoint.
+	 */
+	private static final Pattern POOL_OR_NODE = Pattern.compile("(?!\\.\\.?$)[^/=,\\p{Cntrl}]{1,200}");
+
+	private PropertyChecks() {
+	}
+
+	public static void checkService(String key, String name) {
+		require(!name.isBlank() && name.length() <= 200 && name.indexOf('/') < 0 && !name.equals(".")
+				&& !name.equals(".."), key, name, "1 to 200 characters without '/'");
+	}
+
+	public static void checkPoolOrNode(String key, String name) {
+		require(!name.isBlank() && POOL_OR_NODE.matcher(name).matches(), key, name,
+				"named with 1 to 200 characters, none of them '/', '=', ',' or a control character");
+	}
+
+	public static void between(String key, @Nullable Number value, int min, int max) {
+		if (value != null && !(value.doubleValue() >= min && value.doubleValue() <= max)) {
+			throw InvalidPropertyException.of(key, value, "between " + min + " and " + max);
+		}
+	}
+
+	public static void positive(String key, @Nullable Integer value) {
+		require(value == null || value > 0, key, value, "1 or more");
+	}
+
+	public static void positive(String key, @Nullable Duration value) {
+		require(value == null || value.compareTo(Duration.ofMillis(1)) >= 0, key, value, "1ms or more");
+	}
+
+	public static void notNegative(String key, Duration value) {
+		require(!value.isNegative(), key, value, "0s or more");
+	}
+
+	/**
+	 * @param value shown in the message, so never a secret
+	 * @param expected completes "must be"
+	 */
+	public static void require(boolean valid, String key, @Nullable Object value, String expected) {
+		if (!valid) {
+			throw InvalidPropertyException.of(key, (value instanceof Duration duration) ? text(duration) : value,
+					expected);
+		}
+	}
+
+	/** A duration as users write it, such as {@code 10s}. */
+	public static String text(Duration duration) {
+		if (duration.toMillis() % 1000 != 0 || duration.isZero()) {
+			return duration.isZero() ? "0s" : duration.toMillis() + "ms";
+		}
+		return (duration.toSeconds() % 60 == 0) ? duration.toMinutes() + "m" : duration.toSeconds() + "s";
+	}
+
+}

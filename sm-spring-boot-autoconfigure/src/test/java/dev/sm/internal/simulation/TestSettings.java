@@ -1,0 +1,61 @@
+package dev.sm.internal.simulation;
+
+import java.time.Duration;
+import java.util.Set;
+
+import dev.sm.coordination.Keys;
+import dev.sm.internal.ownership.LoadTrackingSettings;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.OwnershipMode;
+import org.jspecify.annotations.Nullable;
+
+/** Settings of ownership for tests, which have no properties to take defaults from. */
+public final class TestSettings {
+
+	public static final LoadTrackingSettings LOADS = new LoadTrackingSettings(Duration.ofMinutes(2),
+			Duration.ofMinutes(5), Duration.ofMinutes(5));
+
+	private TestSettings() {
+	}
+
+	public static OwnershipSettings participant(String prefix, String id) {
+		return new OwnershipSettings(prefix, id, null, "", 1, null, Set.of(), true, Duration.ofSeconds(10),
+				Duration.ofSeconds(5));
+	}
+
+	public static ServiceSettings service(String name, int count) {
+		return service(name, count, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(20), DropTimeoutPolicy.FENCE, null, 0.1,
+				Duration.ZERO, true);
+	}
+
+	public static ServiceSettings service(String name, int count, OwnershipMode ownership, Duration handlerTimeout,
+			DropTimeoutPolicy onDropTimeout, @Nullable Integer maxMovesInFlight, double tolerance,
+			Duration recoveryGrace, boolean zoneSpread) {
+		return service(name, count, ownership, handlerTimeout, onDropTimeout, maxMovesInFlight, tolerance,
+				recoveryGrace, zoneSpread, LOADS);
+	}
+
+	public static ServiceSettings service(String name, int count, OwnershipMode ownership, Duration handlerTimeout,
+			DropTimeoutPolicy onDropTimeout, @Nullable Integer maxMovesInFlight, double tolerance,
+			Duration recoveryGrace, boolean zoneSpread, LoadTrackingSettings loads) {
+		return new ServiceSettings(name, count, ownership, handlerTimeout, onDropTimeout, maxMovesInFlight, tolerance,
+				recoveryGrace, zoneSpread, loads, Keys.MAX_VALUE_BYTES, 0.5);
+	}
+
+	public static ServiceSettings withDocumentBytes(ServiceSettings settings, int documentBytes) {
+		return copy(settings, documentBytes, settings.maxRemoval());
+	}
+
+	public static ServiceSettings withMaxRemoval(ServiceSettings settings, double maxRemoval) {
+		return copy(settings, settings.documentBytes(), maxRemoval);
+	}
+
+	private static ServiceSettings copy(ServiceSettings from, int documentBytes, double maxRemoval) {
+		return new ServiceSettings(from.service(), from.count(), from.ownership(), from.handlerTimeout(),
+				from.onDropTimeout(), from.maxMovesInFlight(), from.tolerance(), from.recoveryGrace(),
+				from.zoneSpread(), from.loads(), documentBytes, maxRemoval);
+	}
+
+}
