@@ -9,6 +9,7 @@ import org.springframework.util.ClassUtils;
 /**
  * Optional client library that only some features need.
  */
+@SuppressWarnings("ImmutableEnumChecker") // its lists are unmodifiable
 public enum ClientLibrary {
 
 	/** For etcd as coordination store. */

@@ -130,9 +130,10 @@ final class ServiceTimeline {
 		return gaps;
 	}
 
-	/** An owner serves a shard until it has dropped it. */
-	private static boolean isServed(ShardInfo shard) {
-		return shard.state() == ShardState.HELD || shard.state() == ShardState.DROPPING;
+	/** An owner serves a shard until it has dropped it, unless it never added it. */
+	private boolean isServed(ShardInfo shard) {
+		return shard.state() == ShardState.HELD
+				|| (shard.state() == ShardState.DROPPING && !this.absences.containsKey(shard.id()));
 	}
 
 	private void participantChanged(ParticipantEvent event, int shards, ServiceChanges changes, long now) {
@@ -355,7 +356,7 @@ final class ServiceTimeline {
 				return;
 			}
 			boolean adding = shard.state() == ShardState.ADDING;
-			boolean onItsWay = adding || shard.reason().isEmpty();
+			boolean onItsWay = adding || shard.state() == ShardState.DROPPING || shard.reason().isEmpty();
 			this.grace = onItsWay ? HANDOFF_GRACE : UNPLACED_GRACE;
 			this.reason = adding ? "Its handler has not finished adding it"
 					: onItsWay ? "It waits for a new owner" : shard.reason();

@@ -207,6 +207,16 @@ class TimelineTests {
 	}
 
 	@Test
+	void shardThatIsDroppedWithoutHavingBeenAddedHasNotMoved() {
+		own(3, 4, "p1", ShardState.ADDING, "for balance");
+		observe();
+		own(3, 4, "p1", ShardState.DROPPING, "it failed on 'p1'");
+		observe();
+		assertThat(settled()).isEmpty();
+		assertThat(this.timeline.handoffs().count()).isZero();
+	}
+
+	@Test
 	void removedShardIsForgotten() {
 		own(3, 4, "p1", ShardState.HELD, "for balance");
 		observe();
