@@ -26,7 +26,8 @@ public record PoolApplication(ConfigurableApplicationContext context) implements
 		return new PoolApplication(new SpringApplicationBuilder(OnlySm.class).web(WebApplicationType.NONE)
 			.bannerMode(Banner.Mode.OFF)
 			.registerShutdownHook(false)
-			.properties("sm.service=pools", "sm.participant.enabled=false", "logging.level.root=warn")
+			.properties("sm.service=pools", "sm.participant.enabled=false", "logging.level.root=warn",
+					"logging.level.dev.sm.autoconfigure=error")
 			.properties(properties)
 			.initializers((context) -> {
 				for (Object bean : beans) {
