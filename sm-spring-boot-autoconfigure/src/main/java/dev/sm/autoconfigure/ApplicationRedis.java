@@ -21,29 +21,25 @@ final class ApplicationRedis {
 
 	private static final String BOOT = DataRedisConnectionDetails.class.getPackageName() + ".";
 
-	private static final List<String> PLACES = List.of("host", "port", "url", "password", "sentinel", "cluster",
-			"masterreplica");
+	private static final List<String> CONNECTION_PROPERTIES = List.of("host", "port", "url", "password", "sentinel",
+			"cluster", "masterreplica");
 
 	private ApplicationRedis() {
 	}
 
-	/**
-	 * Whether the application has configured a Redis, by properties or by beans.
-	 * @param beans the beans, which are not created
-	 * @param environment the properties
-	 * @return whether there is one
-	 */
+	/** Looks at properties and bean definitions, and creates no bean. */
 	static boolean isConfigured(ConfigurableListableBeanFactory beans, Environment environment) {
 		Map<String, String> properties = Binder.get(environment)
 			.bind("spring.data.redis", Bindable.mapOf(String.class, String.class))
 			.orElse(Map.of());
-		return properties.keySet().stream().anyMatch((key) -> PLACES.contains(key.split("\\.", 2)[0])) || Stream
-			.of(RedisConnectionFactory.class, DataRedisConnectionDetails.class)
-			.flatMap((type) -> Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false)))
-			.anyMatch((name) -> !isMadeByBoot(beans, name));
+		return properties.keySet().stream().anyMatch((key) -> CONNECTION_PROPERTIES.contains(key.split("\\.", 2)[0]))
+				|| Stream.of(RedisConnectionFactory.class, DataRedisConnectionDetails.class)
+					.flatMap((type) -> Stream
+						.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false)))
+					.anyMatch((name) -> !isDefinedByBoot(beans, name));
 	}
 
-	private static boolean isMadeByBoot(ConfigurableListableBeanFactory beans, String name) {
+	private static boolean isDefinedByBoot(ConfigurableListableBeanFactory beans, String name) {
 		if (!beans.containsBeanDefinition(name)) {
 			return false;
 		}

@@ -17,10 +17,6 @@ import org.springframework.context.annotation.Conditional;
 @Conditional(OnCoordinationCondition.class)
 @interface ConditionalOnCoordination {
 
-	/**
-	 * Returns the required type.
-	 * @return the type
-	 */
 	CoordinationType value();
 
 }

@@ -31,11 +31,6 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 
 	private static final String TYPE = "sm.coordination.type";
 
-	/**
-	 * Chooses as {@link #of(Environment, ListableBeanFactory)} does.
-	 * @param context has the configuration and the beans
-	 * @return the choice
-	 */
 	static CoordinationChoice of(ApplicationContext context) {
 		return of(context.getEnvironment(), context);
 	}
@@ -43,9 +38,6 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 	/**
 	 * Selects the type: the one in {@code sm.coordination.type}, else the one that is
 	 * configured by properties or connection details, else local.
-	 * @param environment has the configuration
-	 * @param beans may have connection details
-	 * @return the choice
 	 * @throws InvalidPropertyException if several are configured and none is selected
 	 */
 	static CoordinationChoice of(Environment environment, ListableBeanFactory beans) {
@@ -98,10 +90,6 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 				false);
 	}
 
-	/**
-	 * Creates the exception for a store whose client library is missing.
-	 * @return the exception
-	 */
 	MissingClientException missingClient() {
 		ClientLibrary library = switch (this.type) {
 			case JDBC -> ClientLibrary.JDBC;

@@ -8,13 +8,9 @@ import dev.sm.internal.cache.PoolSettings;
 @FunctionalInterface
 interface DefaultPool {
 
-	/** The name of the default pool. */
 	String NAME = "default";
 
-	/**
-	 * Returns the settings of the pool.
-	 * @return the settings, or nothing if the application has no suitable server
-	 */
+	/** Empty if the application has no suitable server. */
 	Optional<PoolSettings> settings();
 
 }

@@ -42,12 +42,7 @@ class JdbcCoordinationConfiguration {
 		}
 	}
 
-	/**
-	 * Returns the data source that instances coordinate through.
-	 * @param beans the beans of the application
-	 * @param name the configured name of the bean, or {@code null}
-	 * @return the data source
-	 */
+	/** The data source with the configured name, else the only or the primary one. */
 	static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
 		List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
 		if (name != null) {

@@ -1,9 +1,16 @@
 package dev.sm.autoconfigure;
 
+import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Optional;
 
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -28,9 +35,32 @@ class JdbcNodesConfiguration {
 				new JdbcNodeFactory.Settings(schema.create(), jdbc.connections(), jdbc.sweepInterval()));
 	}
 
+	/**
+	 * If the application coordinates through its database, the default pool has one node
+	 * there.
+	 */
 	@Bean
-	DatabasePool databasePool(SmProperties properties, ApplicationContext context) {
-		return new DatabasePool(properties, context);
+	DefaultPool databasePool(SmProperties properties, ApplicationContext context) {
+		return () -> inDatabase(properties, context);
+	}
+
+	private static Optional<PoolSettings> inDatabase(SmProperties properties, ApplicationContext context) {
+		if (CoordinationChoice.of(context).type() != CoordinationType.JDBC) {
+			return Optional.empty();
+		}
+		DataSource dataSource = JdbcCoordinationConfiguration.dataSource(context,
+				properties.coordination().jdbc().dataSource());
+		try {
+			return dataSource.isWrapperFor(HikariDataSource.class)
+					? Optional.of(dataSource.unwrap(HikariDataSource.class))
+						.filter((pool) -> pool.getJdbcUrl() != null)
+						.map((pool) -> PoolSettingsMapper.defaultPool("database", pool.getJdbcUrl(), pool.getUsername(),
+								pool.getPassword()))
+					: Optional.empty();
+		}
+		catch (SQLException ex) {
+			return Optional.empty();
+		}
 	}
 
 }

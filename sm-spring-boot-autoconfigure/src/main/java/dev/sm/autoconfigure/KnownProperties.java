@@ -46,8 +46,6 @@ final class KnownProperties {
 	}
 
 	/**
-	 * Creates a tree.
-	 * @param kind the kind of its root
 	 * @param type the record of a group, or the type of a map's values
 	 */
 	private KnownProperties(Kind kind, @Nullable Class<?> type) {
@@ -69,7 +67,6 @@ final class KnownProperties {
 		return new KnownProperties(Collection.class.isAssignableFrom(type) ? Kind.LIST : Kind.VALUE, null);
 	}
 
-	/** The kind of this property. */
 	Kind kind() {
 		return this.kind;
 	}

@@ -7,6 +7,7 @@ import javax.sql.DataSource;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +32,11 @@ class LocalCoordinationConfiguration {
 	LocalCoordinationStore coordinationStore(ApplicationContext context, ObjectProvider<DataSource> dataSources) {
 		CloudPlatform platform = CloudPlatform.getActive(context.getEnvironment());
 		if (platform != null && platform != CloudPlatform.NONE && !CoordinationChoice.of(context).explicit()) {
-			throw new CloudPlatformException(platform);
+			throw new StartFailureException("The application runs on the cloud platform " + platform
+					+ ", and no coordination store is configured. Without one, every instance would own all shards.",
+					"Set 'sm.coordination.type' to a store that all instances share, such as jdbc, or to local if "
+							+ "there is only one instance.",
+					null);
 		}
 		logger.warn("Coordination is 'local': instances in other JVMs do not share shards with this one. Every "
 				+ "instance owns all of them. {} before you start a second instance.", remedy(dataSources));

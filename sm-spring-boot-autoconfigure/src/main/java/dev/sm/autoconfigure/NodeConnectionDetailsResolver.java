@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,12 +37,7 @@ final class NodeConnectionDetailsResolver {
 		this.pools = pools;
 	}
 
-	/**
-	 * Finds beans with connection details, and logs those that match no node.
-	 * @param beans the bean factory
-	 * @param properties the configured pools
-	 * @return a resolver for these beans
-	 */
+	/** Finds beans with connection details, and logs those that match no node. */
 	static NodeConnectionDetailsResolver of(ListableBeanFactory beans, CacheProperties properties) {
 		Map<String, NodeConnectionDetails> details = beans.getBeansOfType(NodeConnectionDetails.class);
 		Map<String, CacheProperties.Pool> pools = new LinkedHashMap<>(properties.pools());
@@ -57,22 +53,12 @@ final class NodeConnectionDetailsResolver {
 		return node.getPool() == null || DefaultPool.NAME.equals(node.getPool());
 	}
 
-	/**
-	 * Returns the pools to create: the configured ones, or one with the nodes that have
-	 * connection details.
-	 * @return the pools by name
-	 */
+	/** The configured pools, or one with the nodes that have connection details. */
 	Map<String, CacheProperties.Pool> pools() {
 		return this.pools;
 	}
 
-	/**
-	 * Returns the details for the nodes of a pool.
-	 * @param name the pool's name
-	 * @param pool the pool
-	 * @return the details by the node's id
-	 * @throws AmbiguousNodeException if there are two for one node
-	 */
+	/** The details by node id. Fails the start if there are two for one node. */
 	Map<String, NodeConnectionDetails> of(String name, CacheProperties.Pool pool) {
 		Map<String, NodeConnectionDetails> found = new LinkedHashMap<>();
 		Map<String, String> beans = new LinkedHashMap<>();
@@ -81,7 +67,12 @@ final class NodeConnectionDetailsResolver {
 			if (id != null) {
 				String other = beans.put(id, bean);
 				if (other != null) {
-					throw new AmbiguousNodeException(name, id, List.of(other, bean));
+					String both = "the beans '" + other + "' and '" + bean + "'";
+					throw new StartFailureException(
+							"The node '" + id + "' of the pool '" + name + "' has several connection details: " + both
+									+ ".",
+							"Keep one of " + both + ", or let each return a different 'getNode()' or 'getPool()'.",
+							null);
 				}
 				found.put(id, node);
 			}

@@ -97,7 +97,10 @@ class OwnershipConfiguration {
 
 	@Bean
 	PreStopDelay preStopDelay(ObjectProvider<ApplicationAvailability> availability) {
-		return new PreStopDelay(this.properties.participant().stopDelay(), this.context, availability);
+		// Boot's record of the readiness must exist first, so that it receives each event
+		// before this bean
+		availability.getIfAvailable();
+		return new PreStopDelay(this.properties.participant().stopDelay(), this.context);
 	}
 
 	@Bean

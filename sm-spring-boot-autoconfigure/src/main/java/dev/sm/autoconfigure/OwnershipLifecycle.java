@@ -8,6 +8,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
@@ -105,11 +106,14 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 			this.runtime.awaitReady(timeout);
 		}
 		catch (StoreAccessException ex) {
-			throw new StoreRefusedException(CoordinationChoice.of(this.context).reason(), ex);
+			throw new StartFailureException(
+					"The coordination store (" + CoordinationChoice.of(this.context).reason()
+							+ ") rejected this application: " + ex.getMessage(),
+					"Check user, password and permissions in the properties below 'sm.coordination'.", ex);
 		}
 		catch (ShardManagerException ex) {
 			throw new StoreNotReachedException(CoordinationChoice.of(this.context).reason(), timeout,
-					StoreAddresses.look(this.context), ex);
+					StoreAddresses.diagnose(this.context), ex);
 		}
 	}
 

@@ -41,9 +41,6 @@ final class PoolSettingsMapper {
 	private final boolean sharedCoordination;
 
 	/**
-	 * Creates a mapper.
-	 * @param sslBundles has the SSL bundles
-	 * @param connected has the connection details of nodes
 	 * @param sharedCoordination whether instances share a coordination store, so that
 	 * they should share nodes too
 	 */
@@ -54,11 +51,7 @@ final class PoolSettingsMapper {
 		this.sharedCoordination = sharedCoordination;
 	}
 
-	/**
-	 * Creates the settings of all pools.
-	 * @return the settings; none if no pool is configured and no node has connection
-	 * details
-	 */
+	/** Empty if no pool is configured and no node has connection details. */
 	List<PoolSettings> map() {
 		List<PoolSettings> settings = new ArrayList<>();
 		this.connected.pools().forEach((name, pool) -> settings.add(map(name, pool)));

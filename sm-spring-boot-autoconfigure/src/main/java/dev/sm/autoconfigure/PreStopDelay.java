@@ -9,8 +9,6 @@ import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationListener;
@@ -29,15 +27,7 @@ final class PreStopDelay extends UnpausedLifecycle
 
 	private final ConfigurableApplicationContext context;
 
-	/**
-	 * Creates a delay.
-	 * @param availability has the last state; it is created first, so that it receives
-	 * the events first
-	 */
-	PreStopDelay(Duration delay, ConfigurableApplicationContext context,
-			ObjectProvider<ApplicationAvailability> availability) {
-		availability.ifAvailable((made) -> {
-		});
+	PreStopDelay(Duration delay, ConfigurableApplicationContext context) {
 		this.delay = delay;
 		this.context = context;
 		Duration limit = ShutdownPhases.timeout(context.getEnvironment());

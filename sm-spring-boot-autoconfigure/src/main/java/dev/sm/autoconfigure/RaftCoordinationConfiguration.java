@@ -90,10 +90,10 @@ class RaftCoordinationConfiguration {
 			RaftCoordinationStore.@Nullable Tls tls, Duration sessionTtl) {
 		String address = raft.address().trim();
 		String self = StringUtils.hasText(raft.id()) ? raft.id().trim() + "@" + address : address;
-		String folder = StringUtils.hasText(raft.dataDir()) ? raft.dataDir()
+		String dataDir = StringUtils.hasText(raft.dataDir()) ? raft.dataDir()
 				: "sm-raft/" + self.replaceAll("[^\\p{Alnum}._-]", "_");
 		Duration quarter = sessionTtl.dividedBy(4);
-		return new RaftCoordinationStore.Settings(self, peers, Path.of(folder), tls, raft.insecure(),
+		return new RaftCoordinationStore.Settings(self, peers, Path.of(dataDir), tls, raft.insecure(),
 				min(quarter, MAX_REQUEST_TIMEOUT), max(min(quarter, MAX_ELECTION_TIMEOUT), MIN_ELECTION_TIMEOUT));
 	}
 

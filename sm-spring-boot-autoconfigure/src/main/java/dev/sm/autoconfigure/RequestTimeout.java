@@ -10,12 +10,7 @@ final class RequestTimeout {
 	private RequestTimeout() {
 	}
 
-	/**
-	 * Returns the timeout, which is at most the interval between renewals, a quarter of
-	 * the TTL.
-	 * @param sessionTtl the session TTL
-	 * @return the timeout
-	 */
+	/** At most the interval between two renewals, which is a quarter of the TTL. */
 	static Duration of(Duration sessionTtl) {
 		Duration timeout = sessionTtl.dividedBy(4);
 		return (timeout.compareTo(MAX) < 0) ? timeout : MAX;

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.program.ProgramCallback;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -39,12 +40,7 @@ final class ShardCallbacks {
 	private final Map<String, URI> programs;
 
 	/**
-	 * Creates a factory.
-	 * @param beanFactory has the handlers
 	 * @param defaultService the service of handlers that name none
-	 * @param interceptors intercept the calls of all callbacks
-	 * @param scheduling runs scheduled methods
-	 * @param states hands states to the next owners
 	 * @param programs the URLs of external processes that replace handlers, by service
 	 */
 	ShardCallbacks(ListableBeanFactory beanFactory, String defaultService,
@@ -75,19 +71,20 @@ final class ShardCallbacks {
 			.stream()
 			.filter((service) -> !callbacks.containsKey(service))
 			.filter((service) -> callbacks.isEmpty() || !service.equals(this.defaultService))
-			.forEach(ShardCallbacks::logNoHandler);
+			.forEach((service) -> logger.info("Service '{}' has no @ShardHandler bean in this application, so "
+					+ "this instance owns none of its shards", service));
 		callbacks.forEach((service, callback) -> {
 			if (!runtime.services().contains(service)) {
-				throw new UnknownServiceException(service, callback, runtime.services());
+				throw new StartFailureException(
+						"The shard handler " + callback + " names the service '" + service
+								+ "', but this application takes part in " + runtime.services() + ".",
+						"Set 'sm.shards.services." + service
+								+ ".count' to take part in this service, or name another service in @ShardHandler.",
+						null);
 			}
 			runtime.register(service, intercepted(callback));
 		});
 		return !callbacks.isEmpty();
-	}
-
-	private static void logNoHandler(String service) {
-		logger.info("Service '{}' has no @ShardHandler bean in this application, so "
-				+ "this instance owns none of its shards", service);
 	}
 
 	private ShardCallback intercepted(ShardCallback callback) {

@@ -6,6 +6,7 @@ import java.util.Set;
 
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -68,6 +69,21 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 		definition.setFallback(!unqualified);
 		definition.setLazyInit(lazy);
 		registry.registerBeanDefinition(taken ? "sm.cache.pools." + pool : pool, definition);
+	}
+
+	/** Factory for the template beans. */
+	static final class ShardedTemplateBean {
+
+		private ShardedTemplateBean() {
+		}
+
+		static ShardedTemplate create(String pool, ShardedTemplates templates) {
+			if (!templates.names().contains(pool)) {
+				throw PrivateNodesException.unconfigured(pool);
+			}
+			return templates.get(pool);
+		}
+
 	}
 
 }

@@ -49,6 +49,7 @@ public final class SmAutoConfiguration {
 	/** Fails the start, because the client library of the selected store is missing. */
 	@Bean
 	@ConditionalOnMissingBean
+	@SuppressWarnings("DoNotCallSuggester") // only Spring calls it
 	static CoordinationStore coordinationStore(ApplicationContext context) {
 		throw CoordinationChoice.of(context).missingClient();
 	}

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,26 +21,25 @@ import org.springframework.context.ApplicationContext;
  */
 final class StoreAddresses {
 
-	private static final int TIMEOUT_MILLIS = 1000;
+	private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-	private static final int MOST = 5;
+	private static final int MAX_ADDRESSES = 5;
 
 	private StoreAddresses() {
 	}
 
 	/**
 	 * Tries to connect to each address of the store, a second each.
-	 * @param context has the addresses
 	 * @return a sentence for each; empty for stores without a known address
 	 */
-	static String look(ApplicationContext context) {
+	static String diagnose(ApplicationContext context) {
 		return switch (CoordinationChoice.of(context).type()) {
-			case ETCD -> look(context.getBeanProvider(EtcdConnectionDetails.class)
+			case ETCD -> diagnose(context.getBeanProvider(EtcdConnectionDetails.class)
 				.stream()
 				.flatMap((details) -> details.getEndpoints().stream())
 				.map((endpoint) -> endpoint.getHost() + ":" + endpoint.getPort())
 				.toList());
-			case RAFT -> look(context.getBean(SmProperties.class)
+			case RAFT -> diagnose(context.getBean(SmProperties.class)
 				.coordination()
 				.raft()
 				.peers()
@@ -50,15 +50,16 @@ final class StoreAddresses {
 		};
 	}
 
-	static String look(List<String> addresses) {
-		return addresses.stream().limit(MOST).map(StoreAddresses::look).collect(Collectors.joining(" "));
+	static String diagnose(List<String> addresses) {
+		return addresses.stream().limit(MAX_ADDRESSES).map(StoreAddresses::diagnose).collect(Collectors.joining(" "));
 	}
 
-	private static String look(String address) {
+	private static String diagnose(String address) {
 		int colon = address.lastIndexOf(':');
 		try (Socket socket = new Socket()) {
 			InetAddress host = InetAddress.getByName(address.substring(0, colon));
-			socket.connect(new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1))), TIMEOUT_MILLIS);
+			socket.connect(new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1))),
+					(int) CONNECT_TIMEOUT.toMillis());
 			return address + ": connection works.";
 		}
 		catch (UnknownHostException ex) {

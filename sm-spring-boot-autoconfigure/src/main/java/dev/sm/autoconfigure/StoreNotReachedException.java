@@ -10,9 +10,7 @@ import dev.sm.internal.operations.diagnostics.StartFailureException;
 final class StoreNotReachedException extends StartFailureException {
 
 	/**
-	 * Creates an exception.
 	 * @param store the store and why it was selected
-	 * @param startTimeout how long the start has waited
 	 * @param addresses the diagnosis of the store's addresses, or {@code ""}
 	 * @param cause the failure of the last request
 	 */

@@ -39,8 +39,8 @@ final class UnknownPropertiesCheck {
 	}
 
 	/**
-	 * Checks all enumerable sources of an environment.
-	 * @return a sentence for each unknown key, with the most similar one
+	 * A sentence for each unknown key of the enumerable sources, with the most similar
+	 * key.
 	 */
 	static Collection<String> check(Environment environment) {
 		UnknownPropertiesCheck check = new UnknownPropertiesCheck();

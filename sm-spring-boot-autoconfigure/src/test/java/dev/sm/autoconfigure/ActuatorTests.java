@@ -67,7 +67,7 @@ class ActuatorTests {
 	}
 
 	@Test
-	void tellsInHealthThatCoordinationIsLocal() {
+	void healthShowsThatCoordinationIsLocal() {
 		this.runner
 			.run((context) -> assertThat(String.valueOf(context.getBean(SmHealthIndicator.class).health().getDetails()))
 				.contains("local"));

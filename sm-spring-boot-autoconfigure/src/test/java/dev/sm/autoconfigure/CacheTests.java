@@ -213,7 +213,7 @@ class CacheTests {
 	}
 
 	@Test
-	void keepsMemoryPrivateIfToldTo() {
+	void keepsMemoryPrivateIfAllowed() {
 		this.runner.withUserConfiguration(SharedStore.class)
 			.withPropertyValues("sm.cache.pools.p.nodes.n1.url=memory:", "sm.cache.pools.p.allow-private-nodes=true")
 			.run((context) -> assertThat(context).hasNotFailed());

@@ -128,7 +128,7 @@ class ConnectionDetailsTests {
 	}
 
 	@Test
-	void detailsThatAreForNoNodeAreTold(CapturedOutput output) {
+	void detailsThatAreForNoNodeAreLogged(CapturedOutput output) {
 		this.runner.withPropertyValues(NODES + "n1.url=memory:")
 			.withBean("typo", NodeConnectionDetails.class, () -> NodeConnectionDetails.of("n9", "memory:"))
 			.withBean("lost", NodeConnectionDetails.class, () -> new Details("ordrs", "n1", "memory:", null))

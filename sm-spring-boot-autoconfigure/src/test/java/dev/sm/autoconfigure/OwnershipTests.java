@@ -68,7 +68,7 @@ public class OwnershipTests {
 	}
 
 	@Test
-	void holdsNothingWhenItOnlyLooksOn() {
+	void holdsNothingAsAnObserver() {
 		ApplicationContextRunner both = this.runner.withPropertyValues("spring.application.name=looking");
 		both.run((owner) -> both.withPropertyValues("sm.participant.enabled=false").run((onlooker) -> {
 			Awaitility.await().untilAsserted(() -> assertThat(owner.getBean(ShardManager.class).held()).hasSize(64));

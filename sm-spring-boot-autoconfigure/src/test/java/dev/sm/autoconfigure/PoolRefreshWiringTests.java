@@ -29,7 +29,7 @@ class PoolRefreshWiringTests {
 		.withPropertyValues(NODES + "n1.url=memory:", "sm.cache.pools.p.on-change=migrate");
 
 	@Test
-	void springCloudTellsOfChanges() {
+	void springCloudReportsChanges() {
 		this.runner.run((context) -> {
 			change(context, Map.of(NODES + "n2.url", "memory:", NODES + "n2.weight", "50"));
 			context.publishEvent(new EnvironmentChangeEvent(Set.of("other")));

@@ -84,7 +84,7 @@ class ProgramShardsTests {
 	}
 
 	@Test
-	void holdsWhatItIsToldAndDropsItInTheEnd() throws Exception {
+	void holdsWhatIsAddedAndDropsItInTheEnd() throws Exception {
 		this.runner.run((context) -> {
 			ShardManager manager = context.getBean(ShardManager.class);
 			Awaitility.await().untilAsserted(() -> assertThat(held()).isEqualTo(epochs(manager)).hasSize(4));
@@ -93,17 +93,17 @@ class ProgramShardsTests {
 	}
 
 	@Test
-	void theEpochTellsWhatAParticipantThatWasKilledLeftBehind() throws Exception {
+	void theEpochShowsWhatAParticipantThatWasKilledLeftBehind() throws Exception {
 		long before = 1;
 		for (int shard = 0; shard < 4; shard++) {
-			tell("add-shard", shard, before);
+			call("add-shard", shard, before);
 		}
 		this.runner.run((context) -> {
 			ShardManager manager = context.getBean(ShardManager.class);
 			Awaitility.await().untilAsserted(() -> assertThat(held()).isEqualTo(epochs(manager)).hasSize(4));
 			assertThat(held().values()).allMatch((epoch) -> epoch > before);
-			tell("add-shard", 0, before);
-			tell("drop-shard", 1, before);
+			call("add-shard", 0, before);
+			call("drop-shard", 1, before);
 			assertThat(held()).isEqualTo(epochs(manager));
 		});
 	}
@@ -138,10 +138,10 @@ class ProgramShardsTests {
 	}
 
 	/** As a participant that this test has not started. */
-	private void tell(String verb, int shard, long epoch) throws IOException, InterruptedException {
+	private void call(String operation, int shard, long epoch) throws IOException, InterruptedException {
 		String message = "{\"id\":\"" + shard + "\",\"epoch\":" + epoch + ",\"spec\":{}}";
 		HttpClient.newHttpClient()
-			.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.port + "/sm/admin/" + verb))
+			.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.port + "/sm/admin/" + operation))
 				.POST(HttpRequest.BodyPublishers.ofString(message))
 				.build(), HttpResponse.BodyHandlers.discarding());
 	}

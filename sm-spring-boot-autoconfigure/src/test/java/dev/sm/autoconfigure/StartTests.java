@@ -60,7 +60,7 @@ class StartTests {
 	}
 
 	@Test
-	void aConfiguredPoolIsMade() throws Exception {
+	void aConfiguredPoolIsCreated() throws Exception {
 		try (Classes classes = Classes.afterAStart("--sm.cache.pools.default.nodes.n1.url=memory:start-tests")) {
 			assertThat(CLIENTS).noneMatch(classes::isLoaded);
 			assertThat(classes.isLoaded("dev.sm.continuum.WeightedContinuum")).isTrue();

@@ -147,7 +147,7 @@ class TlsMatrixTests {
 		try (Terminator server = new Terminator(certificates.get(certificate), servers.get(client))) {
 			String refusal = Awaitility.await()
 				.atMost(Duration.ofSeconds(60))
-				.until(() -> ask(client, server.port()), (answer) -> answer.isEmpty() || answer.contains(reason));
+				.until(() -> ask(client, server.port()), (response) -> response.isEmpty() || response.contains(reason));
 			assertThat(refusal).contains(reason);
 		}
 	}
@@ -196,21 +196,21 @@ class TlsMatrixTests {
 	private static String redis(int port, SSLContext trusted) throws Exception {
 		try (NodeStorage node = new RedisNodeFactory().create(
 				new NodeConfig("n1", "rediss://127.0.0.1:" + port, null, null, Duration.ofSeconds(5), () -> trusted))) {
-			return told(() -> node.execute(new NodeCommand.Ping()).toCompletableFuture().get(20, TimeUnit.SECONDS));
+			return outcome(() -> node.execute(new NodeCommand.Ping()).toCompletableFuture().get(20, TimeUnit.SECONDS));
 		}
 	}
 
 	private static String etcd(int port, SSLContext ssl) throws Exception {
 		try (EtcdCoordinationStore store = new EtcdCoordinationStore(new EtcdCoordinationStore.Settings(
 				List.of(URI.create("https://127.0.0.1:" + port)), null, null, ssl, Duration.ofSeconds(5)))) {
-			return told(() -> store.get("/k").toCompletableFuture().get(20, TimeUnit.SECONDS));
+			return outcome(() -> store.get("/k").toCompletableFuture().get(20, TimeUnit.SECONDS));
 		}
 	}
 
 	private static String consul(int port, SSLContext ssl) throws Exception {
 		try (ConsulCoordinationStore store = new ConsulCoordinationStore(new ConsulCoordinationStore.Settings(
 				URI.create("https://127.0.0.1:" + port), "token", ssl, Duration.ofSeconds(5)))) {
-			return told(() -> store.get("/k").toCompletableFuture().get(20, TimeUnit.SECONDS));
+			return outcome(() -> store.get("/k").toCompletableFuture().get(20, TimeUnit.SECONDS));
 		}
 	}
 
@@ -220,10 +220,10 @@ class TlsMatrixTests {
 		HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/v1/kv/sm"))
 			.timeout(Duration.ofSeconds(10))
 			.build();
-		return told(() -> client.send(request, BodyHandlers.discarding()));
+		return outcome(() -> client.send(request, BodyHandlers.discarding()));
 	}
 
-	private static String told(Call call) throws Exception {
+	private static String outcome(Call call) throws Exception {
 		try {
 			call.run();
 			return "";

@@ -74,12 +74,12 @@ class UnknownPropertiesCheckTests {
 	}
 
 	@Test
-	void tellsOfAllUnknownKeysAtOnce() {
+	void reportsAllUnknownKeysAtOnce() {
 		assertUnknown(new MapPropertySource("test", Map.of("sm.a", "1", "sm.b", "2")), "'sm.a'", "'sm.b'");
 	}
 
 	@Test
-	void tellsNoValue() {
+	void showsNoValue() {
 		assertThat(check(new MapPropertySource("test", Map.of("sm.pasword", "s3cret")))).contains("pasword")
 			.doesNotContain("s3cret");
 	}

@@ -72,7 +72,7 @@ public class WebLifecycleTests {
 	}
 
 	@Test
-	void tellsTheAddressOfTheWebServer() {
+	void publishesTheAddressOfTheWebServer() {
 		ShardRouter router = this.context.getBean(ShardRouter.class);
 		URI address = URI.create("http://127.0.0.1:" + port());
 		Awaitility.await()

@@ -24,7 +24,6 @@ import dev.sm.internal.operations.console.NodeTraffic;
 import dev.sm.internal.operations.console.SessionState;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.OperatorService;
-import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.OwnershipMode;
 
@@ -39,6 +38,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
@@ -64,19 +64,20 @@ public final class SmConsoleAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ConsoleSource consoleSource(ShardingRuntime driver, OwnershipSettings settings, StoreDescription store,
-			ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations, Timeline timeline,
-			NodeTraffic traffic, SmProperties properties) {
-		String type = store.type();
+	ConsoleSource consoleSource(ShardingRuntime runtime, StoreDescription store, @Lazy ShardedTemplates templates,
+			ObjectProvider<PoolMigrations> migrations, Timeline timeline, NodeTraffic traffic,
+			SmProperties properties) {
+
 		boolean affinity = properties.shards().ownership() == OwnershipMode.AFFINITY;
-		Supplier<SessionState> session = () -> session(driver.status(), settings.participantId(), type, affinity);
-		return new LiveConsoleSource(session, driver::managers, templates, migrations.getIfAvailable(), timeline,
+		Supplier<SessionState> session = () -> session(runtime.status(), runtime.participantId(), store.type(),
+				affinity);
+		return new LiveConsoleSource(session, runtime::managers, templates, migrations::getIfAvailable, timeline,
 				traffic, addresses(properties), System::currentTimeMillis);
 	}
 
 	/**
-	 * The state of the session. Its age is rounded to a tenth of a second, so that the
-	 * state does not change without a response of the store.
+	 * The state of the session. The time of the last response is rounded to a second, so
+	 * that the state does not change without a response of the store.
 	 */
 	private static SessionState session(MembershipStatus status, String participant, String store, boolean affinity) {
 		Duration silence = status.silence();

@@ -70,8 +70,8 @@ public final class SmEndpointAutoConfiguration {
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBean(PushgatewayRingManager.class)
 	@ConditionalOnMissingBean
-	PushgatewayEndpoint pushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager driver) {
-		return new PushgatewayEndpoint(router, driver::status);
+	PushgatewayEndpoint pushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager ring) {
+		return new PushgatewayEndpoint(router, ring::status);
 	}
 
 }

@@ -70,8 +70,8 @@ public final class SmEventAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	PoolEvents poolEvents(AsyncEventPublisher smEvents) {
-		return new PoolEvents(smEvents::publish);
+	PoolEvents poolEvents(AsyncEventPublisher publisher) {
+		return new PoolEvents(publisher::publish);
 	}
 
 	@Bean

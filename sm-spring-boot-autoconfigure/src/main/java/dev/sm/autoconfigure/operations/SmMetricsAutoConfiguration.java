@@ -119,8 +119,8 @@ public final class SmMetricsAutoConfiguration {
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBean(PushgatewayRingManager.class)
 	@ConditionalOnMissingBean
-	PushgatewayMetrics pushgatewayMetrics(PushgatewayRingManager driver) {
-		return new PushgatewayMetrics(driver::status);
+	PushgatewayMetrics pushgatewayMetrics(PushgatewayRingManager ring) {
+		return new PushgatewayMetrics(ring::status);
 	}
 
 }

@@ -1,25 +1,35 @@
 package dev.sm.autoconfigure.routing;
 
+import java.util.Map;
+
+import dev.sm.autoconfigure.properties.RoutingProperties;
 import dev.sm.internal.routing.loadbalancer.InFlightRequests;
 import dev.sm.internal.routing.loadbalancer.InstanceHealth;
 import dev.sm.internal.routing.loadbalancer.KeyedLoadBalancer;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionMessage;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.core.ReactorLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Configuration of the load balancer for one service, in the child context of that
  * service.
  */
 @Configuration(proxyBeanMethods = false)
-@Conditional(OnKeyedServiceCondition.class)
+@Conditional(KeyedLoadBalancerConfiguration.OnKeyedServiceCondition.class)
 class KeyedLoadBalancerConfiguration {
 
 	@Bean
@@ -34,6 +44,24 @@ class KeyedLoadBalancerConfiguration {
 		String name = environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME);
 		return new KeyedLoadBalancer(services.get(name), suppliers, health.getIfAvailable(() -> (instance) -> true),
 				inFlight, System::nanoTime);
+	}
+
+	/**
+	 * Condition that the service of a load balancer's child context is configured below
+	 * {@code sm}.
+	 */
+	static final class OnKeyedServiceCondition extends SpringBootCondition {
+
+		@Override
+		public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+			String name = context.getEnvironment().getProperty(LoadBalancerClientFactory.PROPERTY_NAME, "");
+			Map<String, RoutingProperties.Service> services = Binder.get(context.getEnvironment())
+				.bind("sm.routing.services", Bindable.mapOf(String.class, RoutingProperties.Service.class))
+				.orElse(Map.of());
+			return new ConditionOutcome(services.containsKey(name),
+					ConditionMessage.of("service '" + name + "' among " + services.keySet()));
+		}
+
 	}
 
 }

@@ -59,7 +59,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 @ConditionalOnBean(SmProperties.class)
 public final class SmPushgatewayAutoConfiguration {
 
-	private static final Duration MAX_PROBE = Duration.ofSeconds(2);
+	private static final Duration MAX_PROBE_TIMEOUT = Duration.ofSeconds(2);
 
 	/**
 	 * The threads that forward bodies: one for each request in progress; idle threads
@@ -80,20 +80,20 @@ public final class SmPushgatewayAutoConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	PushgatewayRingManager pushgatewayDriver(CoordinationStore store, PushgatewayRouter router, SmProperties properties,
-			ObjectProvider<DiscoveryClient> discovery) {
+	PushgatewayRingManager pushgatewayRingManager(CoordinationStore store, PushgatewayRouter router,
+			SmProperties properties, ObjectProvider<DiscoveryClient> discovery) {
 		PushgatewayProperties settings = properties.pushgateway();
 		KnownGateways gateways = new KnownGateways(settings.service(), settings.gateways(),
 				discovery.orderedStream().toList());
-		Duration probe = (settings.timeout().compareTo(MAX_PROBE) < 0) ? settings.timeout() : MAX_PROBE;
+		Duration probe = (settings.timeout().compareTo(MAX_PROBE_TIMEOUT) < 0) ? settings.timeout() : MAX_PROBE_TIMEOUT;
 		return new PushgatewayRingManager(store, properties.coordination().prefix(), settings.service(), router,
 				gateways, client(probe), settings.stabilizationWindow());
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	PushgatewayShard pushgatewayShard(PushgatewayRingManager driver, SmProperties properties) {
-		return new PushgatewayShard(driver, properties.pushgateway().probeInterval());
+	PushgatewayShard pushgatewayShard(PushgatewayRingManager ring, SmProperties properties) {
+		return new PushgatewayShard(ring, properties.pushgateway().probeInterval());
 	}
 
 	@Bean
@@ -121,7 +121,7 @@ public final class SmPushgatewayAutoConfiguration {
 	private static RestClient client(Duration timeout) {
 		HttpClient http = HttpClient.newBuilder()
 			.version(HttpClient.Version.HTTP_1_1)
-			.connectTimeout((timeout.compareTo(MAX_PROBE) < 0) ? timeout : MAX_PROBE)
+			.connectTimeout((timeout.compareTo(MAX_PROBE_TIMEOUT) < 0) ? timeout : MAX_PROBE_TIMEOUT)
 			.followRedirects(HttpClient.Redirect.NEVER)
 			.proxy(HttpClient.Builder.NO_PROXY)
 			// its own code does not block

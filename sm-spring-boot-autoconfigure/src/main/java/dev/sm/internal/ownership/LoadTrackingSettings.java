@@ -17,7 +17,7 @@ public record LoadTrackingSettings(Duration halfLife, Duration maxAge, Duration 
 	 * @param nanos the time since the last measurement
 	 * @return 0 to 1
 	 */
-	public double way(long nanos) {
+	public double sampleWeight(long nanos) {
 		return this.halfLife.isZero() ? 1 : 1 - Math.pow(2, -(double) Math.max(0, nanos) / this.halfLife.toNanos());
 	}
 

@@ -82,7 +82,7 @@ class SecretsTests {
 
 	@Test
 	@Tag("full")
-	void nothingIsToldByNodesThatAcceptRefuseOrAreNotThere(CapturedOutput output) {
+	void noSecretIsShownByNodesThatAcceptRefuseOrAreNotThere(CapturedOutput output) {
 		String dead = "127.0.0.1:" + TestSocketUtils.findAvailableTcpPort();
 		String member = "localhost:" + TestSocketUtils.findAvailableTcpPort();
 		try (RedisServerFixture redis = RedisServerFixture.start("--requirepass", MARK);
@@ -114,7 +114,7 @@ class SecretsTests {
 		assertSaid("k", "=v");
 		assertSaid("events: ", "n10");
 		assertSaid("/actuator/migration/q {\"action\":\"plan\"", "n6");
-		assertNothingTold(output);
+		assertNoSecretShown(output);
 	}
 
 	private void assertSaid(String begin, String part) {
@@ -168,12 +168,12 @@ class SecretsTests {
 			"sm.shards.program.url=http://u:" + MARK + "@127.0.0.1:1",
 			"sm.participant.address=http://u:" + MARK + "@h:1",
 			"sm.coordination.etcd.endpoints=http://u:" + MARK + "@h:2379" })
-	void nothingIsToldByAStartThatIsRefused(String property, CapturedOutput output) {
+	void noSecretIsShownByAStartThatIsRefused(String property, CapturedOutput output) {
 		assertRefused(output, property);
 	}
 
 	@Test
-	void nothingIsToldByAKeyThatCannotBeRead(CapturedOutput output) throws Exception {
+	void noSecretIsShownByAKeyThatCannotBeRead(CapturedOutput output) throws Exception {
 		Path file = this.folder.resolve("server.p12");
 		Files.write(file, new byte[] { 1, 2, 3 });
 		assertRefused(output, "spring.ssl.bundle.jks.own.keystore.location=" + file.toUri(),
@@ -185,7 +185,7 @@ class SecretsTests {
 
 	@Test
 	@Tag("full")
-	void nothingIsToldByStoresThatAreNotThere(CapturedOutput output) {
+	void noSecretIsShownByStoresThatAreNotThere(CapturedOutput output) {
 		String port = Integer.toString(TestSocketUtils.findAvailableTcpPort());
 		look(output, "sm.coordination.type=etcd", "sm.coordination.etcd.endpoints=http://127.0.0.1:" + port,
 				"sm.coordination.etcd.username=u", "sm.coordination.etcd.password=" + MARK);
@@ -197,7 +197,7 @@ class SecretsTests {
 
 	@Test
 	@Tag("full")
-	void nothingIsToldByAConsulThatAcceptsOrRefuses(CapturedOutput output) {
+	void noSecretIsShownByAConsulThatAcceptsOrRefuses(CapturedOutput output) {
 		try (TestConsul consul = TestConsul.start()) {
 			for (String token : new String[] { MARK, MARK + "-wrong" }) {
 				consul.faults().requireToken(MARK);
@@ -211,7 +211,7 @@ class SecretsTests {
 	}
 
 	@Test
-	void nothingIsToldByWhatHoldsSecrets() {
+	void noSecretIsShownByWhatHoldsSecrets() {
 		String url = "redis://u:" + MARK + "@h";
 		assertThat(Stream
 			.of(new NodeConfig("n", url, MARK, MARK, Duration.ofSeconds(1), null),
@@ -242,7 +242,7 @@ class SecretsTests {
 		assertThat(output.getAll()).doesNotContain(MARK);
 	}
 
-	private void assertNothingTold(CapturedOutput output) {
+	private void assertNoSecretShown(CapturedOutput output) {
 		assertThat(this.said).hasSizeGreaterThan(60).noneMatch((text) -> text.contains(MARK));
 		assertThat(output.getAll()).contains("TRACE").doesNotContain(MARK);
 	}

@@ -200,7 +200,7 @@ class SmPropertiesTests {
 	}
 
 	@Test
-	void tellsNoSecret() {
+	void showsNoSecret() {
 		SmProperties properties = bind("sm.coordination.etcd.password", "s3cret", "sm.coordination.etcd.endpoints",
 				"http://u:s3cret@a:1", "sm.coordination.raft.http.token", "s3cret", "sm.cache.pools.p.nodes.n1.url",
 				"redis://u:s3cret@a", "sm.cache.pools.p.nodes.n1.password", "s3cret");
@@ -208,7 +208,7 @@ class SmPropertiesTests {
 	}
 
 	@Test
-	void tellsNoSecretOfAnAddress() {
+	void showsNoSecretOfAnAddress() {
 		assertThatExceptionOfType(BindException.class)
 			.isThrownBy(() -> bind("sm.participant.address", "http://u:s3cret@a:1"))
 			.satisfies((ex) -> assertThat(String.valueOf(ex.getCause())).doesNotContain("s3cret"));

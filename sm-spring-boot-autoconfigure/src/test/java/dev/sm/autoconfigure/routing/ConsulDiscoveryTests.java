@@ -131,10 +131,10 @@ class ConsulDiscoveryTests {
 
 	private void put(String path, String body) throws Exception {
 		URI uri = URI.create("http://127.0.0.1:" + this.consul.port() + path);
-		HttpResponse<String> answer = this.http.send(
+		HttpResponse<String> response = this.http.send(
 				HttpRequest.newBuilder(uri).PUT(HttpRequest.BodyPublishers.ofString(body)).build(),
 				HttpResponse.BodyHandlers.ofString());
-		assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+		assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
 	}
 
 	private ConfigurableApplicationContext run(boolean queryPassing) {

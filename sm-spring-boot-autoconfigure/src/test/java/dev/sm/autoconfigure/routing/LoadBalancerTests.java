@@ -108,7 +108,7 @@ class LoadBalancerTests {
 	}
 
 	@Test
-	void theLastErrorIsTheAnswer() throws IOException {
+	void theLastErrorIsTheResponse() throws IOException {
 		serve(2, 503);
 		this.runner.run((context) -> assertThat(client(context).get()
 			.uri("http://items/items/1")
@@ -146,7 +146,7 @@ class LoadBalancerTests {
 	}
 
 	@Test
-	void aRuleThatNobodyMadeFailsTheStart() {
+	void anUnknownRuleFailsTheStart() {
 		this.runner.withPropertyValues("sm.routing.services.items.canonical=nope")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
@@ -155,7 +155,7 @@ class LoadBalancerTests {
 	}
 
 	@Test
-	void anAlgorithmThatNobodyMadeFailsTheStart() {
+	void anUnknownAlgorithmFailsTheStart() {
 		this.runner.withPropertyValues("sm.routing.services.items.continuum=nope")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()

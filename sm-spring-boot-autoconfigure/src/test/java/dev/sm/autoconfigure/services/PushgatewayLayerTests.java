@@ -156,34 +156,33 @@ class PushgatewayLayerTests {
 
 	@Test
 	void deadGatewayIs503AndNever500UntilItsGroupsGoElsewhere() throws Exception {
-		PushgatewayRingManager driver = layer("--sm.pushgateway.probe-interval=1m")
-			.getBean(PushgatewayRingManager.class);
-		awaitMembers(driver, 3);
+		PushgatewayRingManager ring = layer("--sm.pushgateway.probe-interval=1m").getBean(PushgatewayRingManager.class);
+		awaitMembers(ring, 3);
 		this.servers.get(0).stop();
-		Map<Integer, Integer> answers = new TreeMap<>();
+		Map<Integer, Integer> responses = new TreeMap<>();
 		for (int i = 0; i < 40; i++) {
-			HttpResponse<String> answer = push("PUT", "/metrics/job/j" + i, "m 1\n", "text/plain");
-			answers.merge(answer.statusCode(), 1, Integer::sum);
+			HttpResponse<String> response = push("PUT", "/metrics/job/j" + i, "m 1\n", "text/plain");
+			responses.merge(response.statusCode(), 1, Integer::sum);
 		}
-		assertThat(answers.keySet()).isSubsetOf(200, 502, 503).contains(200, 503);
-		awaitMembers(driver, 2);
+		assertThat(responses.keySet()).isSubsetOf(200, 502, 503).contains(200, 503);
+		awaitMembers(ring, 2);
 		assertThat(push("PUT", "/metrics/job/j", "m 1\n", "text/plain").statusCode()).isEqualTo(200);
 	}
 
 	@Test
-	void clientsCanBeToldWhereToGo() throws Exception {
+	void clientsCanBeRedirected() throws Exception {
 		layer("--sm.pushgateway.mode=redirect");
 		awaitMembers(3);
-		HttpResponse<String> answer = push("PUT", "/metrics/job/a%2Fb/x/1?q=%20", "m 1\n", "text/plain");
-		assertThat(answer.statusCode()).isEqualTo(400);
-		answer = push("PUT", "/metrics/job/a%20b/x/1?q=%20", "m 1\n", "text/plain");
-		assertThat(answer.statusCode()).isEqualTo(307);
-		assertThat(answer.headers().firstValue("Location").orElseThrow())
+		HttpResponse<String> response = push("PUT", "/metrics/job/a%2Fb/x/1?q=%20", "m 1\n", "text/plain");
+		assertThat(response.statusCode()).isEqualTo(400);
+		response = push("PUT", "/metrics/job/a%20b/x/1?q=%20", "m 1\n", "text/plain");
+		assertThat(response.statusCode()).isEqualTo(307);
+		assertThat(response.headers().firstValue("Location").orElseThrow())
 			.matches("http://127.0.0.1:\\d+/metrics/job/a%20b/x/1\\?q=%20");
 	}
 
 	@Test
-	void endpointTellsWhereAGroupGoes() throws Exception {
+	void endpointShowsWhereAGroupGoes() throws Exception {
 		layer("--management.endpoints.web.exposure.include=pushgateway");
 		awaitMembers(3);
 		String base = "http://127.0.0.1:" + port(0) + "/actuator/pushgateway";
@@ -218,11 +217,11 @@ class PushgatewayLayerTests {
 	}
 
 	/**
-	 * Checks the gateways until there are so many: the driver alone would wait a minute.
+	 * Checks the gateways until there are so many: the ring alone would wait a minute.
 	 */
-	private void awaitMembers(PushgatewayRingManager driver, int count) {
+	private void awaitMembers(PushgatewayRingManager ring, int count) {
 		eventually().pollInterval(Duration.ofSeconds(1)).until(() -> {
-			driver.wakeUp();
+			ring.wakeUp();
 			return this.layers.get(0).getBean(PushgatewayRouter.class).ring().members().size() == count;
 		});
 	}

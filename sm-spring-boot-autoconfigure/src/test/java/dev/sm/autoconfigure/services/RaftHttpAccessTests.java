@@ -110,10 +110,10 @@ class RaftHttpAccessTests {
 			server.mappings().forEach((mapping) -> mapping.getHandlerMethods().forEach((info, method) -> {
 				if (method.getBeanType().getPackageName().equals("dev.sm.internal.services.keyvalue")) {
 					String path = info.getPatternValues().iterator().next().replaceAll("\\{.*?}", "7");
-					info.getMethodsCondition().getMethods().forEach((verb) -> {
-						isRefused(server.ask(verb.name(), path, null), verb + " " + path);
-						isRefused(server.ask(verb.name(), path, "other"), verb + " " + path);
-						asked.add(verb + " " + path);
+					info.getMethodsCondition().getMethods().forEach((httpMethod) -> {
+						isRefused(server.ask(httpMethod.name(), path, null), httpMethod + " " + path);
+						isRefused(server.ask(httpMethod.name(), path, "other"), httpMethod + " " + path);
+						asked.add(httpMethod + " " + path);
 					});
 				}
 			}));
@@ -132,11 +132,11 @@ class RaftHttpAccessTests {
 					"/sm/kv/hidden.json", "/sm/x/../kv/hidden", "/x/..;/sm/kv/hidden", "/sm/kv/%2e/hidden",
 					"/sm/kv/x/%2e%2e/hidden", "/sm%2fkv%2fhidden", "/sm/kv%2fhidden", "/SM/KV/hidden",
 					"/sm/kv/hidden?token=s3cret", "/sm/kv/hidden%00", "/sm/kv/hidden#x")) {
-				for (String verb : List.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE", "POST", "PATCH", "FOO")) {
-					Answer answer = server.ask(verb, server.prefix() + path, null);
-					assertThat(answer.body()).as(verb + " " + path).doesNotContain(TREASURE);
-					assertThat(answer.status()).as(verb + " " + path)
-						.satisfies((status) -> assertThat(status >= 400 || verb.equals("OPTIONS")).isTrue());
+				for (String httpMethod : List.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE", "POST", "PATCH", "FOO")) {
+					Reply reply = server.ask(httpMethod, server.prefix() + path, null);
+					assertThat(reply.body()).as(httpMethod + " " + path).doesNotContain(TREASURE);
+					assertThat(reply.status()).as(httpMethod + " " + path)
+						.satisfies((status) -> assertThat(status >= 400 || httpMethod.equals("OPTIONS")).isTrue());
 				}
 			}
 			assertThat(server.ask("GET", server.prefix() + "/sm/kv/hidden", "s3cret").body()).isEqualTo(TREASURE);
@@ -161,33 +161,33 @@ class RaftHttpAccessTests {
 			HttpResponse<String> refused = client.send(watch.build(), BodyHandlers.ofString());
 			assertThat(refused.statusCode()).isEqualTo(401);
 			assertThat(refused.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
-			HttpResponse<Stream<String>> told = client.send(watch.header("Authorization", "bearer s3cret").build(),
+			HttpResponse<Stream<String>> events = client.send(watch.header("Authorization", "bearer s3cret").build(),
 					BodyHandlers.ofLines());
-			try (Stream<String> lines = told.body()) {
+			try (Stream<String> lines = events.body()) {
 				assertThat(lines.anyMatch((line) -> line.contains(TREASURE))).isTrue();
 			}
 		}
 	}
 
 	@Test
-	void bodiesAndParametersAreNotLookedAtBefore() {
+	void bodiesAndParametersAreNotReadBefore() {
 		try (Server server = new Server(Boot.class)) {
 			isRefused(server.ask("POST", "/sm/lease/grant?ttl=x", null), "grant");
 			assertThat(server.send("POST", "/sm/raft/join", null, "{nonsense").status()).isEqualTo(401);
 			String tooLong = " ".repeat(BodyLimit.MAX + 1);
 			assertThat(server.send("POST", "/sm/raft/join", null, tooLong).status()).isEqualTo(401);
 			assertThat(server.send("POST", "/sm/raft/join", "s3cret", tooLong))
-				.isEqualTo(new Answer(413, "{\"error\":\"the request body must have at most 1048576 bytes\"}"));
+				.isEqualTo(new Reply(413, "{\"error\":\"the request body must have at most 1048576 bytes\"}"));
 		}
 	}
 
-	private record Answer(int status, String body) {
+	private record Reply(int status, String body) {
 
 	}
 
-	private static void isRefused(Answer answer, String asked) {
-		assertThat(answer.status()).as(asked).isEqualTo(401);
-		assertThat(answer.body()).as(asked).doesNotContain(TREASURE, "s3cret");
+	private static void isRefused(Reply reply, String asked) {
+		assertThat(reply.status()).as(asked).isEqualTo(401);
+		assertThat(reply.body()).as(asked).doesNotContain(TREASURE, "s3cret");
 	}
 
 	/** An application with a token. */
@@ -213,14 +213,14 @@ class RaftHttpAccessTests {
 			return this.context.getBeansOfType(Prefixed.class).isEmpty() ? "" : "/prefix";
 		}
 
-		Answer ask(String verb, String path, @Nullable String token) {
-			return send(verb, path, token, "");
+		Reply ask(String httpMethod, String path, @Nullable String token) {
+			return send(httpMethod, path, token, "");
 		}
 
-		Answer send(String verb, String path, @Nullable String token, String body) {
+		Reply send(String httpMethod, String path, @Nullable String token, String body) {
 			HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(this.base + path))
 				.timeout(Duration.ofSeconds(20))
-				.method(verb, BodyPublishers.ofString(body));
+				.method(httpMethod, BodyPublishers.ofString(body));
 			if (token != null) {
 				request.header("Authorization", "Bearer " + token);
 			}
@@ -228,11 +228,11 @@ class RaftHttpAccessTests {
 				request.header("Content-Type", "application/json");
 			}
 			try {
-				HttpResponse<String> answer = client.send(request.build(), BodyHandlers.ofString());
-				return new Answer(answer.statusCode(), answer.body());
+				HttpResponse<String> reply = client.send(request.build(), BodyHandlers.ofString());
+				return new Reply(reply.statusCode(), reply.body());
 			}
 			catch (IOException | InterruptedException ex) {
-				throw new AssertionError(verb + " " + path, ex);
+				throw new AssertionError(httpMethod + " " + path, ex);
 			}
 		}
 

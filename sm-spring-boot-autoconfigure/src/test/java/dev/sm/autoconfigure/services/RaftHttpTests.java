@@ -118,7 +118,7 @@ class RaftHttpTests {
 	}
 
 	@Test
-	void badRequestsAreTold() {
+	void badRequestsAreExplained() {
 		assertThat(get(0, "/sm/kv/k?level=some").statusCode()).isEqualTo(400);
 		assertThat(get(0, "/sm/kv/").statusCode()).isEqualTo(400);
 		assertThat(put(0, "/sm/kv/large", new byte[200 * 1024]).statusCode()).isEqualTo(413);
@@ -172,11 +172,12 @@ class RaftHttpTests {
 	}
 
 	@Test
-	void watchTellsWhatIsAndWhatChanges() throws IOException {
+	void watchReportsWhatIsAndWhatChanges() throws IOException {
 		put(0, "/sm/kv/w/one", "1".getBytes(StandardCharsets.UTF_8));
-		HttpResponse<InputStream> answer = send(request(1, "/sm/kv/w").header("Accept", "text/event-stream").GET(),
+		HttpResponse<InputStream> response = send(request(1, "/sm/kv/w").header("Accept", "text/event-stream").GET(),
 				HttpResponse.BodyHandlers.ofInputStream());
-		try (BufferedReader reader = new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
+		try (BufferedReader reader = new BufferedReader(
+				new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
 			assertThat(next(reader)).contains("event:put").contains("\"key\":\"w/one\",\"value\":\"1\"");
 			assertThat(next(reader)).contains("event:current");
 			put(2, "/sm/kv/w/two", new byte[] { (byte) 0xff });

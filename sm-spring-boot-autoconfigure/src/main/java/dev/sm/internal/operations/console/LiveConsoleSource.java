@@ -31,7 +31,7 @@ public final class LiveConsoleSource implements ConsoleSource {
 
 	private final ShardedTemplates templates;
 
-	private final @Nullable PoolMigrations migrations;
+	private final Supplier<@Nullable PoolMigrations> migrations;
 
 	private final Timeline timeline;
 
@@ -50,13 +50,14 @@ public final class LiveConsoleSource implements ConsoleSource {
 	private long countedAt;
 
 	/**
-	 * @param migrations {@code null} if the pools cannot migrate
+	 * @param migrations supplies {@code null} if the pools cannot migrate; asked late,
+	 * because that may create the pools
 	 * @param addresses the address of each node, by {@code pool/node}, without secrets
 	 * @param clock supplies the time in milliseconds since 1970
 	 */
 	public LiveConsoleSource(Supplier<SessionState> session, Supplier<Map<String, ShardManager>> services,
-			ShardedTemplates templates, @Nullable PoolMigrations migrations, Timeline timeline, NodeTraffic traffic,
-			Map<String, String> addresses, LongSupplier clock) {
+			ShardedTemplates templates, Supplier<@Nullable PoolMigrations> migrations, Timeline timeline,
+			NodeTraffic traffic, Map<String, String> addresses, LongSupplier clock) {
 		this.session = session;
 		this.services = services;
 		this.templates = templates;
@@ -75,13 +76,14 @@ public final class LiveConsoleSource implements ConsoleSource {
 		this.services.get().forEach((name, manager) -> described.put(name, manager.describe()));
 		Map<String, PoolDescription> pools = new LinkedHashMap<>();
 		Map<String, MigrationStatus> states = new LinkedHashMap<>();
+		PoolMigrations migrations = this.migrations.get();
 		for (String name : this.templates.names()) {
 			PoolDescription pool = pool(this.templates.get(name));
 			if (pool != null) {
 				pools.put(name, pool);
 			}
-			if (this.migrations != null) {
-				states.put(name, this.migrations.status(name));
+			if (migrations != null) {
+				states.put(name, migrations.status(name));
 			}
 		}
 		count(pools);

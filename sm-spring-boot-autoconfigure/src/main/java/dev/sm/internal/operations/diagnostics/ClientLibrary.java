@@ -56,10 +56,8 @@ public enum ClientLibrary {
 	}
 
 	/**
-	 * Creates the exception for a missing library.
-	 * @param key the property that selects the feature
-	 * @param value the value of the property, not a secret
-	 * @return the exception
+	 * The failure for a property whose value, never a secret, selects this missing
+	 * library.
 	 */
 	public MissingClientException missing(String key, String value) {
 		return new MissingClientException(key, value, this.coordinates);

@@ -9,7 +9,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Failure analyzer for requests that the coordination store rejected or did not answer.
+ * Failure analyzer for requests that the coordination store rejected or that timed out.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE + 1)
 final class CoordinationFailureAnalyzer extends AbstractFailureAnalyzer<CoordinationException> {

@@ -14,11 +14,8 @@ public final class InvalidPropertyException extends StartFailureException {
 	}
 
 	/**
-	 * Creates the exception for an invalid value.
-	 * @param key the property
 	 * @param value its value, not a secret, or {@code null} if it is missing
-	 * @param expected the description of valid values
-	 * @return the exception
+	 * @param expected completes "must be"
 	 */
 	public static InvalidPropertyException of(String key, @Nullable Object value, String expected) {
 		String actual = (value != null) ? "was '" + value + "'" : "is missing";

@@ -11,12 +11,7 @@ public final class NearestName {
 	private NearestName() {
 	}
 
-	/**
-	 * Returns the most similar name, by edit distance.
-	 * @param name the unknown name
-	 * @param known the valid names
-	 * @return the most similar one; the first of several
-	 */
+	/** By edit distance; of several, the first in the alphabet. */
 	public static Optional<String> of(String name, Collection<String> known) {
 		return known.stream()
 			.min(Comparator.<String>comparingInt((candidate) -> distance(name, candidate))
@@ -25,10 +20,7 @@ public final class NearestName {
 
 	/**
 	 * Returns the most similar key. A key with the same last part in another group counts
-	 * as similar too.
-	 * @param key the parts of the unknown key
-	 * @param known the valid keys
-	 * @return the most similar one
+	 * as similar too. A key is given as its parts.
 	 */
 	public static Optional<String> ofKey(List<String> key, Collection<List<String>> known) {
 		return known.stream()

@@ -14,12 +14,8 @@ public final class SslBundleCheck {
 	}
 
 	/**
-	 * Checks that a bundle exists.
-	 * @param key the property that names it
-	 * @param bundle its name
-	 * @param bundles all bundles
-	 * @return the bundles
-	 * @throws InvalidPropertyException if it does not exist
+	 * Returns the bundles, or fails the start if the one that {@code key} names is not
+	 * among them.
 	 */
 	public static SslBundles requireBundle(String key, String bundle, @Nullable SslBundles bundles) {
 		List<String> names = (bundles != null) ? bundles.getBundleNames() : List.of();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * describes the problem and contains no secrets.
  */
 @SuppressWarnings("serial")
-public abstract class StartFailureException extends RuntimeException {
+public class StartFailureException extends RuntimeException {
 
 	private final String action;
 
@@ -16,10 +16,7 @@ public abstract class StartFailureException extends RuntimeException {
 		this.action = action;
 	}
 
-	/**
-	 * Returns how to fix the problem.
-	 * @return the property or bean to change, and how
-	 */
+	/** The property or bean to change, and how. */
 	public final String getAction() {
 		return this.action;
 	}

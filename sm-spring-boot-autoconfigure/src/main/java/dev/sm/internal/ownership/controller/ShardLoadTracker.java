@@ -111,7 +111,7 @@ final class ShardLoadTracker {
 		if (held.epoch() > before.epoch) {
 			return new Known(participant, held.epoch(), held.load(), before.at(now, this.settings), now, now);
 		}
-		boolean done = this.settings.way(now - before.since) > 0.95;
+		boolean done = this.settings.sampleWeight(now - before.since) > 0.95;
 		return new Known(participant, held.epoch(), held.load(), done ? ShardLoad.none() : before.before, before.since,
 				now);
 	}
@@ -155,11 +155,11 @@ final class ShardLoadTracker {
 			if (!fades()) {
 				return this.load;
 			}
-			double way = settings.way(now - this.since);
+			double weight = settings.sampleWeight(now - this.since);
 			Map<String, Double> metrics = new LinkedHashMap<>();
 			this.load.metrics().forEach((metric, value) -> {
 				double old = this.before.metrics().getOrDefault(metric, value);
-				metrics.put(metric, old + (value - old) * way);
+				metrics.put(metric, old + (value - old) * weight);
 			});
 			return new ShardLoad(metrics);
 		}

@@ -32,11 +32,10 @@ final class SmoothedLoad {
 		long maxAge = this.settings.maxAge().toNanos();
 		this.averages.values().removeIf((average) -> now - average.at - maxAge >= 0);
 		measured.metrics()
-			.forEach(
-					(metric, value) -> this.averages.merge(metric, new Average(value, now),
-							(before, sample) -> new Average(
-									before.value + (sample.value - before.value) * this.settings.way(now - before.at),
-									now)));
+			.forEach((metric, value) -> this.averages.merge(metric, new Average(value, now),
+					(before, sample) -> new Average(
+							before.value + (sample.value - before.value) * this.settings.sampleWeight(now - before.at),
+							now)));
 		Map<String, Double> metrics = new LinkedHashMap<>();
 		this.averages.forEach((metric, average) -> metrics.put(metric, rounded(average.value)));
 		this.load = new ShardLoad(metrics);
