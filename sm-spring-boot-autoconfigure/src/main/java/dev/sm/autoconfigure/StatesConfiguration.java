@@ -100,7 +100,7 @@ class StatesConfiguration {
 	/** The URL at which this instance serves states, once it has an address. */
 	static Supplier<@Nullable URI> source(@Nullable URI address, ApplicationContext context) {
 		if (!usesWebServer(address, context)) {
-			return context.getBean(SERVER, StateServer.class)::get;
+			return context.getBean(SERVER, StateServer.class);
 		}
 		String path = context.getEnvironment().getProperty("server.servlet.context-path", "");
 		return () -> URI.create(String.valueOf(address).replaceAll("/$", "") + path + StateFilter.PATH);

@@ -36,8 +36,8 @@ class StartTests {
 	private static final String BOOTS_REDIS = "org.springframework.boot.data.redis.autoconfigure."
 			+ "DataRedisAutoConfiguration";
 
-	private static final List<String> POOLS = List.of("dev.sm.internal.cache.bootstrap.PoolFactory",
-			"dev.sm.continuum.WeightedContinuum", "dev.sm.continuum.KetamaAlgorithm");
+	private static final List<String> POOLS = List.of("dev.sm.internal.cache.bootstrap.NearPools",
+			"dev.sm.continuum.WeightedContinuum");
 
 	@Test
 	void embeddedDefaultsLoadNoClientAndNoPartThatNobodyUses() throws Exception {
@@ -50,11 +50,11 @@ class StartTests {
 	}
 
 	@Test
-	void aWebApplicationLoadsNoHttpLibraryAndNoAlgorithmBeforeItNeedsThem() throws Exception {
+	void aWebApplicationStartsNoHttpClientAndLoadsNoAlgorithmBeforeItNeedsThem() throws Exception {
 		try (Classes classes = Classes.afterAStart("--spring.main.web-application-type=servlet", "--server.port=0",
 				"--server.address=127.0.0.1")) {
 			assertThat(classes.isLoaded("dev.sm.internal.routing.servlet.ForwardingFilter")).isTrue();
-			assertThat(List.of("org.apache.hc.core5.reactor.IOReactor", "dev.sm.continuum.JumpContinuum"))
+			assertThat(List.of("org.apache.hc.core5.reactor.SingleCoreIOReactor", "dev.sm.continuum.JumpContinuum"))
 				.noneMatch(classes::isLoaded);
 		}
 	}
@@ -63,7 +63,7 @@ class StartTests {
 	void aConfiguredPoolIsCreated() throws Exception {
 		try (Classes classes = Classes.afterAStart("--sm.cache.pools.default.nodes.n1.url=memory:start-tests")) {
 			assertThat(CLIENTS).noneMatch(classes::isLoaded);
-			assertThat(classes.isLoaded("dev.sm.continuum.WeightedContinuum")).isTrue();
+			assertThat(POOLS).allMatch(classes::isLoaded);
 			assertThat(classes.isLoaded("dev.sm.continuum.KetamaAlgorithm")).isFalse();
 		}
 	}

@@ -62,8 +62,8 @@ public final class SmEventAutoConfiguration {
 	@ConditionalOnMissingBean
 	OwnershipEvents ownershipEvents(ShardingRuntime runtime, AsyncEventPublisher publisher, Timeline timeline,
 			ObjectProvider<HandoffListener> listeners) {
-		OwnershipEvents events = new OwnershipEvents(runtime.participantId(), runtime::managers, publisher, timeline,
-				System::currentTimeMillis, listeners.orderedStream().toList());
+		OwnershipEvents events = new OwnershipEvents(runtime, publisher, timeline, System::currentTimeMillis,
+				listeners.orderedStream().toList());
 		runtime.addListener(events::changed);
 		return events;
 	}

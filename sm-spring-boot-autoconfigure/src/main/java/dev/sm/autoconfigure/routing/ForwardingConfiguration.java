@@ -111,10 +111,7 @@ class ForwardingConfiguration {
 			.orElse(Presence.GONE);
 	}
 
-	/**
-	 * Lazy, because it loads an HTTP library and starts threads that a single instance
-	 * never needs.
-	 */
+	/** Lazy, because only requests with a key need it. */
 	@Bean
 	@Lazy
 	Forwarder shardForwarder(TargetResolver targets, ServedShards served, ForwardingSigner signer,

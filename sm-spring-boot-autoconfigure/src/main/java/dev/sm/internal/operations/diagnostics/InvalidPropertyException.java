@@ -14,6 +14,7 @@ public final class InvalidPropertyException extends StartFailureException {
 	}
 
 	/**
+	 * The failure for a value that is out of range.
 	 * @param value its value, not a secret, or {@code null} if it is missing
 	 * @param expected completes "must be"
 	 */

@@ -49,6 +49,7 @@ public final class PropertyChecks {
 	}
 
 	/**
+	 * Fails the start unless the value is valid.
 	 * @param value shown in the message, so never a secret
 	 * @param expected completes "must be"
 	 */

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 import dev.sm.event.ShardEvent;
 import dev.sm.event.SmEvent;
 import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
@@ -32,7 +32,7 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 
 	private final String participantId;
 
-	private final Supplier<Map<String, ShardManager>> services;
+	private final Map<String, ShardManager> services;
 
 	private final AsyncEventPublisher events;
 
@@ -54,10 +54,10 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 	 * @param listeners receive the observations of this instance while it is the
 	 * controller
 	 */
-	public OwnershipEvents(String participantId, Supplier<Map<String, ShardManager>> services,
-			AsyncEventPublisher events, Timeline timeline, LongSupplier clock, List<HandoffListener> listeners) {
-		this.participantId = participantId;
-		this.services = services;
+	public OwnershipEvents(ShardingRuntime runtime, AsyncEventPublisher events, Timeline timeline, LongSupplier clock,
+			List<HandoffListener> listeners) {
+		this.participantId = runtime.participantId();
+		this.services = runtime.managers();
 		this.events = events;
 		this.timeline = timeline;
 		this.clock = clock;
@@ -70,7 +70,7 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 	 */
 	public void changed() {
 		Map<String, ServiceDescription> known = new LinkedHashMap<>();
-		this.services.get().forEach((name, manager) -> manager.known().ifPresent((one) -> known.put(name, one)));
+		this.services.forEach((name, manager) -> manager.known().ifPresent((one) -> known.put(name, one)));
 		if (!known.isEmpty()) {
 			this.events.execute(() -> known.values().forEach(this::compare), Duration.ZERO);
 		}
@@ -115,7 +115,7 @@ public final class OwnershipEvents implements ShardCallInterceptor {
 	 * does.
 	 */
 	private boolean isLoggedHere(String service) {
-		ShardManager manager = this.services.get().get(service);
+		ShardManager manager = this.services.get(service);
 		return manager != null && manager.controller().filter(this.participantId::equals).isPresent();
 	}
 
