@@ -52,10 +52,7 @@ public interface RequestKey {
 			case "path" -> name.matches("[1-9][0-9]?") ? new PathSegment(Integer.parseInt(name))
 					: (request) -> request.variable(name);
 			case "header" -> (request) -> request.header(name);
-			case "cookie" -> (request) -> {
-				String value = request.cookie(name);
-				return (value != null) ? PathSegment.decode(value) : null;
-			};
+			case "cookie" -> (request) -> request.cookieValue(name);
 			case "param" -> (request) -> request.param(name);
 			default -> throw invalid(text);
 		};

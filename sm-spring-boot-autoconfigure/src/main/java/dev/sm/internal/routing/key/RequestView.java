@@ -51,6 +51,15 @@ public interface RequestView {
 	}
 
 	/**
+	 * Returns the value of a cookie as a {@code @CookieValue} parameter gets it.
+	 * @return the value, or {@code null} if there is none
+	 */
+	default @Nullable String cookieValue(String name) {
+		String value = cookie(name);
+		return (value != null) ? PathSegment.decode(value) : null;
+	}
+
+	/**
 	 * Returns a variable of the pattern that matches the path.
 	 * @return the decoded value, or {@code null} if there is none
 	 */

@@ -46,6 +46,12 @@ record ExchangeView(ServerHttpRequest request, String originalPath, Map<String, 
 		return (cookie != null) ? cookie.getValue() : null;
 	}
 
+	/** Unlike Spring MVC, Spring WebFlux does not decode a cookie. */
+	@Override
+	public @Nullable String cookieValue(String name) {
+		return cookie(name);
+	}
+
 	@Override
 	public @Nullable String variable(String name) {
 		return Objects.toString(this.variables.get(name), null);

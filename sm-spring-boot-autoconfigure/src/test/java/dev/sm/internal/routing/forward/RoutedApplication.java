@@ -215,6 +215,11 @@ final class RoutedApplication implements AutoCloseable {
 			return this.self;
 		}
 
+		@GetMapping("/named-cookie")
+		String namedCookie(@ShardKey(shardId = true) @CookieValue String id) {
+			return id + " at " + this.self;
+		}
+
 		@GetMapping("/cookie")
 		String cookie(@ShardKey @CookieValue String key) {
 			return this.self;

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 
 import dev.sm.routing.ShardRouter;
+import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +53,24 @@ class WebFluxRoutingTests {
 					assertThat(response.headers().firstValue("X-At"))
 						.contains(first.manager().assignment().owners().get(Integer.toString(shard)).participantId());
 				}
+			}
+		}
+	}
+
+	// Spring MVC decodes a cookie, and Spring WebFlux does not.
+	// https://github.com/dapr/dapr/issues/10409
+	@Test
+	void cookieNamesTheShardThatTheMethodGets() throws Exception {
+		try (RoutedApplication first = WebFluxApplication.start("/webflux-cookie", "p1");
+				RoutedApplication second = WebFluxApplication.start("/webflux-cookie", "p2")) {
+			first.manager()
+				.ensure(List.of(ShardSpec.builder("a b").pin("p1").build(),
+						ShardSpec.builder("a%20b").pin("p2").build()));
+			Awaitility.await()
+				.atMost(Duration.ofSeconds(20))
+				.until(() -> first.handler().added.contains("a b") && second.handler().added.contains("a%20b"));
+			for (RoutedApplication instance : List.of(first, second)) {
+				assertThat(send(instance, "/named-cookie", "Cookie", "id=a%20b")).isEqualTo("a%20b at p2");
 			}
 		}
 	}
