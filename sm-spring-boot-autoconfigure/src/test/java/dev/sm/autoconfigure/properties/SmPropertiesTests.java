@@ -139,6 +139,18 @@ class SmPropertiesTests {
 			});
 	}
 
+	// The name shares the 1,024 bytes of a key with an id, which may take 600.
+	// https://github.com/lukas-krecan/ShedLock/issues/3067
+	@Test
+	void refusesAServiceThatLeavesNoRoomForEveryId() {
+		refusesWhatIsOutOfRange("sm.service", "分".repeat(67));
+	}
+
+	@Test
+	void refusesAServiceThatNoKeyMayContain() {
+		refusesWhatIsOutOfRange("sm.service", "a\nb");
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "sm.cache.pools.p.load.stale-ttl, -1s", "sm.cache.pools.p.load.early-refresh, 101",
 			"sm.cache.pools.p.load.negative-ttl, 0s", "sm.cache.pools.p.values.max-size, 0B",

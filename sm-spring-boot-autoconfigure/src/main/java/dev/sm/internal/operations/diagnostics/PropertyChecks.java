@@ -3,6 +3,7 @@ package dev.sm.internal.operations.diagnostics;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
+import dev.sm.coordination.Keys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +18,17 @@ public final class PropertyChecks {
 	 */
 	private static final Pattern POOL_OR_NODE = Pattern.compile("(?!\\.\\.?$)[^/=,\\p{Cntrl}]{1,200}");
 
+	private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+
 	private PropertyChecks() {
 	}
 
 	public static void checkService(String key, String name) {
 		require(!name.isBlank() && name.length() <= 200 && name.indexOf('/') < 0 && !name.equals(".")
 				&& !name.equals(".."), key, name, "1 to 200 characters without '/'");
+		// The name shares a store key with the id of a shard, which may take 600 bytes.
+		require(Keys.bytes(name) <= 200 && !CONTROL.matcher(name).find(), key, name,
+				"at most 200 bytes of UTF-8, without a control character");
 	}
 
 	public static void checkPoolOrNode(String key, String name) {
