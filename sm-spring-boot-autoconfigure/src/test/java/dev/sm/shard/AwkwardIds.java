@@ -13,6 +13,15 @@ public final class AwkwardIds {
 			"a;b=c?d#e&f", "{a}", "$1", "it's \"<b>\"", "分片", "🚲", "x".repeat(200), "/".repeat(200), "\\".repeat(200),
 			"分".repeat(200), "分".repeat(199) + "片");
 
+	/** Names of services that a table, a directory or a pool could confuse or reject. */
+	public static final List<String> SERVICES = List.of("shop", "Shop",
+			// https://github.com/cerbos/query-plan-adapters/issues/436
+			"shop ",
+			// https://github.com/dapr/dapr/issues/5940
+			"my shop",
+			// https://github.com/dotnet/orleans/issues/1497
+			"my:shop", "my~shop", "my_shop", "商店", "x".repeat(200));
+
 	private AwkwardIds() {
 	}
 

@@ -98,7 +98,7 @@ public final class DatabaseStates implements StateStore {
 	}
 
 	private void write(Shard shard, InputStream state) {
-		this.jdbc.update("delete from sm_shard_state" + SHARD + " and epoch <= ?", shard.service(),
+		this.jdbc.update("delete from sm_shard_state" + SHARD + " and epoch <= ?", PortableName.of(shard.service()),
 				PortableName.of(shard.id()), shard.epoch());
 		try {
 			int count = 0;
@@ -106,7 +106,7 @@ public final class DatabaseStates implements StateStore {
 			do {
 				this.jdbc.update(
 						"insert into sm_shard_state (service, shard, epoch, piece, data) values (?, ?, ?, ?, ?)",
-						shard.service(), PortableName.of(shard.id()), shard.epoch(), count++, piece);
+						PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch(), count++, piece);
 				piece = state.readNBytes(StatePieces.SIZE);
 			}
 			while (piece.length > 0);
@@ -128,14 +128,14 @@ public final class DatabaseStates implements StateStore {
 	}
 
 	private @Nullable Long last(Shard shard) {
-		return this.jdbc.queryForObject("select max(epoch) from sm_shard_state" + SHARD, Long.class, shard.service(),
-				PortableName.of(shard.id()));
+		return this.jdbc.queryForObject("select max(epoch) from sm_shard_state" + SHARD, Long.class,
+				PortableName.of(shard.service()), PortableName.of(shard.id()));
 	}
 
 	private byte @Nullable [] piece(Shard shard, long epoch, int piece) {
 		List<byte[]> found = this.jdbc.queryForList(
 				"select data from sm_shard_state" + SHARD + " and epoch = ? and piece = ?", byte[].class,
-				shard.service(), PortableName.of(shard.id()), epoch, piece);
+				PortableName.of(shard.service()), PortableName.of(shard.id()), epoch, piece);
 		return found.isEmpty() ? null : found.get(0);
 	}
 

@@ -58,12 +58,12 @@ public record DirectoryStates(Path directory) implements StateStore {
 	}
 
 	private Path shardDirectory(Shard shard) {
-		return this.directory.resolve(name(shard.service())).resolve("_" + PortableName.of(shard.id()));
+		return this.directory.resolve(name(shard.service())).resolve(name(shard.id()));
 	}
 
 	/** Encodes a name, so that no name leaves the directory. */
 	private static String name(String name) {
-		return "_" + name.replaceAll("[^\\p{L}\\p{N}._=@+-]", "~");
+		return "_" + PortableName.of(name);
 	}
 
 	/** All files, also parts that an owner has left behind because it failed. */

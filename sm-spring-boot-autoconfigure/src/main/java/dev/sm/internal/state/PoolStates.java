@@ -72,7 +72,7 @@ public record PoolStates(Supplier<? extends ShardedOperations> pool) implements 
 	}
 
 	private static String key(Shard shard) {
-		return "sm:state:" + shard.service() + "/" + PortableName.of(shard.id());
+		return "sm:state:" + PortableName.of(shard.service()) + "/" + PortableName.of(shard.id());
 	}
 
 	/** The keys of all pieces, from their common name and their number. */

@@ -5,14 +5,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 
+import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.Shard;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +42,21 @@ class StateStoresTests {
 	}
 
 	@Test
+	@Tag("full")
+	void databaseServersKeepTheLatest() throws IOException {
+		for (DatabaseServerFixture server : List.of(DatabaseServerFixture.postgreSql(), DatabaseServerFixture.mariaDb(),
+				DatabaseServerFixture.mySql())) {
+			server.execute("drop table if exists sm_shard_state");
+			try (HikariDataSource dataSource = new HikariDataSource()) {
+				dataSource.setJdbcUrl(server.url());
+				dataSource.setUsername(server.username());
+				dataSource.setPassword(server.password());
+				keepsTheLatest(new DatabaseStates(dataSource));
+			}
+		}
+	}
+
+	@Test
 	void poolKeepsTheLatest() throws IOException {
 		try (Pools pools = TestPools.open(TestPools.memory(1, (pool) -> pool))) {
 			keepsTheLatest(new PoolStates(() -> pools.get("p")));
@@ -58,6 +77,19 @@ class StateStoresTests {
 		put(store, 8, new byte[0]);
 		assertThat(store.get(shard(9))).isNull();
 		keepsAllIdsApart(store);
+		keepsAllServicesApart(store);
+	}
+
+	private static void keepsAllServicesApart(StateStore store) throws IOException {
+		for (String service : AwkwardIds.SERVICES) {
+			store.put(new TestShard(service, "7", 1, true),
+					new ByteArrayInputStream(service.getBytes(StandardCharsets.UTF_8)));
+		}
+		for (String service : AwkwardIds.SERVICES) {
+			try (InputStream state = store.get(new TestShard(service, "7", 2, true))) {
+				assertThat(state).as(service).hasBinaryContent(service.getBytes(StandardCharsets.UTF_8));
+			}
+		}
 	}
 
 	private static void keepsAllIdsApart(StateStore store) throws IOException {

@@ -71,26 +71,27 @@ final class EpochTable {
 	private boolean lock(Shard shard) {
 		String shareLock = this.database.shareLock();
 		if (shareLock == null) {
-			return this.jdbc.update("update " + NAME + " set epoch = epoch" + ROW + " and epoch = ?", shard.service(),
-					PortableName.of(shard.id()), shard.epoch()) == 1;
+			return this.jdbc.update("update " + NAME + " set epoch = epoch" + ROW + " and epoch = ?",
+					PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch()) == 1;
 		}
 		return !this.jdbc
-			.queryForList("select epoch from " + NAME + ROW + " and epoch = ?" + shareLock, Long.class, shard.service(),
-					PortableName.of(shard.id()), shard.epoch())
+			.queryForList("select epoch from " + NAME + ROW + " and epoch = ?" + shareLock, Long.class,
+					PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch())
 			.isEmpty();
 	}
 
 	private boolean raise(Shard shard) {
 		return this.jdbc.update("update " + NAME + " set epoch = ?" + ROW + " and epoch < ?", shard.epoch(),
-				shard.service(), PortableName.of(shard.id()), shard.epoch()) == 1;
+				PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch()) == 1;
 	}
 
 	private boolean insert(Shard shard) {
 		boolean absent = this.jdbc
-			.queryForList("select epoch from " + NAME + ROW, Long.class, shard.service(), PortableName.of(shard.id()))
+			.queryForList("select epoch from " + NAME + ROW, Long.class, PortableName.of(shard.service()),
+					PortableName.of(shard.id()))
 			.isEmpty();
 		return absent && this.jdbc.update("insert into " + NAME + " (service, shard, epoch) values (?, ?, ?)",
-				shard.service(), PortableName.of(shard.id()), shard.epoch()) == 1;
+				PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch()) == 1;
 	}
 
 	/**

@@ -3,8 +3,9 @@ package dev.sm.internal.ownership.document;
 import java.util.regex.Pattern;
 
 /**
- * Name of a shard in a table, a directory or a cache pool. These may ignore case, accents
- * or trailing spaces, or reject some characters, and must still keep all shards apart.
+ * Name of a shard or a service in a table, a directory or a cache pool. These may ignore
+ * case, accents or trailing spaces, or reject some characters, and must still keep all
+ * names apart.
  */
 public final class PortableName {
 
@@ -18,16 +19,16 @@ public final class PortableName {
 	}
 
 	/**
-	 * Returns an id such as {@code device-7} as it is, and any other as its readable part
-	 * and its hash: {@code Big_Boiler~9f2c...}. The result is ASCII, has at most 200
+	 * Returns a name such as {@code device-7} as it is, and any other as its readable
+	 * part and its hash: {@code Big_Boiler~9f2c...}. The result is ASCII, has at most 200
 	 * characters, and cannot be decoded.
 	 */
-	public static String of(String shardId) {
-		if (PORTABLE.matcher(shardId).matches()) {
-			return shardId;
+	public static String of(String name) {
+		if (PORTABLE.matcher(name).matches()) {
+			return name;
 		}
-		String shown = NOT_SHOWN.matcher(shardId).replaceAll("_");
-		return shown.substring(0, Math.min(shown.length(), MAX_SHOWN)) + "~" + DocumentCodec.sha256(shardId, 16);
+		String shown = NOT_SHOWN.matcher(name).replaceAll("_");
+		return shown.substring(0, Math.min(shown.length(), MAX_SHOWN)) + "~" + DocumentCodec.sha256(name, 16);
 	}
 
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.ShardNotHeldException;
 import org.h2.jdbcx.JdbcDataSource;
@@ -49,6 +50,16 @@ class FencedTransactionsTests {
 			this.fenced.run(new OwnedShard(id, epoch--), () -> write(1));
 		}
 		assertThat(written()).isEqualTo(AwkwardIds.ALL.size());
+	}
+
+	@Test
+	void everyServiceHasItsOwnEpochsEvenIfTheTableIgnoresCase() {
+		this.jdbc.execute("alter table sm_shard_epoch alter column service set data type varchar_ignorecase(200)");
+		long epoch = AwkwardIds.SERVICES.size();
+		for (String service : AwkwardIds.SERVICES) {
+			this.fenced.run(new TestShard(service, "7", epoch--, true), () -> write(1));
+		}
+		assertThat(written()).isEqualTo(AwkwardIds.SERVICES.size());
 	}
 
 	@Test
