@@ -60,7 +60,7 @@ final class Rooms {
 			"internal.cache.loading", "internal.cache.migration");
 
 	/** Classes in those packages that a simulation replaces. */
-	static final List<String> NOT_SIMULATED = List.of("MigrationRuntime", "InitialPhaseLoader");
+	static final List<String> NOT_SIMULATED = List.of("MigrationRuntime", "InitialPhaseLoader", "PoolTimer");
 
 	private Rooms() {
 	}
