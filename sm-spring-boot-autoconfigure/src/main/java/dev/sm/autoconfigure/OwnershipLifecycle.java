@@ -90,7 +90,6 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	/** An application without a web server has nothing else that keeps the JVM alive. */
 	private void keepAlive() {
-
 		new Thread(() -> {
 			try {
 				this.stopped.await();
@@ -132,7 +131,6 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	@Override
 	public void stop() {
-
 		Duration budget = ShutdownPhases.budget(this.context.getEnvironment());
 		long begun = System.nanoTime();
 		this.runtime.stop(budget);

@@ -7,13 +7,21 @@ import java.util.function.Function;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.simulation.TestSettings;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.OwnershipMode;
 
 import org.springframework.context.ApplicationContext;
 
 /** Makes a {@link SimulatedCluster}. */
 public final class ClusterBuilder {
 
-	ServiceSettings service = TestSettings.service("test", 8);
+	private String service = "test";
+
+	private int shards = 8;
+
+	private Duration handlerTimeout = Duration.ofSeconds(20);
+
+	private Duration recoveryGrace = Duration.ZERO;
 
 	Duration sessionTtl = Duration.ofSeconds(10);
 
@@ -24,7 +32,7 @@ public final class ClusterBuilder {
 	List<Class<?>> classes = List.of();
 
 	Function<String, ShardCallback> callbacks = (id) -> {
-		throw new IllegalStateException("the cluster must have beans or callbacks");
+		throw new IllegalStateException("the cluster has no handler: call beans(...) on its builder");
 	};
 
 	ClusterBuilder() {
@@ -32,11 +40,33 @@ public final class ClusterBuilder {
 
 	/**
 	 * Sets the service.
-	 * @param service its name, how many fixed shards it has and how they are owned
+	 * @param name its name
+	 * @param shards its number of fixed shards; 0 if the handler names its shards
 	 * @return this
 	 */
-	public ClusterBuilder service(ServiceSettings service) {
-		this.service = service;
+	public ClusterBuilder service(String name, int shards) {
+		this.service = name;
+		this.shards = shards;
+		return this;
+	}
+
+	/**
+	 * Sets {@code sm.shards.handler-timeout}.
+	 * @param timeout how long one call of a handler may take
+	 * @return this
+	 */
+	public ClusterBuilder handlerTimeout(Duration timeout) {
+		this.handlerTimeout = timeout;
+		return this;
+	}
+
+	/**
+	 * Sets {@code sm.balance.recovery-grace}.
+	 * @param grace how long shards stay reserved for a lost participant
+	 * @return this
+	 */
+	public ClusterBuilder recoveryGrace(Duration grace) {
+		this.recoveryGrace = grace;
 		return this;
 	}
 
@@ -72,12 +102,8 @@ public final class ClusterBuilder {
 		return this;
 	}
 
-	/**
-	 * Gives each participant a handler without a context.
-	 * @param callbacks makes the handler of a participant, by its id
-	 * @return this
-	 */
-	public ClusterBuilder callbacks(Function<String, ShardCallback> callbacks) {
+	/** Gives each participant, by its id, a handler without a context. */
+	ClusterBuilder callbacks(Function<String, ShardCallback> callbacks) {
 		this.callbacks = callbacks;
 		return this;
 	}
@@ -88,6 +114,11 @@ public final class ClusterBuilder {
 	 */
 	public SimulatedCluster build() {
 		return new SimulatedCluster(this);
+	}
+
+	ServiceSettings settings() {
+		return TestSettings.service(this.service, this.shards, OwnershipMode.EXCLUSIVE, this.handlerTimeout,
+				DropTimeoutPolicy.FENCE, null, 0.1, this.recoveryGrace, true);
 	}
 
 }

@@ -98,7 +98,7 @@ public final class SimulatedCluster implements AutoCloseable {
 		SimulatedStore store = new SimulatedStore(this.time, 1);
 		this.site = new SimulatedSite(this.time, store, network);
 		this.clock = new VirtualClock(this.time);
-		this.settings = builder.service;
+		this.settings = builder.settings();
 		this.sessionTtl = builder.sessionTtl;
 		this.callbacks = builder.callbacks;
 		this.beans = (builder.classes.isEmpty()) ? (id) -> null

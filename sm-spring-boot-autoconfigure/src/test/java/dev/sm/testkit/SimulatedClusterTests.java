@@ -9,9 +9,6 @@ import java.util.Set;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ShardCallback;
-import dev.sm.internal.simulation.TestSettings;
-import dev.sm.manager.DropTimeoutPolicy;
-import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
@@ -36,8 +33,9 @@ class SimulatedClusterTests {
 
 	private SimulatedCluster cluster(long seed, Duration grace) {
 		return SimulatedCluster.builder()
-			.service(TestSettings.service("test", 6, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2),
-					DropTimeoutPolicy.FENCE, null, 0.1, grace, true))
+			.service("test", 6)
+			.handlerTimeout(Duration.ofSeconds(2))
+			.recoveryGrace(grace)
 			.sessionTtl(Duration.ofSeconds(4))
 			.seed(seed)
 			.callbacks(Leaving::new)

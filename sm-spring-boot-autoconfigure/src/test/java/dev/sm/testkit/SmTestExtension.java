@@ -4,10 +4,6 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 import dev.sm.internal.handler.ShardHandlers;
-import dev.sm.internal.ownership.ServiceSettings;
-import dev.sm.internal.simulation.TestSettings;
-import dev.sm.manager.DropTimeoutPolicy;
-import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -70,11 +66,10 @@ final class SmTestExtension implements BeforeEachCallback, AfterEachCallback, Pa
 			annotation = AnnotatedElementUtils.findMergedAnnotation(outer, SmTest.class);
 		}
 		int shards = Stream.of(annotation.value()).anyMatch(ShardHandlers::namesShards) ? 0 : annotation.shards();
-		ServiceSettings service = TestSettings.service(annotation.service(), shards, OwnershipMode.EXCLUSIVE,
-				duration(annotation.handlerTimeout()), DropTimeoutPolicy.FENCE, null, 0.1,
-				duration(annotation.recoveryGrace()), true);
 		SimulatedCluster cluster = SimulatedCluster.builder()
-			.service(service)
+			.service(annotation.service(), shards)
+			.handlerTimeout(duration(annotation.handlerTimeout()))
+			.recoveryGrace(duration(annotation.recoveryGrace()))
 			.sessionTtl(duration(annotation.sessionTtl()))
 			.seed(annotation.seed())
 			.beans(parent(test, context), annotation.value())

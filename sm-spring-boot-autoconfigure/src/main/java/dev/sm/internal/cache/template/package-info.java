@@ -1,5 +1,5 @@
 /**
- * Implementations of the operations: blocking, asynchronous, and by key prefix.
+ * Implementations of the operations: blocking and asynchronous.
  */
 @NullMarked
 package dev.sm.internal.cache.template;

@@ -6,10 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.sm.internal.ownership.ShardCallback;
-import dev.sm.internal.simulation.TestSettings;
-import dev.sm.manager.DropTimeoutPolicy;
-import dev.sm.manager.OwnershipMode;
+import dev.sm.handler.OnShardLoad;
+import dev.sm.handler.ShardHandler;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 import dev.sm.testkit.SimulatedCluster;
@@ -51,19 +49,20 @@ class NewControllerLoadsTests {
 
 	private static SimulatedCluster cluster() {
 		return SimulatedCluster.builder()
-			.service(TestSettings.service("test", 64, OwnershipMode.EXCLUSIVE, Duration.ofSeconds(2),
-					DropTimeoutPolicy.FENCE, null, 0.1, Duration.ZERO, true))
+			.service("test", 64)
+			.handlerTimeout(Duration.ofSeconds(2))
 			.sessionTtl(Duration.ofSeconds(4))
 			.seed(1)
-			.callbacks((id) -> new Uneven())
+			.beans(null, Uneven.class)
 			.build();
 	}
 
 	/** Three shards for each of three participants weigh as much as all others. */
-	private static final class Uneven implements ShardCallback {
+	@ShardHandler("test")
+	static class Uneven {
 
-		@Override
-		public ShardLoad load(Shard shard) {
+		@OnShardLoad
+		ShardLoad load(Shard shard) {
 			return ShardLoad.of((Integer.parseInt(shard.id()) < 9) ? 20 : 1);
 		}
 

@@ -132,7 +132,7 @@ public final class StartupBenchmark {
 			throw new IllegalStateException(
 					"'" + variant.label() + "' has not the beans " + variant.beans() + ":\n" + output);
 		}
-		String[] ready = said(output, StartupApplication.READY).split(" ");
+		String[] ready = said(output, StartupApplication.READY).split(" ", -1);
 		return new Start(Long.parseLong(ready[0]), Long.parseLong(ready[1]));
 	}
 

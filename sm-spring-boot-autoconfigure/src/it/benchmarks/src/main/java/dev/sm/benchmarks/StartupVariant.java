@@ -14,6 +14,7 @@ import dev.sm.benchmarks.startup.StartupApplication;
  * An application as it is started to be measured: with less or more on its class path and
  * in its configuration.
  */
+@SuppressWarnings("ImmutableEnumChecker") // the lists cannot be changed
 enum StartupVariant {
 
 	/** What {@code spring-boot-starter-webmvc} and actuator bring. */

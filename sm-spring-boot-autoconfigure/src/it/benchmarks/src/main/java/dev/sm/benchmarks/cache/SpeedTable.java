@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.DoublePredicate;
 import java.util.function.Function;
@@ -66,8 +67,8 @@ final class SpeedTable {
 	}
 
 	private double ratio(String name, String peer) {
-		List<Turn> own = this.turns.get(name);
-		List<Turn> other = this.turns.get(peer);
+		List<Turn> own = Objects.requireNonNull(this.turns.get(name));
+		List<Turn> other = Objects.requireNonNull(this.turns.get(peer));
 		return median(IntStream.range(0, own.size()).boxed().toList(),
 				(i) -> this.figure.of(own.get(i)) / this.figure.of(other.get(i)));
 	}
