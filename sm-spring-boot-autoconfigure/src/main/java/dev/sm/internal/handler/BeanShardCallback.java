@@ -3,6 +3,7 @@ package dev.sm.internal.handler;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -77,6 +78,10 @@ final class BeanShardCallback implements ShardCallback {
 		if (!(ids instanceof Collection<?> several)) {
 			throw new IllegalStateException(
 					"@ShardIds of " + this.description + " must return a collection (was null)");
+		}
+		if (several.stream().anyMatch(Objects::isNull)) {
+			throw new IllegalStateException(
+					"@ShardIds of " + this.description + " must not return null as an id; leave it out");
 		}
 		return several.stream()
 			.map((id) -> (id instanceof ShardSpec spec) ? spec : ShardSpec.of(String.valueOf(id)))
