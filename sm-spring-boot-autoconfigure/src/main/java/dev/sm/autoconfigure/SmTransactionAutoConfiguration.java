@@ -12,7 +12,6 @@ import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.transaction.FencedTransactions;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -20,6 +19,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
@@ -42,14 +42,11 @@ public final class SmTransactionAutoConfiguration {
 	/** Lazy, so that its table is created only if a bean injects it. */
 	@Bean
 	@Lazy
-
+	@DependsOnDatabaseInitialization
 	@ConditionalOnSingleCandidate(DataSource.class)
 	@ConditionalOnMissingBean(FencedTransactions.class)
 	JdbcFencedTransactions fencedTransactions(DataSource dataSource, PlatformTransactionManager transactionManager,
-			ObjectProvider<JdbcOperations> templates, SmProperties properties) {
-		// Boot runs schema scripts before it creates a JDBC template
-		templates.stream().forEach((template) -> {
-		});
+			SmProperties properties) {
 		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(
 				properties.transaction().initializeSchema(), properties.coordination().jdbc().initializeSchema());
 		Duration timeout = properties.shards().handlerTimeout().dividedBy(2);

@@ -1,0 +1,80 @@
+package dev.sm.autoconfigure;
+
+import java.util.Set;
+
+import javax.sql.DataSource;
+
+import dev.sm.transaction.FencedTransactions;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.sql.init.dependency.AbstractBeansOfTypeDatabaseInitializerDetector;
+import org.springframework.boot.sql.init.dependency.DatabaseInitializationDependencyConfigurer;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class SmTransactionAutoConfigurationTests {
+
+	@Test
+	void waitsForTheMigrationThatCreatesItsTable() {
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmTransactionAutoConfiguration.class))
+			.withUserConfiguration(Application.class)
+			.withPropertyValues("sm.transaction.initialize-schema=never")
+			.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(Orders.class));
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@Import(DatabaseInitializationDependencyConfigurer.class)
+	static class Application {
+
+		// declared first, so that Spring would create it before the migration
+		@Bean
+		Orders orders(FencedTransactions transactions) {
+			return new Orders(transactions);
+		}
+
+		@Bean
+		DataSource dataSource() {
+			return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2).generateUniqueName(true).build();
+		}
+
+		@Bean
+		JdbcTransactionManager transactionManager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
+		}
+
+		@Bean
+		Migration migration(DataSource dataSource) {
+			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/transaction/schema.sql")).execute(dataSource);
+			return new Migration();
+		}
+
+	}
+
+	record Orders(FencedTransactions transactions) {
+	}
+
+	record Migration() {
+	}
+
+	/** Tells Boot about the migration, as Flyway's detector does. */
+	static class MigrationDetector extends AbstractBeansOfTypeDatabaseInitializerDetector {
+
+		@Override
+		protected Set<Class<?>> getDatabaseInitializerBeanTypes() {
+			return Set.of(Migration.class);
+		}
+
+	}
+
+}
