@@ -70,9 +70,9 @@ public class OwnershipTests {
 	@Test
 	void holdsNothingAsAnObserver() {
 		ApplicationContextRunner both = this.runner.withPropertyValues("spring.application.name=looking");
-		both.run((owner) -> both.withPropertyValues("sm.participant.enabled=false").run((onlooker) -> {
+		both.run((owner) -> both.withPropertyValues("sm.participant.enabled=false").run((observer) -> {
 			Awaitility.await().untilAsserted(() -> assertThat(owner.getBean(ShardManager.class).held()).hasSize(64));
-			assertThat(onlooker.getBean(ShardManager.class).held()).isEmpty();
+			assertThat(observer.getBean(ShardManager.class).held()).isEmpty();
 		}));
 	}
 

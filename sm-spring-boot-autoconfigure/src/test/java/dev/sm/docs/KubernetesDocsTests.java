@@ -86,7 +86,7 @@ class KubernetesDocsTests {
 		Map<String, Object> probe = map(this.container.get("readinessProbe"));
 		Duration preStop = seconds(map(map(map(this.container.get("lifecycle")).get("preStop")).get("sleep")),
 				"seconds");
-		assertThat(patience(probe)).isLessThan(preStop);
+		assertThat(failureTime(probe)).isLessThan(preStop);
 	}
 
 	@Test
@@ -100,7 +100,7 @@ class KubernetesDocsTests {
 	@ValueSource(strings = { "docs/kubernetes.yml", "docs/raft-statefulset.yml" })
 	void letsAStartWaitForTheStore(String manifest) throws IOException {
 		read(manifest);
-		assertThat(patience(map(this.container.get("startupProbe"))))
+		assertThat(failureTime(map(this.container.get("startupProbe"))))
 			.isGreaterThan(byDefault("sm.coordination.start-timeout").plusSeconds(30));
 	}
 
@@ -136,7 +136,7 @@ class KubernetesDocsTests {
 		return (String) map(map(this.container.get(probe)).get("httpGet")).get("path");
 	}
 
-	private static Duration patience(Map<String, Object> probe) {
+	private static Duration failureTime(Map<String, Object> probe) {
 		return seconds(probe, "periodSeconds").multipliedBy((int) probe.get("failureThreshold"));
 	}
 

@@ -48,7 +48,7 @@ class RunbookTests {
 
 	private static final int KEYS = 2000;
 
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
@@ -93,20 +93,20 @@ class RunbookTests {
 			.contains("n4");
 		this.servers.get(3).resume();
 		assertThat(status()).as("nothing has changed").containsEntry("phase", "STABLE");
-		Awaitility.await().atMost(PATIENCE).until(() -> answers(begin));
+		Awaitility.await().atMost(TIMEOUT).until(() -> answers(begin));
 
 		assertThat(steps.get("Watch")).contains("`phase`, `moved` and `remaining`");
 		assertThat(status()).containsKeys("phase", "moved", "remaining");
 
 		String end = body(steps.get("End"), "end");
-		Awaitility.await().atMost(PATIENCE).until(() -> answers(end));
+		Awaitility.await().atMost(TIMEOUT).until(() -> answers(end));
 		awaitStable();
-		Awaitility.await().atMost(PATIENCE).until(() -> !Objects.equals(node("n4").get("share"), 0.0));
+		Awaitility.await().atMost(TIMEOUT).until(() -> !Objects.equals(node("n4").get("share"), 0.0));
 		assertThat(values(pool)).isEqualTo(expected());
 		assertThat(this.servers.get(3).execute("DBSIZE")).isNotEqualTo(":0");
 
 		String back = begin.replace("n4=100", "n4=0");
-		Awaitility.await().atMost(PATIENCE).until(() -> answers(back));
+		Awaitility.await().atMost(TIMEOUT).until(() -> answers(back));
 		post(body(steps.get("Abort"), "abort"), HttpStatus.OK);
 		awaitStable();
 		assertThat(status().get("to")).as("an abort leads back").isEqualTo(status().get("from"));
@@ -205,7 +205,7 @@ class RunbookTests {
 	}
 
 	private void awaitStable() {
-		Awaitility.await().atMost(PATIENCE).until(() -> "STABLE".equals(status().get("phase")));
+		Awaitility.await().atMost(TIMEOUT).until(() -> "STABLE".equals(status().get("phase")));
 	}
 
 	@SuppressWarnings("unchecked")

@@ -52,7 +52,7 @@ abstract class CoordinationStoreFixture {
 	 * long anything else may take to be seen.
 	 * @return a generous bound
 	 */
-	protected Duration patience() {
+	protected Duration timeout() {
 		return Duration.ofSeconds(20);
 	}
 
@@ -78,7 +78,7 @@ abstract class CoordinationStoreFixture {
 
 	<T> T answer(CompletionStage<T> stage) {
 		try {
-			return stage.toCompletableFuture().get(patience().toMillis(), TimeUnit.MILLISECONDS);
+			return stage.toCompletableFuture().get(timeout().toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException ex) {
 			if (ex.getCause() instanceof RuntimeException cause) {
@@ -87,12 +87,12 @@ abstract class CoordinationStoreFixture {
 			throw new AssertionError("a stage must fail with a CoordinationException", ex);
 		}
 		catch (InterruptedException | TimeoutException ex) {
-			throw new AssertionError("no answer within " + patience(), ex);
+			throw new AssertionError("no answer within " + timeout(), ex);
 		}
 	}
 
 	ConditionFactory eventually() {
-		return Awaitility.await().atMost(patience()).pollInterval(Duration.ofMillis(20));
+		return Awaitility.await().atMost(timeout()).pollInterval(Duration.ofMillis(20));
 	}
 
 	Session openSession() {

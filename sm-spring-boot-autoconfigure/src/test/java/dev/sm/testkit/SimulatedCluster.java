@@ -55,7 +55,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private static final int QUIET_STEPS = 10;
 
-	private static final Duration PATIENCE = Duration.ofMinutes(5);
+	private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(5);
 
 	private final Timeline time;
 
@@ -187,7 +187,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @throws AssertionError if that is not so after five minutes
 	 */
 	public void settle() {
-		long until = this.time.now() + PATIENCE.toNanos();
+		long until = this.time.now() + SETTLE_TIMEOUT.toNanos();
 		long generation = -1;
 		int quiet = 0;
 		while (quiet < QUIET_STEPS) {
@@ -197,7 +197,7 @@ public final class SimulatedCluster implements AutoCloseable {
 			generation = seen.map(ServiceDescription::generation).orElse(0L);
 			quiet = (same && seen.map(this::isSettled).orElse(true)) ? quiet + 1 : 0;
 			if (this.time.now() > until) {
-				throw new AssertionError("not settled after " + PATIENCE.toSeconds() + " s: " + this.all + ", "
+				throw new AssertionError("not settled after " + SETTLE_TIMEOUT.toSeconds() + " s: " + this.all + ", "
 						+ seen.map(ServiceDescription::shards).orElse(List.of()));
 			}
 		}

@@ -37,13 +37,13 @@ class OwnershipSimulationTests {
 
 	/**
 	 * A shard added again at the epoch at which it was dropped; a document that could not
-	 * be read replaced by one for a standby; an order to give to an heir that came into
-	 * force when the heir was to prepare no longer; two registrations overwritten at
-	 * once; a state left for the next owner a second time, by a request that arrived
-	 * late; shards assigned in a store that had just lost everything, by an instance that
-	 * had read nothing before. And epochs that fell in such a store, where the only
-	 * instance had just started and its clock was behind: nobody can know better. And a
-	 * state that two owners got, which affinity allows.
+	 * be read replaced by one for a standby; an order to give to a next owner that came
+	 * into force when the next owner was to prepare no longer; two registrations
+	 * overwritten at once; a state left for the next owner a second time, by a request
+	 * that arrived late; shards assigned in a store that had just lost everything, by an
+	 * instance that had read nothing before. And epochs that fell in such a store, where
+	 * the only instance had just started and its clock was behind: nobody can know
+	 * better. And a state that two owners got, which affinity allows.
 	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 201656, 201820, 202682, 207135, 400720, 502658, 600104, 701486 })

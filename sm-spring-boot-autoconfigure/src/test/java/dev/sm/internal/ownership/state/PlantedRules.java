@@ -194,7 +194,7 @@ final class PlantedRules {
 		};
 	}
 
-	/** An order to give is written though the heir may be to prepare no longer. */
+	/** An order to give is written though the next owner may be to prepare no longer. */
 	static SafetyInvariants nextOwnersDocumentNotCompared() {
 		return new SafetyInvariants() {
 			@Override

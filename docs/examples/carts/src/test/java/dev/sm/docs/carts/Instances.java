@@ -33,7 +33,7 @@ final class Instances implements AutoCloseable {
 
 	private static final Pattern PORT = Pattern.compile("started on port (\\d+)");
 
-	private static final Duration PATIENCE = Duration.ofSeconds(120);
+	private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
 	private static final String ADA = "Basic "
 			+ Base64.getEncoder().encodeToString("ada:secret".getBytes(StandardCharsets.US_ASCII));
@@ -77,19 +77,17 @@ final class Instances implements AutoCloseable {
 
 	/** Waits until a process listens, and returns where. */
 	URI awaitPort(Path log) {
-		return Awaitility.await().atMost(PATIENCE).until(() -> address(log), (found) -> found != null);
+		return Awaitility.await().atMost(TIMEOUT).until(() -> address(log), (found) -> found != null);
 	}
 
 	void awaitReady(URI instance) {
-		Awaitility.await()
-			.atMost(PATIENCE)
-			.until(() -> get(instance, "/actuator/health/readiness").statusCode() == 200);
+		Awaitility.await().atMost(TIMEOUT).until(() -> get(instance, "/actuator/health/readiness").statusCode() == 200);
 		this.ready.add(instance);
 	}
 
 	/** Waits until each instance has its share of the shards. */
 	void awaitBalanced(int instances) {
-		Awaitility.await().atMost(PATIENCE).until(() -> isBalanced(next(), instances));
+		Awaitility.await().atMost(TIMEOUT).until(() -> isBalanced(next(), instances));
 	}
 
 	private static @Nullable URI address(Path log) throws IOException {

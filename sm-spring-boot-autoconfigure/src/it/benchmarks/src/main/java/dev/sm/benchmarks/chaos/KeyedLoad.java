@@ -19,7 +19,7 @@ final class KeyedLoad implements AutoCloseable {
 	/** Few, so that each soon has as many keys as the sample remembers for a name. */
 	private static final int NAMES = 500;
 
-	private static final Duration PATIENCE = Duration.ofMinutes(3);
+	private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
 	private final Http http = new Http(Duration.ofSeconds(2));
 
@@ -56,7 +56,7 @@ final class KeyedLoad implements AutoCloseable {
 	}
 
 	private boolean add(String name, String key, Random random) {
-		long end = System.nanoTime() + PATIENCE.toNanos();
+		long end = System.nanoTime() + TIMEOUT.toNanos();
 		while (System.nanoTime() - end < 0) {
 			Participant participant = this.participants.get(random.nextInt(this.participants.size()));
 			this.sent.incrementAndGet();
@@ -83,7 +83,7 @@ final class KeyedLoad implements AutoCloseable {
 		this.ended = true;
 		for (Thread client : this.clients) {
 			try {
-				client.join(PATIENCE.plusSeconds(10).toMillis());
+				client.join(TIMEOUT.plusSeconds(10).toMillis());
 			}
 			catch (InterruptedException ex) {
 				throw new IllegalStateException(ex);

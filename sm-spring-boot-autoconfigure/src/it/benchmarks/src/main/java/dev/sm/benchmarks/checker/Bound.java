@@ -9,7 +9,7 @@ import java.util.Set;
  * @param name for people
  * @param processes those of 0 (P1), 1 (P2) and 2 (Q1) that there are
  * @param epochs how many epochs are handed out
- * @param takes how often the shard is taken from its owner by plan, heirs changed
+ * @param takes how often the shard is taken from its owner by plan, next owners changed
  * included
  * @param losses how often the controller's key ends
  * @param rules what the protocol is to do and to leave out
@@ -19,8 +19,10 @@ record Bound(String name, Set<Integer> processes, int epochs, int takes, int los
 	/** A variation of the protocol, or a fault in it. */
 	enum Rule {
 
-		/** The acknowledgement of a drop gives the shard to the heir that was named. */
-		HEIRS,
+		/**
+		 * The acknowledgement of a drop gives the shard to the next owner that was named.
+		 */
+		DIRECT_HANDOFF,
 
 		/**
 		 * The controller writes a document without comparing that it is as it was read.
@@ -30,23 +32,25 @@ record Bound(String name, Set<Integer> processes, int epochs, int takes, int los
 		/** The acknowledgement does not compare the dropping participant's document. */
 		OWN_NOT_COMPARED,
 
-		/** The acknowledgement does not compare the heir's document. */
-		HEIRS_NOT_COMPARED,
+		/** The acknowledgement does not compare the next owner's document. */
+		DIRECT_HANDOFF_NOT_COMPARED,
 
-		/** The acknowledgement does not compare the heir's registration. */
+		/** The acknowledgement does not compare the next owner's registration. */
 		REGISTRATION_NOT_COMPARED,
 
 		/** The acknowledgement is applied after the end of the session that sent it. */
 		SESSION_NOT_COMPARED,
 
-		/** The heir's epoch is not counted when the heir is named. */
+		/** The next owner's epoch is not counted when the next owner is named. */
 		EPOCH_NOT_RESERVED,
 
 		/** The acknowledgement is sent before the shard is dropped. */
 		SENT_BEFORE_DROP,
 
-		/** The heir is whoever is registered under the id, not one session of it. */
-		HEIR_WITHOUT_INCARNATION
+		/**
+		 * The next owner is whoever is registered under the id, not one session of it.
+		 */
+		NEXT_OWNER_WITHOUT_INCARNATION
 
 	}
 

@@ -16,7 +16,7 @@ final class Controllers {
 
 	private static final int TAKE = 2;
 
-	private static final int TAKE_FOR_HEIR = 3;
+	private static final int TAKE_FOR_NEXT_OWNER = 3;
 
 	private static final int MAX_TERM = 3;
 
@@ -86,12 +86,12 @@ final class Controllers {
 				send(state, controller, GIVE, id, steps);
 			}
 			if (!free && state[read + EPOCH] != 0 && state[TAKES] > 0) {
-				if (state[read + DROP] == 0 || state[read + HEIR] != 0) {
+				if (state[read + DROP] == 0 || state[read + NEXT_OWNER] != 0) {
 					send(state, controller, TAKE, id, steps);
 				}
-				if (this.bound.has(Bound.Rule.HEIRS) && state[at + READ_REGISTERED + 1 - id] != 0
+				if (this.bound.has(Bound.Rule.DIRECT_HANDOFF) && state[at + READ_REGISTERED + 1 - id] != 0
 						&& state[COUNTER] < this.bound.epochs()) {
-					send(state, controller, TAKE_FOR_HEIR, id, steps);
+					send(state, controller, TAKE_FOR_NEXT_OWNER, id, steps);
 				}
 			}
 		}
@@ -128,7 +128,7 @@ final class Controllers {
 		int target = state[at + TARGET];
 		byte[] next = state.clone();
 		boolean holds = state[CONTROLLER] == controller + 1 && state[TERM] == state[at + OWN_TERM]
-				&& ((work != GIVE && work != TAKE_FOR_HEIR) || state[COUNTER] == state[at + READ_COUNTER]);
+				&& ((work != GIVE && work != TAKE_FOR_NEXT_OWNER) || state[COUNTER] == state[at + READ_COUNTER]);
 		for (int id = 0; id < 2; id++) {
 			boolean written = work == GIVE || id == target;
 			boolean compared = written && !this.bound.has(Bound.Rule.DOCUMENTS_NOT_COMPARED);
@@ -156,11 +156,11 @@ final class Controllers {
 		}
 		next[document + DROP] = 1;
 		next[document + REVISION]++;
-		next[document + HEIR] = 0;
-		next[document + HEIR_EPOCH] = 0;
-		if (work == TAKE_FOR_HEIR) {
-			next[document + HEIR] = next[at + READ_REGISTERED + 1 - target];
-			next[document + HEIR_EPOCH] = (byte) (next[COUNTER] + 1);
+		next[document + NEXT_OWNER] = 0;
+		next[document + NEXT_OWNER_EPOCH] = 0;
+		if (work == TAKE_FOR_NEXT_OWNER) {
+			next[document + NEXT_OWNER] = next[at + READ_REGISTERED + 1 - target];
+			next[document + NEXT_OWNER_EPOCH] = (byte) (next[COUNTER] + 1);
 			if (!this.bound.has(Bound.Rule.EPOCH_NOT_RESERVED)) {
 				next[COUNTER]++;
 			}

@@ -37,9 +37,9 @@ final class Layout {
 	/** ... whether it is to be dropped, for whom and at which epoch, if for anybody. */
 	static final int DROP = 2;
 
-	static final int HEIR = 3;
+	static final int NEXT_OWNER = 3;
 
-	static final int HEIR_EPOCH = 4;
+	static final int NEXT_OWNER_EPOCH = 4;
 
 	static final int REVISION = 5;
 
@@ -68,19 +68,19 @@ final class Layout {
 	/** Its document as it received it. */
 	static final int OWN = 4;
 
-	/** What it has read of the heir: revision of the document, registration. */
-	static final int HEIR_REVISION = OWN + DOCUMENT;
+	/** What it has read of the next owner: revision of the document, registration. */
+	static final int NEXT_OWNER_REVISION = OWN + DOCUMENT;
 
-	static final int HEIR_REGISTERED = HEIR_REVISION + 1;
+	static final int NEXT_OWNER_REGISTERED = NEXT_OWNER_REVISION + 1;
 
 	/** Whether an acknowledgement that gives is on its way, and what it says. */
-	static final int SENT = HEIR_REGISTERED + 1;
+	static final int SENT = NEXT_OWNER_REGISTERED + 1;
 
 	static final int SENT_REVISION = SENT + 1;
 
-	static final int SENT_HEIR_REVISION = SENT + 2;
+	static final int SENT_NEXT_OWNER_REVISION = SENT + 2;
 
-	static final int SENT_HEIR = SENT + 3;
+	static final int SENT_NEXT_OWNER = SENT + 3;
 
 	static final int SENT_EPOCH = SENT + 4;
 

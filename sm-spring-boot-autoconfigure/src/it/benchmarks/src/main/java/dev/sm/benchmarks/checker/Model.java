@@ -50,8 +50,8 @@ final class Model {
 		if (next[document + EPOCH] != 0) {
 			next[document + EPOCH] = 0;
 			next[document + DROP] = 0;
-			next[document + HEIR] = 0;
-			next[document + HEIR_EPOCH] = 0;
+			next[document + NEXT_OWNER] = 0;
+			next[document + NEXT_OWNER_EPOCH] = 0;
 			next[document + REVISION]++;
 		}
 	}
@@ -61,17 +61,17 @@ final class Model {
 		next[document + INC] = incarnation;
 		next[document + EPOCH] = epoch;
 		next[document + DROP] = 0;
-		next[document + HEIR] = 0;
-		next[document + HEIR_EPOCH] = 0;
+		next[document + NEXT_OWNER] = 0;
+		next[document + NEXT_OWNER_EPOCH] = 0;
 		next[document + REVISION]++;
 	}
 
 	static String describe(byte[] state, int at) {
 		String entry = (state[at + EPOCH] == 0) ? "nothing" : "epoch " + state[at + EPOCH];
-		String heir = (state[at + HEIR] == 0) ? ""
-				: " for session " + state[at + HEIR] + " at " + state[at + HEIR_EPOCH];
+		String nextOwner = (state[at + NEXT_OWNER] == 0) ? ""
+				: " for session " + state[at + NEXT_OWNER] + " at " + state[at + NEXT_OWNER_EPOCH];
 		return "document " + state[at + REVISION] + " (session " + state[at + INC] + ", " + entry
-				+ ((state[at + DROP] == 1) ? ", drop" + heir : "") + ")";
+				+ ((state[at + DROP] == 1) ? ", drop" + nextOwner : "") + ")";
 	}
 
 }

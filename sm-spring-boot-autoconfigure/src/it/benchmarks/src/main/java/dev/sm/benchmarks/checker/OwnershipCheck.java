@@ -43,23 +43,23 @@ public final class OwnershipCheck {
 	static List<Bound> faults() {
 		return Stream
 			.of(Rule.DOCUMENTS_NOT_COMPARED, Rule.OWN_NOT_COMPARED, Rule.EPOCH_NOT_RESERVED, Rule.SENT_BEFORE_DROP)
-			.map((fault) -> new Bound("without: " + fault, TWO, 3, 2, 0, EnumSet.of(Rule.HEIRS, fault)))
+			.map((fault) -> new Bound("without: " + fault, TWO, 3, 2, 0, EnumSet.of(Rule.DIRECT_HANDOFF, fault)))
 			.toList();
 	}
 
 	/**
-	 * Compares that one shard does not need. The heir's document has other shards as
-	 * well, which a late write must not take back; reads may be stale; and nothing of a
-	 * session that is over is to be applied.
+	 * Compares that one shard does not need. The next owner's document has other shards
+	 * as well, which a late write must not take back; reads may be stale; and nothing of
+	 * a session that is over is to be applied.
 	 */
 	static List<Bound> redundant() {
-		return Stream.of(Rule.HEIRS_NOT_COMPARED, Rule.SESSION_NOT_COMPARED, Rule.REGISTRATION_NOT_COMPARED)
-			.map((rule) -> new Bound("without: " + rule, TWO, 2, 2, 0, EnumSet.of(Rule.HEIRS, rule)))
+		return Stream.of(Rule.DIRECT_HANDOFF_NOT_COMPARED, Rule.SESSION_NOT_COMPARED, Rule.REGISTRATION_NOT_COMPARED)
+			.map((rule) -> new Bound("without: " + rule, TWO, 2, 2, 0, EnumSet.of(Rule.DIRECT_HANDOFF, rule)))
 			.toList();
 	}
 
 	private static Bound bound(String name, Set<Integer> processes, int epochs, int takes, int losses) {
-		return new Bound(name, processes, epochs, takes, losses, EnumSet.of(Rule.HEIRS));
+		return new Bound(name, processes, epochs, takes, losses, EnumSet.of(Rule.DIRECT_HANDOFF));
 	}
 
 	public static void main(String[] args) {

@@ -89,7 +89,7 @@ final class Participants {
 			act(state.clone(), process, steps);
 		}
 		tell(state, process, steps);
-		if (this.bound.has(Bound.Rule.HEIRS)) {
+		if (this.bound.has(Bound.Rule.DIRECT_HANDOFF)) {
 			passOn(state, process, steps);
 		}
 		byte[] next = state.clone();
@@ -139,34 +139,36 @@ final class Participants {
 		}
 	}
 
-	/** Reads the heir's document, and sends the transaction that gives it the shard. */
+	/**
+	 * Reads the next owner's document, and sends the transaction that gives it the shard.
+	 */
 	private void passOn(byte[] state, int process, Steps steps) {
 		int at = process(process);
 		int other = 1 - id(process);
-		boolean named = state[at + OWN + HEIR] != 0 && state[at + OWN + INC] == incarnation(process);
+		boolean named = state[at + OWN + NEXT_OWNER] != 0 && state[at + OWN + INC] == incarnation(process);
 		boolean dropped = state[at + HELD] == 0 && state[at + ACTED] == state[at + OWN + REVISION];
 		if (!named || state[at + SENT] == 1) {
 			return;
 		}
-		if (state[at + HEIR_REVISION] != state[document(other) + REVISION]
-				|| state[at + HEIR_REGISTERED] != state[REGISTERED + other]) {
+		if (state[at + NEXT_OWNER_REVISION] != state[document(other) + REVISION]
+				|| state[at + NEXT_OWNER_REGISTERED] != state[REGISTERED + other]) {
 			byte[] next = state.clone();
-			next[at + HEIR_REVISION] = state[document(other) + REVISION];
-			next[at + HEIR_REGISTERED] = state[REGISTERED + other];
-			steps.next(next, NAMES[process] + " reads the heir's document");
+			next[at + NEXT_OWNER_REVISION] = state[document(other) + REVISION];
+			next[at + NEXT_OWNER_REGISTERED] = state[REGISTERED + other];
+			steps.next(next, NAMES[process] + " reads the next owner's document");
 		}
-		boolean there = this.bound.has(Bound.Rule.HEIR_WITHOUT_INCARNATION)
-				|| state[at + HEIR_REGISTERED] == state[at + OWN + HEIR];
+		boolean there = this.bound.has(Bound.Rule.NEXT_OWNER_WITHOUT_INCARNATION)
+				|| state[at + NEXT_OWNER_REGISTERED] == state[at + OWN + NEXT_OWNER];
 		if ((dropped || this.bound.has(Bound.Rule.SENT_BEFORE_DROP)) && there) {
 			byte[] next = state.clone();
 			next[at + SENT] = 1;
 			next[at + SENT_REVISION] = state[at + OWN + REVISION];
-			next[at + SENT_HEIR_REVISION] = state[at + HEIR_REVISION];
-			next[at + SENT_HEIR] = state[at + OWN + HEIR];
-			next[at + SENT_EPOCH] = state[at + OWN + HEIR_EPOCH];
-			next[at + SENT_REGISTERED] = state[at + HEIR_REGISTERED];
-			steps.next(next,
-					NAMES[process] + " sends its acknowledgement that gives epoch " + state[at + OWN + HEIR_EPOCH]);
+			next[at + SENT_NEXT_OWNER_REVISION] = state[at + NEXT_OWNER_REVISION];
+			next[at + SENT_NEXT_OWNER] = state[at + OWN + NEXT_OWNER];
+			next[at + SENT_EPOCH] = state[at + OWN + NEXT_OWNER_EPOCH];
+			next[at + SENT_REGISTERED] = state[at + NEXT_OWNER_REGISTERED];
+			steps.next(next, NAMES[process] + " sends its acknowledgement that gives epoch "
+					+ state[at + OWN + NEXT_OWNER_EPOCH]);
 		}
 	}
 
@@ -180,14 +182,14 @@ final class Participants {
 		boolean holds = (state[at + SESSION] == 1 || this.bound.has(Bound.Rule.SESSION_NOT_COMPARED))
 				&& (state[document(id) + REVISION] == state[at + SENT_REVISION]
 						|| this.bound.has(Bound.Rule.OWN_NOT_COMPARED))
-				&& (state[document(other) + REVISION] == state[at + SENT_HEIR_REVISION]
-						|| this.bound.has(Bound.Rule.HEIRS_NOT_COMPARED))
+				&& (state[document(other) + REVISION] == state[at + SENT_NEXT_OWNER_REVISION]
+						|| this.bound.has(Bound.Rule.DIRECT_HANDOFF_NOT_COMPARED))
 				&& (state[REGISTERED + other] == state[at + SENT_REGISTERED]
 						|| this.bound.has(Bound.Rule.REGISTRATION_NOT_COMPARED));
 		if (holds) {
 			Model.clear(next, document(id));
-			Model.give(next, other, this.bound.has(Bound.Rule.HEIR_WITHOUT_INCARNATION) ? state[REGISTERED + other]
-					: state[at + SENT_HEIR], state[at + SENT_EPOCH]);
+			Model.give(next, other, this.bound.has(Bound.Rule.NEXT_OWNER_WITHOUT_INCARNATION)
+					? state[REGISTERED + other] : state[at + SENT_NEXT_OWNER], state[at + SENT_EPOCH]);
 			if (state[at + SESSION] == 1) {
 				next[STATUS + 3 * id] = (byte) incarnation(process);
 				next[STATUS + 3 * id + 1] = state[at + SENT_REVISION];

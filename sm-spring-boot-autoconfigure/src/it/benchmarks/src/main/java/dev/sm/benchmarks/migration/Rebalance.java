@@ -39,7 +39,7 @@ final class Rebalance {
 
 	private static final int CHUNK = 1000;
 
-	private static final long PATIENCE = TimeUnit.SECONDS.toNanos(240);
+	private static final long TIMEOUT = TimeUnit.SECONDS.toNanos(240);
 
 	private static final String VALUE = "x".repeat(100);
 
@@ -223,7 +223,7 @@ final class Rebalance {
 				steps.append(String.format(" %s %d ms", last, (System.nanoTime() - began) / 1_000_000));
 			}
 			moved = Math.max(moved, status.moved());
-			if (System.nanoTime() - began > PATIENCE) {
+			if (System.nanoTime() - began > TIMEOUT) {
 				throw new IllegalStateException("a migration does not come to an end:" + steps + ", " + status);
 			}
 			if (last == MigrationPhase.RUN && Long.valueOf(0).equals(status.remaining())) {

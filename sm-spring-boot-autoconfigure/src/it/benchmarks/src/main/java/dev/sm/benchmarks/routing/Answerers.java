@@ -26,7 +26,7 @@ final class Answerers {
 
 	private static final int NAMES = 500;
 
-	private static final int MAX_LOOKS = 20;
+	private static final int MAX_CHECKS = 20;
 
 	private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -112,7 +112,7 @@ final class Answerers {
 
 	/** Looks again where shards have moved since. */
 	private boolean isOwner(String address, String shard) throws Exception {
-		for (int look = 0; look < MAX_LOOKS; look++) {
+		for (int look = 0; look < MAX_CHECKS; look++) {
 			if (address.equals(this.owners.get(shard))) {
 				return true;
 			}

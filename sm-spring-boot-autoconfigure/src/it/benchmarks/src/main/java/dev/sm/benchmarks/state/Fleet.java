@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 record Fleet(List<Instance> instances, HttpClient http) {
 
 	/** The longest time for an answer. */
-	static final Duration PATIENCE = Duration.ofSeconds(90);
+	static final Duration TIMEOUT = Duration.ofSeconds(90);
 
 	/**
 	 * Sends a request.
@@ -37,7 +37,7 @@ record Fleet(List<Instance> instances, HttpClient http) {
 	}
 
 	byte[] send(Instance instance, String path, byte[] body) throws IOException {
-		HttpRequest.Builder request = HttpRequest.newBuilder(instance.address().resolve(path)).timeout(PATIENCE);
+		HttpRequest.Builder request = HttpRequest.newBuilder(instance.address().resolve(path)).timeout(TIMEOUT);
 		if (body.length > 0) {
 			request.header("Content-Type", "application/octet-stream")
 				.PUT(HttpRequest.BodyPublishers.ofByteArray(body));
