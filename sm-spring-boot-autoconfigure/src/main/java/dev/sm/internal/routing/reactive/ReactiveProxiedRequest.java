@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ClientView;
@@ -147,7 +148,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 		return body ? this : null;
 	}
 
-	private void commit(Function<HttpResponse, Mono<Void>> how) {
+	private void commit(Supplier<Mono<Void>> how) {
 		HttpResponse ownerResponse = this.ownerResponse;
 		if (ownerResponse != null && this.committed.compareAndSet(false, true)) {
 			this.result.tryEmitValue(Mono.defer(() -> {
@@ -158,17 +159,17 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 					headers.setContentLength(length);
 				}
 				headers.forEach(this.response.getHeaders()::put);
-				return how.apply(ownerResponse);
+				return how.get();
 			}));
 		}
 	}
 
-	private Mono<Void> stream(HttpResponse ownerResponse) {
+	private Mono<Void> stream() {
 		// the first, empty group sends the headers
 		return watched(this.response.writeAndFlushWith(buffers().map(Mono::just).startWith(Mono.<DataBuffer>empty())));
 	}
 
-	private Mono<Void> write(HttpResponse ownerResponse) {
+	private Mono<Void> write() {
 		return watched(this.response.writeWith(buffers()));
 	}
 
@@ -251,7 +252,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	/** Ends a response without a body, and a stream at the place that it has reached. */
 	@Override
 	public synchronized void complete() {
-		commit((ownerResponse) -> this.response.setComplete());
+		commit(this.response::setComplete);
 		this.chunks.tryEmitComplete();
 	}
 
