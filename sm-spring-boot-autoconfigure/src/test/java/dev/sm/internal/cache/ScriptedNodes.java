@@ -12,9 +12,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
+import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
+import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
 
@@ -97,6 +99,12 @@ public final class ScriptedNodes implements NodeFactory {
 		@Override
 		@SuppressWarnings("unchecked")
 		public <R> CompletionStage<R> execute(NodeCommand<R> command) {
+			// a new pool writes its first record in the background, at any point of a
+			// test
+			if (command instanceof MigrationCommand.RaiseRecord raise && raise.record().migrationId() == 1
+					&& raise.record().stage() == NodeRecord.Stage.PREP) {
+				return this.target.execute(command);
+			}
 			ScriptedNodes.this.commands.add(command);
 			Function<NodeCommand<?>, CompletionStage<?>> script = ScriptedNodes.this.scripts.get(this.id);
 			CompletionStage<?> scripted = (script != null) ? script.apply(command) : null;

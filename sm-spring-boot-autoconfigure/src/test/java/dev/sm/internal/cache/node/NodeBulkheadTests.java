@@ -67,7 +67,7 @@ class NodeBulkheadTests {
 	}
 
 	@Test
-	void nodeThatIsDownIsNotAskedUntilItRespondsAProbe() {
+	void nodeThatIsDownIsNotAskedUntilItRespondsToAProbe() {
 		this.nodes.down("n2");
 		fail(3);
 		int sent = this.nodes.sent().size();
