@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -35,8 +36,14 @@ class CacheConfiguration {
 	@Bean
 	@Lazy
 	@ConditionalOnMissingBean(ShardedTemplates.class)
-	Pools shardedTemplates(SmProperties properties, CoordinationStore store, ApplicationContext context) {
-		return new PoolsFactory(properties, store, context).create();
+	Pools shardedTemplates(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
+		Pools pools = new PoolsFactory(properties, store, context).create();
+		if (context.isRunning()) {
+			// an operation follows at once, and loading the client must not use up its
+			// timeout
+			pools.awaitWarmUp();
+		}
+		return pools;
 	}
 
 	@Bean

@@ -1,6 +1,8 @@
 package dev.sm.autoconfigure;
 
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import dev.sm.autoconfigure.operations.SmEndpointAutoConfiguration;
 import dev.sm.autoconfigure.operations.SmEventAutoConfiguration;
@@ -8,7 +10,9 @@ import dev.sm.autoconfigure.operations.SmHealthAutoConfiguration;
 import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.operations.health.SmCacheHealthIndicator;
+import dev.sm.storage.NodeCommand;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,27 @@ class UnusedPoolTests {
 			context.getBean(ShardedTemplate.class).set("k", "v");
 			assertThat(registry.get("sm.cache.node.up").tag("pool", "default").gauge().value()).isOne();
 		});
+	}
+
+	@Test
+	void theFirstOperationDoesNotPayForConnecting() {
+		ScriptedNodes nodes = new ScriptedNodes();
+		CompletableFuture<Object> connected = new CompletableFuture<>();
+		nodes.script("n1", (command) -> {
+			if (command instanceof NodeCommand.Ping) {
+				return connected.completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
+			}
+			return null;
+		});
+		this.runner.withBean(ScriptedNodes.class, () -> nodes)
+			.withPropertyValues("sm.cache.pools.default.nodes.n1.url=" + ScriptedNodes.URL)
+			.withInitializer((context) -> context
+				.addBeanFactoryPostProcessor((beans) -> beans.getBeanDefinition("default").setLazyInit(true)))
+			.run((context) -> {
+				assertThat(created(context)).isFalse();
+				context.getBean(ShardedTemplate.class);
+				assertThat(connected).isDone();
+			});
 	}
 
 	@Test

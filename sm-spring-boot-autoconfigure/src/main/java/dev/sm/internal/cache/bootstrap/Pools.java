@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.PoolMigrations;
@@ -42,6 +44,8 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 
 	private final PoolRefresher refresher;
 
+	private final CompletableFuture<Void> warmUp;
+
 	/**
 	 * Creates the pools. Waits for the store, but not for the nodes.
 	 * @throws InvalidPoolException if a pool cannot start with its settings
@@ -70,9 +74,21 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 		for (Pool pool : this.pools.values()) {
 			this.templates.put(pool.name(), new DefaultShardedTemplate(pool));
 			pool.failoverPools(this.pools);
-			pool.warmUp();
 		}
+		this.warmUp = CompletableFuture.allOf(this.pools.values()
+			.stream()
+			.map((pool) -> pool.warmUp()
+				.completeOnTimeout(null, pool.settings().timeout().toMillis(), TimeUnit.MILLISECONDS))
+			.toArray(CompletableFuture<?>[]::new));
 		settings.forEach(this::migrateToConfigured);
+	}
+
+	/**
+	 * Waits until every node has responded to a first ping, for at most its pool's
+	 * timeout.
+	 */
+	public void awaitWarmUp() {
+		this.warmUp.join();
 	}
 
 	private void migrateToConfigured(PoolSettings pool) {

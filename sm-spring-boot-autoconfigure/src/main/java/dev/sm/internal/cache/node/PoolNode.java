@@ -144,10 +144,12 @@ public final class PoolNode {
 	/**
 	 * Connects the node and loads its client before the first operation. Does not block;
 	 * {@link #up()} shows the result.
+	 * @return a future that never fails
 	 */
-	public void warmUp() {
+	public CompletableFuture<Void> warmUp() {
 		this.readReplicas.forEach(PoolNode::warmUp);
-		send(this.storage, new NodeCommand.Ping()).whenComplete((response, failure) -> up(Failures.responded(failure)));
+		return send(this.storage, new NodeCommand.Ping()).handle((response, failure) -> Failures.responded(failure))
+			.thenAccept(this::up);
 	}
 
 	/** Removes a key from the near cache. */

@@ -125,9 +125,10 @@ public final class Pool {
 		}
 	}
 
-	/** Starts to connect every node, without waiting. */
-	public void warmUp() {
-		topology().nodes().forEach(PoolNode::warmUp);
+	/** Starts to connect every node, without waiting. The future never fails. */
+	public CompletableFuture<Void> warmUp() {
+		return CompletableFuture
+			.allOf(topology().nodes().stream().map(PoolNode::warmUp).toArray(CompletableFuture<?>[]::new));
 	}
 
 	/** Describes the pool without a request to its nodes. */
