@@ -7,6 +7,7 @@ import java.util.Set;
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.bootstrap.Pools;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -44,15 +45,24 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 		Set<String> pools = new LinkedHashSet<>(
 				Binder.get(this.environment).bind("sm.cache.pools", POOLS).orElse(Map.of()).keySet());
 		if (pools.isEmpty()) {
-			boolean connected = ((ListableBeanFactory) this.beanFactory)
-				.getBeanNamesForType(NodeConnectionDetails.class, true, false).length > 0;
-			register(DefaultPool.NAME, true, !connected, registry);
+			register(DefaultPool.NAME, true, true, registry);
+			if (names(NodeConnectionDetails.class).length > 0) {
+				// The start checks the details. Not by creating the template: they may
+				// all be for other pools, and there may be no default pool then.
+				for (String name : names(Pools.class)) {
+					registry.getBeanDefinition(name).setLazyInit(false);
+				}
+			}
 		}
 		for (String pool : pools) {
 			boolean unqualified = pools.size() == 1 || DefaultPool.NAME.equals(pool)
 					|| !pools.contains(DefaultPool.NAME);
 			register(pool, unqualified, false, registry);
 		}
+	}
+
+	private String[] names(Class<?> type) {
+		return ((ListableBeanFactory) this.beanFactory).getBeanNamesForType(type, true, false);
 	}
 
 	private void register(String pool, boolean unqualified, boolean lazy, BeanDefinitionRegistry registry) {

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
@@ -74,6 +75,17 @@ class ConnectionDetailsTests {
 			.withBean(NodeConnectionDetails.class, () -> NodeConnectionDetails.of("n1", "memory:"))
 			.run((context) -> assertThat(nodes(context.getBean(ShardedTemplates.class), "orders"))
 				.containsOnly(Map.entry("n1", 1), Map.entry("n2", 100)));
+	}
+
+	@Test
+	void detailsForAnotherPoolNeedNoDefaultPool(CapturedOutput output) {
+		this.runner
+			.withBean(CoordinationStore.class, () -> new ForwardingStore(LocalCoordinationStore.shared("details")))
+			.withBean(NodeConnectionDetails.class, () -> new Details("orders", "n1", "memory:", null))
+			.run((context) -> {
+				assertThat(context).hasNotFailed();
+				assertThat(output).contains("are not used: they are for pool 'orders'");
+			});
 	}
 
 	@Test
