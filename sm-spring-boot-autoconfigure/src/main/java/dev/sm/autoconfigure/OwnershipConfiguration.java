@@ -49,7 +49,7 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	StoreDescription storeDescription(CoordinationStore store) {
+	StoreDescription smStoreDescription(CoordinationStore store) {
 		return CoordinationChoice.describe(store, this.context);
 	}
 

@@ -14,8 +14,10 @@ import dev.sm.autoconfigure.operations.SmHealthAutoConfiguration;
 import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebFluxAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
+import dev.sm.coordination.CoordinationStore;
 import dev.sm.event.ParticipantEvent;
 import dev.sm.handler.ShardHandler;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.health.SmHealthIndicator;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -25,6 +27,7 @@ import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.servlet.ServletContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +47,7 @@ import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfig
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
@@ -119,6 +123,13 @@ class WithoutHandlerTests {
 		}
 	}
 
+	@Test
+	void theStoreMayNeedTheServletContext() {
+		try (ConfigurableApplicationContext context = start(ServletApplication.class, StoreInContainer.class)) {
+			assertThat(context.getBean(ShardingRuntime.class).status().valid()).isTrue();
+		}
+	}
+
 	private ConfigurableApplicationContext start(Class<?>... sources) {
 		String type = (sources[0] == ServletApplication.class) ? "servlet" : "reactive";
 		return new SpringApplicationBuilder(sources)
@@ -141,6 +152,16 @@ class WithoutHandlerTests {
 
 	@ShardHandler
 	static class Handler {
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class StoreInContainer {
+
+		@Bean
+		CoordinationStore store(ServletContext servletContext) {
+			return LocalCoordinationStore.shared(servletContext.getServerInfo());
+		}
 
 	}
 

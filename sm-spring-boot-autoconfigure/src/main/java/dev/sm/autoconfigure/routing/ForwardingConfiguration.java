@@ -44,6 +44,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Configuration of request forwarding that does not depend on the kind of web server. */
 @Configuration(proxyBeanMethods = false)
@@ -63,7 +64,7 @@ class ForwardingConfiguration {
 	}
 
 	@Bean
-	OpenStreams openStreams() {
+	OpenStreams smOpenStreams() {
 		return new OpenStreams();
 	}
 
@@ -85,13 +86,17 @@ class ForwardingConfiguration {
 		return new ForwardingSigner(secret::secrets, System::currentTimeMillis);
 	}
 
+	/**
+	 * Tomcat needs it before there is a servlet context. So it must not create the
+	 * signer, and with it the store and the application's data sources.
+	 */
 	@Bean
-	ForwardingHeaderReader forwardingHeaderReader(ForwardingSigner signer, OwnershipSettings settings) {
-		return new ForwardingHeaderReader(() -> signer, settings::participantId);
+	ForwardingHeaderReader forwardingHeaderReader(ObjectProvider<ForwardingSigner> signer, OwnershipSettings settings) {
+		return new ForwardingHeaderReader(SingletonSupplier.of(signer::getObject), settings::participantId);
 	}
 
 	@Bean
-	TargetResolver targetResolver(ShardingRuntime runtime, ShardManager manager, ShardRouter router) {
+	TargetResolver smTargetResolver(ShardingRuntime runtime, ShardManager manager, ShardRouter router) {
 		return new TargetResolver(runtime.participantId(), this.service, router, runtime.configuredCounts(),
 				(service, shard) -> exists(manager.forService(service), shard),
 				(service, participant) -> presence(manager.forService(service), participant));

@@ -29,8 +29,8 @@ public final class ForwardingHeaderReader {
 	 * @param uri the path and the query as they were sent
 	 * @param certified whether the connection has a client certificate
 	 * @return its content, or {@code null} if a client has sent the request
-	 * @throws UnsureException if an instance may have sent the request, but this cannot
-	 * be verified: its address and certificate would be mistaken for the client's
+	 * @throws UnverifiableException if an instance may have sent the request, but this
+	 * cannot be verified: its address and certificate would be mistaken for the client's
 	 */
 	public @Nullable ForwardingInfo read(String signature, String method, String uri, BooleanSupplier certified)
 			throws UnverifiableException {
