@@ -15,6 +15,7 @@ import dev.sm.internal.operations.operator.RequestFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.http.MediaType;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
@@ -23,7 +24,7 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  * thread that compares the last sent state with the current one. So a slow browser gets
  * fewer updates and does not delay others. Thread-safe.
  */
-public final class ConsoleBroadcaster implements AutoCloseable {
+public final class ConsoleBroadcaster implements SmartInitializingSingleton, AutoCloseable {
 
 	static final int MAX_VIEWERS = 20;
 
@@ -55,13 +56,20 @@ public final class ConsoleBroadcaster implements AutoCloseable {
 	private volatile boolean closed;
 
 	/**
-	 * Starts to read the state at once.
 	 * @param hello the first message to a browser, for JSON
 	 */
 	public ConsoleBroadcaster(ConsoleSource source, Object hello, Clock clock) {
 		this.source = source;
 		this.hello = hello;
 		this.clock = clock;
+	}
+
+	/**
+	 * Starts to read the state. That can create the lazy pools, which must not happen on
+	 * another thread while Spring still creates the beans that they need.
+	 */
+	@Override
+	public void afterSingletonsInstantiated() {
 		this.poller.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
 	}
 
