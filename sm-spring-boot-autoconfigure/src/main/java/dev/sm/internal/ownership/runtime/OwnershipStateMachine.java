@@ -397,9 +397,4 @@ public final class OwnershipStateMachine {
 		return (this.participant != null) ? this.participant.localShards().owned() : Map.of();
 	}
 
-	/** The last reported defects of keys in the store, by key. */
-	public Map<String, String> unreadableKeys() {
-		return this.state.corrupt();
-	}
-
 }

@@ -39,7 +39,7 @@ class ChunkedDocumentTests {
 		assertThat(this.cluster.read("status/p1")).startsWith("v2\t");
 		assertThat(this.cluster.keys("assignments/p1")).hasSizeGreaterThan(5);
 		assertThat(p1.machine().describe().shards()).allMatch((shard) -> shard.state() == ShardState.HELD);
-		assertThat(p1.machine().unreadableKeys()).isEmpty();
+		assertThat(this.cluster.unreadableKeys()).isEmpty();
 	}
 
 	@Test
@@ -91,7 +91,7 @@ class ChunkedDocumentTests {
 		this.cluster.pass(Duration.ofSeconds(2));
 		assertThat(this.cluster.read(chunk)).isEqualTo(before);
 		assertThat(p1.heldShards()).hasSize(SHARDS);
-		assertThat(p1.machine().unreadableKeys()).isEmpty();
+		assertThat(this.cluster.unreadableKeys()).isEmpty();
 	}
 
 	@Test
@@ -117,7 +117,7 @@ class ChunkedDocumentTests {
 		assertThat(this.cluster.trace()).hasSize(2 * SHARDS).contains("p1 DROP 0", "p1 ADD 0 held");
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(p1.heldShards()).hasSize(SHARDS);
-		assertThat(p1.machine().unreadableKeys()).isEmpty();
+		assertThat(this.cluster.unreadableKeys()).isEmpty();
 	}
 
 	@Test
@@ -137,7 +137,7 @@ class ChunkedDocumentTests {
 		assertThat(p1.warnings()).anyMatch((warning) -> warning.contains("is not the one that it lists"));
 		this.cluster.pass(Duration.ofSeconds(2));
 		assertThat(p1.heldShards()).hasSize(held);
-		assertThat(p1.machine().unreadableKeys()).isEmpty();
+		assertThat(this.cluster.unreadableKeys()).isEmpty();
 	}
 
 	@Test

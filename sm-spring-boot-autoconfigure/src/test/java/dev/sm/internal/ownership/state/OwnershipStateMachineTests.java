@@ -306,7 +306,7 @@ class OwnershipStateMachineTests {
 		this.cluster.write("specs/s9", UserRequests.spec(dev.sm.shard.ShardSpec.of("s9")));
 		this.cluster.write("specs/s9", "v2\twhat");
 		assertThat(p1.heldShards()).contains("s9");
-		assertThat(p1.machine().unreadableKeys()).containsKey("/sm/orders/specs/s9");
+		assertThat(p1.warnings()).anyMatch((warning) -> warning.contains("key '/sm/orders/specs/s9' is ignored"));
 	}
 
 	@Test

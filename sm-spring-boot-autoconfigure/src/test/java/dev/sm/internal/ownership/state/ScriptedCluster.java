@@ -23,6 +23,7 @@ import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.Shard;
@@ -154,6 +155,16 @@ public final class ScriptedCluster {
 			.filter((key) -> key.startsWith(ROOT + "/" + prefix + "/"))
 			.map((key) -> key.substring(ROOT.length() + 1))
 			.toList();
+	}
+
+	/** The keys in the store that cannot be read, with the reason. */
+	Map<String, String> unreadableKeys() {
+		ServiceState state = new ServiceState(ServiceKeys.of("/sm", this.settings.service()), this.rules.get(),
+				this.settings.documentBytes());
+		this.store.forEach(state::apply);
+		state.settle(true, (key) -> {
+		});
+		return state.corrupt();
 	}
 
 	public void endSession(String session) {
