@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 /**
  * Where states outlive all instances.
@@ -51,6 +53,7 @@ class StateStoresTests {
 				dataSource.setJdbcUrl(server.url());
 				dataSource.setUsername(server.username());
 				dataSource.setPassword(server.password());
+				writesTwoShardsAtOnce(new DatabaseStates(dataSource));
 				keepsTheLatest(new DatabaseStates(dataSource));
 			}
 		}
@@ -78,6 +81,21 @@ class StateStoresTests {
 		assertThat(store.get(shard(9))).isNull();
 		keepsAllIdsApart(store);
 		keepsAllServicesApart(store);
+	}
+
+	/** One shard writes while the transaction of its neighbor is open. */
+	private static void writesTwoShardsAtOnce(StateStore store) throws IOException {
+		store.put(TestShard.held("first"), new InputStream() {
+			@Override
+			public int read() throws IOException {
+				assertTimeoutPreemptively(Duration.ofSeconds(10),
+						() -> store.put(TestShard.held("second"), new ByteArrayInputStream(new byte[] { 2 })));
+				return -1;
+			}
+		});
+		try (InputStream state = store.get(TestShard.held("second"))) {
+			assertThat(state).hasBinaryContent(new byte[] { 2 });
+		}
 	}
 
 	private static void keepsAllServicesApart(StateStore store) throws IOException {
