@@ -53,9 +53,15 @@ public interface RequestKey {
 					: (request) -> request.variable(name);
 			case "header" -> (request) -> request.header(name);
 			case "cookie" -> (request) -> request.cookieValue(name);
-			case "param" -> (request) -> request.param(name);
+			case "param" -> (request) -> param(request, name);
 			default -> throw invalid(text);
 		};
+	}
+
+	/** Spring gives a method the value of {@code name[]} if there is no {@code name}. */
+	private static @Nullable String param(RequestView request, String name) {
+		String value = request.param(name);
+		return (value != null) ? value : request.param(name + "[]");
 	}
 
 	private static IllegalArgumentException invalid(String text) {

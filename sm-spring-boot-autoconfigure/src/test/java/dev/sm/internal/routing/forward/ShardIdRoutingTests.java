@@ -63,6 +63,13 @@ class ShardIdRoutingTests {
 		}
 	}
 
+	// Spring gives the method 'id[]' if the request has no 'id'.
+	@Test
+	void ownerServesAnIdWhoseParameterHasBrackets() {
+		URI uri = URI.create(other.url() + "/named?id%5B%5D=a");
+		assertThat(client().build().get().uri(uri).retrieve().body(String.class)).isEqualTo("p2");
+	}
+
 	@Test
 	void routerFindsEveryId() {
 		for (String id : AwkwardIds.ALL) {
