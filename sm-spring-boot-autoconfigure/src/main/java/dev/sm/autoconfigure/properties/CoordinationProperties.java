@@ -39,6 +39,9 @@ public record CoordinationProperties(@Nullable CoordinationType type, @DefaultVa
 			throw InvalidPropertyException.of("sm.coordination.prefix", prefix,
 					"a path such as '/sm': with a leading slash, without an empty segment, '.' or '..'");
 		}
+		// The prefix shares a key with the name of a service and the id of a shard.
+		PropertyChecks.require(Keys.bytes(prefix) <= 100, "sm.coordination.prefix", prefix,
+				"at most 100 bytes of UTF-8");
 		if (sessionTtl.compareTo(MIN_SESSION_TTL) < 0 || sessionTtl.compareTo(MAX_SESSION_TTL) > 0) {
 			throw new InvalidPropertyException("sm.coordination.session-ttl",
 					"'sm.coordination.session-ttl' must be between " + PropertyChecks.text(MIN_SESSION_TTL) + " and "

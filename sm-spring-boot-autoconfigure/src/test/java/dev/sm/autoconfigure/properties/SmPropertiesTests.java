@@ -146,6 +146,12 @@ class SmPropertiesTests {
 		refusesWhatIsOutOfRange("sm.service", "分".repeat(67));
 	}
 
+	// https://github.com/magento/magento2/issues/22240
+	@Test
+	void refusesAPrefixThatLeavesNoRoomForEveryId() {
+		refusesWhatIsOutOfRange("sm.coordination.prefix", "/" + "p".repeat(100));
+	}
+
 	@Test
 	void refusesAServiceThatNoKeyMayContain() {
 		refusesWhatIsOutOfRange("sm.service", "a\nb");
