@@ -4,17 +4,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
+import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
+import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +56,28 @@ class StateHandoffTests {
 	@Test
 	void withoutAWebServerThereIsAPortOfItsOwn() {
 		restart(false);
+	}
+
+	/**
+	 * With documents this large, a transaction has room for a state but not always for
+	 * its handoff.
+	 */
+	@Test
+	@Tag("full")
+	void aDrainKeepsTheStatesOfManyShardsWithLongIds() {
+		List<ShardSpec> specs = IntStream.range(0, 1_500).mapToObj((i) -> ShardSpec.of(i + "分".repeat(196))).toList();
+		int count = SHARDS + specs.size();
+		try (ConfigurableApplicationContext first = start("a", false)) {
+			ShardManager manager = first.getBean(ShardManager.class);
+			manager.ensure(specs);
+			Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> memory(first).size() == count);
+			memory(first).replaceAll((shard, old) -> "state");
+			try (ConfigurableApplicationContext second = start("b", false)) {
+				manager.drain("a");
+				Awaitility.await().atMost(Duration.ofSeconds(40)).until(() -> memory(second).size() == count);
+				assertThat(memory(second).values().stream().filter(String::isEmpty).count()).as("lost states").isZero();
+			}
+		}
 	}
 
 	private void restart(boolean web) {

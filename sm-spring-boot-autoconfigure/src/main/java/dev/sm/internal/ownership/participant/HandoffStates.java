@@ -44,6 +44,9 @@ final class HandoffStates {
 
 	private final Map<String, HandoffStateDocument> outgoing = new TreeMap<>();
 
+	/** The epochs of states that are in the store while their shards are still here. */
+	private final Map<String, Long> stored = new TreeMap<>();
+
 	private final Map<String, Long> fetched = new TreeMap<>();
 
 	/** The states without a next owner, by the handler call that should save them. */
@@ -84,14 +87,13 @@ final class HandoffStates {
 		if (state == null) {
 			return;
 		}
-		boolean ordered = assign != null && assign.mark() == Mark.DROP && assign.epoch() == epoch;
 		if (late) {
 			lost(shard, epoch, "it was returned after the handoff");
 		}
 		else if (this.closed) {
 			keep(shard, epoch, state, NO_SUCCESSOR);
 		}
-		else if (ordered) {
+		else if (ordersDrop(assign, epoch)) {
 			this.outgoing.put(shard, new HandoffStateDocument(epoch, state));
 		}
 		else {
@@ -146,10 +148,19 @@ final class HandoffStates {
 
 	/** Forgets obsolete states, whose order to drop is gone. */
 	void ordered(Map<String, AssignmentDocument.Item> entries) {
-		this.outgoing.entrySet().removeIf((entry) -> {
-			AssignmentDocument.Item item = entries.get(entry.getKey());
-			return item == null || item.mark() != Mark.DROP || item.epoch() != entry.getValue().epoch();
-		});
+		this.outgoing.entrySet()
+			.removeIf((entry) -> !ordersDrop(entries.get(entry.getKey()), entry.getValue().epoch()));
+		this.stored.entrySet().removeIf((entry) -> !ordersDrop(entries.get(entry.getKey()), entry.getValue()));
+	}
+
+	private static boolean ordersDrop(AssignmentDocument.@Nullable Item item, long epoch) {
+		return item != null && item.mark() == Mark.DROP && item.epoch() == epoch;
+	}
+
+	/** Whether an earlier transaction has written the state of this ownership. */
+	boolean isStored(String shard, long epoch) {
+		Long storedEpoch = this.stored.get(shard);
+		return storedEpoch != null && storedEpoch == epoch;
 	}
 
 	Map<String, HandoffStateDocument> all() {
@@ -172,6 +183,7 @@ final class HandoffStates {
 
 	void written(Map<String, HandoffStateDocument> written, List<String> obsolete) {
 		written.forEach(this.outgoing::remove);
+		written.forEach((shard, document) -> this.stored.put(shard, document.epoch()));
 		obsolete.forEach(this.fetched::remove);
 	}
 

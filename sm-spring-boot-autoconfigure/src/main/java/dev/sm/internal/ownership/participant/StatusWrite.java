@@ -46,6 +46,8 @@ final class StatusWrite {
 
 	private final Map<String, HandoffStateDocument> states;
 
+	private final HandoffStates handoffStates;
+
 	private final List<String> obsolete;
 
 	private final Set<String> handedOver = new TreeSet<>();
@@ -72,8 +74,9 @@ final class StatusWrite {
 		this.rules = rules;
 		this.participant = participant;
 		this.order = order;
-		this.states = localShards.handoffStates().next();
-		this.obsolete = localShards.handoffStates().obsolete(localShards);
+		this.handoffStates = localShards.handoffStates();
+		this.states = this.handoffStates.next();
+		this.obsolete = this.handoffStates.obsolete(localShards);
 		Versioned<StatusDocument> known = state.statuses().get(participant);
 		this.status = localShards.status(sessionId, docRevision, this.states.keySet(),
 				(known != null) ? known.value() : null);
@@ -88,6 +91,7 @@ final class StatusWrite {
 		this.status = begun.status;
 		this.order = null;
 		this.leaving = AssignmentDocument.NOTHING;
+		this.handoffStates = begun.handoffStates;
 		this.states = Map.of();
 		this.obsolete = List.of();
 		this.text = new StatusText(begun.text);
@@ -133,8 +137,10 @@ final class StatusWrite {
 			if (draft.hasRoomFor(shard) && fits(shard, draft)) {
 				this.nextOwners.put(nextOwner.participant(), draft);
 				draft.address(nextOwner.sessionId());
-				draft.put(shard,
-						new Item(Mark.OWN, nextOwner.epoch(), null, this.states.containsKey(shard) ? item.epoch() : 0));
+				// an earlier transaction may have had room for the state, but not for the
+				// handoff
+				boolean hasState = this.states.containsKey(shard) || this.handoffStates.isStored(shard, item.epoch());
+				draft.put(shard, new Item(Mark.OWN, nextOwner.epoch(), null, hasState ? item.epoch() : 0));
 				own().remove(shard);
 				this.handedOver.add(shard);
 			}
