@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import dev.sm.coordination.Keys;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +40,16 @@ public record ParticipantProperties(@DefaultValue("true") boolean enabled, @Null
 
 	private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[\\p{L}\\p{N}._\\-:@+=]{1,200}");
 
+	/** The id is a part of keys in the store. */
+	private static final int MAX_ID_BYTES = 200;
+
 	private static final Pattern HOST = Pattern.compile("([\\p{Alnum}.\\-]+|\\[[\\p{XDigit}:]+])(:\\d{1,5})?");
 
 	public ParticipantProperties {
 		if (StringUtils.hasLength(id)) {
 			checkName("sm.participant.id", id);
+			PropertyChecks.require(Keys.bytes(id) <= MAX_ID_BYTES, "sm.participant.id", id,
+					"at most " + MAX_ID_BYTES + " bytes of UTF-8");
 		}
 		if (StringUtils.hasLength(address)) {
 			checkAddress(address);

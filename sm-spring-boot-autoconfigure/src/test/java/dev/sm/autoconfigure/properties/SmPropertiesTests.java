@@ -146,6 +146,11 @@ class SmPropertiesTests {
 		refusesWhatIsOutOfRange("sm.service", "分".repeat(67));
 	}
 
+	@Test
+	void refusesAParticipantIdThatDoesNotFitIntoAKey() {
+		refusesWhatIsOutOfRange("sm.participant.id", "分".repeat(67));
+	}
+
 	// https://github.com/magento/magento2/issues/22240
 	@Test
 	void refusesAPrefixThatLeavesNoRoomForEveryId() {
