@@ -10,17 +10,31 @@ public class InvalidPoolException extends IllegalArgumentException {
 
 	private final String pool;
 
+	private final String action;
+
 	public InvalidPoolException(String pool, String message) {
-		this(pool, message, null);
+		this(pool, message, (Throwable) null);
 	}
 
 	public InvalidPoolException(String pool, String message, @Nullable Throwable cause) {
 		super("pool '" + pool + "': " + message, cause);
 		this.pool = pool;
+		this.action = "Correct the properties below 'sm.cache.pools." + pool + "'.";
+	}
+
+	public InvalidPoolException(String pool, String message, String action) {
+		super("pool '" + pool + "': " + message);
+		this.pool = pool;
+		this.action = action;
 	}
 
 	public String getPool() {
 		return this.pool;
+	}
+
+	/** The property or bean to change, and how. */
+	public String getAction() {
+		return this.action;
 	}
 
 }

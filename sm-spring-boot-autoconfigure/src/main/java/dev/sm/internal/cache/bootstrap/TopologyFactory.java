@@ -20,11 +20,9 @@ import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.internal.cache.InvalidAlgorithmException;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.MissingIndexException;
 import dev.sm.internal.cache.NodeDecorator;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.UnknownNodeSchemeException;
 import dev.sm.internal.cache.migration.Layout;
 import dev.sm.internal.cache.migration.Phase;
 import dev.sm.internal.cache.migration.PlacementDocument;
@@ -125,7 +123,11 @@ public final class TopologyFactory {
 		Map<Integer, String> seen = new LinkedHashMap<>();
 		for (NodeSettings node : nodes) {
 			if (node.index() == null) {
-				throw new MissingIndexException(settings.name(), node.id(), settings.algorithm());
+				throw new InvalidPoolException(settings.name(),
+						"algorithm '" + settings.algorithm() + "' numbers its nodes, and node '" + node.id()
+								+ "' has no 'index'",
+						"Set 'sm.cache.pools." + settings.name() + ".nodes." + node.id()
+								+ ".index' to the node's position: 0 for the first, and every other node's to a different one.");
 			}
 			String other = seen.putIfAbsent(node.index(), node.id());
 			if (other != null) {
@@ -204,7 +206,12 @@ public final class TopologyFactory {
 			}
 			factory.schemes().stream().filter((scheme) -> !scheme.startsWith(OWN_SCHEMES)).forEach(known::add);
 		}
-		throw new UnknownNodeSchemeException(settings.name(), node.id(), node.scheme(), known);
+		String found = node.scheme().isEmpty() ? "no scheme" : "the scheme '" + node.scheme() + "'";
+		throw new InvalidPoolException(settings.name(),
+				"'url' of node '" + node.id() + "' has " + found + "; it must be one of " + String.join(", ", known),
+				"Set 'sm.cache.pools." + settings.name() + ".nodes." + node.id() + ".url' to a URL that starts with "
+						+ String.join(": or ", known) + ":, or add a bean of type NodeFactory for '" + node.scheme()
+						+ "'.");
 	}
 
 	private NodeStorage create(NodeFactory factory, PoolSettings settings, NodeSettings node,

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
-import dev.sm.internal.cache.PoolWeightsChangedException;
 
 /**
  * Decision about the weights that a pool starts with. The coordination store owns the
@@ -33,7 +32,13 @@ public record InitialWeights(Map<String, Integer> weights, List<String> warnings
 			return new InitialWeights(weights, List.of());
 		}
 		if (settings.onChange() == OnChange.FAIL) {
-			throw new PoolWeightsChangedException(settings.name(), stored, configured);
+			String pool = "sm.cache.pools." + settings.name();
+			throw new InvalidPoolException(settings.name(),
+					"the stored weights " + new TreeMap<>(stored) + " differ from the configured weights "
+							+ new TreeMap<>(configured) + ", and 'on-change' is 'fail'",
+					"Set the weights below '" + pool
+							+ ".nodes' to the stored ones, migrate the pool to the new ones, or set '" + pool
+							+ ".on-change' to keep.");
 		}
 		if (settings.onChange() == OnChange.MIGRATE) {
 			return new InitialWeights(weights, List.of());

@@ -2,9 +2,6 @@ package dev.sm.internal.operations.diagnostics;
 
 import dev.sm.internal.cache.InvalidAlgorithmException;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.MissingIndexException;
-import dev.sm.internal.cache.PoolWeightsChangedException;
-import dev.sm.internal.cache.UnknownNodeSchemeException;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -26,20 +23,7 @@ public final class InvalidPoolFailureAnalyzer extends AbstractFailureAnalyzer<In
 			return "Set '" + pool + ".continuum' to " + nearest(unknown)
 					+ ", or add a bean of type ContinuumAlgorithm named '" + unknown.getAlgorithm() + "'.";
 		}
-		if (cause instanceof UnknownNodeSchemeException unknown) {
-			return "Set '" + pool + ".nodes." + unknown.getNode() + ".url' to a URL that starts with "
-					+ String.join(": or ", unknown.getKnown()) + ":, or add a bean of type NodeFactory for '"
-					+ unknown.getScheme() + "'.";
-		}
-		if (cause instanceof MissingIndexException missing) {
-			return "Set '" + pool + ".nodes." + missing.getNode() + ".index' to the node's position: "
-					+ "0 for the first, and every other node's to a different one.";
-		}
-		if (cause instanceof PoolWeightsChangedException) {
-			return "Set the weights below '" + pool + ".nodes' to the stored ones, migrate the pool to the new ones, "
-					+ "or set '" + pool + ".on-change' to keep.";
-		}
-		return "Correct the properties below '" + pool + "'.";
+		return cause.getAction();
 	}
 
 	private static String nearest(InvalidAlgorithmException unknown) {

@@ -6,7 +6,6 @@ import java.util.Map;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.MissingIndexException;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
@@ -57,7 +56,7 @@ class CompatiblePoolTests {
 	@ValueSource(strings = { "jump", "static", "redis-cluster" })
 	void whereOrderCountsNodesMustBeNumbered(String algorithm) {
 		PoolSettings settings = pool(algorithm).node(node("b").index(1)).node(node("a")).build();
-		assertThatExceptionOfType(MissingIndexException.class)
+		assertThatExceptionOfType(InvalidPoolException.class)
 			.isThrownBy(() -> this.factory.continuum(settings, Map.of("a", 1, "b", 1)))
 			.withMessageContaining("node 'a' has no 'index'");
 	}

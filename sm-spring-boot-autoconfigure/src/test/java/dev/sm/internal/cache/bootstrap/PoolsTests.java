@@ -8,7 +8,6 @@ import dev.sm.cache.PoolDescription;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.InvalidAlgorithmException;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.MissingIndexException;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
@@ -16,7 +15,6 @@ import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.SwitchedNodes;
 import dev.sm.internal.cache.TestPools;
-import dev.sm.internal.cache.UnknownNodeSchemeException;
 import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeCommand;
 import org.junit.jupiter.api.Test;
@@ -83,12 +81,11 @@ class PoolsTests {
 	@Test
 	void unknownSchemeIsNamedAndNothingElseOfTheUrl() {
 		PoolSettings settings = TestPools.settings(List.of("radis://user:secret@host:1"), (pool) -> pool);
-		assertThatExceptionOfType(UnknownNodeSchemeException.class).isThrownBy(() -> TestPools.open(settings))
+		assertThatExceptionOfType(InvalidPoolException.class).isThrownBy(() -> TestPools.open(settings))
 			.satisfies((ex) -> {
 				assertThat(ex.getPool()).isEqualTo("p");
-				assertThat(ex.getNode()).isEqualTo("n1");
-				assertThat(ex.getScheme()).isEqualTo("radis");
-				assertThat(ex.getKnown()).containsExactly("memory");
+				assertThat(ex.getAction()).contains("'sm.cache.pools.p.nodes.n1.url'", "'radis'");
+				assertThat(ex).hasMessageEndingWith("one of memory");
 				assertThat(ex.getMessage()).contains("'radis'", "'n1'", "memory")
 					.doesNotContain("secret", "user", "host");
 			});
@@ -128,11 +125,11 @@ class PoolsTests {
 			.node(NodeSettingsBuilder.of("a", "memory:", 1).index(0))
 			.node(NodeSettingsBuilder.of("b", "memory:", 1))
 			.build();
-		assertThatExceptionOfType(MissingIndexException.class).isThrownBy(() -> TestPools.open(settings))
+		assertThatExceptionOfType(InvalidPoolException.class).isThrownBy(() -> TestPools.open(settings))
 			.satisfies((ex) -> {
 				assertThat(ex.getPool()).isEqualTo("p");
-				assertThat(ex.getNode()).isEqualTo("b");
-				assertThat(ex.getAlgorithm()).isEqualTo("jump");
+				assertThat(ex.getAction()).contains("'sm.cache.pools.p.nodes.b.index'");
+				assertThat(ex).hasMessageContaining("'jump'");
 			});
 	}
 

@@ -7,7 +7,6 @@ import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
 import dev.sm.internal.cache.PoolSettingsBuilder;
-import dev.sm.internal.cache.PoolWeightsChangedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,7 +60,7 @@ class InitialWeightsTests {
 
 	@Test
 	void changedWeightsFailTheStartIfAsked() {
-		assertThatExceptionOfType(PoolWeightsChangedException.class)
+		assertThatExceptionOfType(InvalidPoolException.class)
 			.isThrownBy(() -> InitialWeights.of(settings(OnChange.FAIL), Map.of("n1", 1, "n2", 150)))
 			.withMessageContainingAll("stored weights {n1=1, n2=150}", "configured weights {n1=100, n2=150}");
 	}

@@ -23,7 +23,6 @@ import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
 import dev.sm.internal.cache.PoolSettingsBuilder;
-import dev.sm.internal.cache.PoolWeightsChangedException;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import org.junit.jupiter.api.Test;
@@ -80,7 +79,8 @@ class StoredWeightsTests {
 	@Test
 	void changeFailsTheStartIfAskedAndClosesWhatWasOpened() {
 		this.store.phase(stable(1, 3));
-		assertThatExceptionOfType(PoolWeightsChangedException.class).isThrownBy(() -> open(5, 5, OnChange.FAIL));
+		assertThatExceptionOfType(InvalidPoolException.class).isThrownBy(() -> open(5, 5, OnChange.FAIL))
+			.withMessageContaining("differ from the configured weights");
 	}
 
 	@Test
