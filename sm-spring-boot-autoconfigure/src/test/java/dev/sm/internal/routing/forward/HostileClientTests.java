@@ -109,8 +109,7 @@ class HostileClientTests {
 	/** Otherwise a client could choose which instance executes. */
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', quoteCharacter = '"',
-			value = { "/cookie|Cookie: key=k%s|Cookie: key=%%6b%s",
-					"/cookie|Cookie: key=k%s|Cookie: a=1; key=k%s; key=other", "/whole/k%s|A: b|/whole/%%6B%s",
+			value = { "/cookie|Cookie: key=k%s|Cookie: a=1; key=k%s; key=other", "/whole/k%s|A: b|/whole/%%6B%s",
 					"/path/k%s|A: b|/path/%%6B%s;x=y" })
 	void aKeyHasOneOwnerHoweverItIsSpelled(String path, String header, String other) throws IOException {
 		for (int number = 0; number < 12; number++) {
@@ -119,6 +118,20 @@ class HostileClientTests {
 					: get(path, other.formatted(number));
 			assertThat(spelled).isEqualTo(usual);
 		}
+	}
+
+	@Test
+	void anEncodedCookieGoesToTheOwnerOfWhatTheMethodGets() throws IOException {
+		for (int number = 0; number < 12; number++) {
+			String key = (decodesCookies() ? "k" : "%6b") + number;
+			assertThat(get("/cookie", "Cookie: key=%6b" + number))
+				.isEqualTo(this.first.bean(ShardRouter.class).ownerFor(key).orElseThrow().participantId());
+		}
+	}
+
+	/** Whether the web framework decodes the value of a {@code @CookieValue}. */
+	boolean decodesCookies() {
+		return true;
 	}
 
 	@Test

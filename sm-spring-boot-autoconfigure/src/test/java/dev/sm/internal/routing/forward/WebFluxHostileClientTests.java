@@ -13,4 +13,9 @@ class WebFluxHostileClientTests extends HostileClientTests {
 		return WebFluxApplication.start(prefix + "-webflux", id, properties);
 	}
 
+	@Override
+	boolean decodesCookies() {
+		return false;
+	}
+
 }

@@ -43,6 +43,7 @@ class Access {
 	 * take a tenth of a second with each request.
 	 */
 	@Bean
+	@SuppressWarnings("UnnecessaryMethodReference")
 	UserDetailsService users() {
 		return new InMemoryUserDetailsManager(
 				User.withUsername("viewer").password("{noop}pass").roles("VIEWER").build(),
