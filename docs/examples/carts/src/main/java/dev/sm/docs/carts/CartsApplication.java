@@ -30,6 +30,7 @@ public class CartsApplication {
 	 * take a tenth of a second with each login.
 	 */
 	@Bean
+	@SuppressWarnings("UnnecessaryMethodReference")
 	UserDetailsService users() {
 		return new InMemoryUserDetailsManager(
 				User.withUsername("ada").password("{noop}secret").roles("USER").build())::loadUserByUsername;
