@@ -292,7 +292,7 @@
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <!-- Two default checks are off. Keys and values are byte arrays in records, which nothing compares.
                        Callbacks on futures end a chain, and the future that they return has no further use. -->
-                  <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.children="append">
                   <path>
