@@ -120,16 +120,17 @@ public final class SpeedBenchmark {
 
 	private int cluster() {
 		List<String> create = new ArrayList<>(List.of("redis-cli", "--cluster", "create"));
-		int first = 0;
+		List<Integer> ports = new ArrayList<>();
 		for (int i = 0; i < 3; i++) {
 			int port = this.servers.redis("--cluster-enabled", "yes", "--cluster-config-file", "nodes" + i + ".conf",
 					"--cluster-port", "" + Servers.freePort());
 			create.add("127.0.0.1:" + port);
-			first = (first == 0) ? port : first;
+			ports.add(port);
 		}
 		create.addAll(List.of("--cluster-replicas", "0", "--cluster-yes"));
 		Servers.run(create.toArray(String[]::new));
-		return first;
+		ports.forEach(Servers::awaitCluster);
+		return ports.get(0);
 	}
 
 	private void run(int turns, long nanos) {

@@ -137,6 +137,17 @@ public final class Servers implements AutoCloseable {
 		throw new IllegalStateException("nothing answers at port " + port);
 	}
 
+	/** A server of a Redis Cluster refuses commands until it has heard of all others. */
+	public static void awaitCluster(int port) {
+		for (int i = 0; i < 600; i++) {
+			if (run("redis-cli", "-p", "" + port, "cluster", "info").contains("cluster_state:ok")) {
+				return;
+			}
+			sleep(100);
+		}
+		throw new IllegalStateException("the cluster is down at port " + port);
+	}
+
 	public static void sleep(long millis) {
 		try {
 			Thread.sleep(millis);
