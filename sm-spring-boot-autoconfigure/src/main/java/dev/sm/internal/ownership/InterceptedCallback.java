@@ -1,6 +1,8 @@
 package dev.sm.internal.ownership;
 
 import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 import dev.sm.internal.ownership.ShardCallInterceptor.Event;
 import dev.sm.shard.Shard;
@@ -12,6 +14,16 @@ import org.jspecify.annotations.Nullable;
  * Callback whose calls an interceptor gets first.
  */
 record InterceptedCallback(ShardCallback delegate, ShardCallInterceptor interceptor) implements ShardCallback {
+
+	@Override
+	public Set<String> offered() {
+		return this.delegate.offered();
+	}
+
+	@Override
+	public CompletionStage<?> quiesce(Shard shard) {
+		return this.delegate.quiesce(shard);
+	}
 
 	@Override
 	public void prepare(Shard shard) throws Exception {

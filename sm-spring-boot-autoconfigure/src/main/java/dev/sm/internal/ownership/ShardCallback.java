@@ -1,6 +1,9 @@
 package dev.sm.internal.ownership;
 
 import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
@@ -35,6 +38,16 @@ public interface ShardCallback {
 	}
 
 	/**
+	 * Returns the ids of the shards that this participant offers to own. Called once, at
+	 * the start. If it returns any, the shards of the service are those that any live
+	 * participant offers, and a shard goes only to a participant that offers it.
+	 * @return the ids; none if the service gets its shards in another way
+	 */
+	default Set<String> offered() {
+		return Set.of();
+	}
+
+	/**
 	 * Prepares a shard that this participant will own soon, or keeps a copy of: loads its
 	 * data, without acting on it.
 	 * @param shard the shard, not held, with epoch 0
@@ -51,6 +64,18 @@ public interface ShardCallback {
 	 * participant, with the same state
 	 */
 	default void add(Shard shard, byte @Nullable [] state) throws Exception {
+	}
+
+	/**
+	 * Announces a planned drop: a rebalance, move, drain, removal or shutdown. Must not
+	 * block. The shard stays held until the stage completes, however long that takes, and
+	 * {@link #drop(Shard)} always follows. It comes earlier if the session is lost or the
+	 * time for a shutdown is used up.
+	 * @param shard the shard, held
+	 * @return a stage that completes, in any way, when no work for the shard is under way
+	 */
+	default CompletionStage<?> quiesce(Shard shard) {
+		return CompletableFuture.completedFuture(null);
 	}
 
 	/**
