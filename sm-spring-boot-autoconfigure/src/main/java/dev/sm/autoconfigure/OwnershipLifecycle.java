@@ -108,7 +108,7 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 			throw new StartFailureException(
 					"The coordination store (" + CoordinationChoice.of(this.context).reason()
 							+ ") rejected this application: " + ex.getMessage(),
-					"Check user, password and permissions in the properties below 'sm.coordination'.", ex);
+					"Correct the cause. Waiting does not help.", ex);
 		}
 		catch (ShardManagerException ex) {
 			throw new StoreNotReachedException(CoordinationChoice.of(this.context).reason(), timeout,

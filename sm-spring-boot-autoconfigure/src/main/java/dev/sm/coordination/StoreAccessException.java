@@ -3,8 +3,10 @@ package dev.sm.coordination;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when retries cannot help, because credentials are wrong, a permission is
- * missing, or the tables do not exist.
+ * Thrown when the store refuses a request and waiting cannot help: the login is wrong, a
+ * permission or a table is missing, or the store is read-only, full or not supported. The
+ * message quotes the store. During the start, it fails the application at once. Later, sm
+ * logs it once and keeps trying.
  */
 @SuppressWarnings("serial")
 public class StoreAccessException extends CoordinationException {

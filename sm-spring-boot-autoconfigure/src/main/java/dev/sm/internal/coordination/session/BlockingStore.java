@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.concurrent.Futures;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ public final class BlockingStore {
 	/**
 	 * Creates a view that repeats a failed request until the deadline. A failed commit
 	 * may have been applied, so each transaction needs a compare that makes it safe to
-	 * repeat.
+	 * repeat. A {@link StoreAccessException} is thrown at once, as it is.
 	 * @param failure creates the exception to throw from a reason and a cause
 	 */
 	public static BlockingStore retrying(CoordinationStore store, Duration timeout,
@@ -108,6 +109,9 @@ public final class BlockingStore {
 			}
 			if (!this.retries) {
 				throw this.failure.apply(Futures.reason(lastError), lastError);
+			}
+			if (lastError instanceof StoreAccessException refusal) {
+				throw refusal;
 			}
 			if (System.nanoTime() - warnAt >= 0) {
 				warnAt = System.nanoTime() + WARNING_INTERVAL.toNanos();

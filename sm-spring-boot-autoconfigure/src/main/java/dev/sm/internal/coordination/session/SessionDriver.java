@@ -82,6 +82,9 @@ public final class SessionDriver {
 
 	private volatile @Nullable Long respondedAt;
 
+	/** Why the last session ended, until the log has the refusal of a new one. */
+	private final AtomicReference<@Nullable String> endReason = new AtomicReference<>();
+
 	/**
 	 * Creates a driver that does nothing before it is started.
 	 * @param store the coordination store; it is not closed
@@ -236,6 +239,7 @@ public final class SessionDriver {
 
 	private void ended(SessionValidity validity, String reason) {
 		this.ended = true;
+		this.endReason.set(reason);
 		List<MembershipListener> current = List.copyOf(this.listeners);
 		current.forEach((listener) -> notifySafely(listener, (each) -> each.expired(validity)));
 		Level level = this.stopping ? Level.DEBUG : Level.WARN;
@@ -259,11 +263,20 @@ public final class SessionDriver {
 			}
 			else {
 				if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
-					this.listeners.forEach((listener) -> notifySafely(listener, (each) -> each.refused(refusal)));
+					refused(refusal);
 				}
 				post(new SessionEvent.OpenFailed(Futures.reason(error)));
 			}
 		}).toCompletableFuture();
+	}
+
+	private void refused(StoreAccessException refusal) {
+		this.listeners.forEach((listener) -> notifySafely(listener, (each) -> each.refused(refusal)));
+		String logged = this.endReason.getAndSet(null);
+		String reason = Futures.reason(refusal);
+		if (logged != null && !logged.contains(reason)) {
+			this.loop.execute(() -> logger.warn("Cannot open a new session: {}", reason));
+		}
 	}
 
 	private void renew(String sessionId) {

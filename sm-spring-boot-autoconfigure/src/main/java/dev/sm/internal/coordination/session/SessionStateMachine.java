@@ -80,7 +80,8 @@ public final class SessionStateMachine {
 	public List<SessionAction> on(SessionEvent event, long now) {
 		this.actions.clear();
 		if (this.session != null && !this.session.validAt(now)) {
-			end("it was not renewed in time", now, true);
+			end("it was not renewed in time" + ((this.lastError != null) ? " (" + this.lastError + ")" : ""), now,
+					true);
 		}
 		take(event, now);
 		proceed(now);
