@@ -50,7 +50,7 @@ public final class Chaos {
 
 	private void run() {
 		Ledger ledger;
-		try (Traffic traffic = new Traffic(this.bed.participants)) {
+		try (Traffic traffic = new Traffic(this.bed)) {
 			ledger = traffic.ledger();
 			traffic.start(this.options.seed());
 			if (this.options.raft()) {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 import tools.jackson.databind.JsonNode;
@@ -18,15 +19,15 @@ class Etcd implements AutoCloseable {
 
 	private final Path directory;
 
-	private final List<Member> members = new ArrayList<>();
+	private final List<Member> members = new CopyOnWriteArrayList<>();
 
 	private final Http http = new Http(Duration.ofSeconds(1));
 
 	Etcd(int size, Network network, Path directory) {
 		this.directory = directory;
 		for (int member = 0; member < size; member++) {
-			this.members.add(new Member("etcd" + member, network.site("etcd" + member), Ports.free(), Ports.free(),
-					new ServerProcess("etcd" + member, directory)));
+			this.members.add(new Member("server" + member, network.site("server" + member), Ports.free(), Ports.free(),
+					new ServerProcess("server" + member, directory)));
 		}
 	}
 
@@ -48,7 +49,8 @@ class Etcd implements AutoCloseable {
 	}
 
 	void awaitHealthy() {
-		Waits.until("etcd is healthy", Duration.ofSeconds(60), () -> this.members.stream().allMatch(this::healthy));
+		Waits.until("the store is healthy", Duration.ofSeconds(60),
+				() -> this.members.stream().allMatch(this::healthy));
 	}
 
 	boolean healthy(Member member) {

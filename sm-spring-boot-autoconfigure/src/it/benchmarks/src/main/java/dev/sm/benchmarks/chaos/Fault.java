@@ -56,6 +56,9 @@ enum Fault {
 	/** A participant is killed while the store stands still. */
 	STORE_PAUSE_AND_KILL("the store is paused and a participant is killed"),
 
+	/** Another server becomes the primary. The old one stays, read-only. */
+	SWITCHOVER("the store switches over to another server"),
+
 	/** The leader of a store with several members is killed. */
 	LEADER_KILL("the store's leader is killed"),
 
@@ -93,10 +96,11 @@ enum Fault {
 		}
 		return switch (this) {
 			case ALL_KILL, DISK_WIPE, DISK_FULL -> false;
-			// Consul's test server has no disk: to restart it is to wipe it
-			case STORE_RESTART -> !bed.options.coordination().equals("consul");
-			case LEADER_KILL, LEADER_PAUSE -> bed.options.etcd() > 1;
-			case LEADER_CUT -> bed.options.etcd() > 1 && bed.network.isReal();
+			// a database without its tables stops the application too
+			case STORE_WIPE -> !(bed.store instanceof PostgreSql || bed.store instanceof MariaDb);
+			case SWITCHOVER -> bed.store instanceof PrimaryServer;
+			case LEADER_KILL, LEADER_PAUSE -> bed.options.servers() > 1;
+			case LEADER_CUT -> bed.options.servers() > 1 && bed.network.isReal();
 			case ISOLATE -> bed.network.isReal();
 			case CLOCK, CLOCK_CONTROLLER -> bed.clocks.canStep();
 			default -> true;
@@ -106,7 +110,7 @@ enum Fault {
 	/** The participants are the store: it has no faults that are not theirs. */
 	private boolean isPossibleOnRaft(Testbed bed) {
 		return switch (this) {
-			case STORE_PAUSE, STORE_RESTART, STORE_WIPE, STORE_PAUSE_AND_KILL -> false;
+			case STORE_PAUSE, STORE_RESTART, STORE_WIPE, STORE_PAUSE_AND_KILL, SWITCHOVER -> false;
 			case CUT, CUT_REQUESTS, CUT_ANSWERS, LEADER_CUT, ISOLATE -> bed.network.isReal();
 			case CLOCK, CLOCK_CONTROLLER -> bed.clocks.canStep();
 			case DISK_FULL -> bed.raft.hasDisks();

@@ -123,7 +123,7 @@ final class Footprint implements AutoCloseable {
 	private void shared(double minutes) throws IOException {
 		double connections = redisConnections();
 		double watching = 0;
-		for (Etcd.Member member : this.bed.etcd.members()) {
+		for (Etcd.Member member : this.bed.store.members()) {
 			watching += watchers(member);
 		}
 		// unless something was begun meanwhile
@@ -187,7 +187,7 @@ final class Footprint implements AutoCloseable {
 	synchronized void tell() {
 		List<Series> all = new ArrayList<>(List.of(this.heap, this.resident, this.threads, this.pooled,
 				this.descriptors, this.sockets, this.clients));
-		if (!this.bed.etcd.members().isEmpty()) {
+		if (!this.bed.store.members().isEmpty()) {
 			all.add(this.watches);
 		}
 		this.bed.report.line("threads at the end: %s", this.latest);

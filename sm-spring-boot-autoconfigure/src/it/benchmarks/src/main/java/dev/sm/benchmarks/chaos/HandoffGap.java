@@ -41,7 +41,7 @@ public final class HandoffGap {
 	private HandoffGap(Testbed bed) {
 		this.bed = bed;
 		this.store = new EtcdCoordinationStore(
-				new EtcdCoordinationStore.Settings(List.of(URI.create("http://" + bed.etcd.members().get(0).server())),
+				new EtcdCoordinationStore.Settings(List.of(URI.create("http://" + bed.store.members().get(0).server())),
 						null, null, null, Duration.ofSeconds(5)));
 	}
 

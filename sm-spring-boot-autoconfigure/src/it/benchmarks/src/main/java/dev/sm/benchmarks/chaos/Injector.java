@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,7 @@ final class Injector {
 			case STORE_RESTART -> restartStore(false);
 			case STORE_WIPE -> restartStore(true);
 			case STORE_PAUSE_AND_KILL -> pauseStore(this.bed.any(this.random));
+			case SWITCHOVER -> switchOver();
 			case LEADER_KILL -> this.bed.options.raft() ? this.members.kill(this.bed.raft.leader()) : killLeader();
 			case LEADER_PAUSE -> this.bed.options.raft() ? this.members.pause(this.bed.raft.leader()) : pauseLeader();
 			case LEADER_CUT -> this.bed.options.raft() ? this.members.cut(this.bed.raft.leader()) : cutLeader();
@@ -149,7 +151,7 @@ final class Injector {
 	private long pauseStore(@Nullable Participant victim) {
 		say("pause the store%s", (victim != null) ? ", kill -9 " + victim : "");
 		harmAll(true);
-		this.bed.etcd.members().forEach((member) -> member.process().pause());
+		this.bed.store.members().forEach((member) -> member.process().pause());
 		sleep(0.2, 0.8);
 		Set<Life> without = Set.of();
 		if (victim != null) {
@@ -158,7 +160,7 @@ final class Injector {
 		}
 		sleep(0.2, 1.5);
 		long end = System.nanoTime();
-		this.bed.etcd.members().forEach((member) -> member.process().resume());
+		this.bed.store.members().forEach((member) -> member.process().resume());
 		say("resume the store");
 		Waits.sleep(this.bed.options.ttl().toMillis());
 		long taken = awaitCovered(end, without);
@@ -171,13 +173,13 @@ final class Injector {
 	private long restartStore(boolean empty) {
 		say("kill -9 the store%s", empty ? ", and wipe it" : "");
 		harmAll(true);
-		this.bed.etcd.members().forEach((member) -> member.process().kill());
+		this.bed.store.members().forEach((member) -> member.process().kill());
 		if (empty) {
-			this.bed.etcd.wipe();
+			this.bed.store.wipe();
 		}
 		sleep(0, 2);
-		this.bed.etcd.members().forEach(this.bed.etcd::start);
-		this.bed.etcd.awaitHealthy();
+		this.bed.store.members().forEach(this.bed.store::start);
+		this.bed.store.awaitHealthy();
 		long end = System.nanoTime();
 		say("the store is back");
 		// sessions of before may still end
@@ -185,42 +187,56 @@ final class Injector {
 		return awaitCovered(end, Set.of());
 	}
 
+	private long switchOver() {
+		say("switch the store over");
+		harmAll(true);
+		AtomicLong taken = new AtomicLong();
+		((PrimaryServer) this.bed.store).switchOver(() -> {
+			long end = System.nanoTime();
+			say("the new primary has the address");
+			// an instance that stays with the old primary loses its session meanwhile
+			Waits.sleep(2 * this.bed.options.ttl().toMillis());
+			taken.set(awaitCovered(end, Set.of()));
+		});
+		return taken.get();
+	}
+
 	private long killLeader() {
-		Etcd.Member leader = this.bed.etcd.leader();
-		say("kill -9 %s, the leader of etcd", leader);
+		Etcd.Member leader = this.bed.store.leader();
+		say("kill -9 %s, the leader of the store", leader);
 		harmAll(true);
 		long start = System.nanoTime();
 		leader.process().kill();
 		Waits.sleep(2 * this.bed.options.ttl().toMillis());
 		long taken = awaitCovered(start, Set.of());
-		this.bed.etcd.start(leader);
-		this.bed.etcd.awaitHealthy();
+		this.bed.store.start(leader);
+		this.bed.store.awaitHealthy();
 		return taken;
 	}
 
 	private long pauseLeader() {
-		Etcd.Member leader = this.bed.etcd.leader();
-		say("pause %s, the leader of etcd", leader);
+		Etcd.Member leader = this.bed.store.leader();
+		say("pause %s, the leader of the store", leader);
 		harmAll(true);
 		long start = System.nanoTime();
 		leader.process().pause();
 		Waits.sleep(2 * this.bed.options.ttl().toMillis());
 		long taken = awaitCovered(start, Set.of());
 		leader.process().resume();
-		this.bed.etcd.awaitHealthy();
+		this.bed.store.awaitHealthy();
 		return taken;
 	}
 
 	private long cutLeader() {
-		Etcd.Member leader = this.bed.etcd.leader();
-		say("cut %s, the leader of etcd, off the other members", leader);
+		Etcd.Member leader = this.bed.store.leader();
+		say("cut %s, the leader of the store, off the other members", leader);
 		harmAll(true);
 		long start = System.nanoTime();
-		leader.site().cut(this.bed.etcd.sitesWithout(leader), true, true);
+		leader.site().cut(this.bed.store.sitesWithout(leader), true, true);
 		Waits.sleep(2 * this.bed.options.ttl().toMillis());
 		long taken = awaitCovered(start, Set.of());
 		leader.site().heal();
-		this.bed.etcd.awaitHealthy();
+		this.bed.store.awaitHealthy();
 		return taken;
 	}
 

@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
  * What the command line asks for.
  *
  * @param participants how many processes share the shards, 2 to 9
- * @param coordination the store: etcd, consul, jdbc for a PostgreSQL, or raft for one
- * that the participants are
- * @param etcd how many members etcd has: 1 or 3
+ * @param coordination the store: etcd, consul, postgresql, mariadb, redis, or raft for
+ * one that the participants are
+ * @param servers how many servers etcd or Consul has: 1 or 3
  * @param redis how many Redis servers the pool has, 1 to 9
  * @param shards how many shards there are
  * @param ttl the time to live of sessions
  * @param minutes how long faults are injected
  * @param failover how often a process is killed instead; 0 for faults of all kinds
  * @param victim who is killed then: any, or with raft leader or follower
+ * @param think how long each client waits between two requests
  * @param seed chooses the faults
  * @param bound what a recovery may take at most
  * @param settle what starts may take until shares are even
@@ -38,25 +39,27 @@ import org.jspecify.annotations.Nullable;
  * @param recoveryGrace how long a lost participant is waited for
  * @param keep whether the logs are left behind
  */
-record Options(int participants, String coordination, int etcd, int redis, int shards, Duration ttl, int minutes,
-		int failover, String victim, long seed, Duration bound, Duration settle, String ownership, String network,
-		String clocks, Set<String> faults, String log, Path jar, String jvm, Duration stopDelay, Duration recoveryGrace,
-		boolean keep) {
+record Options(int participants, String coordination, int servers, int redis, int shards, Duration ttl, int minutes,
+		int failover, String victim, Duration think, long seed, Duration bound, Duration settle, String ownership,
+		String network, String clocks, Set<String> faults, String log, Path jar, String jvm, Duration stopDelay,
+		Duration recoveryGrace, boolean keep) {
 
-	private static final Set<String> NAMES = Set.of("participants", "coordination", "etcd", "redis", "shards", "ttl",
-			"minutes", "failover", "victim", "seed", "bound", "settle", "ownership", "network", "clocks", "faults",
-			"log", "jar", "jvm", "stop-delay", "recovery-grace", "keep");
+	private static final Set<String> NAMES = Set.of("participants", "coordination", "servers", "redis", "shards", "ttl",
+			"minutes", "failover", "victim", "think", "seed", "bound", "settle", "ownership", "network", "clocks",
+			"faults", "log", "jar", "jvm", "stop-delay", "recovery-grace", "keep");
 
 	Options {
 		check(participants >= 2 && participants <= 9,
 				"--participants must be between 2 and 9 (was " + participants + ")");
-		check(etcd == 1 || etcd == 3, "--etcd must be 1 or 3 (was " + etcd + ")");
+		check(servers == 1 || servers == 3, "--servers must be 1 or 3 (was " + servers + ")");
 		check(redis >= 1 && redis <= 9, "--redis must be between 1 and 9 (was " + redis + ")");
 		check(shards >= participants, "--shards must be at least --participants (was " + shards + ")");
-		check("coordination", coordination, "etcd", "raft", "consul", "jdbc");
-		check(!coordination.equals("consul") || (etcd == 1 && network.equals("proxies")),
-				"--coordination=consul has one server, on loopback: --etcd must be 1 and --network proxies");
-		check(!coordination.equals("jdbc") || etcd == 1, "--coordination=jdbc has one server: --etcd must be 1");
+		check("coordination", coordination, "etcd", "raft", "consul", "postgresql", "mariadb", "redis");
+		check(servers == 1 || Set.of("etcd", "consul").contains(coordination), "--servers is for etcd and Consul");
+		if (!Set.of("etcd", "raft").contains(coordination)) {
+			check(!network.equals("namespaces"), "--network=namespaces is for etcd and Raft");
+			network = "proxies";
+		}
 		check("victim", victim, "any", "leader", "follower");
 		check("ownership", ownership, "exclusive", "affinity");
 		check("network", network, "auto", "namespaces", "proxies");
@@ -77,9 +80,9 @@ record Options(int participants, String coordination, int etcd, int redis, int s
 		}
 		int ttl = number(values, "ttl", 2);
 		return new Options(number(values, "participants", 3), values.getOrDefault("coordination", "etcd"),
-				number(values, "etcd", 1), number(values, "redis", 2), number(values, "shards", 64),
+				number(values, "servers", 1), number(values, "redis", 2), number(values, "shards", 64),
 				Duration.ofSeconds(ttl), number(values, "minutes", 5), number(values, "failover", 0),
-				values.getOrDefault("victim", "any"),
+				values.getOrDefault("victim", "any"), Duration.ofMillis(number(values, "think", 10)),
 				Long.parseLong(values.getOrDefault("seed", "" + System.nanoTime())),
 				Duration.ofSeconds(number(values, "bound", 2 * ttl + 6)),
 				Duration.ofSeconds(number(values, "settle", 180)), values.getOrDefault("ownership", "exclusive"),

@@ -55,7 +55,7 @@ final class Participant implements AutoCloseable {
 				"--sm.balance.recovery-grace=" + options.recoveryGrace().toSeconds() + "s",
 				"--management.endpoint.shards.access=unrestricted",
 				"--management.endpoint.migration.access=unrestricted", "--spring.jmx.enabled=false"));
-		this.arguments.addAll(bed.etcd.arguments(this.site));
+		this.arguments.addAll(bed.store.arguments(this.site));
 		for (int node = 0; node < bed.redis().size(); node++) {
 			this.arguments.add("--sm.cache.pools.default.nodes.n" + node + ".url=redis://" + bed.redis().get(node));
 		}

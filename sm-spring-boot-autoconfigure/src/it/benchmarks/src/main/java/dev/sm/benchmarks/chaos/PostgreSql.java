@@ -4,23 +4,23 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL in the place of etcd, which instances coordinate through.
+ * A PostgreSQL that instances coordinate through.
  */
-final class PostgreSql extends Etcd {
+final class PostgreSql extends PrimaryServer {
 
 	private final Path bin = bin();
 
 	private final boolean root = "root".equals(System.getProperty("user.name"));
 
 	PostgreSql(Network network, Path directory) {
-		super(1, network, directory);
+		super(network, directory);
 		try {
 			// it runs as another user
 			Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -38,7 +38,7 @@ final class PostgreSql extends Etcd {
 				.orElseThrow();
 		}
 		catch (IOException ex) {
-			throw new IllegalStateException("--coordination=jdbc needs Debian's package postgresql", ex);
+			throw new IllegalStateException("--coordination=postgresql needs Debian's package postgresql", ex);
 		}
 	}
 
@@ -46,13 +46,9 @@ final class PostgreSql extends Etcd {
 	void start(Member member) {
 		Path data = directory(member);
 		if (!Files.exists(data)) {
-			Commands.run("mkdir", data.toString());
-			if (this.root) {
-				Commands.run("chown", "postgres", data.toString());
-			}
+			create(data);
 			Commands.run(command("initdb", "-D", data.toString(), "-A", "trust", "-U", "sm", "--no-sync")
 				.toArray(String[]::new));
-			letIn(data.resolve("pg_hba.conf"));
 		}
 		member.process()
 			.start(member.site()
@@ -60,14 +56,37 @@ final class PostgreSql extends Etcd {
 						String.valueOf(member.clientPort()), "-k", "", "-c", "fsync=off")));
 	}
 
-	/** Participants have addresses of their own, which nobody else reaches. */
-	private static void letIn(Path access) {
-		try {
-			Files.writeString(access, "host all all all trust\n", StandardOpenOption.APPEND);
+	@Override
+	void promote(Member old, Member next) {
+		create(directory(next));
+		Commands.run(command("pg_basebackup", "-h", ProxySite.HOST, "-p", "" + old.clientPort(), "-U", "sm", "-D",
+				directory(next).toString(), "--write-recovery-conf", "--no-sync", "--checkpoint=fast")
+			.toArray(String[]::new));
+		startAndAwait(next);
+		sql(old, "alter system set default_transaction_read_only = on");
+		sql(old, "select pg_reload_conf()");
+		String since = sql(old, "select now() + interval '0.2 s'");
+		await(old,
+				"select now() > '%s' and not exists (select from pg_stat_activity where xact_start < '%1$s' and usename = 'sm')"
+					.formatted(since));
+		await(next, "select pg_last_wal_replay_lsn() >= '" + sql(old, "select pg_current_wal_lsn()") + "'");
+		sql(next, "select pg_promote()");
+	}
+
+	private void create(Path data) {
+		Commands.run("mkdir", "-m", "700", data.toString());
+		if (this.root) {
+			Commands.run("chown", "postgres", data.toString());
 		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+	}
+
+	private void await(Member member, String query) {
+		Waits.until(query, Duration.ofSeconds(60), () -> sql(member, query).equals("t"));
+	}
+
+	private String sql(Member member, String statement) {
+		return Commands.output(this.bin.resolve("psql").toString(), "-XqAt", "-h", ProxySite.HOST, "-p",
+				"" + member.clientPort(), "-U", "sm", "-c", statement, "postgres");
 	}
 
 	/** The server refuses to run as root. */
@@ -95,10 +114,8 @@ final class PostgreSql extends Etcd {
 
 	@Override
 	List<String> arguments(Site site) {
-		Member server = members().get(0);
 		return List.of("--sm.coordination.type=jdbc", "--sm.coordination.jdbc.initialize-schema=always",
-				"--spring.datasource.url=jdbc:postgresql://" + site.wayTo(server.site(), server.clientPort())
-						+ "/postgres?user=sm");
+				"--spring.datasource.url=jdbc:postgresql://" + address(site) + "/postgres?user=sm");
 	}
 
 }

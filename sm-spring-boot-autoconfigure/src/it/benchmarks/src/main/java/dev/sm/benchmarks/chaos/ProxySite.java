@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
 
 /**
  * One process's ways to servers: proxies that can be cut in either direction, all at
@@ -40,6 +41,11 @@ final class ProxySite implements Site, AutoCloseable {
 
 	@Override
 	public String wayTo(Site other, int port) {
+		return wayTo(() -> port);
+	}
+
+	/** The way to a server that moves: each new connection asks for its port. */
+	String wayTo(IntSupplier port) {
 		try {
 			ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 			this.servers.add(server);
@@ -69,11 +75,11 @@ final class ProxySite implements Site, AutoCloseable {
 		notifyAll();
 	}
 
-	private void accept(ServerSocket server, int port) {
+	private void accept(ServerSocket server, IntSupplier port) {
 		while (!this.closed) {
 			try {
 				Socket client = server.accept();
-				run("connect", () -> connect(client, port));
+				run("connect", () -> connect(client, port.getAsInt()));
 			}
 			catch (IOException ex) {
 				// closed

@@ -49,7 +49,7 @@ public final class SampleCluster implements AutoCloseable {
 
 	/** What an application is told that joins the cluster. */
 	public List<String> arguments() {
-		List<String> arguments = new ArrayList<>(this.bed.etcd.arguments(this.bed.network.site("client")));
+		List<String> arguments = new ArrayList<>(this.bed.store.arguments(this.bed.network.site("client")));
 		arguments.add("--sm.service=sample");
 		arguments.add("--sm.coordination.prefix=/chaos");
 		arguments.add("--sm.shards.count=" + this.bed.options.shards());

@@ -29,7 +29,7 @@ final class Testbed implements AutoCloseable {
 
 	final Clocks clocks;
 
-	final Etcd etcd;
+	final Etcd store;
 
 	final RaftGroup raft;
 
@@ -52,22 +52,24 @@ final class Testbed implements AutoCloseable {
 		this.recorder = new Recorder(options.shards(), report);
 		this.clocks = new Clocks(options, this.directory, report);
 		this.network = Network.of(options, report);
-		this.etcd = store();
+		this.store = store();
 		this.raft = new RaftGroup(this, this.directory);
 		Runtime.getRuntime().addShutdownHook(new Thread(this::close));
 	}
 
 	private Etcd store() {
 		return switch (this.options.coordination()) {
-			case "consul" -> new Consul(this.network, this.directory);
-			case "jdbc" -> new PostgreSql(this.network, this.directory);
-			default -> new Etcd(this.options.raft() ? 0 : this.options.etcd(), this.network, this.directory);
+			case "consul" -> new Consul(this.options.servers(), this.network, this.directory);
+			case "postgresql" -> new PostgreSql(this.network, this.directory);
+			case "mariadb" -> new MariaDb(this.network, this.directory);
+			case "redis" -> new RedisStore(this.network, this.directory);
+			default -> new Etcd(this.options.raft() ? 0 : this.options.servers(), this.network, this.directory);
 		};
 	}
 
 	static Testbed start(Options options, Report report) throws IOException {
 		Testbed bed = new Testbed(options, report);
-		bed.etcd.start();
+		bed.store.start();
 		bed.startRedis();
 		for (int number = 1; number <= options.participants(); number++) {
 			Participant participant = new Participant("p" + number, bed, bed.directory);
@@ -142,7 +144,7 @@ final class Testbed implements AutoCloseable {
 	List<Site> storeFor(Participant participant) {
 		return this.options.raft()
 				? this.participants.stream().filter((other) -> other != participant).map(Participant::site).toList()
-				: this.etcd.sites();
+				: this.store.sites();
 	}
 
 	Participant any(Random random) {
@@ -176,7 +178,7 @@ final class Testbed implements AutoCloseable {
 		this.closed = true;
 		this.participants.forEach(Participant::close);
 		this.redisServers.forEach(ServerProcess::close);
-		this.etcd.close();
+		this.store.close();
 		this.raft.close();
 		this.network.close();
 		if (this.options.keep() || !this.report.violations().isEmpty()) {

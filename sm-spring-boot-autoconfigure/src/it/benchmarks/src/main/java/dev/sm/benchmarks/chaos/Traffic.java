@@ -22,12 +22,15 @@ final class Traffic implements AutoCloseable {
 
 	private final List<Participant> participants;
 
+	private final Duration think;
+
 	private final List<Thread> clients = new ArrayList<>();
 
 	private volatile boolean ended;
 
-	Traffic(List<Participant> participants) {
-		this.participants = participants;
+	Traffic(Testbed bed) {
+		this.participants = bed.participants;
+		this.think = bed.options.think();
 	}
 
 	void start(long seed) {
@@ -51,7 +54,7 @@ final class Traffic implements AutoCloseable {
 				acknowledged = add(participant, name, key);
 			}
 			this.ledger.told(name, acknowledged);
-			Waits.sleep(acknowledged ? 10 : 50);
+			Waits.sleep(this.think.toMillis() + (acknowledged ? 0 : 40));
 		}
 	}
 
