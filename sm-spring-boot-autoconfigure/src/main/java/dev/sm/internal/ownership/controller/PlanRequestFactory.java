@@ -56,6 +56,8 @@ final class PlanRequestFactory {
 
 	private long specVersion = -1;
 
+	private Set<String> offered = Set.of();
+
 	private OptionalLong warmUpUntil = OptionalLong.empty();
 
 	PlanRequestFactory(ServiceSettings settings, ServiceState state) {
@@ -111,11 +113,13 @@ final class PlanRequestFactory {
 
 	/**
 	 * Returns all shards that should have an owner: the fixed ones, unless their spec was
-	 * replaced, and those that were added.
+	 * replaced, and those that were added or are offered.
 	 * @return the specs, the same list as long as they are unchanged
 	 */
 	List<ShardSpec> specs() {
-		if (this.specVersion != this.state.specVersion()) {
+		Set<String> offered = this.state.offered();
+		if (this.specVersion != this.state.specVersion() || !offered.equals(this.offered)) {
+			this.offered = offered;
 			this.specVersion = this.state.specVersion();
 			this.specs = readSpecs();
 			this.owners.planned(null);
@@ -138,6 +142,11 @@ final class PlanRequestFactory {
 				specs.add(spec);
 			}
 		});
+		for (String id : this.offered) {
+			if (!this.state.specified().contains(id) && !ShardCount.isFixed(id, count)) {
+				specs.add(ShardSpec.of(id));
+			}
+		}
 		return List.copyOf(specs);
 	}
 
@@ -215,13 +224,33 @@ final class PlanRequestFactory {
 	/**
 	 * The participants that must not get a shard because its handler failed there. A
 	 * shard that failed on several participants gets no owner until one of them can try
-	 * it again.
+	 * it again. Neither must those that do not offer a shard that others offer.
 	 */
 	private Map<String, Set<String>> excluded() {
 		Map<String, Set<String>> excluded = new HashMap<>();
 		failures().forEach((shard, reasons) -> excluded.put(shard,
 				(reasons.size() < MAX_TRIED) ? reasons.keySet() : this.state.registrations().keySet()));
+		for (String shard : this.offered) {
+			Set<String> others = new HashSet<>(this.state.registrations().keySet());
+			others.removeAll(offering(shard));
+			others.addAll(excluded.getOrDefault(shard, Set.of()));
+			excluded.put(shard, others);
+		}
 		return excluded;
+	}
+
+	/**
+	 * The participants that offer a shard. One that shuts down does not count: it would
+	 * keep a shard that no other offers until its time is used up.
+	 */
+	private Set<String> offering(String shard) {
+		Set<String> offering = new HashSet<>();
+		this.state.registrations().forEach((id, registration) -> {
+			if (!registration.value().draining() && registration.value().offered().contains(shard)) {
+				offering.add(id);
+			}
+		});
+		return offering;
 	}
 
 	/** Why shards currently get no owner, by shard. */
@@ -233,6 +262,9 @@ final class PlanRequestFactory {
 						+ " participants; sm tries it again after the quarantine, or when you resume it: " + reasons);
 			}
 		});
+		this.offered.stream()
+			.filter((shard) -> offering(shard).isEmpty())
+			.forEach((shard) -> givenUp.put(shard, "every participant that offers it is shutting down"));
 		return givenUp;
 	}
 

@@ -189,7 +189,8 @@ final class RebalanceExecutor {
 	void take(AssignmentTransaction change, long now) {
 		this.refused.clear();
 		this.handoffs.refresh(this.inFlight, now);
-		this.budget.count(this.inFlight.stream().filter((shard) -> !this.preparations.isParked(shard)),
+		this.budget.count(
+				this.inFlight.stream().filter((shard) -> !this.preparations.isParked(shard) && !isBusy(shard)),
 				this.targets.size());
 		for (String shard : this.pending) {
 			if (change.isFull()) {
@@ -206,6 +207,16 @@ final class RebalanceExecutor {
 			}
 			step(shard, change, now);
 		}
+	}
+
+	/** Whether a handoff waits for the work of the owner, which may take hours. */
+	private boolean isBusy(String shard) {
+		for (String participant : this.state.index().participants(shard)) {
+			if (this.state.isBusy(participant, shard)) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	private void step(String shard, AssignmentTransaction change, long now) {
@@ -228,6 +239,9 @@ final class RebalanceExecutor {
 			else {
 				waiting = true;
 				reconsider(shard, participant, item.nextOwner(), target, change);
+				if (target != null && item.nextOwner() == null && this.state.isBusy(participant, shard)) {
+					prepareMeanwhile(shard, target, change);
+				}
 			}
 		}
 		if (owner == null && !waiting) {
@@ -255,6 +269,15 @@ final class RebalanceExecutor {
 		if (nextOwner != null && !(nextOwner.participant().equals(target)
 				&& nextOwner.sessionId().equals(this.state.sessionId(nextOwner.participant())))) {
 			change.take(shard, owner);
+		}
+	}
+
+	/** Lets a participant prepare a busy shard whose first next owner has left. */
+	private void prepareMeanwhile(String shard, String target, AssignmentTransaction change) {
+		String sessionId = this.state.sessionId(target);
+		if (sessionId != null && this.state.item(target, shard) == null && this.preparations.areNeededBy(target)
+				&& fits(shard, target, change)) {
+			change.prepare(shard, target, sessionId);
 		}
 	}
 
@@ -388,7 +411,7 @@ final class RebalanceExecutor {
 
 	/** Whether a handoff has started, so that others write documents too. */
 	boolean isMoving() {
-		return !this.inFlight.isEmpty();
+		return !this.inFlight.stream().allMatch(this::isBusy);
 	}
 
 	/** Why shards cannot go to their planned owners. */

@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 import dev.sm.internal.ownership.HandoffSupport;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.planner.Participant;
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  * that it is configured with.
  *
  * @param count {@code null} if the registration cannot be read
+ * @param offered the shards that exist because it offers to own them
  */
 public record Registration(String sessionId, @Nullable String address, String zone, double weight,
 		@Nullable Integer maxShards, Set<String> tags, boolean draining, long seenEpoch, @Nullable Integer count,
-		HandoffSupport handoff) {
+		HandoffSupport handoff, Set<String> offered) {
+
+	private static final String OFFERS = "offers";
 
 	private static final String HANDOFF = "handoff";
 
@@ -32,10 +37,10 @@ public record Registration(String sessionId, @Nullable String address, String zo
 	public static final String UNKNOWN = "";
 
 	public static Registration of(OwnershipSettings settings, String sessionId, boolean draining, long seenEpoch,
-			int count, HandoffSupport handoff) {
+			int count, HandoffSupport handoff, Set<String> offered) {
 		return new Registration(sessionId, (settings.address() != null) ? settings.address().toString() : null,
 				settings.zone(), settings.weight(), settings.maxShards(), settings.tags(), draining, seenEpoch, count,
-				handoff);
+				handoff, offered);
 	}
 
 	/**
@@ -43,7 +48,8 @@ public record Registration(String sessionId, @Nullable String address, String zo
 	 * gets no shards.
 	 */
 	public static Registration unreadable(String sessionId) {
-		return new Registration(sessionId, null, "", 0, null, Set.of(), true, 0, null, HandoffSupport.DEFAULT);
+		return new Registration(sessionId, null, "", 0, null, Set.of(), true, 0, null, HandoffSupport.DEFAULT,
+				Set.of());
 	}
 
 	public Participant participant(String id, boolean drained) {
@@ -62,8 +68,12 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		fields.addAll(this.tags);
 		return TabSeparatedFormat.line(fields.toArray()) + "\n" + TabSeparatedFormat.line(SEEN_EPOCH, this.seenEpoch)
 				+ ((this.count != null) ? "\n" + TabSeparatedFormat.line(COUNT, this.count) : "")
-				+ (this.handoff.equals(HandoffSupport.DEFAULT) ? "" : "\n" + TabSeparatedFormat.line(HANDOFF,
-						this.handoff.prepares(), TabSeparatedFormat.optional(this.handoff.stateSource())));
+				+ (this.handoff.equals(HandoffSupport.DEFAULT) ? ""
+						: "\n" + TabSeparatedFormat.line(HANDOFF, this.handoff.prepares(),
+								TabSeparatedFormat.optional(this.handoff.stateSource())))
+				+ this.offered.stream()
+					.map((id) -> "\n" + TabSeparatedFormat.line(OFFERS, id))
+					.collect(Collectors.joining());
 	}
 
 	public static Registration decode(String text) {
@@ -74,12 +84,14 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		long seenEpoch = 0;
 		Integer count = null;
 		HandoffSupport handoff = HandoffSupport.DEFAULT;
+		Set<String> offered = new TreeSet<>();
 		for (List<String> line : lines.subList(1, lines.size())) {
 			switch (line.get(0)) {
 				case SEEN_EPOCH -> seenEpoch = DocumentCodec.checkEpoch(Long.parseLong(line.get(1)));
 				case COUNT -> count = Integer.valueOf(line.get(1));
 				case HANDOFF ->
 					handoff = new HandoffSupport(!line.get(1).equals("false"), TabSeparatedFormat.present(line.get(2)));
+				case OFFERS -> offered.add(ShardSpec.of(line.get(1)).id());
 				default -> {
 					// a later release may add lines
 				}
@@ -90,7 +102,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		Registration read = new Registration(fields.get(1), TabSeparatedFormat.present(fields.get(2)), fields.get(3),
 				Double.parseDouble(fields.get(4)), (maxShards != null) ? Integer.valueOf(maxShards) : null,
 				new TreeSet<>(fields.subList(7, fields.size())), Boolean.parseBoolean(fields.get(6)), seenEpoch, count,
-				handoff);
+				handoff, offered);
 		// This checks the ranges of weight and limit, which would otherwise fail a plan.
 		read.participant("-", false);
 		return read;

@@ -141,7 +141,10 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 	/** Stage of a held shard's handler. */
 	public enum Stage {
 
-		HELD("H"), ADDING("A"), DROPPING("D"), FAILED("F");
+		HELD("H"), ADDING("A"), DROPPING("D"), FAILED("F"),
+
+		/** It will be dropped when its work has ended. */
+		BUSY("B");
 
 		private final String letter;
 

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * drop. The handler gets one drop for every epoch that it was called to add, however
  * often the add was tried. If it cannot add a shard, or does not return, the participant
  * quarantines the shard: it no longer holds it, and waits until the controller takes it
- * away.
+ * away. A planned drop of a busy shard waits until the shard has quiesced, without a
+ * timeout.
  */
 final class LocalShard {
 
@@ -46,6 +47,8 @@ final class LocalShard {
 	private boolean failed;
 
 	private boolean dropAcknowledged;
+
+	private Quiescence quiescence = Quiescence.NOT_ASKED;
 
 	private final IncomingHandoffState incomingState = new IncomingHandoffState();
 
@@ -124,7 +127,30 @@ final class LocalShard {
 
 	private boolean stays(OwnedShard current) {
 		return this.desired != null && orders(AssignmentDocument.Mark.OWN) && this.desired.epoch() == current.epoch()
-				&& (current.owned() || this.failed);
+				&& (current.owned() || this.failed) && this.quiescence == Quiescence.NOT_ASKED;
+	}
+
+	/** Whether a drop is planned, so that there is time to wait for the shard's work. */
+	private boolean mayWait() {
+		return this.shard != null && this.shard.owned() && this.added && this.localShards.waitsForBusyShards();
+	}
+
+	/** Whether the shard stays held only because its work has not ended. */
+	boolean isDeferred() {
+		return this.quiescence == Quiescence.AWAITED && mayWait();
+	}
+
+	/** Processes the response that the shard is busy, and was not dropped. */
+	void deferred() {
+		this.running = null;
+		this.waitingSince = null;
+		this.quiescence = Quiescence.AWAITED;
+	}
+
+	void quiesced(long epoch) {
+		if (this.quiescence == Quiescence.AWAITED && this.shard != null && this.shard.epoch() == epoch) {
+			this.quiescence = Quiescence.REACHED;
+		}
 	}
 
 	private void tryAdd(OwnedShard current, long now) {
@@ -140,6 +166,9 @@ final class LocalShard {
 	}
 
 	private void drop(long now) {
+		if (isDeferred()) {
+			return;
+		}
 		if (this.addCalled && this.shard != null) {
 			invoke(Call.DROP, this.shard, now);
 		}
@@ -166,6 +195,7 @@ final class LocalShard {
 		this.addCalled = false;
 		this.failed = false;
 		this.dropAcknowledged = false;
+		this.quiescence = Quiescence.NOT_ASKED;
 		this.preparation = Preparation.NONE;
 		this.waitingSince = null;
 		this.load = new SmoothedLoad(this.localShards.loads());
@@ -185,7 +215,8 @@ final class LocalShard {
 
 	private void invoke(Call call, OwnedShard shard, long now) {
 		byte[] state = (call == Call.ADD) ? this.incomingState.bytes() : null;
-		this.running = new RunningCall(this.localShards.invoke(this, call, shard, state), call,
+		boolean deferrable = call == Call.DROP && this.quiescence == Quiescence.NOT_ASKED && mayWait();
+		this.running = new RunningCall(this.localShards.invoke(this, call, shard, state, deferrable), call,
 				now + this.localShards.settings().timeout());
 	}
 
@@ -326,8 +357,14 @@ final class LocalShard {
 		if (leaving && !this.localShards.rules().reportsDropping()) {
 			return null;
 		}
-		Stage stage = leaving ? Stage.DROPPING : this.failed ? Stage.FAILED : this.added ? Stage.HELD : Stage.ADDING;
-		return new StatusDocument.Held(stage, current.epoch(), this.load.load());
+		return new StatusDocument.Held(stage(leaving), current.epoch(), this.load.load());
+	}
+
+	private Stage stage(boolean leaving) {
+		if (leaving) {
+			return isDeferred() ? Stage.BUSY : Stage.DROPPING;
+		}
+		return this.failed ? Stage.FAILED : this.added ? Stage.HELD : Stage.ADDING;
 	}
 
 	/** True if it is prepared, false if its handoff is blocked, or {@code null}. */
@@ -352,7 +389,7 @@ final class LocalShard {
 			return false;
 		}
 		if (this.shard != null) {
-			return stays(this.shard) && (this.added || this.failed);
+			return isDeferred() || (stays(this.shard) && (this.added || this.failed));
 		}
 		return !orders(AssignmentDocument.Mark.OWN)
 				&& (prepares() ? this.preparation.isDone() : this.desired != null || !this.preparation.called());
@@ -403,6 +440,13 @@ final class LocalShard {
 			this.preparation.wake(wakeUp);
 		}
 		this.incomingState.wake(wakeUp);
+	}
+
+	/** Progress of the wait for a shard's work before a planned drop. */
+	private enum Quiescence {
+
+		NOT_ASKED, AWAITED, REACHED
+
 	}
 
 	/** Call of the handler that is in progress. */

@@ -90,6 +90,8 @@ public final class LocalShards {
 
 	private final HandoffStates handoffStates;
 
+	private boolean waitsForBusyShards = true;
+
 	private long changes;
 
 	private long urgentChanges;
@@ -160,6 +162,51 @@ public final class LocalShards {
 		else {
 			this.handoffStates.keepDone(done.invocationId(), done.error());
 		}
+	}
+
+	/** Processes the response that a shard is busy, and was not dropped. */
+	public void deferred(long invocationId) {
+		LocalShard local = this.calls.ended(invocationId);
+		if (local != null) {
+			// the controller can start another move instead
+			urgent();
+			local.deferred();
+			activate(local);
+		}
+	}
+
+	public void quiesced(String id, long epoch) {
+		LocalShard local = this.localShards.get(id);
+		if (local != null) {
+			local.quiesced(epoch);
+			activate(local);
+		}
+	}
+
+	/** Drops busy shards without waiting from now on, because no time is left. */
+	public void stopWaiting() {
+		if (this.waitsForBusyShards) {
+			List<LocalShard> busy = this.localShards.values().stream().filter(LocalShard::isDeferred).toList();
+			this.waitsForBusyShards = false;
+			busy.forEach(this::activate);
+			if (!busy.isEmpty()) {
+				warn("the time for the shutdown is used up, so " + busy.size()
+						+ " shards are dropped while they are busy, such as '" + busy.get(0).id()
+						+ "'. To wait longer, raise 'spring.lifecycle.timeout-per-shutdown-phase'");
+			}
+		}
+	}
+
+	boolean waitsForBusyShards() {
+		return this.waitsForBusyShards;
+	}
+
+	/** Whether any shard is still held only because its work has not ended. */
+	boolean hasDeferredDrops() {
+		return this.owned.keySet()
+			.stream()
+			.map(this.localShards::get)
+			.anyMatch((local) -> local != null && local.isDeferred());
 	}
 
 	private void activate(LocalShard local) {
@@ -342,10 +389,10 @@ public final class LocalShards {
 		this.owned.remove(shard.id());
 	}
 
-	long invoke(LocalShard local, Call call, OwnedShard shard, byte @Nullable [] state) {
+	long invoke(LocalShard local, Call call, OwnedShard shard, byte @Nullable [] state, boolean deferrable) {
 		long id = this.out.nextId();
 		this.calls.began(id, local);
-		this.out.add(new ServiceAction.Invoke(id, call, shard, state));
+		this.out.add(new ServiceAction.Invoke(id, call, shard, state, deferrable));
 		return id;
 	}
 

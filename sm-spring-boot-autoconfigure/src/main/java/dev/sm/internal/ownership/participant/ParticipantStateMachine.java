@@ -106,6 +106,10 @@ public final class ParticipantStateMachine {
 		this.registrar.announce(handoff);
 	}
 
+	public void offer(Set<String> shardIds) {
+		this.registrar.offer(shardIds);
+	}
+
 	public void begin(SessionValidity session) {
 		this.session = session;
 		this.appliedDocument = null;
@@ -152,12 +156,16 @@ public final class ParticipantStateMachine {
 
 	private void applyDocument() {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
-		if (this.session == null || this.released
+		if (this.session == null
 				|| (this.documentApplied ? Objects.equals(this.appliedDocument, document) : !this.cache.synced())) {
 			return;
 		}
 		this.documentApplied = true;
 		this.appliedDocument = document;
+		if (this.released) {
+			// it adds no shard any more, so its status is true for every document
+			return;
+		}
 		if (document != null) {
 			this.handoffRetries.ordered(document.value());
 		}
@@ -206,7 +214,7 @@ public final class ParticipantStateMachine {
 	}
 
 	private void writeStatus(long now) {
-		if (this.session == null || this.statusBusy || this.released || !this.registrar.registered(this.session)
+		if (this.session == null || this.statusBusy || !reports() || !this.registrar.registered(this.session)
 				|| this.statusBackoff.waiting(now) || this.handoffRetries.waiting(now) || readsNextOwners()) {
 			return;
 		}
@@ -231,6 +239,14 @@ public final class ParticipantStateMachine {
 		commit(write);
 	}
 
+	/**
+	 * Whether to write the status. A participant that has released its shards does so
+	 * only while it waits for busy ones, so that one that starts meanwhile gets the rest.
+	 */
+	private boolean reports() {
+		return !this.released || (!this.localShards.handoffStates().isKeeping() && this.localShards.hasDeferredDrops());
+	}
+
 	private void commit(StatusWrite write) {
 		this.statusBusy = true;
 		this.out.commit(write.build(), (outcome, reason, at) -> {
@@ -239,7 +255,7 @@ public final class ParticipantStateMachine {
 				this.statusBackoff.succeeded();
 				this.localShards.handoffStates().written(write.states(), write.obsolete());
 				StatusWrite rest = write.rest();
-				if (rest != null && this.session != null && !this.released) {
+				if (rest != null && this.session != null && reports()) {
 					commit(rest);
 				}
 			}

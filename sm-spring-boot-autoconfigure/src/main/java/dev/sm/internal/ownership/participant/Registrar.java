@@ -1,5 +1,9 @@
 package dev.sm.internal.ownership.participant;
 
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.HandoffSupport;
@@ -38,6 +42,8 @@ final class Registrar {
 
 	private HandoffSupport handoff = HandoffSupport.DEFAULT;
 
+	private Set<String> offered = Set.of();
+
 	private boolean busy;
 
 	private @Nullable String registered;
@@ -66,6 +72,10 @@ final class Registrar {
 		this.handoff = handoff;
 	}
 
+	void offer(Set<String> shardIds) {
+		this.offered = Collections.unmodifiableSet(new TreeSet<>(shardIds));
+	}
+
 	boolean registered(@Nullable SessionValidity session) {
 		return session != null && session.id().equals(this.state.sessionId(this.settings.participantId()));
 	}
@@ -91,7 +101,7 @@ final class Registrar {
 			this.seenEpoch = this.state.highestEpoch();
 		}
 		Registration wanted = Registration.of(this.settings, session.id(), draining, this.seenEpoch, this.count,
-				this.handoff);
+				this.handoff, this.offered);
 		if ((present != null && present.value().equals(wanted)) || this.busy || this.backoff.waiting(now)) {
 			return;
 		}

@@ -102,6 +102,7 @@ final class Descriptions {
 		Map<String, String> failedOwners = new HashMap<>();
 		Set<String> added = new TreeSet<>(BY_NUMBER);
 		added.addAll(this.state.specified());
+		added.addAll(this.state.offered());
 		added.removeIf((shard) -> ShardCount.isFixed(shard, count));
 		forEachEntry((participant, alive, shard, item) -> {
 			if (!ShardCount.isFixed(shard, count)) {
@@ -163,8 +164,11 @@ final class Descriptions {
 		String quarantined = (status != null) ? status.value().quarantined().get(shard) : null;
 		ShardState shardState = shardState(item, (held != null && held.epoch() == item.epoch()) ? held.stage() : null);
 		double load = (held == null || held.load().isEmpty()) ? 0 : held.load().value();
-		return new ShardInfo(shard, owner, item.epoch(), shardState, load, List.copyOf(standbys),
-				(quarantined != null) ? quarantined : reason(shard));
+		String reason = (quarantined != null) ? quarantined : reason(shard);
+		if (held != null && held.stage() == StatusDocument.Stage.BUSY) {
+			reason = "waits for the end of a run on '" + owner + "'" + (reason.isEmpty() ? "" : "; " + reason);
+		}
+		return new ShardInfo(shard, owner, item.epoch(), shardState, load, List.copyOf(standbys), reason);
 	}
 
 	private ShardInfo unowned(String shard, @Nullable String failedOwner, List<String> standbys) {
@@ -207,7 +211,7 @@ final class Descriptions {
 	}
 
 	private static ShardState shardState(Item item, StatusDocument.@Nullable Stage stage) {
-		if (item.mark() == Mark.DROP || stage == StatusDocument.Stage.DROPPING) {
+		if (item.mark() == Mark.DROP || stage == StatusDocument.Stage.DROPPING || stage == StatusDocument.Stage.BUSY) {
 			return ShardState.DROPPING;
 		}
 		if (stage == StatusDocument.Stage.FAILED) {

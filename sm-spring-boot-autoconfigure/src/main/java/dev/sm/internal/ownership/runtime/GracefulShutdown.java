@@ -30,6 +30,9 @@ final class GracefulShutdown {
 
 	private @Nullable Long deadline;
 
+	/** From when on busy shards are dropped without waiting. */
+	private long lastCall;
+
 	private boolean leaving;
 
 	private boolean deregistering;
@@ -43,9 +46,11 @@ final class GracefulShutdown {
 		this.successors = new SuccessorSearch(id, state, out);
 	}
 
-	void begin(long deadline) {
+	/** Reserves a tenth of the budget, at most one drop's timeout, for busy shards. */
+	void begin(long budget, long handlerTimeout, long now) {
 		if (this.deadline == null) {
-			this.deadline = deadline;
+			this.deadline = now + budget;
+			this.lastCall = now + budget - Math.min(budget / 10, handlerTimeout);
 		}
 	}
 
@@ -61,6 +66,9 @@ final class GracefulShutdown {
 			@Nullable SessionValidity session, boolean fullySynced, long now) {
 		if (this.deadline == null || this.finished) {
 			return;
+		}
+		if (participant != null && now - this.lastCall >= 0) {
+			participant.localShards().stopWaiting();
 		}
 		if (now - this.deadline >= 0 || participant == null || controller == null || session == null) {
 			if (participant != null) {
@@ -124,6 +132,7 @@ final class GracefulShutdown {
 
 	void wake(NextDeadline wakeUp) {
 		if (this.deadline != null && !this.finished) {
+			wakeUp.at(this.lastCall);
 			wakeUp.at(this.deadline);
 		}
 	}

@@ -2,6 +2,7 @@ package dev.sm.internal.ownership.runtime;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -76,7 +77,29 @@ final class HandlerActions {
 		return true;
 	}
 
+	/** Whether a planned drop has to wait for the work of its shard. */
+	private boolean defers(ServiceAction.Invoke action) {
+		Shard shard = action.shard();
+		CompletableFuture<Void> quiesced = new CompletableFuture<>();
+		try {
+			this.callback.quiesce(shard).whenComplete((result, error) -> quiesced.complete(null));
+		}
+		catch (Throwable ex) {
+			failed("quiesce", shard, ex);
+			return false;
+		}
+		if (quiesced.isDone()) {
+			return false;
+		}
+		this.post.accept(new ServiceEvent.DropDeferred(action.invocationId()));
+		quiesced.thenRun(() -> this.post.accept(new ServiceEvent.Quiesced(shard.id(), shard.epoch())));
+		return true;
+	}
+
 	private void invoke(ServiceAction.Invoke action) {
+		if (action.deferrable() && action.shard().held() && defers(action)) {
+			return;
+		}
 		Invocation invocation = new Invocation(action, this.callback, this.shards,
 				(error) -> failed(action.call().name(), action.shard(), error),
 				(error, state) -> done(action, error, state));

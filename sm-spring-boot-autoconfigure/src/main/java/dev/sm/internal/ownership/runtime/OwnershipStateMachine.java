@@ -27,6 +27,7 @@ import dev.sm.internal.ownership.state.ServiceState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Shard;
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +112,17 @@ public final class OwnershipStateMachine {
 	}
 
 	/**
+	 * Sets the shards that this participant offers to own. Call it before the start.
+	 * @throws IllegalArgumentException if one is not a valid id
+	 */
+	public void offer(Set<String> shardIds) {
+		shardIds.forEach(ShardSpec::of);
+		if (this.participant != null) {
+			this.participant.offer(shardIds);
+		}
+	}
+
+	/**
 	 * Processes an event.
 	 * @param now the monotonic time in nanoseconds
 	 */
@@ -174,6 +186,12 @@ public final class OwnershipStateMachine {
 		else if (event instanceof ServiceEvent.InvocationDone done && this.participant != null) {
 			this.participant.localShards().done(done, now);
 		}
+		else if (event instanceof ServiceEvent.DropDeferred deferred && this.participant != null) {
+			this.participant.localShards().deferred(deferred.invocationId());
+		}
+		else if (event instanceof ServiceEvent.Quiesced quiesced && this.participant != null) {
+			this.participant.localShards().quiesced(quiesced.shardId(), quiesced.epoch());
+		}
 		else if (event instanceof ServiceEvent.LoadsMeasured measured && this.participant != null) {
 			this.participant.localShards().loads(measured.loads(), now);
 		}
@@ -181,7 +199,7 @@ public final class OwnershipStateMachine {
 			this.watchAll = true;
 		}
 		else if (event instanceof ServiceEvent.StopRequested stop) {
-			this.shutdown.begin(now + stop.budget().toNanos());
+			this.shutdown.begin(stop.budget().toNanos(), this.service.handlerTimeout().toNanos(), now);
 			this.started = true;
 		}
 		else {

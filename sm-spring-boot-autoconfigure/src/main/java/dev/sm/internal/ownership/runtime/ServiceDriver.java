@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -118,6 +119,7 @@ final class ServiceDriver implements MembershipListener {
 		this.published = ServiceSnapshot.empty(service);
 		this.handoff = (callback != null) ? callback.handoffSupport() : HandoffSupport.DEFAULT;
 		this.machine.announce(this.handoff);
+		this.machine.offer((callback != null) ? callback.offered() : Set.of());
 	}
 
 	void start() {

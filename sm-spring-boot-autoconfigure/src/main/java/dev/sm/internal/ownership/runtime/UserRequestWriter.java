@@ -1,6 +1,7 @@
 package dev.sm.internal.ownership.runtime;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Function;
 
 import dev.sm.coordination.CoordinationStore;
@@ -88,7 +89,8 @@ final class UserRequestWriter {
 	void move(String shardId, String participantId) {
 		write("move shard '" + shardId + "' to '" + participantId + "'", (store) -> {
 			Entry spec = store.get(specKey(shardId));
-			if (spec == null && !ShardCount.isFixed(shardId, this.fixedCount)) {
+			if (spec == null && !ShardCount.isFixed(shardId, this.fixedCount)
+					&& !offers(store, participantId, shardId)) {
 				throw noShard(shardId);
 			}
 			Entry participant = participant(store, participantId);
@@ -147,6 +149,15 @@ final class UserRequestWriter {
 					"could not " + userRequest + ": cannot read the stored data: " + ex.getMessage(), ex);
 		}
 		throw operation.keptChanging();
+	}
+
+	private boolean offers(BlockingStore store, String participantId, String shardId) {
+		Entry participant = store.get(participantKey(participantId, this.keys::participant));
+		Set<String> offered = (participant != null) ? Registration.decode(participant.value()).offered() : Set.of();
+		if (!offered.isEmpty() && !offered.contains(shardId)) {
+			throw conflict("participant '" + participantId + "' does not offer " + shard(shardId));
+		}
+		return !offered.isEmpty();
 	}
 
 	private void checkMayOwn(BlockingStore store, String shardId, @Nullable Entry spec, String participantId,

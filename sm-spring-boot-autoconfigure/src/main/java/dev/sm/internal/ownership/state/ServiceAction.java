@@ -71,8 +71,15 @@ public sealed interface ServiceAction {
 	 * @param shard the shard that the handler receives
 	 * @param state to add: the state of the last owner, or {@code null}; to keep: the
 	 * state to save
+	 * @param deferrable whether this is a planned drop, for which the shard must quiesce
+	 * first. If it is busy, the response is {@link ServiceEvent.DropDeferred}
 	 */
-	record Invoke(long invocationId, Call call, Shard shard, byte @Nullable [] state) implements ServiceAction {
+	record Invoke(long invocationId, Call call, Shard shard, byte @Nullable [] state,
+			boolean deferrable) implements ServiceAction {
+
+		public Invoke(long invocationId, Call call, Shard shard, byte @Nullable [] state) {
+			this(invocationId, call, shard, state, false);
+		}
 
 		@Override
 		public String toString() {

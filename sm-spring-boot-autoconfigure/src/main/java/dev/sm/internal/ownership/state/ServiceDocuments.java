@@ -1,6 +1,8 @@
 package dev.sm.internal.ownership.state;
 
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.Registration;
@@ -12,6 +14,20 @@ import org.jspecify.annotations.Nullable;
  * View of the last known documents of a service's participants.
  */
 public interface ServiceDocuments {
+
+	/** The shards that exist because a registered participant offers them. */
+	default Set<String> offered() {
+		Set<String> offered = new TreeSet<>();
+		registrations().values().forEach((registration) -> offered.addAll(registration.value().offered()));
+		return offered;
+	}
+
+	/** Whether a participant defers the drop of a shard until its work has ended. */
+	default boolean isBusy(String participant, String shard) {
+		Versioned<StatusDocument> status = statuses().get(participant);
+		StatusDocument.Held held = (status != null) ? status.value().held().get(shard) : null;
+		return held != null && held.stage() == StatusDocument.Stage.BUSY;
+	}
 
 	Map<String, Versioned<Registration>> registrations();
 

@@ -100,6 +100,17 @@ public sealed interface ServiceEvent {
 
 	}
 
+	/**
+	 * Response to a planned drop of a busy shard. The handler has not dropped it, and
+	 * {@link Quiesced} follows.
+	 */
+	record DropDeferred(long invocationId) implements ServiceEvent {
+	}
+
+	/** Event for the end of the work that has deferred the drop of a shard. */
+	record Quiesced(String shardId, long epoch) implements ServiceEvent {
+	}
+
 	/** Response to {@link ServiceAction.MeasureLoads}. */
 	record LoadsMeasured(Map<String, ShardLoad> loads) implements ServiceEvent {
 

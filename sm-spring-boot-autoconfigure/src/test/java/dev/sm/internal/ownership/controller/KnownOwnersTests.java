@@ -47,7 +47,7 @@ class KnownOwnersTests {
 		List.of("p1", "p2").forEach((id) -> {
 			this.participants.put(id, new Participant(id, "", 1, null, Set.of(), false));
 			Registration registration = new Registration("session-" + id, null, "", 1, null, Set.of(), false, 0, null,
-					HandoffSupport.DEFAULT);
+					HandoffSupport.DEFAULT, Set.of());
 			put(this.state.keys().participant(id), registration.encode());
 		});
 	}

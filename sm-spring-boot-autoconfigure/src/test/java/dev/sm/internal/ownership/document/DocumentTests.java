@@ -39,7 +39,7 @@ class DocumentTests {
 	@Test
 	void registrationIsReadAsItWasWritten() {
 		Registration registration = new Registration("s7", "http://h:1", "z\t1", 1.5, 3, Set.of("a"), true, 5, 64,
-				new HandoffSupport(false, "a\tb"));
+				new HandoffSupport(false, "a\tb"), Set.of("a\tjob"));
 		assertThat(Registration.decode(registration.encode())).isEqualTo(registration);
 	}
 

@@ -33,6 +33,11 @@ final class DocumentChecks {
 
 	private final Set<String> told = new HashSet<>();
 
+	/**
+	 * The shards whose current owner has reported them as busy, which frees the budget.
+	 */
+	private final Set<String> busy = new HashSet<>();
+
 	DocumentChecks(SimulatedWorld world) {
 		this.world = world;
 	}
@@ -76,6 +81,9 @@ final class DocumentChecks {
 				put(this.statuses, id, (value != null) ? value.lines().toList() : null);
 				this.statuses.getOrDefault(id, List.of()).forEach((line) -> {
 					this.told.add(id + " " + field(String.valueOf(value), 0, 1) + " " + line);
+					if (line.startsWith("B\t")) {
+						this.busy.add(line.split("\t")[1]);
+					}
 					if (line.startsWith("H\t")) {
 						this.world.checks().completed(line.split("\t")[1], Long.parseLong(line.split("\t")[2]));
 					}
@@ -107,7 +115,10 @@ final class DocumentChecks {
 			if (entry[0].equals("P") && (was == null || !was[0].equals("P"))) {
 				this.preparingSince.put(id + " " + shard, this.world.time().now());
 			}
-			if (prepares && (was == null || !was[0].equals("P"))) {
+			if (entry[0].equals("O") && (was == null || !was[0].equals("O"))) {
+				this.busy.remove(shard);
+			}
+			if (prepares && !this.busy.contains(shard) && (was == null || !was[0].equals("P"))) {
 				this.begun.add(shard);
 			}
 			if (entry[0].equals("D") && entry.length > 5 && was != null && was[0].equals("O")) {
@@ -152,6 +163,7 @@ final class DocumentChecks {
 			}
 		}));
 		leaving.retainAll(held);
+		leaving.removeAll(this.busy);
 		return leaving;
 	}
 

@@ -3,6 +3,7 @@ package dev.sm.internal.ownership.simulation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +37,9 @@ final class SimulatedHandlers {
 
 	private final Set<String> copies = new TreeSet<>();
 
+	/** The shards that have deferred a drop, and whose work goes on. */
+	private final Set<Shard> busy = new HashSet<>();
+
 	SimulatedHandlers(SimulatedInstance instance, SimulatedWorld world) {
 		this.instance = instance;
 		this.world = world;
@@ -49,6 +53,15 @@ final class SimulatedHandlers {
 						() -> this.instance.deliver(new ServiceEvent.InvocationDone(invoke.invocationId(), null)));
 			return;
 		}
+		if (invoke.deferrable() && this.world.machines() == SimulatedMachines.BUSY && this.world.time().chance(0.5)) {
+			this.world.checks().that(this.busy.add(shard), "order", () -> shard + " is asked twice to quiesce");
+			this.instance.deliver(new ServiceEvent.DropDeferred(invoke.invocationId()));
+			work(shard);
+			return;
+		}
+		this.world.checks()
+			.that(!this.busy.contains(shard) || !shard.held() || this.instance.stopping(), "J3",
+					() -> this.instance.name() + " calls " + invoke.call() + " of " + shard + ", which is busy");
 		Call other = this.running.put(shard.id(), invoke.call());
 		this.world.checks()
 			.that(other == null, "order", () -> this.instance.name() + " calls " + invoke.call() + " of shard "
@@ -65,6 +78,17 @@ final class SimulatedHandlers {
 				.inherited(this.instance, shard, Long.parseLong(new String(invoke.state(), StandardCharsets.UTF_8)));
 		}
 		plan(invoke);
+	}
+
+	private void work(Shard shard) {
+		this.world.time().after(this.world.time().between(0, 1_000_000_000L), () -> {
+			if (this.world.handlersFaulty() && this.world.time().chance(0.9)) {
+				work(shard);
+				return;
+			}
+			this.busy.remove(shard);
+			this.instance.deliver(new ServiceEvent.Quiesced(shard.id(), shard.epoch()));
+		});
 	}
 
 	private void begin(Call call, Shard shard) {

@@ -42,6 +42,10 @@ public interface SimulatedMachines {
 	SimulatedMachines BLOCKING = new SimulatedMachines() {
 	};
 
+	/** Handlers whose shards are often busy, for many handler timeouts. */
+	SimulatedMachines BUSY = new SimulatedMachines() {
+	};
+
 	default SessionStateMachine session(Duration ttl) {
 		return new SessionStateMachine(ttl);
 	}

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -73,13 +74,23 @@ public final class ScriptedCluster {
 		return start(id, TestSettings.service(this.settings.service(), count), false);
 	}
 
+	/** Starts an instance that offers shards. */
+	Member startOffering(String id, String... shards) {
+		Member member = new Member(id, this.settings);
+		member.machine.offer(Set.of(shards));
+		return start(member, true);
+	}
+
 	Member start(String id, boolean looking) {
 		return start(id, this.settings, looking);
 	}
 
 	private Member start(String id, ServiceSettings settings, boolean looking) {
-		Member member = new Member(id, settings);
-		this.members.put(id, member);
+		return start(new Member(id, settings), looking);
+	}
+
+	private Member start(Member member, boolean looking) {
+		this.members.put(member.id, member);
 		if (looking) {
 			member.deliver(new ServiceEvent.WatchAll());
 		}
@@ -246,6 +257,8 @@ public final class ScriptedCluster {
 
 		private final List<String> heldBack = new ArrayList<>();
 
+		private final List<String> busy = new ArrayList<>();
+
 		private final List<String> failing = new ArrayList<>();
 
 		private final List<ServiceAction> actions = new ArrayList<>();
@@ -387,6 +400,17 @@ public final class ScriptedCluster {
 			this.heldBack.add(call);
 		}
 
+		/** Lets shards defer their planned drops. */
+		void beginWork(String... shards) {
+			this.busy.addAll(List.of(shards));
+		}
+
+		void endWork(String shard) {
+			this.busy.remove(shard);
+			deliver(new ServiceEvent.Quiesced(shard, this.machine.owned().get(shard).epoch()));
+			run();
+		}
+
 		public void fail(String call) {
 			this.failing.add(call);
 		}
@@ -495,6 +519,10 @@ public final class ScriptedCluster {
 
 		private void invoke(ServiceAction.Invoke invoke) {
 			String call = invoke.call() + " " + invoke.shard().id();
+			if (invoke.deferrable() && this.busy.contains(invoke.shard().id())) {
+				deliver(new ServiceEvent.DropDeferred(invoke.invocationId()));
+				return;
+			}
 			this.given.add(invoke.shard());
 			byte[] state = invoke.state();
 			ScriptedCluster.this.trace.add(this.id + " " + call + (invoke.shard().held() ? " held" : "")
