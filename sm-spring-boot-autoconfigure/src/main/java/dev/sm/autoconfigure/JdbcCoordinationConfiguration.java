@@ -10,6 +10,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -28,13 +29,13 @@ class JdbcCoordinationConfiguration {
 	private static final String DATA_SOURCE = "sm.coordination.jdbc.data-source";
 
 	@Bean(destroyMethod = "close")
-	JdbcCoordinationStore coordinationStore(SmProperties properties, ListableBeanFactory beans) {
+	JdbcCoordinationStore coordinationStore(SmProperties properties, Schema schema, ListableBeanFactory beans) {
 		CoordinationProperties coordination = properties.coordination();
 		CoordinationProperties.Jdbc jdbc = coordination.jdbc();
 		try {
-			return new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(dataSource(beans, jdbc.dataSource()),
-					jdbc.tablePrefix(), jdbc.initializeSchema().create(), RequestTimeout.of(coordination.sessionTtl()),
-					jdbc.pollInterval()));
+			return new JdbcCoordinationStore(
+					new JdbcCoordinationStore.Settings(dataSource(beans, jdbc.dataSource()), schema.prefix(),
+							schema.create(), RequestTimeout.of(coordination.sessionTtl()), jdbc.pollInterval()));
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidPropertyException("sm.coordination.jdbc", String.valueOf(ex.getMessage()),

@@ -11,8 +11,10 @@ import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.schema.Schema;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -27,12 +29,13 @@ class JdbcNodesConfiguration {
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
-	JdbcNodeFactory jdbcNodeFactory(SmProperties properties) {
+	JdbcNodeFactory jdbcNodeFactory(SmProperties properties, ObjectProvider<Schema> tables) {
 		CacheProperties.Jdbc jdbc = properties.cache().jdbc();
 		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(jdbc.initializeSchema(),
 				properties.coordination().jdbc().initializeSchema());
 		return new JdbcNodeFactory(
-				new JdbcNodeFactory.Settings(schema.create(), jdbc.connections(), jdbc.sweepInterval()));
+				new JdbcNodeFactory.Settings(schema.create(), jdbc.connections(), jdbc.sweepInterval()),
+				() -> tables.getObject().prefix());
 	}
 
 	/**

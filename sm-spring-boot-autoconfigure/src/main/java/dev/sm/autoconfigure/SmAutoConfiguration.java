@@ -27,8 +27,8 @@ import org.springframework.core.Ordered;
 // disable sm
 @ConditionalOnProperty(name = "sm.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(SmProperties.class)
-@Import({ UnknownPropertiesRegistrar.class, LocalCoordinationConfiguration.class, JdbcCoordinationConfiguration.class,
-		RedisCoordinationConfiguration.class, EtcdCoordinationConfiguration.class,
+@Import({ UnknownPropertiesRegistrar.class, SchemaConfiguration.class, LocalCoordinationConfiguration.class,
+		JdbcCoordinationConfiguration.class, RedisCoordinationConfiguration.class, EtcdCoordinationConfiguration.class,
 		ConsulCoordinationConfiguration.class, RaftCoordinationConfiguration.class, OwnershipConfiguration.class,
 		RedisNodesConfiguration.class, JdbcNodesConfiguration.class, CacheConfiguration.class,
 		PoolRefreshConfiguration.class })

@@ -1,25 +1,21 @@
 package dev.sm.autoconfigure;
 
-import java.time.Duration;
-import java.util.Objects;
-
 import javax.sql.DataSource;
 
-import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
 import dev.sm.internal.ownership.ShardCallInterceptor;
-import dev.sm.internal.ownership.lifecycle.CreatedBeans;
+import dev.sm.internal.schema.Schema;
 import dev.sm.transaction.FencedTransactions;
 
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
@@ -39,27 +35,30 @@ import org.springframework.transaction.PlatformTransactionManager;
 @ConditionalOnBean({ SmProperties.class, PlatformTransactionManager.class })
 public final class SmTransactionAutoConfiguration {
 
+	private static final String FENCE = "fencedTransactions";
+
 	/** Lazy, so that its table is created only if a bean injects it. */
-	@Bean
+	@Bean(FENCE)
 	@Lazy
-	@DependsOnDatabaseInitialization
-	@ConditionalOnSingleCandidate(DataSource.class)
+	@ConditionalOnBean(DataSource.class)
 	@ConditionalOnMissingBean(FencedTransactions.class)
-	JdbcFencedTransactions fencedTransactions(DataSource dataSource, PlatformTransactionManager transactionManager,
-			SmProperties properties) {
-		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(
-				properties.transaction().initializeSchema(), properties.coordination().jdbc().initializeSchema());
-		Duration timeout = properties.shards().handlerTimeout().dividedBy(2);
-		return new JdbcFencedTransactions(dataSource, transactionManager, timeout, schema.create());
+	JdbcFencedTransactions fencedTransactions(ListableBeanFactory beans, Schema schema, SmProperties properties) {
+		ObjectProvider<PlatformTransactionManager> managers = beans.getBeanProvider(PlatformTransactionManager.class);
+		PlatformTransactionManager preferred = managers.getIfUnique();
+		if (preferred == null) {
+			preferred = beans.getBeansOfType(PlatformTransactionManager.class).get("transactionManager");
+		}
+		return new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
+				properties.shards().handlerTimeout().dividedBy(2));
 	}
 
-	/**
-	 * Writes each new epoch to the table before a handler adds the shard.
-	 */
+	/** Writes each new epoch to the table before the shard is added. */
 	@Bean
-	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beanFactory) {
-		return ShardCallInterceptor.beforeAdd((shard) -> CreatedBeans.of(beanFactory, JdbcFencedTransactions.class)
-			.forEach((transactions) -> transactions.raise(shard)));
+	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beans) {
+		return (event, shard,
+				call) -> (beans.containsSingleton(FENCE)
+						&& beans.getBean(FENCE) instanceof JdbcFencedTransactions fence)
+								? fence.intercept(event, shard, call) : call.proceed();
 	}
 
 }

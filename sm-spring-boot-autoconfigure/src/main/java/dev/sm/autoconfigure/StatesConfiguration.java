@@ -16,6 +16,7 @@ import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.SslBundleCheck;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
+import dev.sm.internal.schema.Schema;
 import dev.sm.internal.state.DatabaseStates;
 import dev.sm.internal.state.DirectoryStates;
 import dev.sm.internal.state.PoolStates;
@@ -70,7 +71,7 @@ class StatesConfiguration {
 						"'" + STORE + "' is 'database', and the application has no DataSource, or several.",
 						"Add one, mark one of them @Primary, or set '" + STORE + "' to a directory or a pool.");
 			}
-			return new DatabaseStates(dataSource);
+			return new DatabaseStates(dataSource, beans.getBean(Schema.class));
 		}
 		if (place.contains("/") || place.contains(File.separator)) {
 			return new DirectoryStates(Path.of(place.replaceFirst("^file:(//)?", "")));

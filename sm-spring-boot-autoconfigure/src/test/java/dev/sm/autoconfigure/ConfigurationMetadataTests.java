@@ -40,8 +40,7 @@ class ConfigurationMetadataTests {
 			"sm.coordination.raft.id", "sm.coordination.raft.ssl.bundle", "sm.coordination.type",
 			"sm.participant.address", "sm.participant.id", "sm.participant.max-shards", "sm.participant.tags",
 			"sm.pushgateway.gateways", "sm.routing.forward.routes", "sm.routing.forward.ssl.bundle",
-			"sm.routing.services", "sm.shards.services", "sm.shards.program.url", "sm.shards.state-store",
-			"sm.transaction.initialize-schema");
+			"sm.routing.services", "sm.shards.services", "sm.shards.program.url", "sm.shards.state-store");
 
 	static List<JsonNode> properties() throws IOException {
 		try (InputStream in = ConfigurationMetadataTests.class

@@ -29,7 +29,7 @@ class SmTransactionAutoConfigurationTests {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmTransactionAutoConfiguration.class))
 			.withUserConfiguration(Application.class)
-			.withPropertyValues("sm.transaction.initialize-schema=never")
+			.withPropertyValues("sm.coordination.jdbc.initialize-schema=never", "sm.coordination.type=local")
 			.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(Orders.class));
 	}
 
@@ -55,7 +55,8 @@ class SmTransactionAutoConfigurationTests {
 
 		@Bean
 		Migration migration(DataSource dataSource) {
-			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/transaction/schema.sql")).execute(dataSource);
+			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/transaction/schema-h2.sql"))
+				.execute(dataSource);
 			return new Migration();
 		}
 

@@ -60,8 +60,7 @@ final class ApplicationProcesses implements AutoCloseable {
 				Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
 				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dspring.main.web-application-type=none", "-cp",
 				classPath(), this.application.getName(), "--database=" + url(name), "--sm.participant.id=" + name,
-				"--sm.coordination.session-ttl=3s", "--sm.coordination.jdbc.initialize-schema=always",
-				"--sm.transaction.initialize-schema=always"));
+				"--sm.coordination.session-ttl=3s", "--sm.coordination.jdbc.initialize-schema=always"));
 		command.addAll(this.arguments);
 		command.addAll(List.of(more));
 		this.running.put(name,

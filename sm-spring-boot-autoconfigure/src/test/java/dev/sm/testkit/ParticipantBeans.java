@@ -12,6 +12,7 @@ import dev.sm.internal.handler.fence.JdbcFencedTransactions;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.routing.DefaultShardRouter;
+import dev.sm.internal.schema.Schema;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.transaction.FencedTransactions;
@@ -74,7 +75,7 @@ final class ParticipantBeans implements AutoCloseable {
 		PlatformTransactionManager manager = this.context.getBeanProvider(PlatformTransactionManager.class)
 			.getIfUnique();
 		return (dataSource != null && manager != null)
-				? new JdbcFencedTransactions(dataSource, manager, Duration.ofSeconds(10), true)
+				? new JdbcFencedTransactions(List.of(manager), manager, new Schema("SM_", true), Duration.ofSeconds(10))
 				: cluster.transactions();
 	}
 

@@ -61,10 +61,11 @@ public record CoordinationProperties(@Nullable CoordinationType type, @DefaultVa
 	 *
 	 * @param dataSource Name of the DataSource bean to use. By default the only or the
 	 * primary one.
-	 * @param initializeSchema When to create missing tables: in embedded databases only,
-	 * always, or never.
-	 * @param tablePrefix Prefix of the table names, at most 40 letters, digits and
-	 * underscores. May begin with a schema and a dot.
+	 * @param initializeSchema When to create the missing tables of coordination, fenced
+	 * transactions, the state store and database nodes: in embedded databases only,
+	 * always, or never. They are created after Flyway and Liquibase have run.
+	 * @param tablePrefix Prefix of the names of all of sm's tables, at most 40 letters,
+	 * digits and underscores. May begin with a schema and a dot.
 	 * @param pollInterval Interval at which an idle instance looks for changes, from 10ms
 	 * to 1m. By default 100ms to 1s, depending on the number of instances.
 	 */

@@ -20,7 +20,6 @@ import org.springframework.util.StringUtils;
  * @param shards Shards of the application's service and of further services.
  * @param balance Distribution of shards over participants.
  * @param cache Sharded cache.
- * @param transaction Fenced transactions in the application's own database.
  * @param routing Routing of requests by key.
  * @param pushgateway Proxy for Prometheus Pushgateways.
  * @param console Web console for operators.
@@ -32,7 +31,6 @@ public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable Stri
 		@NestedConfigurationProperty @DefaultValue ShardsProperties shards,
 		@NestedConfigurationProperty @DefaultValue BalanceProperties balance,
 		@NestedConfigurationProperty @DefaultValue CacheProperties cache,
-		@NestedConfigurationProperty @DefaultValue TransactionProperties transaction,
 		@NestedConfigurationProperty @DefaultValue RoutingProperties routing,
 		@NestedConfigurationProperty @DefaultValue PushgatewayProperties pushgateway,
 		@NestedConfigurationProperty @DefaultValue ConsoleProperties console) {

@@ -3,22 +3,20 @@ package dev.sm.internal.state;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.sql.DatabaseMetaData;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 
 import javax.sql.DataSource;
 
 import dev.sm.internal.ownership.document.PortableName;
+import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.jdbc.support.JdbcUtils;
-import org.springframework.jdbc.support.MetaDataAccessException;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -34,53 +32,22 @@ public final class DatabaseStates implements StateStore {
 
 	private final TransactionTemplate transactions;
 
+	private final String table;
+
 	/**
-	 * Creates a store, and the table if it is absent.
+	 * Creates a store.
 	 * @param dataSource the database: PostgreSQL, MySQL, MariaDB, H2 or HSQLDB
+	 * @throws IllegalStateException if the database or the table is not available
 	 */
-	public DatabaseStates(DataSource dataSource) {
+	public DatabaseStates(DataSource dataSource, Schema schema) {
 		this.jdbc = new JdbcTemplate(dataSource);
 		this.transactions = new TransactionTemplate(new JdbcTransactionManager(dataSource));
-		// Otherwise MySQL locks the gaps between rows, and writes of different shards
-		// deadlock.
-		this.transactions.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
-		if (!tableExists()) {
-			try {
-				this.jdbc.execute(table(dataSource));
-			}
-			catch (DataAccessException ex) {
-				// another instance may have been faster
-				if (!tableExists()) {
-					throw ex;
-				}
-			}
+		this.table = schema.named("sm_shard_state");
+		try (Connection connection = dataSource.getConnection()) {
+			schema.prepare(connection, Schema.Script.STATE);
 		}
-	}
-
-	private boolean tableExists() {
-		try {
-			this.jdbc.queryForList("select epoch from sm_shard_state where 1 = 0");
-			return true;
-		}
-		catch (BadSqlGrammarException ex) {
-			return false;
-		}
-	}
-
-	private static String table(DataSource dataSource) {
-		String table = "create table sm_shard_state (service varchar(200) not null, shard varchar(200) not null, "
-				+ "epoch bigint not null, piece int not null, data %s, primary key (service, shard, epoch, piece))";
-		try {
-			String product = JdbcUtils.extractDatabaseMetaData(dataSource, DatabaseMetaData::getDatabaseProductName);
-			return switch (product) {
-				case "PostgreSQL" -> table.formatted("bytea");
-				case "MySQL", "MariaDB" ->
-					table.formatted("mediumblob") + " default character set utf8mb4 collate utf8mb4_bin";
-				default -> table.formatted("varbinary(" + StatePieces.SIZE + ")");
-			};
-		}
-		catch (MetaDataAccessException ex) {
-			throw new IllegalStateException("the database for the state of shards is not reachable", ex);
+		catch (SQLException ex) {
+			throw new IllegalStateException("the database for the state of shards failed: " + ex.getMessage(), ex);
 		}
 	}
 
@@ -102,15 +69,21 @@ public final class DatabaseStates implements StateStore {
 	}
 
 	private void write(Shard shard, InputStream state) {
-		this.jdbc.update("delete from sm_shard_state" + SHARD + " and epoch <= ?", PortableName.of(shard.service()),
-				PortableName.of(shard.id()), shard.epoch());
+		// Row by row: MySQL locks the gaps of a range, and writes of different shards
+		// deadlock. Read committed would not work with binlog_format=STATEMENT.
+		String service = PortableName.of(shard.service());
+		String id = PortableName.of(shard.id());
+		List<Object[]> pieces = this.jdbc.query("select epoch, piece from " + this.table + SHARD + " and epoch <= ?",
+				(row, number) -> new Object[] { service, id, row.getLong(1), row.getInt(2) }, service, id,
+				shard.epoch());
+		this.jdbc.batchUpdate("delete from " + this.table + SHARD + " and epoch = ? and piece = ?", pieces);
 		try {
 			int count = 0;
 			byte[] piece = state.readNBytes(StatePieces.SIZE);
 			do {
 				this.jdbc.update(
-						"insert into sm_shard_state (service, shard, epoch, piece, data) values (?, ?, ?, ?, ?)",
-						PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch(), count++, piece);
+						"insert into " + this.table + " (service, shard, epoch, piece, data) values (?, ?, ?, ?, ?)",
+						service, id, shard.epoch(), count++, piece);
 				piece = state.readNBytes(StatePieces.SIZE);
 			}
 			while (piece.length > 0);
@@ -132,13 +105,13 @@ public final class DatabaseStates implements StateStore {
 	}
 
 	private @Nullable Long last(Shard shard) {
-		return this.jdbc.queryForObject("select max(epoch) from sm_shard_state" + SHARD, Long.class,
+		return this.jdbc.queryForObject("select max(epoch) from " + this.table + SHARD, Long.class,
 				PortableName.of(shard.service()), PortableName.of(shard.id()));
 	}
 
 	private byte @Nullable [] piece(Shard shard, long epoch, int piece) {
 		List<byte[]> found = this.jdbc.queryForList(
-				"select data from sm_shard_state" + SHARD + " and epoch = ? and piece = ?", byte[].class,
+				"select data from " + this.table + SHARD + " and epoch = ? and piece = ?", byte[].class,
 				PortableName.of(shard.service()), PortableName.of(shard.id()), epoch, piece);
 		return found.isEmpty() ? null : found.get(0);
 	}

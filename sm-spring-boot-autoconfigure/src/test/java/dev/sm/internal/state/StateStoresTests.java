@@ -14,6 +14,7 @@ import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.ownership.TestShard;
+import dev.sm.internal.schema.Schema;
 import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.Shard;
 import org.h2.jdbcx.JdbcDataSource;
@@ -39,8 +40,8 @@ class StateStoresTests {
 	void databaseKeepsTheLatest() throws IOException {
 		JdbcDataSource dataSource = new JdbcDataSource();
 		dataSource.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;IGNORECASE=TRUE");
-		new DatabaseStates(dataSource);
-		keepsTheLatest(new DatabaseStates(dataSource));
+		new DatabaseStates(dataSource, new Schema("SM_", true));
+		keepsTheLatest(new DatabaseStates(dataSource, new Schema("SM_", true)));
 	}
 
 	@Test
@@ -53,8 +54,8 @@ class StateStoresTests {
 				dataSource.setJdbcUrl(server.url());
 				dataSource.setUsername(server.username());
 				dataSource.setPassword(server.password());
-				writesTwoShardsAtOnce(new DatabaseStates(dataSource));
-				keepsTheLatest(new DatabaseStates(dataSource));
+				writesTwoShardsAtOnce(new DatabaseStates(dataSource, new Schema("SM_", true)));
+				keepsTheLatest(new DatabaseStates(dataSource, new Schema("SM_", true)));
 			}
 		}
 	}

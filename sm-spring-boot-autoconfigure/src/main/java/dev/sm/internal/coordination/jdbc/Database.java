@@ -14,7 +14,7 @@ enum Database {
 	 * longer responds, and confirms a commit only once it is on disk. The notification is
 	 * sent with the commit.
 	 */
-	POSTGRESQL("postgresql", "cast(pg_postmaster_start_time() as text)",
+	POSTGRESQL("cast(pg_postmaster_start_time() as text)",
 			", pg_notify('sm_store', ''), set_config('idle_in_transaction_session_timeout', '5000', true),"
 					+ " case current_setting('synchronous_commit') when 'off'"
 					+ " then set_config('synchronous_commit', 'on', true) end"),
@@ -23,19 +23,16 @@ enum Database {
 	 * MariaDB and MySQL. The high bits of the function's result are the server's id and
 	 * start time.
 	 */
-	MYSQL("mysql", "cast(uuid_short() >> 24 as char)", ""),
+	MYSQL("cast(uuid_short() >> 24 as char)", ""),
 
 	/** H2. The table with the id of the start is empty after each start. */
-	H2("h2", "coalesce((select cast(max(id) as varchar) from SM_START), '')", "");
-
-	private final String platform;
+	H2("coalesce((select cast(max(id) as varchar) from SM_START), '')", "");
 
 	private final String server;
 
 	private final String settings;
 
-	Database(String platform, String server, String settings) {
-		this.platform = platform;
+	Database(String server, String settings) {
 		this.server = server;
 		this.settings = settings;
 	}
@@ -48,11 +45,6 @@ enum Database {
 			default -> throw new CoordinationException(
 					"coordination works with PostgreSQL, MariaDB, MySQL and H2, and not with " + product);
 		};
-	}
-
-	/** The name of the script that creates the tables. */
-	String schema() {
-		return "dev/sm/coordination/jdbc/schema-" + this.platform + ".sql";
 	}
 
 	/** Locks the store, and returns the identity and start of the server. */

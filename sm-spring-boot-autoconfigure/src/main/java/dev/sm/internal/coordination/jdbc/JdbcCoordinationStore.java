@@ -40,12 +40,6 @@ public final class JdbcCoordinationStore extends PollingCoordinationStore {
 			Duration requestTimeout, @Nullable Duration pollInterval) {
 
 		public Settings {
-			if (!tablePrefix.matches("([A-Za-z_][A-Za-z0-9_]*\\.)?[A-Za-z_][A-Za-z0-9_]{0,39}")) {
-				throw new IllegalArgumentException(
-						"the table prefix must begin with a letter and have at most 40 letters,"
-								+ " digits and '_', after a schema and '.' if there is one (was '" + tablePrefix
-								+ "')");
-			}
 			if (pollInterval != null
 					&& (pollInterval.toMillis() < 10 || pollInterval.compareTo(Duration.ofMinutes(1)) > 0)) {
 				throw new IllegalArgumentException(

@@ -1,23 +1,19 @@
 package dev.sm.internal.coordination.jdbc;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
+import dev.sm.internal.schema.Schema;
+import dev.sm.internal.schema.SchemaException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
@@ -35,8 +31,6 @@ import org.springframework.transaction.support.TransactionTemplate;
  * database.
  */
 final class JdbcRequests implements AutoCloseable {
-
-	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*\\n");
 
 	private final JdbcCoordinationStore.Settings settings;
 
@@ -97,11 +91,14 @@ final class JdbcRequests implements AutoCloseable {
 			try {
 				return request.get();
 			}
+			catch (SchemaException ex) {
+				throw new StoreAccessException(String.valueOf(ex.getMessage()), ex);
+			}
 			catch (BadSqlGrammarException ex) {
+				// the next try finds out whether the tables are gone
 				this.tables = null;
-				// another instance may be creating them
-				if (!Boolean.TRUE.equals(this.settings.initializeSchema()) || !deadline.pause()) {
-					throw missingTables(ex);
+				if (sent[0] || !deadline.pause()) {
+					throw new StoreAccessException("the coordination database refused: " + reason(ex), ex);
 				}
 			}
 			catch (DataAccessException | TransactionException ex) {
@@ -121,12 +118,6 @@ final class JdbcRequests implements AutoCloseable {
 				&& deadline.left().multipliedBy(2).compareTo(this.settings.requestTimeout()) < 0;
 	}
 
-	private StoreAccessException missingTables(BadSqlGrammarException ex) {
-		return new StoreAccessException("the coordination database does not have the tables '"
-				+ this.settings.tablePrefix() + "STORE', ...: create them with the script in the documentation,"
-				+ " or set 'sm.coordination.jdbc.initialize-schema' to 'always' (" + reason(ex) + ")", ex);
-	}
-
 	private static String reason(Exception ex) {
 		Throwable root = NestedExceptionUtils.getMostSpecificCause(ex);
 		return (root.getMessage() != null) ? root.getMessage() : root.getClass().getSimpleName();
@@ -143,43 +134,13 @@ final class JdbcRequests implements AutoCloseable {
 	}
 
 	private Tables find() {
-		ConnectionCallback<List<String>> metadata = (connection) -> List
-			.of(connection.getMetaData().getDatabaseProductName(), connection.getMetaData().getURL());
-		List<String> database = Objects.requireNonNull(this.jdbc.execute(metadata));
-		Tables found = new Tables(this.jdbc, Database.of(database.get(0)), this.settings.tablePrefix());
-		Boolean create = this.settings.initializeSchema();
-		if (((create != null) ? create : isEmbedded(database.get(1))) && !exist(found)) {
-			create(found);
-		}
-		return found;
-	}
-
-	private static boolean isEmbedded(String url) {
-		return url.startsWith("jdbc:h2:") && !url.startsWith("jdbc:h2:tcp:") && !url.startsWith("jdbc:h2:ssl:");
-	}
-
-	/**
-	 * Whether the tables exist. This is checked first, because the user may lack the
-	 * permission to create them.
-	 */
-	private static boolean exist(Tables tables) {
-		try {
-			return !tables.query("select id from SM_STORE where id = 1", (row, number) -> row.getInt("id")).isEmpty();
-		}
-		catch (BadSqlGrammarException ex) {
-			return false;
-		}
-	}
-
-	private void create(Tables tables) {
-		try {
-			String script = new ClassPathResource(tables.database().schema(), JdbcRequests.class.getClassLoader())
-				.getContentAsString(StandardCharsets.UTF_8);
-			STATEMENT_END.splitAsStream(Tables.named(script, tables.prefix())).forEach(this.jdbc::execute);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		ConnectionCallback<Tables> prepare = (connection) -> {
+			Database database = Database.of(connection.getMetaData().getDatabaseProductName());
+			new Schema(this.settings.tablePrefix(), this.settings.initializeSchema()).prepare(connection,
+					Schema.Script.COORDINATION);
+			return new Tables(this.jdbc, database, this.settings.tablePrefix());
+		};
+		return Objects.requireNonNull(this.jdbc.execute(prepare));
 	}
 
 	@Override

@@ -1,126 +1,189 @@
 package dev.sm.internal.handler.fence;
 
-import java.util.Objects;
-
-import javax.sql.DataSource;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 
 import dev.sm.internal.ownership.document.PortableName;
+import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
-import dev.sm.transaction.FencedTransactions;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.jdbc.BadSqlGrammarException;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.DatabasePopulatorUtils;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
-import org.springframework.jdbc.support.JdbcUtils;
-import org.springframework.jdbc.support.MetaDataAccessException;
 
 /**
- * Table with the highest epoch of each shard. All methods must run in a transaction,
- * which locks the shard's row until its end. So an epoch is raised either before or after
- * the commit of a former owner, and never in between.
+ * Table with the highest epoch of each shard, in the database and the transaction of the
+ * given connection. A lock on a row lasts until the transaction ends. So an epoch is
+ * raised either before or after the commit of a former owner, and never in between.
  */
 final class EpochTable {
 
-	static final String NAME = "sm_shard_epoch";
+	private static final long ABSENT = Long.MIN_VALUE;
 
 	private static final String ROW = " where service = ? and shard = ?";
 
-	private final JdbcTemplate jdbc;
+	private final String read;
 
-	private final Database database;
+	private final String insert;
 
-	EpochTable(DataSource dataSource) {
-		this.jdbc = new JdbcTemplate(dataSource);
-		this.database = Database.of(dataSource);
+	private final String update;
+
+	private final String delete;
+
+	private final Dialect postgreSql;
+
+	private final Dialect mySql;
+
+	private final Dialect other;
+
+	EpochTable(Schema schema) {
+		String table = schema.named("sm_shard_epoch");
+		this.read = "select epoch from " + table + ROW;
+		this.insert = "insert into " + table + " (service, shard, epoch) values (?, ?, ?)";
+		this.update = "update " + table + " set epoch = case when epoch < ? then ? else epoch end" + ROW;
+		this.delete = "delete from " + table + ROW + " and epoch = ?";
+		// the server ends the transaction of an owner that freezes before its commit
+		this.postgreSql = new Dialect(
+				"select epoch, set_config('idle_in_transaction_session_timeout', '5000', true) from " + table + ROW
+						+ " for share",
+				"insert into " + table + " as t (service, shard, epoch) values (?, ?, ?) on conflict (service, shard)"
+						+ " do update set epoch = excluded.epoch where t.epoch < excluded.epoch");
+		this.mySql = new Dialect(this.read + " lock in share mode",
+				this.insert + " on duplicate key update epoch = greatest(epoch, values(epoch))");
+		this.other = new Dialect(this.read, "");
 	}
 
 	/**
-	 * Checks that the table exists.
-	 * @param create whether to create it if it is absent; {@code null}: only in an
-	 * embedded database
-	 * @throws IllegalStateException if it does not exist
+	 * Raises the epoch of a shard if it is lower, and otherwise takes no lock.
+	 * @param timeout how long to wait for the commit of a former owner, in seconds
+	 * @return false if the shard is known to have a later owner
 	 */
-	void prepare(@Nullable Boolean create) {
-		if ((create != null) ? create : this.database.embedded()) {
-			// two instances may create it at once, and the one that is later fails
-			ResourceDatabasePopulator script = new ResourceDatabasePopulator(true, false, "UTF-8",
-					new ClassPathResource(this.database.script(), FencedTransactions.class));
-			DatabasePopulatorUtils.execute(script, Objects.requireNonNull(this.jdbc.getDataSource()));
+	boolean raiseIfLower(Connection connection, Row row, int timeout) throws SQLException {
+		long epoch = query(connection, this.read, row, timeout);
+		if (epoch < row.epoch()) {
+			raise(connection, List.of(row), timeout);
 		}
-		try {
-			this.jdbc.queryForList("select epoch from " + NAME + " where 1 = 0");
-		}
-		catch (BadSqlGrammarException ex) {
-			throw new IllegalStateException("fenced transactions need the table '" + NAME
-					+ "' in the application's database; set 'sm.transaction.initialize-schema' to 'always', or create"
-					+ " it with dev/sm/transaction/" + this.database.script() + " of sm's jar", ex);
-		}
+		return epoch <= row.epoch();
 	}
 
 	/**
-	 * Locks the row of a shard, and raises its epoch if that is lower.
-	 * @return whether that was possible; if not, the shard has a later owner
+	 * Waits for the commit of a former owner in a transaction that goes on. It takes the
+	 * change back, because its lock would make the next owner wait for all the work.
+	 * @return the epoch in the table
 	 */
-	boolean claim(Shard shard) {
-		return lock(shard) || raise(shard) || insert(shard);
-	}
-
-	private boolean lock(Shard shard) {
-		String shareLock = this.database.shareLock();
-		if (shareLock == null) {
-			return this.jdbc.update("update " + NAME + " set epoch = epoch" + ROW + " and epoch = ?",
-					PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch()) == 1;
+	long awaitFormerOwner(Connection connection, Row row, int timeout) throws SQLException {
+		long epoch = query(connection, this.read, row, timeout);
+		if (epoch < row.epoch()) {
+			Savepoint before = connection.setSavepoint();
+			raise(connection, List.of(row), timeout);
+			connection.rollback(before);
 		}
-		return !this.jdbc
-			.queryForList("select epoch from " + NAME + ROW + " and epoch = ?" + shareLock, Long.class,
-					PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch())
-			.isEmpty();
-	}
-
-	private boolean raise(Shard shard) {
-		return this.jdbc.update("update " + NAME + " set epoch = ?" + ROW + " and epoch < ?", shard.epoch(),
-				PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch()) == 1;
-	}
-
-	private boolean insert(Shard shard) {
-		boolean absent = this.jdbc
-			.queryForList("select epoch from " + NAME + ROW, Long.class, PortableName.of(shard.service()),
-					PortableName.of(shard.id()))
-			.isEmpty();
-		return absent && this.jdbc.update("insert into " + NAME + " (service, shard, epoch) values (?, ?, ?)",
-				PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch()) == 1;
+		return epoch;
 	}
 
 	/**
-	 * Database product with its differences from others.
-	 *
-	 * @param embedded whether its data ends with this JVM
-	 * @param shareLock locks a row against changes only, or {@code null} if there is no
-	 * such lock
+	 * Raises epochs without looking first: on MySQL, a lock on a missing row covers the
+	 * gap, and inserts of different shards deadlock.
 	 */
-	private record Database(boolean embedded, String script, @Nullable String shareLock) {
-
-		static Database of(DataSource dataSource) {
-			try {
-				return JdbcUtils.extractDatabaseMetaData(dataSource,
-						(metaData) -> of(metaData.getDatabaseProductName(), metaData.getURL()));
-			}
-			catch (MetaDataAccessException ex) {
-				throw new IllegalStateException(
-						"the database for fenced transactions is not reachable: " + ex.getMessage(), ex);
+	void raise(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
+		List<Row> ordered = rows.stream().sorted(Comparator.comparing(Row::service).thenComparing(Row::shard)).toList();
+		Dialect dialect = dialect(connection);
+		if (dialect.upserts()) {
+			execute(connection, dialect.upsert(), ordered, timeout);
+			return;
+		}
+		for (Row row : ordered) {
+			try (PreparedStatement statement = connection.prepareStatement(this.update)) {
+				statement.setQueryTimeout(timeout);
+				statement.setLong(1, row.epoch());
+				statement.setLong(2, row.epoch());
+				statement.setString(3, row.service());
+				statement.setString(4, row.shard());
+				if (statement.executeUpdate() == 0) {
+					execute(connection, this.insert, List.of(row), timeout);
+				}
 			}
 		}
+	}
 
-		private static Database of(String product, String url) {
-			return switch (product) {
-				case "PostgreSQL" -> new Database(false, "schema.sql", " for share");
-				case "MySQL", "MariaDB" -> new Database(false, "schema-mysql.sql", " lock in share mode");
-				default ->
-					new Database(url.matches("(?i)jdbc:(h2|hsqldb):(?!tcp:|ssl:|hsql|http).*"), "schema.sql", null);
-			};
+	/**
+	 * Locks the row of a shard, and raises its epoch if that is lower. A locking read
+	 * sees the latest epoch, or fails, whatever snapshot the transaction has.
+	 * @return false if the shard has a later owner
+	 */
+	boolean lock(Connection connection, Row row, int timeout) throws SQLException {
+		Dialect dialect = dialect(connection);
+		// without a timeout, which costs a timer: only a short write can block it
+		long epoch = dialect.upserts() ? query(connection, dialect.lock(), row, 0) : ABSENT;
+		if (epoch < row.epoch()) {
+			raise(connection, List.of(row), timeout);
+			epoch = query(connection, dialect.lock(), row, 0);
+		}
+		return epoch == row.epoch();
+	}
+
+	/** Deletes rows, unless a later owner has raised them. */
+	void delete(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
+		execute(connection, this.delete, rows, timeout);
+	}
+
+	private static long query(Connection connection, String sql, Row row, int timeout) throws SQLException {
+		try (PreparedStatement statement = connection.prepareStatement(sql)) {
+			if (timeout > 0) {
+				statement.setQueryTimeout(timeout);
+			}
+			statement.setString(1, row.service());
+			statement.setString(2, row.shard());
+			try (ResultSet result = statement.executeQuery()) {
+				return result.next() ? result.getLong(1) : ABSENT;
+			}
+		}
+	}
+
+	private static void execute(Connection connection, String sql, Collection<Row> rows, int timeout)
+			throws SQLException {
+		try (PreparedStatement statement = connection.prepareStatement(sql)) {
+			statement.setQueryTimeout(timeout);
+			for (Row row : rows) {
+				statement.setString(1, row.service());
+				statement.setString(2, row.shard());
+				statement.setLong(3, row.epoch());
+				if (rows.size() == 1) {
+					// some drivers ignore the timeout of a batch
+					statement.executeUpdate();
+					return;
+				}
+				statement.addBatch();
+			}
+			statement.executeBatch();
+		}
+	}
+
+	/** Asks each time, because tenants may have different products. It costs no query. */
+	private Dialect dialect(Connection connection) throws SQLException {
+		return switch (connection.getMetaData().getDatabaseProductName()) {
+			case "PostgreSQL" -> this.postgreSql;
+			case "MySQL", "MariaDB" -> this.mySql;
+			default -> this.other;
+		};
+	}
+
+	/** Ownership of a shard, with names that no collation confuses. */
+	record Row(String service, String shard, long epoch) {
+
+		static Row of(Shard shard) {
+			return new Row(PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch());
+		}
+
+	}
+
+	/** Statements of a database product. Without an upsert, an update takes the lock. */
+	private record Dialect(String lock, String upsert) {
+
+		boolean upserts() {
+			return !this.upsert.isEmpty();
 		}
 
 	}

@@ -1,133 +1,305 @@
 package dev.sm.internal.handler.fence;
 
 import java.lang.reflect.UndeclaredThrowableException;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 
 import javax.sql.DataSource;
 
+import dev.sm.internal.handler.fence.EpochTable.Row;
+import dev.sm.internal.handler.fence.OpenTransactions.Open;
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.transaction.FencedTransactions;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.dao.DataAccessException;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.support.ResourceTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Fenced transactions in one database, which has a row with the highest epoch of each
- * shard. The next owner raises it before its handler adds the shard. Each transaction
- * compares and locks it just before the commit. This does not depend on clocks, and works
- * with every isolation level from read committed up.
+ * Fenced transactions in relational databases, each of which has a row with the highest
+ * epoch of each shard. Just before its commit, a transaction locks that row on its own
+ * connection, compares it, and then asks whether the shard is still held. The next owner
+ * raises the row, and so waits for that lock: in the {@linkplain HomeDatabase home
+ * database} before it adds the shard, and in any other before its first fenced work
+ * there.
  */
 public final class JdbcFencedTransactions implements FencedTransactions {
 
-	private final DataSource dataSource;
+	private final OpenTransactions open = new OpenTransactions(this::check);
+
+	private final Schema schema;
 
 	private final EpochTable epochs;
 
-	private final TransactionTemplate transactions;
+	private final int timeout;
 
-	private final TransactionTemplate raising;
+	private final @Nullable DataSource dataSource;
 
-	private final boolean bindsDataSource;
+	private final @Nullable TransactionTemplate transactions;
+
+	private final @Nullable HomeDatabase home;
+
+	/** Whether every transaction of the default manager goes to the home database. */
+	private final boolean staysHome;
 
 	/**
 	 * Creates fenced transactions.
-	 * @param transactionManager runs the application's transactions in that database
+	 * @param managers the application's transaction managers
+	 * @param preferred the one that begins transactions if several have a data source
 	 * @param raiseTimeout how long the next owner waits for a former one that was paused
 	 * while it committed: 1 s or more
-	 * @param createTable whether to create the table {@code sm_shard_epoch} if it is
-	 * absent; {@code null}: only in an embedded database
-	 * @throws IllegalStateException if the database or the table is not available
+	 * @throws IllegalStateException if no manager has a data source, or the database or
+	 * the table is not available
 	 */
-	public JdbcFencedTransactions(DataSource dataSource, PlatformTransactionManager transactionManager,
-			Duration raiseTimeout, @Nullable Boolean createTable) {
+	public JdbcFencedTransactions(Collection<? extends PlatformTransactionManager> managers,
+			@Nullable PlatformTransactionManager preferred, Schema schema, Duration raiseTimeout) {
+		List<? extends PlatformTransactionManager> usable = managers.stream()
+			.filter((manager) -> dataSource(manager) != null)
+			.distinct()
+			.toList();
+		if (usable.isEmpty()) {
+			throw new IllegalStateException("fenced transactions need a transaction manager with one DataSource, and"
+					+ " the application has " + managers.stream().map((each) -> each.getClass().getName()).toList()
+					+ "; declare a JdbcTransactionManager, or a JpaTransactionManager with a DataSource");
+		}
+		this.schema = schema;
+		this.epochs = new EpochTable(schema);
+		this.timeout = (int) Math.max(1, raiseTimeout.toSeconds());
+		PlatformTransactionManager manager = (usable.size() == 1) ? usable.get(0) : preferred;
+		DataSource dataSource = (manager != null) ? dataSource(manager) : null;
 		this.dataSource = dataSource;
-		this.epochs = new EpochTable(dataSource);
-		this.bindsDataSource = transactionManager instanceof ResourceTransactionManager;
-		this.transactions = new TransactionTemplate(transactionManager);
-		this.raising = new TransactionTemplate(transactionManager);
-		this.raising.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-		this.raising.setTimeout((int) Math.max(1, raiseTimeout.toSeconds()));
-		this.epochs.prepare(createTable);
+		this.transactions = (manager != null && dataSource != null) ? new TransactionTemplate(manager) : null;
+		this.home = (dataSource != null) ? HomeDatabase.of(dataSource, schema, this.epochs, this.timeout) : null;
+		// any wrapper or subclass may route, and so may Hibernate
+		this.staysHome = manager instanceof DataSourceTransactionManager && dataSource != null
+				&& dataSource.getClass().getName().equals("com.zaxxer.hikari.HikariDataSource");
+		usable.forEach((each) -> this.open.listenTo((ConfigurableTransactionManager) each,
+				Objects.requireNonNull(dataSource(each))));
+	}
+
+	/** The managers of JDBC, JPA and Hibernate have this property, and no common type. */
+	private static @Nullable DataSource dataSource(PlatformTransactionManager manager) {
+		BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
+		return (manager instanceof ConfigurableTransactionManager && properties.isReadableProperty("dataSource")
+				&& properties.getPropertyValue("dataSource") instanceof DataSource dataSource) ? dataSource : null;
 	}
 
 	@Override
 	public <T extends @Nullable Object> T call(Shard shard, Callable<T> work) {
 		shard.requireHeld();
-		return this.transactions.execute((status) -> {
-			join(shard);
-			try {
-				return work.call();
+		List<Open> outer = this.open.current();
+		outer.forEach((transaction) -> join(transaction, shard));
+		TransactionTemplate transactions = this.transactions;
+		if (transactions == null) {
+			if (outer.isEmpty()) {
+				throw new IllegalTransactionStateException("shard '" + shard.id() + "' needs a transaction, and none of"
+						+ " the transaction managers with a DataSource is primary; mark one @Primary, or call"
+						+ " join(Shard) in a method with @Transactional(\"name\")");
 			}
-			catch (RuntimeException ex) {
-				throw ex;
-			}
-			catch (Exception ex) {
-				throw new UndeclaredThrowableException(ex,
-						"work for shard '" + shard.id() + "' failed: " + ex.getMessage());
-			}
+			return perform(shard, work);
+		}
+		boolean begins = outer.stream().noneMatch((transaction) -> transaction.dataSource() == this.dataSource);
+		if (begins && !isRaised(this.dataSource, shard)) {
+			raiseBeforeWork(transactions, shard);
+		}
+		return transactions.execute((status) -> {
+			own(shard).shards().putIfAbsent(shard, true);
+			return perform(shard, work);
 		});
+	}
+
+	private static <T extends @Nullable Object> T perform(Shard shard, Callable<T> work) {
+		try {
+			return work.call();
+		}
+		catch (RuntimeException ex) {
+			throw ex;
+		}
+		catch (Exception ex) {
+			throw new UndeclaredThrowableException(ex,
+					"work for shard '" + shard.id() + "' failed: " + ex.getMessage());
+		}
+	}
+
+	/**
+	 * Raises the epoch where this thread's transactions go. It commits at once, so that
+	 * the work holds no lock that the next owner waits for, and gets a later snapshot.
+	 */
+	private void raiseBeforeWork(TransactionTemplate transactions, Shard shard) {
+		try {
+			transactions.executeWithoutResult((status) -> raise(own(shard), shard));
+		}
+		catch (BadSqlGrammarException ex) {
+			transactions.executeWithoutResult((status) -> require(shard, () -> {
+				this.schema.prepare(own(shard).connection(), Schema.Script.FENCE);
+				return true;
+			}));
+			transactions.executeWithoutResult((status) -> raise(own(shard), shard));
+		}
+	}
+
+	private Open own(Shard shard) {
+		for (Open transaction : this.open.current()) {
+			if (transaction.dataSource() == this.dataSource) {
+				return transaction;
+			}
+		}
+		throw noTransaction(shard);
 	}
 
 	@Override
 	public void join(Shard shard) {
-		if (!TransactionSynchronizationManager.isActualTransactionActive()
-				|| (this.bindsDataSource && !TransactionSynchronizationManager.hasResource(this.dataSource))) {
-			throw new IllegalTransactionStateException("shard '" + shard.id()
-					+ "' needs a transaction of its database, and there is none; annotate the method with"
-					+ " @Transactional, or use run(Shard, Runnable)");
+		List<Open> current = this.open.current();
+		if (current.isEmpty()) {
+			throw noTransaction(shard);
 		}
 		shard.requireHeld();
-		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-			@Override
-			public void beforeCommit(boolean readOnly) {
-				if (!readOnly) {
-					claim(shard);
-				}
-			}
-		});
+		current.forEach((transaction) -> join(transaction, shard));
 	}
 
-	/**
-	 * Prevents every earlier owner of a shard from committing.
-	 * @param shard the shard that this participant received
-	 * @throws ShardNotHeldException if the shard has a later owner
-	 */
-	public void raise(Shard shard) {
-		this.raising.executeWithoutResult((status) -> claim(shard));
+	private void join(Open transaction, Shard shard) {
+		// first, so that the commit is checked even if the caller swallows a failure
+		if (transaction.shards().putIfAbsent(shard, false) != null || transaction.status().isReadOnly()) {
+			return;
+		}
+		if (isRaised(transaction.dataSource(), shard)) {
+			transaction.shards().put(shard, true);
+		}
+		// on a lazy connection, a statement would choose the database
+		else if (!isLazy(transaction.dataSource())) {
+			require(shard, () -> {
+				long epoch = this.epochs.awaitFormerOwner(transaction.connection(), Row.of(shard), this.timeout);
+				transaction.shards().put(shard, epoch == shard.epoch());
+				return epoch <= shard.epoch();
+			});
+		}
 	}
 
-	/**
-	 * Locks the row of a shard. If the transaction has an older snapshot, it cannot lock
-	 * a row that has changed since, and the database reports that with its own error.
-	 */
-	private void claim(Shard shard) {
+	private static boolean isLazy(DataSource dataSource) {
 		try {
-			if (this.epochs.claim(shard)) {
+			return dataSource.isWrapperFor(LazyConnectionDataSourceProxy.class);
+		}
+		catch (SQLException | RuntimeException ex) {
+			return false;
+		}
+	}
+
+	private boolean isRaised(@Nullable DataSource dataSource, Shard shard) {
+		return this.staysHome && dataSource == this.dataSource && this.home != null
+				&& this.home.isRaised(Row.of(shard));
+	}
+
+	private void raise(Open transaction, Shard shard) {
+		require(shard, () -> this.epochs.raiseIfLower(transaction.connection(), Row.of(shard), this.timeout));
+	}
+
+	private void check(Open transaction) {
+		if (!transaction.status().isReadOnly()) {
+			// JPA would write during the commit, which may take long
+			transaction.status().flush();
+			transaction.shards().forEach((shard, raised) -> {
+				shard.requireHeld();
+				if (!raised) {
+					raise(transaction, shard);
+				}
+				require(shard, () -> this.epochs.lock(transaction.connection(), Row.of(shard), this.timeout));
+			});
+		}
+		// After the lock: the next owner may not have used this database yet. If it
+		// begins later than this, it waits for the lock.
+		transaction.shards().keySet().forEach(Shard::requireHeld);
+	}
+
+	/**
+	 * A transaction with an older snapshot cannot lock a row that has changed since, and
+	 * the database reports that with its own error.
+	 */
+	private void require(Shard shard, Condition latestOwner) {
+		SQLException cause = null;
+		try {
+			if (latestOwner.holds()) {
 				return;
 			}
 		}
-		catch (DataAccessException ex) {
+		catch (SQLException ex) {
 			if (shard.held()) {
-				throw ex;
+				throw translate(shard, ex);
 			}
-			throw notHeld(shard, ex);
+			cause = ex;
 		}
-		throw notHeld(shard, null);
-	}
-
-	private static ShardNotHeldException notHeld(Shard shard, @Nullable Exception cause) {
 		ShardNotHeldException ex = new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		ex.initCause(cause);
-		return ex;
+		throw ex;
+	}
+
+	private RuntimeException translate(Shard shard, SQLException ex) {
+		String task = "the fence of shard '" + shard.id() + "'";
+		if (Schema.isUnusable(ex)) {
+			String table = this.schema.named("sm_shard_epoch");
+			return new BadSqlGrammarException(task + " needs the table '" + table + "' in the database of this"
+					+ " transaction (" + ex.getMessage() + "); create it there with a script in dev/sm/transaction of"
+					+ " sm's jar", table, ex);
+		}
+		RuntimeException translated = new SQLExceptionSubclassTranslator().translate(task, null, ex);
+		return (translated != null) ? translated : new UncategorizedSQLException(task, null, ex);
+	}
+
+	private static IllegalTransactionStateException noTransaction(Shard shard) {
+		return new IllegalTransactionStateException("shard '" + shard.id() + "' needs an open transaction of a"
+				+ " transaction manager bean with a DataSource, and there is none; annotate the method with"
+				+ " @Transactional, or use run(Shard, Runnable). After a commit, use the propagation REQUIRES_NEW");
+	}
+
+	/**
+	 * Prevents every earlier owner of a shard from committing in the home database.
+	 * @param shard the shard that this participant received
+	 */
+	public void raise(Shard shard) {
+		if (this.home != null) {
+			this.home.raise(Row.of(shard));
+		}
+	}
+
+	/** Intercepts a call to a shard's callback, and raises the epoch before an add. */
+	public byte @Nullable [] intercept(ShardCallInterceptor.Event event, Shard shard, ShardCallInterceptor.Call call)
+			throws Exception {
+		boolean owned = false;
+		try {
+			if (event == ShardCallInterceptor.Event.ADD) {
+				raise(shard);
+			}
+			byte[] state = call.proceed();
+			owned = event == ShardCallInterceptor.Event.ADD;
+			return state;
+		}
+		finally {
+			if (!owned && this.home != null) {
+				this.home.forget(Row.of(shard));
+			}
+		}
+	}
+
+	@FunctionalInterface
+	private interface Condition {
+
+		boolean holds() throws SQLException;
+
 	}
 
 }

@@ -158,7 +158,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 
 	private @Nullable Object attempt(JdbcCall<?> call, byte[] lease) throws SQLException {
 		try (Connection connection = this.connections.command()) {
-			JdbcSession session = new JdbcSession(connection, this.commands.dialect());
+			JdbcSession session = new JdbcSession(connection, this.commands.dialect(), this.connections.schema());
 			boolean ended = false;
 			try {
 				Object result = this.commands.execute(session, lease, call);

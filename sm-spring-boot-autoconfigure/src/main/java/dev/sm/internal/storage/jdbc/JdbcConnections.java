@@ -7,6 +7,7 @@ import java.time.Duration;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcOperations;
@@ -27,6 +28,8 @@ final class JdbcConnections implements AutoCloseable {
 
 	private final Duration timeout;
 
+	private final Schema schema;
+
 	private final HikariDataSource commands;
 
 	private @Nullable HikariDataSource nativePool;
@@ -38,7 +41,8 @@ final class JdbcConnections implements AutoCloseable {
 	 * @param session the initial statement of each connection
 	 * @param size the maximum number of connections for commands
 	 */
-	JdbcConnections(String node, DataSource dataSource, String session, Duration timeout, int size) {
+	JdbcConnections(String node, DataSource dataSource, String session, Duration timeout, int size, Schema schema) {
+		this.schema = schema;
 		this.node = node;
 		this.dataSource = dataSource;
 		this.timeout = timeout;
@@ -67,6 +71,10 @@ final class JdbcConnections implements AutoCloseable {
 	/** Returns a connection for a command, without auto-commit. */
 	Connection command() throws SQLException {
 		return this.commands.getConnection();
+	}
+
+	Schema schema() {
+		return this.schema;
 	}
 
 	synchronized JdbcOperations operations() {

@@ -3,7 +3,9 @@ package dev.sm.internal.storage.jdbc;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 
+import dev.sm.internal.schema.Schema;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
@@ -25,7 +27,18 @@ public final class JdbcNodeFactory implements NodeFactory {
 
 	private final Settings settings;
 
+	private final Supplier<String> tablePrefix;
+
 	public JdbcNodeFactory(Settings settings) {
+		this(settings, () -> "SM_");
+	}
+
+	/**
+	 * Creates a factory.
+	 * @param tablePrefix asked when a node is created, before it touches its database
+	 */
+	public JdbcNodeFactory(Settings settings, Supplier<String> tablePrefix) {
+		this.tablePrefix = tablePrefix;
 		this.settings = settings;
 	}
 
@@ -37,13 +50,14 @@ public final class JdbcNodeFactory implements NodeFactory {
 	@Override
 	public NodeStorage create(NodeConfig config) {
 		JdbcUrl url = JdbcUrl.of(config);
+		boolean create = Objects.requireNonNullElse(this.settings.createTables(), url.embedded());
 		DriverDataSource dataSource = new DriverDataSource(config.id(), url);
 		JdbcErrors errors = new JdbcErrors(config);
 		JdbcCommands commands = new JdbcCommands(config.id(), url.dialect());
 		JdbcConnections connections = new JdbcConnections(config.id(), dataSource,
-				url.dialect().session(config.timeout()), config.timeout(), this.settings.connections() + 1);
-		WriterLeaseIssuer issuer = new WriterLeaseIssuer(connections, url.dialect(), errors, config.guard(),
-				Objects.requireNonNullElse(this.settings.createTables(), url.embedded()));
+				url.dialect().session(config.timeout()), config.timeout(), this.settings.connections() + 1,
+				new Schema(this.tablePrefix.get(), create));
+		WriterLeaseIssuer issuer = new WriterLeaseIssuer(connections, url.dialect(), errors, config.guard(), create);
 		JdbcCommandExecutor executor = new JdbcCommandExecutor(config.id(), connections, commands, issuer,
 				config.timeout(), this.settings.connections());
 		executor.sweep(new ExpiredRowSweeper(config.id(), connections, url.dialect()), this.settings.sweepInterval());

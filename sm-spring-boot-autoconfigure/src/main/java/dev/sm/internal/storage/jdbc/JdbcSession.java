@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
+import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,10 @@ final class JdbcSession {
 
 	private final Dialect dialect;
 
-	JdbcSession(Connection connection, Dialect dialect) {
+	private final Schema schema;
+
+	JdbcSession(Connection connection, Dialect dialect, Schema schema) {
+		this.schema = schema;
 		this.connection = connection;
 		this.dialect = dialect;
 	}
@@ -47,7 +51,7 @@ final class JdbcSession {
 
 	<T> List<T> query(String sql, Mapper<T> mapper, Collection<? extends @Nullable Object> parameters)
 			throws SQLException {
-		try (PreparedStatement statement = this.connection.prepareStatement(sql)) {
+		try (PreparedStatement statement = this.connection.prepareStatement(this.schema.named(sql))) {
 			bind(statement, parameters);
 			List<T> found = new ArrayList<>();
 			try (ResultSet rows = statement.executeQuery()) {
@@ -68,7 +72,7 @@ final class JdbcSession {
 	}
 
 	int update(String sql, Collection<? extends @Nullable Object> parameters) throws SQLException {
-		try (PreparedStatement statement = this.connection.prepareStatement(sql)) {
+		try (PreparedStatement statement = this.connection.prepareStatement(this.schema.named(sql))) {
 			bind(statement, parameters);
 			return statement.executeUpdate();
 		}

@@ -7,15 +7,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import dev.sm.internal.schema.Schema;
+import dev.sm.internal.schema.SchemaException;
 import dev.sm.internal.storage.Reconnector;
 import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.jdbc.datasource.init.ScriptException;
-import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
  * Issuer of writer leases: writes one into the database, then reads the pool's record and
@@ -59,7 +57,7 @@ final class WriterLeaseIssuer implements Reconnector.Connector<byte[]> {
 		Optional<NodeRecord> record;
 		try (Connection connection = this.connections.command()) {
 			createTables(connection);
-			JdbcSession session = new JdbcSession(connection, this.dialect);
+			JdbcSession session = new JdbcSession(connection, this.dialect, this.connections.schema());
 			WriterLeases leases = new WriterLeases(session);
 			byte[] reusable = this.previous;
 			if (reusable != null && leases.isValid(reusable)) {
@@ -106,13 +104,11 @@ final class WriterLeaseIssuer implements Reconnector.Connector<byte[]> {
 			return;
 		}
 		try {
-			ScriptUtils.executeSqlScript(connection,
-					new ClassPathResource(this.dialect.schema(), getClass().getClassLoader()));
+			this.connections.schema().prepare(connection, Schema.Script.NODE);
 		}
-		catch (ScriptException ex) {
+		catch (SchemaException ex) {
 			throw (ex.getCause() instanceof SQLException cause) ? cause : new SQLException(ex.getMessage(), ex);
 		}
-		connection.commit();
 		this.mustCreateTables = false;
 	}
 

@@ -3,10 +3,12 @@ package dev.sm.internal.handler.fence;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.internal.ownership.TestShard;
+import dev.sm.internal.schema.Schema;
 import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.ShardNotHeldException;
 import org.h2.jdbcx.JdbcDataSource;
@@ -38,7 +40,8 @@ class FencedTransactionsTests {
 		this.manager = new JdbcTransactionManager(this.dataSource);
 		this.jdbc = new JdbcTemplate(this.dataSource);
 		this.jdbc.execute("create table written (epoch bigint)");
-		this.fenced = new JdbcFencedTransactions(this.dataSource, this.manager, Duration.ofSeconds(5), null);
+		this.fenced = new JdbcFencedTransactions(List.of(this.manager), null, new Schema("SM_", null),
+				Duration.ofSeconds(5));
 	}
 
 	@Test
@@ -154,10 +157,10 @@ class FencedTransactionsTests {
 	void saysHowToGetTheTable() {
 		JdbcDataSource empty = new JdbcDataSource();
 		empty.setURL("jdbc:h2:mem:" + UUID.randomUUID());
-		assertThatThrownBy(() -> new JdbcFencedTransactions(empty, new JdbcTransactionManager(empty),
-				Duration.ofSeconds(5), false))
+		assertThatThrownBy(() -> new JdbcFencedTransactions(List.of(new JdbcTransactionManager(empty)), null,
+				new Schema("SM_", false), Duration.ofSeconds(5)))
 			.hasMessageContaining("sm_shard_epoch")
-			.hasMessageContaining("sm.transaction.initialize-schema");
+			.hasMessageContaining("sm.coordination.jdbc.initialize-schema");
 	}
 
 	private void write(long epoch) {

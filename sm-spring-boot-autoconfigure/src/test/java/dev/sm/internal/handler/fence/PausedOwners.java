@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
+import dev.sm.internal.schema.Schema;
 import dev.sm.shard.ShardNotHeldException;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -66,7 +68,8 @@ final class PausedOwners implements AutoCloseable {
 		this.jdbc.execute("create table written (epoch bigint, amount int)");
 		DataSource paused = pausing(dataSource);
 		JdbcTransactionManager manager = new JdbcTransactionManager(paused);
-		this.fenced = new JdbcFencedTransactions(paused, manager, Duration.ofSeconds(10), true);
+		this.fenced = new JdbcFencedTransactions(List.of(manager), manager, new Schema("SM_", true),
+				Duration.ofSeconds(10));
 		this.plain = new TransactionTemplate(manager);
 		this.fence = fence;
 		add(this.owner);

@@ -7,6 +7,7 @@ import java.time.Duration;
 import javax.sql.DataSource;
 
 import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.internal.schema.Schema;
 import dev.sm.storage.NodeStorage;
 import dev.sm.testkit.NodeStorageContractTests;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,7 +41,7 @@ class PostgreSqlNodeContractTests extends NodeStorageContractTests {
 		Duration timeout = Duration.ofSeconds(20);
 		DataSource driver = new DriverManagerDataSource(server.url(), server.username(), server.password());
 		try (JdbcConnections connections = new JdbcConnections("n1", driver, Dialect.POSTGRESQL.session(timeout),
-				timeout, 1); Connection unused = connections.command()) {
+				timeout, 1, new Schema("SM_", true)); Connection unused = connections.command()) {
 			int process = unused.unwrap(PGConnection.class).getBackendPID();
 			assertThat(new JdbcTemplate(driver).queryForObject("select state from pg_stat_activity where pid = ?",
 					String.class, process))

@@ -1,0 +1,138 @@
+package dev.sm.internal.handler.fence;
+
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+import javax.sql.DataSource;
+
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Database transactions that each thread has open. A listener sees which manager commits,
+ * and is the last to run before that. A {@code TransactionSynchronization} is neither: it
+ * belongs to the innermost transaction of any manager, and is skipped if another one
+ * registers it.
+ */
+final class OpenTransactions {
+
+	@SuppressWarnings("ThreadLocalUsage") // one for each application, and removed after
+											// use
+	private final ThreadLocal<List<Open>> open = new ThreadLocal<>();
+
+	private final Consumer<Open> check;
+
+	/**
+	 * @param check runs just before the commit of a transaction with shards, and throws
+	 * to roll it back
+	 */
+	OpenTransactions(Consumer<Open> check) {
+		this.check = check;
+	}
+
+	void listenTo(ConfigurableTransactionManager manager, DataSource dataSource) {
+		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+		listeners.add(new Listener(dataSource));
+		manager.setTransactionExecutionListeners(listeners);
+	}
+
+	/** The transactions that this thread's statements go to: one for each data source. */
+	List<Open> current() {
+		List<Open> all = this.open.get();
+		return (all != null) ? all.stream().filter(Open::isCurrent).toList() : List.of();
+	}
+
+	private @Nullable Open end(TransactionExecution transaction) {
+		List<Open> all = this.open.get();
+		if (all == null) {
+			return null;
+		}
+		Open ended = all.stream().filter((each) -> each.status() == transaction).findFirst().orElse(null);
+		all.removeIf((each) -> each.status() == transaction || each.status().isCompleted());
+		if (all.isEmpty()) {
+			this.open.remove();
+		}
+		return ended;
+	}
+
+	/**
+	 * Open transaction.
+	 *
+	 * @param shards the shards that it commits for, and whether the epoch of each was
+	 * raised in its database
+	 */
+	record Open(TransactionStatus status, DataSource dataSource, ConnectionHolder holder, Map<Shard, Boolean> shards) {
+
+		Connection connection() {
+			return this.holder.getConnection();
+		}
+
+		private boolean isCurrent() {
+			return !this.status.isCompleted()
+					&& TransactionSynchronizationManager.getResource(this.dataSource) == this.holder;
+		}
+
+	}
+
+	private final class Listener implements TransactionExecutionListener {
+
+		private final DataSource dataSource;
+
+		Listener(DataSource dataSource) {
+			this.dataSource = dataSource;
+		}
+
+		@Override
+		public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+			if (failure == null && transaction.isNewTransaction() && transaction instanceof TransactionStatus status
+					&& TransactionSynchronizationManager
+						.getResource(this.dataSource) instanceof ConnectionHolder holder) {
+				List<Open> all = OpenTransactions.this.open.get();
+				if (all == null) {
+					all = new ArrayList<>(2);
+					OpenTransactions.this.open.set(all);
+				}
+				all.add(new Open(status, this.dataSource, holder, new LinkedHashMap<>()));
+			}
+		}
+
+		@Override
+		public void beforeCommit(TransactionExecution transaction) {
+			Open ended = end(transaction);
+			if (ended == null || ended.shards().isEmpty()) {
+				return;
+			}
+			try {
+				OpenTransactions.this.check.accept(ended);
+			}
+			catch (TransactionException ex) {
+				// Spring would not roll back, and the return to auto-commit would commit
+				throw new IllegalStateException("the fence could not be checked: " + ex.getMessage(), ex);
+			}
+		}
+
+		@Override
+		public void beforeRollback(TransactionExecution transaction) {
+			end(transaction);
+		}
+
+		@Override
+		public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+			end(transaction);
+		}
+
+	}
+
+}

@@ -1,0 +1,197 @@
+package dev.sm.internal.schema;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.sql.Statement;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.io.ClassPathResource;
+
+/**
+ * Names of sm's tables, and the rule for their creation.
+ *
+ * @param prefix replaces {@code SM_}; may begin with a schema and a dot
+ * @param create whether to create missing tables; {@code null}: only in a database inside
+ * this JVM
+ */
+public record Schema(String prefix, @Nullable Boolean create) {
+
+	private static final String PROPERTY = "'sm.coordination.jdbc.initialize-schema'";
+
+	private static final Pattern NAME = Pattern.compile("(\\bindex (?:if not exists )?)?\\b(SM_|sm_)");
+
+	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*(\\n|$)");
+
+	private static final Pattern EMBEDDED = Pattern.compile("(?i)jdbc:(h2|hsqldb):(?!tcp:|ssl:|hsql|http).*");
+
+	/** The SQL states of an unknown table or schema, and of a missing right. */
+	private static final Pattern UNUSABLE = Pattern.compile("42...|3F000|90079");
+
+	/** The SQL states of a lost connection, a deadlock, and a server that stops. */
+	private static final Pattern TRANSIENT = Pattern.compile("(08|40|57)...");
+
+	public Schema {
+		if (!prefix.matches("([A-Za-z_][A-Za-z0-9_]*\\.)?[A-Za-z_][A-Za-z0-9_]{0,39}")) {
+			throw new IllegalArgumentException("the table prefix must begin with a letter and have at most 40 letters,"
+					+ " digits and '_', after a schema and '.' if there is one (was '" + prefix + "')");
+		}
+	}
+
+	/**
+	 * Puts the prefix into SQL. A name in lower case stays in lower case, because MySQL
+	 * tells the cases apart. An index has no schema: it is in that of its table.
+	 */
+	public String named(String sql) {
+		if (this.prefix.equals("SM_")) {
+			return sql;
+		}
+		int dot = this.prefix.indexOf('.') + 1;
+		String name = this.prefix.substring(dot);
+		return NAME.matcher(sql)
+			.replaceAll((match) -> ((match.group(1) != null) ? match.group(1) : this.prefix.substring(0, dot))
+					+ (match.group(2).equals("SM_") ? name : name.toLowerCase(Locale.ROOT)));
+	}
+
+	/**
+	 * Makes sure that tables exist. It looks first, because the user may lack the right
+	 * to create them. Several instances may call it at once.
+	 * @param connection a connection without uncommitted work
+	 * @throws SchemaException if the tables are missing and cannot or may not be created
+	 * @throws SQLException if the database failed, and a later call may succeed
+	 */
+	public void prepare(Connection connection, Script script) throws SQLException {
+		boolean autoCommit = connection.getAutoCommit();
+		// PostgreSQL accepts nothing more in a transaction in which a statement failed
+		connection.setAutoCommit(true);
+		try (Statement statement = connection.createStatement()) {
+			SchemaException missing = check(statement, script);
+			if (missing != null) {
+				if (!((this.create != null) ? this.create
+						: EMBEDDED.matcher(connection.getMetaData().getURL()).matches())) {
+					throw missing;
+				}
+				create(statement, script);
+			}
+		}
+		finally {
+			if (!connection.isClosed()) {
+				connection.setAutoCommit(autoCommit);
+			}
+		}
+	}
+
+	private @Nullable SchemaException check(Statement statement, Script script) throws SQLException {
+		try (ResultSet rows = statement.executeQuery(named(script.probe))) {
+			return rows.next() ? null : missing(statement, script, null);
+		}
+		catch (SQLException ex) {
+			if (!isUnusable(ex)) {
+				throw ex;
+			}
+			return missing(statement, script, ex);
+		}
+	}
+
+	/** Whether a statement failed because a table is missing or forbidden. */
+	public static boolean isUnusable(SQLException ex) {
+		return UNUSABLE.matcher(String.valueOf(ex.getSQLState())).matches();
+	}
+
+	private SchemaException missing(Statement statement, Script script, @Nullable SQLException cause)
+			throws SQLException {
+		return new SchemaException("sm cannot use " + named(script.tables) + " ("
+				+ ((cause != null) ? cause.getMessage() : "the row that the script inserts is missing") + "); set "
+				+ PROPERTY + " to 'always', or " + byHand(statement, script), cause);
+	}
+
+	private String byHand(Statement statement, Script script) throws SQLException {
+		return "run " + script.location(statement.getConnection()) + " of sm's jar in a migration"
+				+ (this.prefix.equals("SM_") ? "" : ", with the prefix '" + this.prefix + "'")
+				+ ", and let the application's user select, insert, update and delete there";
+	}
+
+	private void create(Statement statement, Script script) throws SQLException {
+		try {
+			for (String sql : STATEMENT_END.split(named(read(script.location(statement.getConnection()))), 0)) {
+				try {
+					statement.execute(sql);
+				}
+				catch (SQLException ex) {
+					// "if not exists" fails if another instance creates the same at that
+					// moment, and then it exists
+					statement.execute(sql);
+				}
+			}
+			statement.execute(named(script.probe));
+		}
+		catch (SQLException ex) {
+			if (ex instanceof SQLTransientException || TRANSIENT.matcher(String.valueOf(ex.getSQLState())).matches()) {
+				throw ex;
+			}
+			throw new SchemaException("sm cannot create or use " + named(script.tables) + " (" + ex.getMessage()
+					+ "); remove that cause, or " + byHand(statement, script), ex);
+		}
+	}
+
+	private static String read(String location) {
+		try {
+			return new ClassPathResource(location, Schema.class.getClassLoader())
+				.getContentAsString(StandardCharsets.UTF_8);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** Script in sm's jar, with the tables of one feature. */
+	public enum Script {
+
+		/** The tables of the coordination store. */
+		COORDINATION("coordination/jdbc", "the tables 'SM_STORE', 'SM_KEY' and 'SM_SESSION'",
+				"select id from SM_STORE where id = 1 and not exists (select 1 from SM_KEY, SM_SESSION where 1 = 0)"),
+
+		/** The table of fenced transactions. */
+		FENCE("transaction", "the table 'sm_shard_epoch' for fenced transactions",
+				"select count(*) from sm_shard_epoch where 1 = 0"),
+
+		/** The table of the state store. */
+		STATE("state", "the table 'sm_shard_state' for the state of shards",
+				"select count(*) from sm_shard_state where 1 = 0"),
+
+		/** The tables of a cache node. */
+		NODE("storage/jdbc", "the tables 'sm_entry', ... of a cache node", "select count(*) from sm_entry, sm_staged,"
+				+ " sm_moved, sm_record, sm_fence, sm_writer_lease where 1 = 0");
+
+		private final String directory;
+
+		private final String tables;
+
+		/** Returns a row if the script has run to its end. */
+		private final String probe;
+
+		Script(String directory, String tables, String probe) {
+			this.directory = directory;
+			this.tables = tables;
+			this.probe = probe;
+		}
+
+		private String location(Connection connection) throws SQLException {
+			String platform = switch (connection.getMetaData().getDatabaseProductName()) {
+				case "PostgreSQL" -> "postgresql";
+				case "MySQL", "MariaDB" -> "mysql";
+				default -> "h2";
+			};
+			return "dev/sm/" + this.directory + "/schema-" + platform + ".sql";
+		}
+
+	}
+
+}
