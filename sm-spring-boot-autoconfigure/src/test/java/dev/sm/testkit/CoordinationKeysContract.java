@@ -1,6 +1,7 @@
 package dev.sm.testkit;
 
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -181,7 +182,7 @@ abstract class CoordinationKeysContract extends CoordinationStoreFixture {
 
 	@Test
 	void listOfLargeValuesIsComplete() {
-		String value = "x".repeat(Keys.MAX_VALUE_BYTES);
+		String value = noise(Keys.MAX_VALUE_BYTES, 1);
 		for (int i = 0; i < 20; i++) {
 			put("/large/" + i, value);
 		}
@@ -222,16 +223,25 @@ abstract class CoordinationKeysContract extends CoordinationStoreFixture {
 	void heaviestTransactionIsApplied() {
 		Transaction.Builder transaction = Transaction.builder();
 		IntStream.range(0, 50)
-			.forEach((i) -> transaction.put(key("/" + i), "x".repeat(Transaction.MAX_BYTES / 50 - 100)));
+			.forEach((i) -> transaction.put(key("/" + i), noise(Transaction.MAX_BYTES / 50 - 100, i)));
 		assertThat(transaction.bytes()).isBetween(Transaction.MAX_BYTES - 8000, Transaction.MAX_BYTES);
 		assertThat(commit(transaction).applied()).isTrue();
+		assertThat(get("/49").value()).isEqualTo(noise(Transaction.MAX_BYTES / 50 - 100, 49));
 	}
 
 	@Test
 	void largestValueIsStored() {
-		String value = "\u00e9".repeat(Keys.MAX_VALUE_BYTES / 2);
-		put("/k", value);
-		assertThat(get("/k").value()).isEqualTo(value);
+		for (String value : new String[] { "\u00e9".repeat(Keys.MAX_VALUE_BYTES / 2), noise(Keys.MAX_VALUE_BYTES, 1) }) {
+			put("/k", value);
+			assertThat(get("/k").value()).isEqualTo(value);
+		}
+	}
+
+	/** Random ASCII, with control characters: it does not compress, and escaping enlarges it. */
+	private static String noise(int bytes, long seed) {
+		StringBuilder text = new StringBuilder(bytes);
+		new Random(seed).ints(bytes, 0, 128).forEach(text::appendCodePoint);
+		return text.toString();
 	}
 
 	@Test

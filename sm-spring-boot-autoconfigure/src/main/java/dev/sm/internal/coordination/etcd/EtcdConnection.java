@@ -69,8 +69,20 @@ final class EtcdConnection {
 		// start
 		this.timer.execute(this::warmUp);
 		long tick = settings.requestTimeout().toMillis();
-		this.timer.scheduleWithFixedDelay(() -> this.watches.forEach(EtcdWatch::probe), tick, tick,
+		this.timer.scheduleWithFixedDelay(this::probe, tick, tick,
 				TimeUnit.MILLISECONDS);
+	}
+
+	/** Never throws, because the timer would not run it again. */
+	private void probe() {
+		for (EtcdWatch watch : this.watches) {
+			try {
+				watch.probe();
+			}
+			catch (RuntimeException ex) {
+				logger.debug("A watch of etcd at {} could not be probed", this.settings.endpoints(), ex);
+			}
+		}
 	}
 
 	private void warmUp() {
