@@ -231,13 +231,17 @@ abstract class CoordinationKeysContract extends CoordinationStoreFixture {
 
 	@Test
 	void largestValueIsStored() {
-		for (String value : new String[] { "\u00e9".repeat(Keys.MAX_VALUE_BYTES / 2), noise(Keys.MAX_VALUE_BYTES, 1) }) {
+		for (String value : new String[] { "\u00e9".repeat(Keys.MAX_VALUE_BYTES / 2),
+				noise(Keys.MAX_VALUE_BYTES, 1) }) {
 			put("/k", value);
 			assertThat(get("/k").value()).isEqualTo(value);
 		}
 	}
 
-	/** Random ASCII, with control characters: it does not compress, and escaping enlarges it. */
+	/**
+	 * Random ASCII, with control characters: it does not compress, and escaping enlarges
+	 * it.
+	 */
 	private static String noise(int bytes, long seed) {
 		StringBuilder text = new StringBuilder(bytes);
 		new Random(seed).ints(bytes, 0, 128).forEach(text::appendCodePoint);

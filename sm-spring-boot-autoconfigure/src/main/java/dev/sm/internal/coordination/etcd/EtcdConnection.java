@@ -69,8 +69,7 @@ final class EtcdConnection {
 		// start
 		this.timer.execute(this::warmUp);
 		long tick = settings.requestTimeout().toMillis();
-		this.timer.scheduleWithFixedDelay(this::probe, tick, tick,
-				TimeUnit.MILLISECONDS);
+		this.timer.scheduleWithFixedDelay(this::probe, tick, tick, TimeUnit.MILLISECONDS);
 	}
 
 	/** Never throws, because the timer would not run it again. */
