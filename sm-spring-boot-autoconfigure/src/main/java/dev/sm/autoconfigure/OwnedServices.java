@@ -14,10 +14,12 @@ import dev.sm.autoconfigure.properties.ShardsProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.Keys;
 import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.services.pushgateway.PushgatewayShard;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,19 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 			}
 		});
 		return owned;
+	}
+
+	/** Creates a timer for each service whose handler defines the shards. */
+	List<ShardRefreshTimer> refreshTimers(ShardingRuntime runtime) {
+		List<ShardRefreshTimer> timers = new ArrayList<>();
+		for (ServiceSettings service : this.settings) {
+			Duration interval = this.refreshIntervals.get(service.service());
+			if (interval != null) {
+				timers.add(new ShardRefreshTimer(runtime.manager(service.service()), runtime.participantId(), interval,
+						service.handlerTimeout()));
+			}
+		}
+		return timers;
 	}
 
 	private static ShardsProperties.Service inheriting(@Nullable Integer count,

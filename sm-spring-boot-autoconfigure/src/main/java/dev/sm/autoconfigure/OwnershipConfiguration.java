@@ -8,7 +8,6 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.handler.HandlerExecutors;
-import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -81,9 +80,6 @@ class OwnershipConfiguration {
 			ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
 			ObjectProvider<ObservationRegistry> observations) {
 		ShardScheduling scheduling = new ShardScheduling(runtime, services, builders, observations);
-		services.refreshIntervals()
-			.forEach((service, interval) -> runtime.addListener(new ShardRefreshTimer(runtime.manager(service),
-					runtime.participantId(), interval, scheduling::scheduler)));
 		return scheduling;
 	}
 
@@ -92,7 +88,8 @@ class OwnershipConfiguration {
 			ShardScheduling scheduling, ObjectProvider<ShardCallInterceptor> interceptors) {
 		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors,
 				scheduling, states, services.programs());
-		return new OwnershipLifecycle(this.properties, this.context, runtime, states, callbacks);
+		return new OwnershipLifecycle(this.properties, this.context, runtime, states, callbacks,
+				services.refreshTimers(runtime));
 	}
 
 	@Bean

@@ -2,12 +2,14 @@ package dev.sm.autoconfigure;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
@@ -43,12 +45,15 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	private final ShardCallbacks callbacks;
 
+	private final List<ShardRefreshTimer> refreshTimers;
+
 	private boolean mayOwn;
 
 	private final CountDownLatch stopped = new CountDownLatch(1);
 
 	OwnershipLifecycle(SmProperties properties, ConfigurableApplicationContext context, ShardingRuntime runtime,
-			ShardStates states, ShardCallbacks callbacks) {
+			ShardStates states, ShardCallbacks callbacks, List<ShardRefreshTimer> refreshTimers) {
+		this.refreshTimers = refreshTimers;
 		this.properties = properties;
 		this.context = context;
 		this.runtime = runtime;
@@ -80,6 +85,7 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 		this.states.serveAt(StatesConfiguration.source(address, this.context));
 		this.states.offers()
 			.connect(this.runtime::stateSource, StatesConfiguration.usesWebServer(address, this.context));
+		this.refreshTimers.forEach(this.runtime::addListener);
 		this.runtime.start(address);
 		this.runtime.exited().thenAccept(this::exit);
 		awaitReady(this.properties.coordination().startTimeout());
@@ -134,6 +140,7 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 		Duration budget = ShutdownPhases.budget(this.context.getEnvironment());
 		long begun = System.nanoTime();
 		this.runtime.stop(budget);
+		this.refreshTimers.forEach(ShardRefreshTimer::close);
 		this.states.awaitTaken(budget.minusNanos(System.nanoTime() - begun));
 		this.stopped.countDown();
 		super.stop();

@@ -13,11 +13,18 @@ import org.springframework.aot.hint.annotation.Reflective;
  * becomes the owner of a shard. If it throws, sm retries it after a while, then tries
  * another instance.
  * <p>
- * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing, and must
- * not be private. After the shard it may take the state that {@link OnShardDrop} has
- * returned on the last owner: as a {@code byte[]}, a {@code String}, a value, or an
- * {@link java.io.InputStream}, which is closed after the call. The state is {@code null}
- * if there was no earlier owner, it returned no state, or it failed before the handoff.
+ * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, {@code long} or
+ * {@code UUID}, or nothing, and must not be private. After the shard it may take the
+ * state that {@link OnShardDrop} has returned on the last owner: as a {@code byte[]}, a
+ * {@code String}, a value, or an {@link java.io.InputStream}, which is closed after the
+ * call. The state is {@code null} if there was no earlier owner, it returned no state, or
+ * it failed before the handoff.
+ * <p>
+ * It may return an {@link AutoCloseable}, a
+ * {@link org.springframework.context.Lifecycle}, a
+ * {@link org.springframework.beans.factory.DisposableBean}, or a collection of these. sm
+ * initializes them as beans and starts them. It stops and destroys them before the drop,
+ * or at once if one fails. A singleton bean is only started and stopped.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -13,10 +13,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  * stops owning a shard. All work for the shard must end before it returns. An exception
  * is logged, and the shard counts as dropped.
  * <p>
- * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing, and must
- * not be private. It may hand the state of the shard, of any size, to {@link OnShardAdd}
- * on the next owner: it returns a {@code byte[]}, a {@code String} or a value, or writes
- * to an {@link java.io.OutputStream} that it takes after the shard.
+ * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, {@code long} or
+ * {@code UUID}, or nothing, and must not be private. It may hand the state of the shard,
+ * of any size, to {@link OnShardAdd} on the next owner: it returns a {@code byte[]}, a
+ * {@code String} or a value, or writes to an {@link java.io.OutputStream} that it takes
+ * after the shard.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -16,8 +16,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * so the method returns the current value. A measurement may overlap other calls for the
  * shard, also its drop.
  * <p>
- * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing, and must
- * not be private.
+ * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, {@code long} or
+ * {@code UUID}, or nothing, and must not be private.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -14,8 +14,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * because another participant still owns it. An exception is logged, and the shard is
  * added all the same.
  * <p>
- * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing, and must
- * not be private.
+ * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, {@code long} or
+ * {@code UUID}, or nothing, and must not be private.
  * <p>
  * After the shard, it may take the owner's {@linkplain OnShardSnapshot snapshot}, or
  * {@code null} if there is none. Then {@link OnShardDrop} leaves only the changes since

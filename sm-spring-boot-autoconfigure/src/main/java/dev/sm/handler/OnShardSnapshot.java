@@ -15,9 +15,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@link OnShardDrop} need not return a state. Requests for the shard may run at the same
  * time. While it fails, planned handoffs of the shard wait.
  * <p>
- * It takes a {@link dev.sm.shard.Shard} or its id as a {@code String}, and returns the
- * state as a {@code byte[]}, a {@code String} or a value; or it takes an
- * {@link java.io.OutputStream} after the shard, and writes the state there.
+ * It takes a {@link dev.sm.shard.Shard} or its id as a {@code String}, {@code long} or
+ * {@code UUID}, and returns the state as a {@code byte[]}, a {@code String} or a value;
+ * or it takes an {@link java.io.OutputStream} after the shard, and writes the state
+ * there.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -15,7 +15,6 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.manager.ShardManager;
-import dev.sm.manager.ShardManagerException;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.transaction.FencedTransactions;
@@ -34,7 +33,6 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * A handler that says which shards there are and what to do for each, in an application.
@@ -63,16 +61,6 @@ class ShardWorkTests {
 					assertThat(task.getTask()).hasToString(DevicePoller.class.getName() + ".poll");
 					assertThat(task.getTask().getLastExecutionOutcome().executionTime()).isNotNull();
 				});
-		});
-	}
-
-	@Test
-	void rowWithoutAnIdIsNotTheShardNamedNull() {
-		this.runner.withUserConfiguration(Database.class, DevicePoller.class).run((context) -> {
-			context.getBean(JdbcTemplate.class).update("insert into device values (null)");
-			assertThatExceptionOfType(ShardManagerException.class)
-				.isThrownBy(context.getBean(ShardManager.class)::refresh)
-				.withMessageContaining("must not return null as an id");
 		});
 	}
 

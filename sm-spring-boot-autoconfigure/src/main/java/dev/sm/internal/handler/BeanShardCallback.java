@@ -3,7 +3,6 @@ package dev.sm.internal.handler;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -37,16 +36,23 @@ final class BeanShardCallback implements ShardCallback {
 
 	private final ShardStates states;
 
+	private final ShardResources resources;
+
+	private final @Nullable ShardIdsMethod ids;
+
 	private final Map<String, AddedShard> added = new ConcurrentHashMap<>();
 
 	BeanShardCallback(String service, String description, HandlerMethods methods, Supplier<Scheduling> scheduling,
-			ShardStates states) {
+			ShardStates states, ShardResources resources) {
 		this.description = description;
 		this.methods = methods.byEvent();
 		this.scheduled = methods.scheduled();
 		this.scheduling = scheduling;
 		this.states = states;
 		this.service = service;
+		this.resources = resources;
+		HandlerMethod ids = this.methods.get(HandlerEvent.IDS);
+		this.ids = (ids != null) ? new ShardIdsMethod(service, ids) : null;
 		this.stateMethods = new StateMethods(methods, states);
 	}
 
@@ -66,26 +72,7 @@ final class BeanShardCallback implements ShardCallback {
 
 	@Override
 	public @Nullable Collection<ShardSpec> shards() throws Exception {
-		HandlerMethod ids = this.methods.get(HandlerEvent.IDS);
-		return (ids != null) ? specs(ids.invoke(null, null)) : null;
-	}
-
-	/**
-	 * Converts the results of the handler to specs. Other values than specs are ids: a
-	 * string, a number, a UUID.
-	 */
-	private Collection<ShardSpec> specs(@Nullable Object ids) {
-		if (!(ids instanceof Collection<?> several)) {
-			throw new IllegalStateException(
-					"@ShardIds of " + this.description + " must return a collection (was null)");
-		}
-		if (several.stream().anyMatch(Objects::isNull)) {
-			throw new IllegalStateException(
-					"@ShardIds of " + this.description + " must not return null as an id; leave it out");
-		}
-		return several.stream()
-			.map((id) -> (id instanceof ShardSpec spec) ? spec : ShardSpec.of(String.valueOf(id)))
-			.toList();
+		return (this.ids != null) ? this.ids.call() : null;
 	}
 
 	@Override
@@ -95,6 +82,8 @@ final class BeanShardCallback implements ShardCallback {
 
 	@Override
 	public void add(Shard shard, byte @Nullable [] state) throws Exception {
+		// an add that has returned after its timeout is repeated without a drop
+		end(shard, this.added.remove(shard.id()));
 		begin(shard, this.stateMethods.add(shard, state));
 		this.states.taken(shard, state);
 		if (this.stateMethods.takesState()
@@ -108,8 +97,7 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	private void begin(Shard shard, @Nullable Object returned) throws Exception {
-		ShardResources resources = new ShardResources();
-		resources.start(returned);
+		this.resources.start(shard, returned);
 		try {
 			ShardTasks tasks = this.scheduled.isEmpty() ? ShardTasks.NONE
 					: ShardTasks.start(this.scheduled, shard, this.scheduling.get());
@@ -117,13 +105,13 @@ final class BeanShardCallback implements ShardCallback {
 					? new ShardSnapshots(shard,
 							(target) -> this.stateMethods.write(HandlerEvent.SNAPSHOT, shard, target), this.states)
 					: null;
-			this.added.put(shard.id(), new AddedShard(resources, tasks, snapshots));
+			this.added.put(shard.id(), new AddedShard(tasks, snapshots));
 			if (snapshots != null) {
 				snapshots.start(this.scheduling.get().scheduler());
 			}
 		}
-		catch (RuntimeException ex) {
-			resources.stop();
+		catch (Throwable ex) {
+			this.resources.stop(shard);
 			throw ex;
 		}
 	}
@@ -135,7 +123,17 @@ final class BeanShardCallback implements ShardCallback {
 			this.stateMethods.drop(shard);
 			return null;
 		}
-		return this.stateMethods.release(shard, added.end());
+		return this.stateMethods.release(shard, end(shard, added));
+	}
+
+	/** Stops everything, and returns the snapshot that a next owner may have. */
+	private @Nullable StateBuffer end(Shard shard, @Nullable AddedShard added) {
+		try {
+			return (added != null) ? added.end() : null;
+		}
+		finally {
+			this.resources.stop(shard);
+		}
 	}
 
 	@Override
@@ -172,13 +170,11 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	/** Resources that exist as long as a shard is owned. */
-	private record AddedShard(ShardResources resources, ShardTasks tasks, @Nullable ShardSnapshots snapshots) {
+	private record AddedShard(ShardTasks tasks, @Nullable ShardSnapshots snapshots) {
 
-		/** Stops everything, and returns the snapshot that a next owner may have. */
 		@Nullable StateBuffer end() {
 			StateBuffer offered = (this.snapshots != null) ? this.snapshots.stop() : null;
 			this.tasks.stop();
-			this.resources.stop();
 			return offered;
 		}
 

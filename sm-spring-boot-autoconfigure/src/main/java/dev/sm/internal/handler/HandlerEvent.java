@@ -4,6 +4,7 @@ import java.io.OutputStream;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.UUID;
 import java.util.concurrent.Future;
 
 import dev.sm.handler.OnShardAdd;
@@ -47,7 +48,7 @@ enum HandlerEvent {
 			case DROP, SNAPSHOT ->
 				!AutoCloseable.class.isAssignableFrom(returnType) && !Future.class.isAssignableFrom(returnType);
 			case ADD -> returnType == void.class || ShardResources.accepts(returnType);
-			case IDS -> Collection.class.isAssignableFrom(returnType);
+			case IDS -> ShardIdsMethod.accepts(returnType);
 			default -> returnType == void.class;
 		};
 	}
@@ -66,7 +67,7 @@ enum HandlerEvent {
 		if (this == IDS) {
 			return "nothing";
 		}
-		return "a dev.sm.shard.Shard, its id as a String, or nothing" + ((this == ADD || this == PREPARE)
+		return "a dev.sm.shard.Shard, its id as a String, long or UUID, or nothing" + ((this == ADD || this == PREPARE)
 				? "; after the shard, the last owner's state as an InputStream, a byte[], a String or a value"
 				: (this == DROP || this == SNAPSHOT) ? "; after the shard, an OutputStream for its state" : "");
 	}
@@ -78,7 +79,7 @@ enum HandlerEvent {
 			case ADD ->
 				"nothing, or a resource for the time of the ownership: an AutoCloseable, a Lifecycle, a DisposableBean or a"
 						+ " Collection of these";
-			case IDS -> "a Collection of ids or of dev.sm.shard.ShardSpec";
+			case IDS -> "a Collection, Iterable, Stream or array of ids or of dev.sm.shard.ShardSpec";
 			default -> "nothing";
 		};
 	}
@@ -93,7 +94,8 @@ enum HandlerEvent {
 	}
 
 	private static boolean isShard(Class<?> type) {
-		return type == Shard.class || type == String.class;
+		return type == Shard.class || type == String.class || type == long.class || type == Long.class
+				|| type == UUID.class;
 	}
 
 	private boolean takesState(Class<?> type) {

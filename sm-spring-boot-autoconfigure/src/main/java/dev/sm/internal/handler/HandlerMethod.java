@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.util.UUID;
 
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -65,12 +66,23 @@ record HandlerMethod(Object bean, Method method) {
 		Class<?>[] types = this.method.getParameterTypes();
 		@Nullable Object[] arguments = new @Nullable Object[types.length];
 		if (types.length > 0) {
-			arguments[0] = (types[0] == String.class && shard != null) ? shard.id() : shard;
+			arguments[0] = (types[0] != Shard.class && shard != null) ? id(shard, types[0]) : shard;
 		}
 		if (types.length > 1) {
 			arguments[1] = state;
 		}
 		return arguments;
+	}
+
+	private Object id(Shard shard, Class<?> type) {
+		try {
+			return (type == String.class) ? shard.id()
+					: (type == UUID.class) ? UUID.fromString(shard.id()) : (Object) Long.valueOf(shard.id());
+		}
+		catch (IllegalArgumentException ex) {
+			throw new IllegalArgumentException(name() + " takes the id as a " + type.getSimpleName() + ", but it is '"
+					+ shard.id() + "'. Take a String", ex);
+		}
 	}
 
 	private static Exception unwrap(InvocationTargetException ex) {

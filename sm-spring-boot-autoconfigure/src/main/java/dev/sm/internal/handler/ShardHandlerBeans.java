@@ -11,6 +11,7 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.StringUtils;
@@ -35,6 +36,12 @@ final class ShardHandlerBeans {
 		addProxied(names);
 		names.removeIf(ScopedProxyUtils::isScopedTarget);
 		return names;
+	}
+
+	/** The factory that initializes and destroys what handlers return. */
+	ConfigurableListableBeanFactory factory() {
+		return (this.beanFactory instanceof ConfigurableListableBeanFactory factory) ? factory
+				: new DefaultListableBeanFactory(this.beanFactory);
 	}
 
 	Object bean(String name) {

@@ -57,7 +57,7 @@ public final class ShardHandlers {
 			String service = beans.service(name, type, defaultService);
 			HandlerMethods methods = new HandlerMethods(type, bean, beans::resolve);
 			ShardCallback callback = new BeanShardCallback(service, description, methods,
-					() -> scheduling.apply(service), states);
+					() -> scheduling.apply(service), states, new ShardResources(beans.factory()));
 			ShardCallback other = callbacks.put(service, callback);
 			if (other != null) {
 				throw new DuplicateShardHandlerException(service, List.of(other.toString(), description));

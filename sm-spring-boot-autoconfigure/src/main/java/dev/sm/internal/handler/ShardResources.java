@@ -1,29 +1,49 @@
 package dev.sm.internal.handler;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
+import javax.sql.DataSource;
+
 import dev.sm.handler.ShardHandler;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Resources that a handler has returned when it added a shard. They stay open during the
- * ownership, such as listener containers and connections.
+ * Resources that a handler has returned when it added its shards, such as listener
+ * containers and connections. The bean factory initializes and destroys them, and they
+ * run during the ownership. Thread-safe for different shards.
  */
 final class ShardResources {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardHandler.class);
 
-	private final Deque<Object> started = new ArrayDeque<>();
+	private final ConfigurableListableBeanFactory beans;
+
+	private final Map<String, Deque<Object>> byShard = new ConcurrentHashMap<>();
+
+	/** How many shards use each resource: a handler may return one for several. */
+	private final IdentityHashMap<Object, Integer> users = new IdentityHashMap<>();
+
+	private final Map<Class<?>, Boolean> prototypes = new ConcurrentHashMap<>();
+
+	ShardResources(ConfigurableListableBeanFactory beans) {
+		this.beans = beans;
+	}
 
 	static boolean accepts(Class<?> type) {
 		return Collection.class.isAssignableFrom(type) || isResource(type);
@@ -35,63 +55,126 @@ final class ShardResources {
 	}
 
 	/**
-	 * Starts all resources that can be started.
+	 * Initializes and starts the resources of a shard. Closes all of them if one fails,
+	 * or if the shard is no longer held.
 	 * @param returned one object, several, or none
-	 * @throws Exception if one cannot be started; the others are stopped then
 	 */
-	void start(@Nullable Object returned) throws Exception {
-		Collection<?> objects = (returned instanceof Collection<?> several) ? several
-				: (returned != null) ? List.of(returned) : List.of();
-		try {
-			for (Object object : objects) {
-				if (!isResource(object.getClass())) {
-					throw new IllegalStateException(
-							"@OnShardAdd must return objects that can be stopped or closed (had a "
-									+ object.getClass().getName() + ")");
-				}
-				this.started.push(object);
-				if (object instanceof Lifecycle lifecycle && !lifecycle.isRunning()) {
-					lifecycle.start();
+	void start(Shard shard, @Nullable Object returned) {
+		if (returned == null) {
+			return;
+		}
+		Collection<?> objects = (returned instanceof Collection<?> several) ? several : List.of(returned);
+		Deque<Object> all = new ArrayDeque<>();
+		Deque<Object> fresh = new ArrayDeque<>();
+		Object other = null;
+		for (Object object : objects) {
+			if (object != null && isResource(object.getClass())) {
+				all.add(object);
+				if (use(object, 1) == 1) {
+					fresh.add(object);
 				}
 			}
+			else if (object != null) {
+				other = object;
+			}
 		}
-		catch (Exception ex) {
-			stop();
+		this.byShard.put(shard.id(), all);
+		try {
+			if (other != null) {
+				throw new IllegalStateException("@OnShardAdd must return objects that can be stopped or closed (had a "
+						+ other.getClass().getName() + ")");
+			}
+			for (int i = 0; !fresh.isEmpty() && shard.held(); i++) {
+				start(fresh.remove(), shard.service() + "-" + shard.id() + "#" + i);
+			}
+		}
+		catch (Throwable ex) {
+			stop(shard);
 			throw ex;
 		}
+		if (!shard.held()) {
+			stop(shard);
+		}
 	}
 
-	/** Stops and closes all, the last one first. */
-	void stop() {
-		while (!this.started.isEmpty()) {
-			Object object = this.started.pop();
-			try {
-				stop(object);
-			}
-			catch (Exception ex) {
-				if (ex instanceof InterruptedException) {
-					Thread.currentThread().interrupt();
-				}
-				logger.warn("Could not stop {} when its shard was dropped", object, ex);
+	private void start(Object resource, String name) {
+		if (resource instanceof Lifecycle lifecycle && lifecycle.isRunning()) {
+			return;
+		}
+		// Boot would point any pool that it initializes at the application's own database
+		if (!(resource instanceof DataSource) && !isSingleton(resource) && !isPrototype(resource)) {
+			this.beans.initializeBean(resource, name);
+		}
+		if (resource instanceof Lifecycle lifecycle && !lifecycle.isRunning()) {
+			lifecycle.start();
+		}
+	}
+
+	/** Stops and closes the resources of a shard, the last one first. */
+	void stop(Shard shard) {
+		Deque<Object> resources = this.byShard.remove(shard.id());
+		while (resources != null && !resources.isEmpty()) {
+			Object resource = resources.removeLast();
+			if (use(resource, -1) == 0) {
+				attempt(resource, shard, () -> stop(resource));
+				attempt(resource, shard, () -> destroy(resource));
 			}
 		}
 	}
 
-	private static void stop(Object object) throws Exception {
-		if (object instanceof SmartLifecycle lifecycle && lifecycle.isRunning()) {
+	private static void stop(Object resource) throws InterruptedException {
+		if (resource instanceof SmartLifecycle lifecycle && lifecycle.isRunning()) {
 			CountDownLatch stopped = new CountDownLatch(1);
 			lifecycle.stop(stopped::countDown);
 			stopped.await();
 		}
-		else if (object instanceof Lifecycle lifecycle && lifecycle.isRunning()) {
+		else if (resource instanceof Lifecycle lifecycle && lifecycle.isRunning()) {
 			lifecycle.stop();
 		}
-		if (object instanceof DisposableBean disposable) {
-			disposable.destroy();
+	}
+
+	private void destroy(Object resource) throws Exception {
+		if (isSingleton(resource)) {
+			return;
 		}
-		else if (object instanceof AutoCloseable closeable) {
+		this.beans.destroyBean(resource);
+		if (!(resource instanceof DisposableBean) && resource instanceof AutoCloseable closeable) {
 			closeable.close();
 		}
+	}
+
+	private static void attempt(Object resource, Shard shard, AutoCloseable step) {
+		try {
+			step.close();
+		}
+		catch (Throwable ex) {
+			if (ex instanceof InterruptedException) {
+				Thread.currentThread().interrupt();
+			}
+			logger.warn("Could not stop the {} of shard '{}'", resource.getClass().getName(), shard.id(), ex);
+		}
+	}
+
+	/** Changes the number of shards that use a resource, and returns it. */
+	private synchronized int use(Object resource, int change) {
+		int count = this.users.merge(resource, change, Integer::sum);
+		if (count == 0) {
+			this.users.remove(resource);
+		}
+		return count;
+	}
+
+	@SuppressWarnings("ReferenceEquality")
+	private boolean isSingleton(Object resource) {
+		return Arrays.stream(this.beans.getSingletonNames())
+			.anyMatch((name) -> this.beans.getSingleton(name) == resource);
+	}
+
+	/** The bean factory forgets the prototypes that it has made, so the class decides. */
+	private boolean isPrototype(Object resource) {
+		return this.prototypes.computeIfAbsent(resource.getClass(),
+				(type) -> Arrays.stream(this.beans.getBeanNamesForType(type, true, false))
+					.anyMatch(this.beans::isPrototype));
 	}
 
 }

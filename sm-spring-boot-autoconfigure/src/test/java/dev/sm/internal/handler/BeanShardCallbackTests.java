@@ -62,8 +62,8 @@ class BeanShardCallbackTests {
 		Containers.EVENTS.clear();
 		ShardCallback callback = callback(Broken.class, Duration.ofSeconds(5));
 		assertThatIllegalStateException().isThrownBy(() -> callback.add(SHARD, null)).withMessage("no broker");
-		assertThat(Containers.EVENTS).containsExactly("start a", "start broken", "destroy broken", "stop a",
-				"destroy a");
+		assertThat(Containers.EVENTS).containsExactly("start a", "start broken", "destroy c", "destroy broken",
+				"stop a", "destroy a");
 	}
 
 	@Test

@@ -208,7 +208,7 @@ class ShardHandlersTests {
 	@Test
 	void wrongParameterIsRefused() {
 		assertRefused(() -> contextWith(WithInteger.class), WithInteger.class, "add(Integer)",
-				"must take a dev.sm.shard.Shard, its id as a String, or nothing");
+				"must take a dev.sm.shard.Shard, its id as a String, long or UUID, or nothing");
 	}
 
 	@Test

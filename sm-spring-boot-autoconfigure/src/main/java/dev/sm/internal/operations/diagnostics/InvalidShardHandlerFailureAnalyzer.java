@@ -17,7 +17,7 @@ final class InvalidShardHandlerFailureAnalyzer extends AbstractFailureAnalyzer<I
 		return new FailureAnalysis(InvalidPoolFailureAnalyzer.sentence(String.valueOf(cause.getMessage())), "Change "
 				+ what + "'" + cause.getHandlerType().getName()
 				+ "': one method at most for each of @OnShardPrepare, @OnShardAdd, @OnShardDrop and @OnShardLoad, "
-				+ "not private, taking a Shard, its id as a String, or nothing.", cause);
+				+ "not private, taking a Shard, its id as a String, long or UUID, or nothing.", cause);
 	}
 
 }

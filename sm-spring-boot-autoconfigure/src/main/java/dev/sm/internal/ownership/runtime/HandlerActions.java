@@ -50,7 +50,7 @@ final class HandlerActions {
 			LongSupplier clock, Consumer<ServiceEvent> post) {
 		this.participantId = participantId;
 		this.callback = callback;
-		this.threads = new HandlerThreads(executor);
+		this.threads = new HandlerThreads(executor, service.handlerTimeout().dividedBy(4));
 		this.shards = new AddedShards(callback, this.threads, clock);
 		this.post = post;
 		this.loads = new LoadMeasurements(callback, executor, clock, service.handlerTimeout().toNanos(), this::failed,
@@ -113,8 +113,8 @@ final class HandlerActions {
 	}
 
 	/** Adds threads if calls are waiting for one. */
-	boolean grow() {
-		return this.threads.grow();
+	boolean grow(long now) {
+		return this.threads.grow(now);
 	}
 
 	boolean isWaiting() {
@@ -124,6 +124,7 @@ final class HandlerActions {
 	/** Drops all shards of a session that has ended. Thread-safe. */
 	void expire(SessionValidity session) {
 		this.shards.expire(session);
+		this.threads.hurry();
 	}
 
 	/**

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executor for handler calls with few threads while calls return quickly, and more while
- * calls are waiting. So many quick calls share some threads, and a slow call delays no
- * other. Thread-safe.
+ * Executor for handler calls with few threads while calls return quickly, and more if
+ * calls would wait too long. So many calls share some threads, and calls that hang make
+ * no other time out. Thread-safe.
  * <p>
  * A {@code ThreadPoolExecutor} cannot do this. Below its core size it starts a thread for
  * every call, however quick, and beyond that size it lets calls queue behind those that
@@ -27,10 +27,16 @@ final class HandlerThreads implements Executor {
 	 */
 	static final int MAX_THREADS = 1000;
 
-	private static final int INITIAL_THREADS = 16;
+	private static final int INITIAL_THREADS = 8;
+
+	/** More threads start only if calls would otherwise wait too long. */
+	static final int EAGER_THREADS = 32;
+
+	/** How often the pace is measured within the time that a call may wait. */
+	private static final int MEASUREMENTS = 20;
 
 	/**
-	 * The number of calls that return between two {@linkplain #grow() checks} if more
+	 * The number of calls that return between two {@linkplain #grow checks} if more
 	 * threads would not help.
 	 */
 	private static final int FAST_PROGRESS = 100;
@@ -51,7 +57,17 @@ final class HandlerThreads implements Executor {
 
 	private final AtomicInteger returned = new AtomicInteger();
 
-	HandlerThreads(Executor executor) {
+	private final long patience;
+
+	private volatile boolean urgent;
+
+	private @Nullable Long measuredSince;
+
+	/**
+	 * @param patience how long a call may wait for a thread
+	 */
+	HandlerThreads(Executor executor, Duration patience) {
+		this.patience = patience.toNanos();
 		this.executor = executor;
 	}
 
@@ -74,15 +90,21 @@ final class HandlerThreads implements Executor {
 		}
 	}
 
+	/** Starts threads without patience until no call waits: the session has ended. */
+	void hurry() {
+		this.urgent = isWaiting();
+	}
+
 	/**
-	 * Doubles the number of threads if calls are waiting and few have returned since the
-	 * last time.
+	 * Doubles the number of threads if calls would wait too long at the present pace. To
+	 * be called by one thread, again and again while it returns {@code true}.
+	 * @param now the monotonic time in nanoseconds
+	 * @return whether calls are waiting
 	 */
-	boolean grow() {
+	boolean grow(long now) {
+		int threads = this.threads.get();
+		int more = (this.starting.get() == 0 && isSlow(threads, now)) ? Math.min(threads, MAX_THREADS - threads) : 0;
 		try {
-			boolean progressing = this.returned.getAndSet(0) >= Math.min(FAST_PROGRESS, this.threads.get());
-			int more = (progressing || this.starting.get() > 0) ? 0
-					: Math.min(this.threads.get(), MAX_THREADS - this.threads.get());
 			for (int i = 0; i < more && isWaiting(); i++) {
 				startThread();
 			}
@@ -90,7 +112,29 @@ final class HandlerThreads implements Executor {
 		catch (RejectedExecutionException ex) {
 			// the running threads take the waiting calls
 		}
-		return isWaiting();
+		boolean waiting = isWaiting();
+		if (!waiting) {
+			this.urgent = false;
+			this.measuredSince = null;
+		}
+		return waiting;
+	}
+
+	private boolean isSlow(int threads, long now) {
+		if (this.urgent || threads < EAGER_THREADS) {
+			this.measuredSince = now;
+			return this.returned.getAndSet(0) < Math.min(FAST_PROGRESS, threads);
+		}
+		if (this.measuredSince == null) {
+			this.measuredSince = now;
+			this.returned.set(0);
+		}
+		long elapsed = now - this.measuredSince;
+		if (elapsed < this.patience / MEASUREMENTS) {
+			return false;
+		}
+		this.measuredSince = now;
+		return (double) this.waiting.size() * elapsed > (double) this.returned.getAndSet(0) * this.patience;
 	}
 
 	boolean isWaiting() {

@@ -270,7 +270,7 @@ final class ServiceDriver implements MembershipListener {
 
 	private void grow() {
 		this.growing = false;
-		boolean waiting = this.handlerActions.grow();
+		boolean waiting = this.handlerActions.grow(this.loop.now());
 		takeAll();
 		if (waiting && !this.growing) {
 			growLater();

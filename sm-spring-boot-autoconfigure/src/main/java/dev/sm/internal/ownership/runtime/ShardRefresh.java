@@ -3,13 +3,16 @@ package dev.sm.internal.ownership.runtime;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
+import dev.sm.internal.ownership.SkippedIds;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManagerException;
@@ -40,6 +43,13 @@ final class ShardRefresh {
 
 	private final double maxRemoval;
 
+	private final SkippedIds skipped;
+
+	private final AtomicLong calls = new AtomicLong();
+
+	/** The latest call whose result was used. */
+	private long applied;
+
 	private Map<String, ShardSpec> last = Map.of();
 
 	/**
@@ -52,6 +62,7 @@ final class ShardRefresh {
 			Supplier<Optional<ServiceDescription>> known, double maxRemoval) {
 		this.service = service;
 		this.source = source;
+		this.skipped = new SkippedIds(service);
 		this.writer = writer;
 		this.known = known;
 		this.maxRemoval = maxRemoval;
@@ -61,20 +72,32 @@ final class ShardRefresh {
 	 * Refreshes the shards. Shards that are added while the handler runs stay: only
 	 * earlier ones may be removed.
 	 */
-	synchronized void refresh() {
+	void refresh() {
+		long call = this.calls.incrementAndGet();
 		Set<String> before = this.known.get().map(ShardRefresh::ids).orElseGet(this.writer::ids);
-		Map<String, ShardSpec> named = callHandler();
-		if (named == null) {
+		// without the lock, because the handler may hang
+		Collection<ShardSpec> specs = callHandler();
+		if (specs != null) {
+			apply(call, before, specs);
+		}
+	}
+
+	private synchronized void apply(long call, Set<String> before, Collection<ShardSpec> specs) {
+		if (call < this.applied) {
+			// the result of a later call is newer
 			return;
 		}
+		this.applied = call;
+		Map<String, ShardSpec> named = usable(specs);
 		Set<String> removed = new HashSet<>(before);
-		removed.removeAll(named.keySet());
+		// a shard whose new spec is skipped keeps its old one
+		specs.forEach((spec) -> removed.remove(spec.id()));
 		if (isSuspicious(named.size(), removed.size(), before.size())) {
 			logger.warn(
 					"Service '{}': the @ShardIds method returned {} shards, but there are {}. No shard is removed. If the result is correct,"
 							+ " set 'sm.shards.max-removal' to 1 or remove them with ShardManager.remove",
 					this.service, named.size(), before.size());
-			removed = Set.of();
+			removed.clear();
 		}
 		if (removed.isEmpty() && named.equals(this.last) && before.containsAll(named.keySet())) {
 			return;
@@ -84,17 +107,32 @@ final class ShardRefresh {
 		logger.info("Service '{}' now has {} shards, as returned by its @ShardIds method", this.service, named.size());
 	}
 
-	private @Nullable Map<String, ShardSpec> callHandler() {
-		try {
-			Collection<ShardSpec> specs = this.source.call();
-			if (specs == null) {
-				return null;
+	/** Returns the specs that the store can take, the first for each id. */
+	private Map<String, ShardSpec> usable(Collection<ShardSpec> specs) {
+		Map<String, ShardSpec> named = new LinkedHashMap<>();
+		Set<String> reasons = new LinkedHashSet<>();
+		for (ShardSpec spec : specs) {
+			try {
+				if (!spec.equals(this.last.get(spec.id()))) {
+					this.writer.check(spec);
+				}
+				if (!named.computeIfAbsent(spec.id(), (id) -> spec).equals(spec)) {
+					reasons.add("a second, different spec of shard '" + spec.id() + "'");
+				}
 			}
-			Map<String, ShardSpec> named = new LinkedHashMap<>();
-			specs.forEach((spec) -> named.put(spec.id(), spec));
-			return named;
+			catch (IllegalArgumentException ex) {
+				reasons.add("the spec of shard '" + spec.id() + "': " + ex.getMessage());
+			}
 		}
-		catch (Exception ex) {
+		this.skipped.report(reasons);
+		return named;
+	}
+
+	private @Nullable Collection<ShardSpec> callHandler() {
+		try {
+			return this.source.call();
+		}
+		catch (Exception | Error ex) {
 			throw new ShardManagerException(ShardManagerException.Kind.UNAVAILABLE,
 					"could not refresh the shards of service '" + this.service
 							+ "'. They stay unchanged, because the @ShardIds method failed: " + ex,

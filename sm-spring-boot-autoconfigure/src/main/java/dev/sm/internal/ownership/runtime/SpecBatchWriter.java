@@ -61,6 +61,14 @@ final class SpecBatchWriter {
 	}
 
 	/**
+	 * Checks that the store can take a spec.
+	 * @throws IllegalArgumentException if it cannot
+	 */
+	void check(ShardSpec spec) {
+		Transaction.builder().put(this.keys.spec(spec.id()), UserRequests.spec(spec));
+	}
+
+	/**
 	 * Writes specs.
 	 * @param removed the ids of the shards to remove
 	 */

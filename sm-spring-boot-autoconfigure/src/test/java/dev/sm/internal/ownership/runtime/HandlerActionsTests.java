@@ -3,6 +3,8 @@ package dev.sm.internal.ownership.runtime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -22,6 +24,8 @@ class HandlerActionsTests {
 
 	private final List<ServiceEvent> posted = new ArrayList<>();
 
+	private final CompletableFuture<Void> work = new CompletableFuture<>();
+
 	private final List<String> calls = new ArrayList<>();
 
 	@Test
@@ -29,6 +33,17 @@ class HandlerActionsTests {
 		handler(Runnable::run).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), null));
 		assertThat(this.calls).containsExactly("add 7");
 		assertThat(this.posted).containsExactly(new ServiceEvent.InvocationDone(42, null));
+	}
+
+	@Test
+	void plannedDropOfABusyShardIsDeferredWithoutAThread() {
+		List<Runnable> threads = new ArrayList<>();
+		Shard shard = TestShard.held("7");
+		handler(threads::add).perform(new ServiceAction.Invoke(42, ServiceAction.Call.DROP, shard, null, true));
+		assertThat(this.posted).containsExactly(new ServiceEvent.DropDeferred(42));
+		this.work.completeExceptionally(new IllegalStateException("the run has failed"));
+		assertThat(this.posted).endsWith(new ServiceEvent.Quiesced("7", shard.epoch()));
+		assertThat(threads).isEmpty();
 	}
 
 	@Test
@@ -75,6 +90,11 @@ class HandlerActionsTests {
 			@Override
 			public void add(Shard shard, byte @Nullable [] state) {
 				HandlerActionsTests.this.calls.add("add " + shard.id());
+			}
+
+			@Override
+			public CompletionStage<?> quiesce(Shard shard) {
+				return HandlerActionsTests.this.work;
 			}
 
 			@Override

@@ -1,0 +1,156 @@
+package dev.sm.internal.handler;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.ShardHandler;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.TestShard;
+import dev.sm.shard.Shard;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.beans.factory.BeanNameAware;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tests of what an add method returns. */
+class ShardResourcesTests {
+
+	private static final Shard SHARD = TestShard.held("7");
+
+	private final List<String> events = new ArrayList<>();
+
+	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(Handler.class);
+
+	private final ShardCallback callback = TestHandlers.of(this.context, "orders").callbacks().get("orders");
+
+	@AfterEach
+	void close() {
+		this.context.close();
+	}
+
+	@Test
+	void resourceIsInitializedAsABeanAndClosedBeforeARepeatedAdd() throws Exception {
+		Container first = new Container("a");
+		add(SHARD, first);
+		add(SHARD, new Container("b"));
+		this.callback.drop(SHARD);
+		assertThat(first.beanName).endsWith("-7#0");
+		assertThat(this.events).containsExactly("init a", "start a", "stop a", "close a", "init b", "start b", "stop b",
+				"close b");
+	}
+
+	@Test
+	void allAreClosedIfOneFailsWithAnError() {
+		assertThatExceptionOfType(LinkageError.class)
+			.isThrownBy(() -> add(SHARD, new Container("a"), new Container("cannot start"), new Container("c")));
+		assertThat(this.events).containsExactly("init a", "start a", "init cannot start", "start cannot start",
+				"close c", "close cannot start", "stop a", "close a");
+	}
+
+	@Test
+	void resourceThatCannotStopIsClosedWithAllOthers() throws Exception {
+		add(SHARD, new Container("a"), new Container("cannot stop"));
+		this.callback.drop(SHARD);
+		assertThat(this.events).endsWith("stop cannot stop", "close cannot stop", "stop a", "close a");
+	}
+
+	@Test
+	void singletonOnlyRunsWhileAnyShardUsesIt() throws Exception {
+		this.context.registerBean(Container.class, () -> new Container("a"));
+		Shard other = TestShard.held("8");
+		add(SHARD, this.context.getBean(Container.class));
+		add(other, this.context.getBean(Container.class));
+		this.callback.drop(SHARD);
+		assertThat(this.events).containsExactly("init a", "start a");
+		this.callback.drop(other);
+		assertThat(this.events).containsExactly("init a", "start a", "stop a");
+	}
+
+	@Test
+	void prototypeIsInitializedOnce() throws Exception {
+		this.context.registerBean(Container.class, () -> new Container("a"), (bean) -> bean.setScope("prototype"));
+		add(SHARD, this.context.getBean(Container.class));
+		this.callback.drop(SHARD);
+		assertThat(this.events).containsExactly("init a", "start a", "stop a", "close a");
+	}
+
+	private void add(Shard shard, Container... resources) throws Exception {
+		this.context.getBean(Handler.class).next = List.of(resources);
+		this.callback.add(shard, null);
+	}
+
+	@ShardHandler
+	static class Handler {
+
+		private List<Container> next = List.of();
+
+		@OnShardAdd
+		List<Container> add(long id) {
+			assertThat(id).isIn(7L, 8L);
+			return this.next;
+		}
+
+	}
+
+	/** Like a JMS listener container, which receives nothing unless it is initialized. */
+	final class Container implements Lifecycle, InitializingBean, BeanNameAware, AutoCloseable {
+
+		private final String name;
+
+		private String beanName = "";
+
+		private boolean running;
+
+		Container(String name) {
+			this.name = name;
+		}
+
+		@Override
+		public void setBeanName(String beanName) {
+			this.beanName = beanName;
+		}
+
+		@Override
+		public void afterPropertiesSet() {
+			note("init");
+		}
+
+		@Override
+		public void start() {
+			note("start");
+			this.running = true;
+		}
+
+		@Override
+		public void stop() {
+			note("stop");
+			this.running = false;
+		}
+
+		@Override
+		public boolean isRunning() {
+			return this.running;
+		}
+
+		@Override
+		public void close() {
+			note("close");
+		}
+
+		private void note(String event) {
+			ShardResourcesTests.this.events.add(event + " " + this.name);
+			if (this.name.equals("cannot " + event)) {
+				throw new LinkageError(this.name);
+			}
+		}
+
+	}
+
+}
