@@ -23,7 +23,7 @@ class ConsulCoordinationConfiguration {
 	@Bean(destroyMethod = "close")
 	ConsulCoordinationStore coordinationStore(SmProperties properties, Environment environment) {
 		return new ConsulCoordinationStore(
-				ConsulSettings.of(environment, RequestTimeout.of(properties.coordination().sessionTtl())));
+				ConsulSettings.of(environment, properties.coordination().prefix(), RequestTimeout.of(properties.coordination().sessionTtl())));
 	}
 
 	@Bean

@@ -35,13 +35,13 @@ final class ConsulSettings {
 	private ConsulSettings() {
 	}
 
-	static Settings of(Environment environment, Duration requestTimeout) {
+	static Settings of(Environment environment, String prefix, Duration requestTimeout) {
 		ConsulProperties consul = Binder.get(environment)
 			.bind(ConsulProperties.PREFIX, ConsulProperties.class)
 			.orElseGet(ConsulProperties::new);
 		try {
 			return new Settings(URI.create(ConsulAutoConfiguration.createConsulClientBaseUrl(consul)),
-					ConsulToken.of(environment), ssl(consul.getTls()), requestTimeout);
+					ConsulToken.of(environment), ssl(consul.getTls()), prefix, requestTimeout);
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidPropertyException(ConsulProperties.PREFIX,

@@ -2,7 +2,7 @@ package dev.sm.autoconfigure;
 
 import java.util.Map;
 
-import dev.sm.fixture.consul.TestConsul;
+import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
@@ -37,26 +37,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 public class ConsulCoordinationTests {
 
-	private static TestConsul consul;
-
-	@BeforeAll
-	static void start() {
-		consul = TestConsul.start();
-	}
-
-	@AfterAll
-	static void stop() {
-		consul.close();
-	}
-
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
 		.withPropertyValues("sm.coordination.type=consul", "spring.cloud.consul.host=127.0.0.1",
-				"spring.cloud.consul.port=" + consul.port(), "sm.shards.count=4");
+				"sm.shards.count=4");
 
 	@Test
-	void ownsShards() {
-		this.runner.withUserConfiguration(OwnershipTests.Handlers.class).run((context) -> {
+	@Tag("full")
+	void ownsShardsWithTheDocumentedPolicy() {
+		ConsulServerFixture consul = ConsulServerFixture.shared();
+		this.runner.withPropertyValues("spring.cloud.consul.port=" + consul.port(), "spring.cloud.consul.token=" + consul.storeToken()).withUserConfiguration(OwnershipTests.Handlers.class).run((context) -> {
 			assertThat(context).hasSingleBean(ConsulCoordinationStore.class);
 			Awaitility.await().untilAsserted(() -> assertThat(context.getBean(ShardManager.class).held()).hasSize(4));
 		});
@@ -94,39 +84,40 @@ public class ConsulCoordinationTests {
 	@Test
 	@Tag("full")
 	void discoveryWithoutCoordinationIsLeftAlone() {
-		try (ConfigurableApplicationContext context = run("--spring.cloud.consul.host=127.0.0.1",
-				"--spring.cloud.consul.port=" + consul.port(), "--spring.application.name=beside")) {
+		try (ConfigurableApplicationContext context = run("--spring.application.name=orders")) {
 			assertThat(context.getBean(LocalCoordinationStore.class)).isNotNull();
 			DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
 			Awaitility.await()
-				.untilAsserted(() -> assertThat(discovery.getInstances("beside")).singleElement()
+				.untilAsserted(() -> assertThat(discovery.getInstances("orders")).singleElement()
 					.satisfies((instance) -> assertThat(instance.getMetadata()).doesNotContainKey("participant")));
 		}
 	}
 
 	@Test
+	@Tag("full")
 	void registersTheApplicationWithWhatSmKnowsOfIt() {
 		try (ConfigurableApplicationContext context = run("--sm.coordination.type=consul",
-				"--spring.cloud.consul.host=127.0.0.1", "--spring.cloud.consul.port=" + consul.port(),
-				"--spring.application.name=registered", "--sm.participant.id=p1", "--sm.participant.zone=z1",
+				"--spring.application.name=orders", "--sm.participant.id=p1", "--sm.participant.zone=z1",
 				"--sm.participant.weight=1.5", "--spring.cloud.consul.discovery.metadata.weight=70",
 				"--spring.cloud.consul.discovery.health-check-interval=200ms",
 				"--spring.cloud.consul.discovery.prefer-ip-address=true",
 				"--spring.cloud.consul.discovery.ip-address=127.0.0.1")) {
 			DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
-			Awaitility.await().untilAsserted(() -> assertThat(discovery.getInstances("registered")).hasSize(1));
-			Map<String, String> metadata = discovery.getInstances("registered").get(0).getMetadata();
+			Awaitility.await().untilAsserted(() -> assertThat(discovery.getInstances("orders")).hasSize(1));
+			Map<String, String> metadata = discovery.getInstances("orders").get(0).getMetadata();
 			assertThat(metadata).containsEntry("participant", "p1")
 				.containsEntry("zone", "z1")
 				.containsEntry("weight", "70")
 				.hasEntrySatisfying("address", (address) -> assertThat(address)
-					.endsWith(":" + discovery.getInstances("registered").get(0).getPort()));
+					.endsWith(":" + discovery.getInstances("orders").get(0).getPort()));
 		}
 	}
 
 	private static ConfigurableApplicationContext run(String... arguments) {
+		ConsulServerFixture consul = ConsulServerFixture.shared();
+		String token = consul.token(ConsulServerFixture.documented("consul-policy.hcl") + ConsulServerFixture.documented("consul-discovery-policy.hcl"));
 		SpringApplication application = new SpringApplication(Everything.class);
-		application.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off"));
+		application.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off", "spring.cloud.consul.host", "127.0.0.1", "spring.cloud.consul.port", consul.port(), "spring.cloud.consul.token", token));
 		return application.run(arguments);
 	}
 

@@ -28,7 +28,7 @@ import javax.net.ssl.TrustManager;
 
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.fixture.TestAuthority;
-import dev.sm.fixture.consul.TestConsul;
+import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
@@ -100,8 +100,7 @@ class TlsMatrixTests {
 			.build()
 			.start();
 		open.add(etcd::shutdownNow);
-		TestConsul consul = TestConsul.start();
-		open.add(consul::close);
+		ConsulServerFixture consul = ConsulServerFixture.shared();
 		servers = Map.of("redis", URI.create(redis.url()).getPort(), "etcd", etcd.getPort(), "consul", consul.port(),
 				"forward", consul.port());
 	}
@@ -209,8 +208,8 @@ class TlsMatrixTests {
 
 	private static String consul(int port, SSLContext ssl) throws Exception {
 		try (ConsulCoordinationStore store = new ConsulCoordinationStore(new ConsulCoordinationStore.Settings(
-				URI.create("https://127.0.0.1:" + port), "token", ssl, Duration.ofSeconds(5)))) {
-			return outcome(() -> store.get("/k").toCompletableFuture().get(20, TimeUnit.SECONDS));
+				URI.create("https://127.0.0.1:" + port), ConsulServerFixture.shared().storeToken(), ssl, "/sm", Duration.ofSeconds(5)))) {
+			return outcome(() -> store.get("/sm/k").toCompletableFuture().get(20, TimeUnit.SECONDS));
 		}
 	}
 

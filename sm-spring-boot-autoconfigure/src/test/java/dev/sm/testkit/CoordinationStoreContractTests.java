@@ -27,7 +27,8 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 
 	@Test
 	void watchTellsWhatCameAfterItsRevision() {
-		long before = put("/k", "old");
+		put("/k", "old");
+		long before = listedRevision();
 		try (StoreMirror mirror = new StoreMirror(this.store, this.root).startAfter(before)) {
 			long revision = put("/k", "new");
 			eventually().until(() -> !mirror.events().isEmpty());
@@ -38,7 +39,8 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 
 	@Test
 	void watchTellsOfDeletes() {
-		long before = put("/k", "v");
+		put("/k", "v");
+		long before = listedRevision();
 		try (StoreMirror mirror = new StoreMirror(this.store, this.root).startAfter(before)) {
 			delete("/k");
 			eventually().until(() -> !mirror.events().isEmpty());
@@ -50,7 +52,8 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 
 	@Test
 	void watchCoversWholeSegmentsOnly() {
-		long before = put("/other", "v");
+		put("/other", "v");
+		long before = listedRevision();
 		try (StoreMirror mirror = new StoreMirror(this.store, key("/a/s1")).startAfter(before)) {
 			put("/a/s10", "other");
 			put("/a/s1-b", "other");
@@ -65,7 +68,8 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 	@Test
 	void watchTellsOfAnEndedSession() {
 		Session session = openSession();
-		long before = put("/k", "v", session.id());
+		put("/k", "v", session.id());
+		long before = listedRevision();
 		try (StoreMirror mirror = new StoreMirror(this.store, this.root).startAfter(before)) {
 			eventually().until(() -> !mirror.events().isEmpty());
 			assertThat(mirror.events()).extracting(WatchEvent::key).containsExactly(key("/k"));
@@ -75,7 +79,8 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 
 	@Test
 	void watchTellsTheSessionOfAKey() {
-		long before = put("/other", "v");
+		put("/other", "v");
+		long before = listedRevision();
 		Session session = openLongSession();
 		try (StoreMirror mirror = new StoreMirror(this.store, this.root).startAfter(before)) {
 			put("/k", "v", session.id());
@@ -120,6 +125,11 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 		}
 	}
 
+	/** A watch starts from the revision of a snapshot. */
+	private long listedRevision() {
+		return answer(this.store.list(this.root)).revision();
+	}
+
 	private void writeAtRandom(Random random) {
 		for (int i = 0; i < 40; i++) {
 			String key = key("/" + random.nextInt(8));
@@ -147,7 +157,8 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 
 	@Test
 	void closedWatchTellsNothingMore() {
-		long before = put("/k", "v");
+		put("/k", "v");
+		long before = listedRevision();
 		StoreMirror closed = new StoreMirror(this.store, this.root).startAfter(before);
 		closed.close();
 		try (StoreMirror open = new StoreMirror(this.store, this.root).startAfter(before)) {
@@ -160,7 +171,8 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 
 	@Test
 	void watchesOfAClosedStoreTellNothingMore() {
-		long before = put("/k", "v");
+		put("/k", "v");
+		long before = listedRevision();
 		CoordinationStore other = another();
 		StoreMirror early = new StoreMirror(other, this.root).startAfter(before);
 		other.close();
@@ -175,7 +187,8 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 
 	@Test
 	void listenerThatThrowsIsToldOfLaterChanges() {
-		long before = put("/k", "v");
+		put("/k", "v");
+		long before = listedRevision();
 		List<List<WatchEvent>> calls = new CopyOnWriteArrayList<>();
 		try (var watch = this.store.watch(this.root, before, new RecordingListener(calls) {
 			@Override

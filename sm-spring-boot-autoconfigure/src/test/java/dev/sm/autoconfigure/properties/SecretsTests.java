@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.fixture.RedisServerFixture;
-import dev.sm.fixture.consul.TestConsul;
+import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
@@ -198,16 +198,16 @@ class SecretsTests {
 	@Test
 	@Tag("full")
 	void noSecretIsShownByAConsulThatAcceptsOrRefuses(CapturedOutput output) {
-		try (TestConsul consul = TestConsul.start()) {
-			for (String token : new String[] { MARK, MARK + "-wrong" }) {
-				consul.faults().requireToken(MARK);
-				look(output, "sm.coordination.type=consul", "spring.cloud.consul.enabled=true",
-						"spring.cloud.consul.host=127.0.0.1", "spring.cloud.consul.port=" + consul.port(),
-						"spring.cloud.consul.token=" + token, "spring.cloud.consul.discovery.register=false",
-						"spring.cloud.consul.config.enabled=false", POOL + "allow-private-nodes=true",
-						POOL + "nodes.n1.url=memory:");
-			}
+		ConsulServerFixture consul = ConsulServerFixture.shared();
+		String accepted = consul.storeToken();
+		for (String token : new String[] { accepted, MARK }) {
+			look(output, "sm.coordination.type=consul", "spring.cloud.consul.enabled=true",
+					"spring.cloud.consul.host=127.0.0.1", "spring.cloud.consul.port=" + consul.port(),
+					"spring.cloud.consul.token=" + token, "spring.cloud.consul.discovery.register=false",
+					"spring.cloud.consul.config.enabled=false", POOL + "allow-private-nodes=true",
+					POOL + "nodes.n1.url=memory:");
 		}
+		assertThat(output).doesNotContain(accepted);
 	}
 
 	@Test
@@ -222,7 +222,7 @@ class SecretsTests {
 							List.of(url)),
 					new EtcdCoordinationStore.Settings(List.of(URI.create("http://h:1")), "u", MARK, null,
 							Duration.ofSeconds(1)),
-					new ConsulCoordinationStore.Settings(URI.create("http://h:1"), MARK, null, Duration.ofSeconds(1)))
+					new ConsulCoordinationStore.Settings(URI.create("http://h:1"), MARK, null, "/sm", Duration.ofSeconds(1)))
 			.map(Object::toString)).allSatisfy((text) -> assertThat(text).doesNotContain(MARK));
 	}
 

@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import dev.sm.autoconfigure.ConsulCoordinationTests;
-import dev.sm.fixture.consul.TestConsul;
+import dev.sm.fixture.ConsulServerFixture;
+import dev.sm.fixture.TcpProxyFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,58 +43,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("full")
 class ConsulDiscoveryTests {
 
-	private final HttpClient http = HttpClient.newHttpClient();
+	private final ConsulServerFixture consul = ConsulServerFixture.shared();
 
-	private TestConsul consul;
-
-	@BeforeEach
-	void start() throws Exception {
-		this.consul = TestConsul.start();
-		register("i1", 1001);
-		register("i2", 1002);
-	}
+	private final TcpProxyFixture agent = TcpProxyFixture.start(this.consul.port());
 
 	@AfterEach
 	void stop() {
-		this.consul.close();
-	}
-
-	/** Of five times the median is bounded, since others use the machine as well. */
-	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void aDeadInstanceIsOffTheContinuumWithinASecond(boolean queryPassing) throws Exception {
-		List<Duration> times = new ArrayList<>();
-		try (ConfigurableApplicationContext context = run(queryPassing)) {
-			awaitPorts(context, 1001, 1002);
-			for (int round = 0; round < 5; round++) {
-				put("/v1/agent/check/fail/service:i1", "");
-				long known = System.nanoTime();
-				awaitPorts(context, 1002);
-				times.add(Duration.ofNanos(System.nanoTime() - known));
-				put("/v1/agent/check/pass/service:i1", "");
-				awaitPorts(context, 1001, 1002);
-			}
-		}
-		Collections.sort(times);
-		assertThat(times.get(2)).as("%s", times).isLessThan(Duration.ofSeconds(1));
+		this.agent.close();
+		this.consul.put("/agent/maintenance?enable=false", "");
+		this.consul.get("/agent/services")
+			.propertyNames()
+			.forEach((id) -> this.consul.put("/agent/service/deregister/" + id, ""));
 	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void instancesComeAndGoThroughAnInterruption(boolean queryPassing) throws Exception {
+	void instancesComeAndGoThroughAnInterruption(boolean queryPassing) {
+		register("i1", 1001);
+		register("i2", 1002);
 		try (ConfigurableApplicationContext context = run(queryPassing)) {
 			awaitPorts(context, 1001, 1002);
-			put("/v1/agent/service/deregister/i2", "");
+			this.consul.put("/agent/service/deregister/i2", "");
 			awaitPorts(context, 1001);
-			this.consul.stop();
+			this.agent.cut();
 			assertThat(ports(context)).containsExactly(1001);
-			this.consul.restart();
 			register("i3", 1003);
 			awaitPorts(context, 1001, 1003);
 			// all dead: those that were well last are kept for a time
-			put("/v1/agent/check/fail/service:i1", "");
+			this.consul.put("/agent/check/fail/service:i1", "");
 			awaitPorts(context, 1003);
-			put("/v1/agent/check/fail/service:i3", "");
+			this.consul.put("/agent/check/fail/service:i3", "");
 			register("i4", 1004);
 			awaitPorts(context, 1004);
 		}
@@ -123,25 +102,16 @@ class ConsulDiscoveryTests {
 			.untilAsserted(() -> assertThat(ports(context)).containsExactly(expected));
 	}
 
-	private void register(String id, int port) throws Exception {
-		put("/v1/agent/service/register", "{\"ID\":\"" + id
-				+ "\",\"Name\":\"items\",\"Address\":\"127.0.0.1\",\"Port\":" + port + ",\"Check\":{\"TTL\":\"1h\"}}");
-		put("/v1/agent/check/pass/service:" + id, "");
-	}
-
-	private void put(String path, String body) throws Exception {
-		URI uri = URI.create("http://127.0.0.1:" + this.consul.port() + path);
-		HttpResponse<String> response = this.http.send(
-				HttpRequest.newBuilder(uri).PUT(HttpRequest.BodyPublishers.ofString(body)).build(),
-				HttpResponse.BodyHandlers.ofString());
-		assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+	private void register(String id, int port) {
+		this.consul.put("/agent/service/register", Map.of("ID", id, "Name", "items", "Address", "127.0.0.1", "Port",
+				port, "Check", Map.of("TTL", "1h", "Status", "passing")));
 	}
 
 	private ConfigurableApplicationContext run(boolean queryPassing) {
 		SpringApplication application = new SpringApplication(ConsulCoordinationTests.Everything.class);
 		application.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off",
-				"spring.application.name", "watching", "sm.shards.count", 0, "spring.cloud.consul.host", "127.0.0.1",
-				"spring.cloud.consul.port", this.consul.port(), "spring.cloud.consul.discovery.query-passing",
+				"spring.application.name", "orders", "sm.shards.count", 0, "spring.cloud.consul.host", "127.0.0.1",
+				"spring.cloud.consul.port", this.agent.port(), "spring.cloud.consul.token", this.consul.discoveryToken(), "spring.cloud.consul.discovery.query-passing",
 				queryPassing, "spring.cloud.loadbalancer.cache.ttl", "1h", "sm.routing.services.items.key", "path"));
 		return application.run();
 	}

@@ -2,116 +2,51 @@ package dev.sm.internal.coordination.consul;
 
 import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 import javax.net.ssl.SSLContext;
 
-import dev.sm.coordination.CommitResult;
-import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.Entry;
-import dev.sm.coordination.Keys;
-import dev.sm.coordination.Operation;
-import dev.sm.coordination.Session;
-import dev.sm.coordination.SessionLostException;
-import dev.sm.coordination.Snapshot;
-import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
+import dev.sm.internal.coordination.polling.PollingCoordinationStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordination store on Consul 1.8 or newer, accessed through one agent. Revisions are
- * Consul's {@code ModifyIndex}, and all reads are consistent.
- * <p>
- * A Consul session has a TTL of at least 10 seconds and expires up to twice that after
- * its last renewal. So each session is also bound to a TTL check of the agent, which ends
- * it a second after the requested TTL. Consul's own TTL covers the loss of the agent. If
- * the token may not register the service of the check, only Consul's own TTL applies.
- * <p>
- * A watch from a revision that was not just listed reads the prefix first, on the calling
- * thread. Thread-safe.
+ * Coordination store on the keys of Consul. It uses no session of Consul, which would end
+ * with its node, whatever its TTL. Thread-safe.
  */
-public final class ConsulCoordinationStore implements CoordinationStore {
+public final class ConsulCoordinationStore extends PollingCoordinationStore {
 
-	private final Settings settings;
-
-	private final ConsulConnection connection;
-
-	private final ConsulBases bases = new ConsulBases();
+	private final ConsulBackend backend;
 
 	/** Opens the store, without waiting for a connection. */
 	public ConsulCoordinationStore(Settings settings) {
-		this.settings = settings;
-		this.connection = new ConsulConnection(settings);
+		this(settings, new ConsulBackend(settings));
 	}
 
-	@Override
-	public CompletionStage<Session> openSession(Duration ttl) {
-		Session.checkTtl(ttl);
-		return this.connection.submit((calls) -> new ConsulSessions(this.connection).open(calls, ttl));
-	}
-
-	@Override
-	@SuppressWarnings("NullAway") // does not follow @Nullable type arguments
-	public CompletionStage<@Nullable Entry> get(String key) {
-		Keys.check(key);
-		return this.connection.submit((calls) -> new ConsulReads(calls).get(key));
-	}
-
-	@Override
-	public CompletionStage<Snapshot> list(String prefix) {
-		Keys.check(prefix);
-		return this.connection.submit((calls) -> {
-			Snapshot snapshot = new ConsulReads(calls).list(prefix);
-			this.bases.remember(prefix, snapshot);
-			return snapshot;
-		});
-	}
-
-	@Override
-	public CompletionStage<CommitResult> commit(Transaction transaction) {
-		for (Operation operation : transaction.operations()) {
-			if (operation instanceof Operation.Put put && put.sessionId() != null
-					&& !ConsulSessions.isId(put.sessionId())) {
-				return CompletableFuture.failedStage(new SessionLostException(put.sessionId()));
-			}
-		}
-		return this.connection
-			.submit((calls) -> new ConsulCommit(calls, transaction, this.connection::nextFlag).apply());
+	private ConsulCoordinationStore(Settings settings, ConsulBackend backend) {
+		super("Consul at " + settings.agent(), backend, settings.requestTimeout(), null);
+		this.backend = backend;
 	}
 
 	@Override
 	public Watch watch(String prefix, long afterRevision, WatchListener listener) {
-		ConsulView view = new ConsulView(Keys.check(prefix), afterRevision, this.bases.take(prefix, afterRevision));
-		ConsulWatch watch = new ConsulWatch(this.connection, view, listener);
-		watch.start();
-		return watch;
-	}
-
-	@Override
-	public void close() {
-		this.connection.close();
-	}
-
-	@Override
-	public String toString() {
-		return "Consul at " + this.settings.agent();
+		// changes are known only for what was listed; a revision that never was is a gap
+		return super.watch(prefix, this.backend.hasListed(prefix) ? afterRevision : Long.MAX_VALUE, listener);
 	}
 
 	/**
 	 * Connection settings for Consul.
 	 *
-	 * @param agent the URL of the agent, {@code http} or {@code https} with host, port
-	 * and an optional path. It must be one agent, not a load balancer, because the agent
-	 * has the checks.
+	 * @param agent the URL of an agent, {@code http} or {@code https} with host, port and
+	 * an optional path
 	 * @param token the token, or {@code null} for none
 	 * @param sslContext the keys and trust for {@code https}, or {@code null} for those
 	 * of the JVM
+	 * @param prefix the prefix of all keys, below which the store also keeps its own
 	 * @param requestTimeout the timeout of one request, including the connection; should
 	 * be shorter than the interval of session renewals
 	 */
-	public record Settings(URI agent, @Nullable String token, @Nullable SSLContext sslContext,
+	public record Settings(URI agent, @Nullable String token, @Nullable SSLContext sslContext, String prefix,
 			Duration requestTimeout) {
 
 		public Settings {
@@ -124,16 +59,11 @@ public final class ConsulCoordinationStore implements CoordinationStore {
 				throw new IllegalArgumentException("URL '" + agent
 						+ "' of the Consul agent must have the scheme http or https, a host and a port");
 			}
-			if (requestTimeout.compareTo(Duration.ofMillis(100)) < 0
-					|| requestTimeout.compareTo(Duration.ofMinutes(1)) > 0) {
-				throw new IllegalArgumentException(
-						"'requestTimeout' of Consul must be between 100 ms and 1 minute (was " + requestTimeout + ")");
-			}
 		}
 
 		@Override
 		public String toString() {
-			return "Settings[agent=" + this.agent + ", requestTimeout=" + this.requestTimeout + "]";
+			return "Settings[agent=" + this.agent + ", prefix=" + this.prefix + "]";
 		}
 
 	}

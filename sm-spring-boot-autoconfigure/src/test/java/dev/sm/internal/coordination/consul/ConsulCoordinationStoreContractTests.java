@@ -1,33 +1,45 @@
 package dev.sm.internal.coordination.consul;
 
-import java.net.URI;
 import java.time.Duration;
 
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.fixture.consul.TestConsul;
+import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.testkit.CoordinationStoreContractTests;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class ConsulCoordinationStoreContractTests extends CoordinationStoreContractTests {
 
-	private static TestConsul server;
+	private static ConsulServerFixture server;
+
+	private static String token;
 
 	@BeforeAll
 	static void startServer() {
-		server = TestConsul.start();
-		server.faults().maxBody(2 * 1024 * 1024);
+		// Java 17 cannot close an HTTP client, so the connections of all tests add up
+		server = ConsulServerFixture.start("limits { txn_max_req_len = 2097152, http_max_conns_per_client = 2000 }");
+		token = server.token(ConsulServerFixture.documented("consul-policy.hcl").replace("sm/", "contract/"));
+	}
+
+	@AfterEach
+	void deleteKeys() {
+		server.delete("/kv/contract/?recurse");
 	}
 
 	@AfterAll
 	static void stopServer() {
-		server.close();
+		if (server != null) {
+			server.close();
+		}
 	}
 
 	@Override
 	protected CoordinationStore open() {
-		return new ConsulCoordinationStore(new ConsulCoordinationStore.Settings(
-				URI.create("http://127.0.0.1:" + server.port()), null, null, Duration.ofSeconds(5)));
+		return new ConsulCoordinationStore(
+				new ConsulCoordinationStore.Settings(server.url(), token, null, "/contract", Duration.ofSeconds(5)));
 	}
 
 }

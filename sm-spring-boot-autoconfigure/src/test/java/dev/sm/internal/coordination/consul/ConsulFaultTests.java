@@ -1,28 +1,31 @@
 package dev.sm.internal.coordination.consul;
 
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 
-import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.SessionLostException;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Transaction;
-import dev.sm.coordination.Watch;
-import dev.sm.coordination.WatchEvent;
-import dev.sm.coordination.WatchListener;
-import dev.sm.fixture.consul.ConsulData;
-import dev.sm.fixture.consul.TestConsul;
+import dev.sm.fixture.ConsulServerFixture;
+import dev.sm.fixture.TcpProxyFixture;
+import dev.sm.proxy.PlantedProxy;
 import dev.sm.testkit.StoreMirror;
+import org.assertj.core.api.AbstractThrowableAssert;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -31,350 +34,203 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/**
- * What the store does while Consul is away, slow or unwilling, and after.
- */
-@Timeout(60)
+/** The store on a Consul with default limits, and what happens to a Consul. */
 @Tag("full")
+@Timeout(60)
 class ConsulFaultTests {
 
-	private static final Duration TIMEOUT = Duration.ofSeconds(1);
+	private final ConsulServerFixture server = ConsulServerFixture.shared();
 
-	private final TestConsul server = TestConsul.start();
+	private final String token = this.server.storeToken();
 
-	private final List<ConsulCoordinationStore> opened = new ArrayList<>();
+	private final String root = "/sm/" + UUID.randomUUID();
 
-	private final ConsulCoordinationStore store = open(null);
+	private final String folder = this.root + "/orders";
 
-	private ConsulCoordinationStore open(String token) {
-		return open(token, TIMEOUT);
-	}
+	private final String key = this.folder + "/k";
 
-	private ConsulCoordinationStore open(String token, Duration timeout) {
-		ConsulCoordinationStore next = new ConsulCoordinationStore(new ConsulCoordinationStore.Settings(
-				URI.create("http://127.0.0.1:" + this.server.port()), token, null, timeout));
-		this.opened.add(next);
-		return next;
-	}
+	private final List<CoordinationStore> stores = new ArrayList<>();
+
+	private final CoordinationStore store = open(this.server.url(), this.token, Duration.ofSeconds(5));
 
 	@AfterEach
-	void closeAll() {
-		this.opened.forEach(ConsulCoordinationStore::close);
-		this.server.close();
+	void close() {
+		this.stores.forEach(CoordinationStore::close);
+		this.server.delete("/kv" + this.root + "?recurse");
 	}
 
 	@Test
-	void callsFailInTimeAndSayWhereWhileTheAgentIsAbsent() {
-		this.server.stop();
-		long start = System.nanoTime();
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> put("/k", "v"))
-			.withMessageContaining("127.0.0.1:" + this.server.port())
-			.withMessageContaining("'commit'")
-			.withMessageContaining("Connection refused");
-		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(TIMEOUT.multipliedBy(4));
+	void sessionIsNothingThatConsulEndsWithANode() {
+		Session session = join(this.store.openSession(Duration.ofMinutes(1)));
+		commit(Transaction.builder().put(this.key, "v", session.id()));
+		assertThat(this.server.get("/session/list")).isEmpty();
 	}
 
 	@Test
-	void writeThatFoundNoAgentIsNotAppliedWhenItComesBack() {
-		put("/k", "v");
-		this.server.stop();
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> put("/ghost", "v"));
-		this.server.restart();
-		put("/k", "w");
-		assertThat(get("/ghost")).isNull();
+	void refusalIsQuotedAndNeverLooksLikeAnEmptyStore() {
+		commit(Transaction.builder().put(this.key, "v"));
+		String unknown = UUID.randomUUID().toString();
+		String denied = ConsulServerFixture.documented("consul-policy.hcl") + "key_prefix \""
+				+ this.folder.substring(1) + "\" { policy = \"deny\" }";
+		Map.of(unknown, "ACL not found", this.server.token(""), "Permission denied", this.server.token(denied),
+				"Permission denied", this.server.token("key_prefix \"sm/\" { policy = \"read\" }"), "Permission denied")
+			.forEach((token, reason) -> {
+				CoordinationStore refused = open(this.server.url(), token, Duration.ofSeconds(5));
+				for (CompletionStage<?> request : List.of(refused.get(this.key), refused.list(this.folder),
+						refused.commit(Transaction.builder().delete(this.key).build()))) {
+					assertThatFailure(request).isInstanceOf(StoreAccessException.class)
+						.hasMessageContainingAll(reason, "spring.cloud.consul.token")
+						.hasMessageNotContaining(token);
+				}
+			});
+		assertThatFailure(open(this.server.url().resolve("/wrong"), this.token, Duration.ofSeconds(5)).get(this.key))
+			.isInstanceOf(StoreAccessException.class)
+			.hasMessageContaining("'.path'");
 	}
 
 	@Test
-	void agentThatIsRestartedWithinTheTimeoutIsNotNoticed() {
-		put("/k", "v");
-		this.server.stop();
-		CompletionStage<Entry> pending = this.store.get("/k");
-		this.server.restart();
-		assertThat(resultOf(pending).value()).isEqualTo("v");
+	void largeTransactionIsCompressedOrNamesTheLimit() {
+		String text = "shard\t17\n".repeat(Keys.MAX_VALUE_BYTES / 9);
+		commit(Transaction.builder().put(this.key, text).put(this.key + 2, text).put(this.key + 3, text));
+		assertThat(join(this.store.list(this.folder)).entries()).extracting(Entry::value)
+			.containsExactly(text, text, text);
+		byte[] noise = new byte[Keys.MAX_VALUE_BYTES / 4 * 3];
+		new Random(1).nextBytes(noise);
+		String value = Base64.getEncoder().encodeToString(noise);
+		commit(Transaction.builder().put(this.key, value));
+		assertThatFailure(this.store
+			.commit(Transaction.builder().put(this.key, value).put(this.key + 2, value).put(this.key + 3, value).build()))
+			.hasMessageContainingAll("413", "txn_max_req_len = 2097152");
 	}
 
 	@Test
-	void slowAgentIsATimeoutAndNoLostSession() {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
-		this.server.faults().delay("/v1/session/renew", 1, TIMEOUT.multipliedBy(2));
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(session.renew()))
-			.isNotInstanceOf(SessionLostException.class)
-			.withMessageContaining("'renew' within PT1S");
-		resultOf(session.renew());
-	}
-
-	@Test
-	void errorsThatPassAreNotNoticedByWhatCanBeRepeated() {
-		put("/k", "v");
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
-		this.server.faults().answer("/v1/kv", 2, 500, "No cluster leader");
-		this.server.faults().answer("/v1/session/renew", 1, 429, "Your IP is issuing too many concurrent connections");
-		assertThat(get("/k").value()).isEqualTo("v");
-		resultOf(session.renew());
-	}
-
-	@Test
-	void commitThatFailedIsNotSentAgain() {
-		this.server.faults().answer("/v1/txn", 1, 500, "rpc error: leadership lost while committing log");
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> put("/k", "v"))
-			.withMessageContaining("'commit'")
-			.withMessageContaining("leadership lost");
-		this.server.faults().dropAnswer("/v1/txn", 1);
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> put("/k", "w"));
-		assertThat(this.server.requests("/v1/txn")).isEqualTo(2);
-		assertThat(get("/k").value()).isEqualTo("w");
-	}
-
-	@Test
-	void wrongTokenIsReportedAndNotPrinted() {
-		this.server.faults().requireToken("right");
-		ConsulCoordinationStore stranger = open("s3cret");
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(stranger.get("/k")))
-			.withMessageContaining("denied 'get'")
-			.withMessageContaining("403")
-			.withMessageNotContaining("s3cret");
-		assertThatExceptionOfType(CoordinationException.class)
-			.isThrownBy(() -> resultOf(stranger.openSession(Duration.ofSeconds(1))));
-		assertThat(resultOf(open("right").get("/k"))).isNull();
-	}
-
-	@Test
-	void garbageIsReportedAsSuch() {
-		this.server.faults().answer("GET /v1/kv", 1, 200, "<html>a proxy</html>");
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> get("/k"))
-			.withMessageContaining("unreadable response")
-			.withMessageContaining("<html>");
-	}
-
-	@Test
-	void watchSurvivesWhateverIsAnswered() {
-		put("/k", "v");
-		Set<String> seen = ConcurrentHashMap.newKeySet();
-		long revision = resultOf(this.store.list("/k")).revision();
-		try (Watch watch = this.store.watch("/k", revision, new WatchListener() {
-			@Override
-			public void onEvents(List<WatchEvent> events, long upTo) {
-				events.forEach((event) -> seen.add(event.key()));
-			}
-
-			@Override
-			public void onGap(String reason) {
-				seen.add(reason);
-			}
-		})) {
-			assertThat(watch).isNotNull();
-			for (String garbage : List.of("[null]", "[{}]", "{", "[{\"Key\":null,\"ModifyIndex\":-1}]", "7", "")) {
-				this.server.faults().answer("GET /v1/kv", 2, 200, garbage);
-			}
-			put("/k/x", "w");
-			// an answer without the keys that were there is a gap
-			eventually()
-				.until(() -> seen.contains("/k/x") || seen.stream().anyMatch((text) -> text.contains("went back")));
+	void sessionEndsWithMoreKeysThanATransactionTakesInMoreFoldersThanAReadTakes() {
+		Session session = join(this.store.openSession(Duration.ofMinutes(1)));
+		for (int folder = 0; folder < 35; folder++) {
+			String prefix = this.folder + folder;
+			commit(Transaction.builder().put(prefix + "/a", "", session.id()).put(prefix + "/b", "", session.id()));
+			assertThat(join(this.store.list(prefix)).entries()).hasSize(2);
 		}
+		join(session.close());
+		assertThat(join(this.store.list(this.root)).entries()).isEmpty();
 	}
 
 	@Test
-	void transactionThatIsTooLargeNamesTheLimit() {
-		this.server.faults().maxBody(1000);
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> put("/k", "x".repeat(2000)))
-			.withMessageContaining("limits.txn_max_req_len");
-	}
-
-	@Test
-	void sessionWithoutTheRightToACheckLivesAsLongAsConsulSays() {
-		this.server.faults().answer("service/register", 1, 403, "Permission denied");
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(2)));
-		assertThat(session.ttl()).isEqualTo(Duration.ofSeconds(10));
-		resultOf(session.renew());
-		resultOf(session.close());
-	}
-
-	@Test
-	void sessionEndsWithItsCheckAndLeavesNothing() {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(1)));
-		put("/k", "v", session.id());
-		long start = System.nanoTime();
-		eventually().until(() -> get("/k") == null);
-		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(9));
-		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> resultOf(session.renew()));
-		eventually().until(() -> this.server.requests("service/deregister") > 0);
-	}
-
-	@Test
-	void sessionWhoseCheckIsGoneIsLostAtOnce() {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
-		put("/k", "v", session.id());
-		this.server.faults().answer("/v1/agent/check/pass", 1, 404, "Unknown check ID \"x\"");
-		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> resultOf(session.renew()));
-		assertThat(get("/k")).isNull();
-	}
-
-	@Test
-	void olderAgentSaysOtherwiseThatACheckIsGone() {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(10)));
-		this.server.faults().answer("/v1/agent/check/pass", 1, 500, "CheckID \"x\" does not have associated TTL");
-		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> resultOf(session.renew()));
-	}
-
-	@Test
-	void sessionAndWatchOutliveARestart() {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(5)));
-		put("/k", "v", session.id());
-		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
-			this.server.stop();
-			this.server.restart();
-			eventually().ignoreException(CoordinationException.class).until(() -> resultOf(session.renew()) == null);
-			put("/k/x", "w");
-			eventually().until(() -> mirror.entries().equals(list("/k")));
-			assertThat(mirror.entries()).extracting(Entry::value).containsExactly("v", "w");
-			assertThat(mirror.gaps()).isZero();
+	void watchFollowsWhatSomebodyElseChangesAndRestores() {
+		commit(Transaction.builder().put(this.key, "old").put(this.key + 2, "old"));
+		byte[] snapshot = this.server.send("GET", "/snapshot", new byte[0]);
+		try (StoreMirror mirror = new StoreMirror(this.store, this.folder).start()) {
+			this.server.delete("/kv" + this.key + 2);
+			awaitValues(mirror, "old");
+			this.server.send("PUT", "/kv" + this.key, "edited".getBytes(StandardCharsets.UTF_8));
+			awaitValues(mirror, "edited");
+			this.server.send("PUT", "/snapshot", snapshot);
+			commit(Transaction.builder().put(this.key + 3, "new"));
+			awaitValues(mirror, "old", "old", "new");
+			assertThat(mirror.gaps()).isPositive();
+			this.server.delete("/kv" + this.root + "?recurse");
+			awaitValues(mirror);
 			assertThat(mirror.faults()).isEmpty();
 		}
 	}
 
 	@Test
-	void watchThatIsAnsweredWithErrorsGoesOn() {
-		put("/k", "v");
-		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
-			this.server.faults().answer("GET /v1/kv/k", 3, 500, "No cluster leader");
-			this.server.stop();
-			this.server.restart();
-			eventually().ignoreException(CoordinationException.class).until(() -> put("/k", "w") > 0);
-			eventually().until(() -> mirror.entries().equals(list("/k")));
-			assertThat(mirror.gaps()).isZero();
-		}
-	}
-
-	@Test
-	void watchIsNotWokenByTheEndOfWhatConsulRemembers() {
-		put("/k/a", "v");
-		delete("/k/a");
-		put("/k/b", "v");
-		delete("/k/b");
-		put("/k/c", "v");
-		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
-			this.server.reapTombstones();
-			put("/other", "v");
-			put("/k/d", "v");
-			eventually().until(() -> mirror.entries().equals(list("/k")));
-			assertThat(mirror.gaps()).isZero();
-			assertThat(mirror.faults()).isEmpty();
-		}
-	}
-
-	@Test
-	void wipedStoreEndsSessionsAndIsAGapForWatches() {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(30)));
-		put("/k", "v", session.id());
-		put("/k/x", "v");
-		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
-			this.server.stop();
-			this.server.wipe();
-			this.server.restart();
-			eventually().untilAsserted(() -> assertThatExceptionOfType(SessionLostException.class)
-				.isThrownBy(() -> resultOf(session.renew())));
-			eventually().until(() -> mirror.gaps() > 0);
-			put("/k/new", "v");
-			eventually().until(() -> mirror.entries().equals(list("/k")));
-			assertThat(mirror.entries()).extracting(Entry::key).containsExactly("/k/new");
-		}
-	}
-
-	@Test
-	void restoredStoreIsAGapForWatches() {
-		put("/k/old", "v");
-		ConsulData backup = this.server.backup();
-		put("/k/new", "v");
-		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
-			this.server.restore(backup);
-			eventually().until(() -> mirror.gaps() > 0);
-			eventually().until(() -> mirror.entries().equals(list("/k")));
-			assertThat(mirror.entries()).extracting(Entry::key).containsExactly("/k/old");
-		}
-	}
-
-	@Test
-	void largestTransactionOfBoundKeysIsRefusedAndSaysWhy() {
-		// it reads every key before it writes
-		ConsulCoordinationStore withLongTimeout = open(null, Duration.ofSeconds(30));
-		Session session = resultOf(withLongTimeout.openSession(Duration.ofSeconds(30)));
-		Transaction.Builder bind = Transaction.builder();
-		Transaction.Builder free = Transaction.builder();
-		for (int i = 0; i < Transaction.MAX_SIZE; i++) {
-			bind.put("/many/" + i, "v", session.id());
-			free.put("/many/" + i, "w");
-		}
-		assertThat(resultOf(withLongTimeout.commit(bind.build())).applied()).isTrue();
-		assertThatExceptionOfType(CoordinationException.class)
-			.isThrownBy(() -> resultOf(withLongTimeout.commit(free.build())))
-			.withMessageContaining("needs 180 operations");
-		assertThat(list("/many")).extracting(Entry::sessionId).containsOnly(session.id());
-	}
-
-	@Test
-	void closeReturnsAtOnceAndFailsWhatIsUnderWay() {
-		this.server.faults().delay("GET /v1/kv", 1, Duration.ofSeconds(5));
-		CompletionStage<Entry> pending = this.store.get("/k");
-		eventually().until(() -> this.server.requests("/v1/kv") > 0);
+	void keysOfADeletedSessionStayForItsTimeToLive() {
 		long start = System.nanoTime();
-		this.store.close();
-		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(pending))
-			.withMessageContaining("closed");
-		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(3));
+		join(this.store.openSession(Duration.ofSeconds(1)));
+		Session session = join(this.store.openSession(Duration.ofSeconds(1)));
+		commit(Transaction.builder().put(this.key, "v", session.id()));
+		try (StoreMirror mirror = new StoreMirror(this.store, this.folder).start()) {
+			this.server.delete("/kv" + this.root + "/.store/sessions/" + session.id());
+			assertThatFailure(session.renew()).isInstanceOf(SessionLostException.class);
+			awaitValues(mirror);
+			assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(session.ttl());
+		}
 	}
 
 	@Test
-	void closedStoreLeavesNoThreadOfItsOwn() {
-		put("/k", "v");
-		new StoreMirror(this.store, "/k").start();
-		this.store.close();
-		eventually().until(() -> Thread.getAllStackTraces()
-			.keySet()
-			.stream()
-			.noneMatch((thread) -> thread.getName().startsWith("sm-consul")));
+	void renewalsAndCommitsDoNotConflict() {
+		Session session = join(this.store.openSession(Duration.ofMinutes(1)));
+		List<CompletionStage<?>> requests = new ArrayList<>();
+		for (int i = 0; i < 25; i++) {
+			requests.add(session.renew());
+			requests.add(this.store.commit(Transaction.builder().put(this.key + i, "v", session.id()).build()));
+		}
+		requests.forEach(ConsulFaultTests::join);
+		assertThat(join(this.store.list(this.folder)).entries()).hasSize(25);
 	}
 
-	private ConditionFactory eventually() {
-		return Awaitility.await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(20));
-	}
-
-	private long put(String key, String value) {
-		return put(key, value, null);
-	}
-
-	private long put(String key, String value, String sessionId) {
-		CommitResult result = resultOf(this.store.commit(Transaction.builder().put(key, value, sessionId).build()));
-		assertThat(result.applied()).isTrue();
-		return result.revision();
-	}
-
-	private void delete(String key) {
-		resultOf(this.store.commit(Transaction.builder().delete(key).build()));
-	}
-
-	private Entry get(String key) {
-		return resultOf(this.store.get(key));
-	}
-
-	private List<Entry> list(String prefix) {
-		return resultOf(this.store.list(prefix)).entries();
-	}
-
-	private static <T> T resultOf(CompletionStage<T> stage) {
+	@Test
+	void frozenAgentCostsNoThreadsAndIsUsedAgain() {
+		CoordinationStore hasty = open(this.server.url(), this.token, Duration.ofMillis(300));
+		long before = threads();
+		this.server.freeze();
 		try {
-			return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+			List<CompletionStage<Entry>> requests = IntStream.range(0, 300).mapToObj((i) -> hasty.get(this.key)).toList();
+			assertThat(threads() - before).isLessThan(20);
+			requests.forEach((request) -> assertThatFailure(request).isInstanceOf(CoordinationException.class));
 		}
-		catch (ExecutionException ex) {
-			if (ex.getCause() instanceof RuntimeException cause) {
-				throw cause;
-			}
-			throw new AssertionError(ex);
+		finally {
+			this.server.thaw();
 		}
-		catch (InterruptedException | TimeoutException ex) {
-			throw new AssertionError("no answer", ex);
+		eventually().ignoreExceptions().until(() -> join(hasty.get(this.key)) == null);
+	}
+
+	@Test
+	void commitWithUnknownOutcomeIsNotSentAgain() {
+		try (TcpProxyFixture proxy = TcpProxyFixture.start(this.server.port())) {
+			CoordinationStore far = open(URI.create("http://127.0.0.1:" + proxy.port()), this.token,
+					Duration.ofSeconds(30));
+			proxy.delay(Duration.ofMillis(200));
+			CompletableFuture<?> commit = far.commit(Transaction.builder().ifAbsent(this.key).put(this.key, "v").build())
+				.toCompletableFuture();
+			eventually().until(() -> join(this.store.get(this.key)) != null);
+			proxy.cut();
+			// a second request would report that the first was not applied
+			assertThat(commit.handle((result, failure) -> String.valueOf(result)).join())
+				.doesNotContain("applied=false");
 		}
+	}
+
+	@Test
+	void proxyOfTheJvmIsNotAsked() {
+		try (PlantedProxy proxy = PlantedProxy.plant()) {
+			join(open(this.server.url(), this.token, Duration.ofSeconds(5)).get(this.key));
+			assertThat(proxy.asked()).isEmpty();
+		}
+	}
+
+	private static long threads() {
+		return Thread.getAllStackTraces().keySet().stream().filter((each) -> each.getName().startsWith("sm-")).count();
+	}
+
+	private CoordinationStore open(URI agent, String token, Duration timeout) {
+		CoordinationStore opened = new ConsulCoordinationStore(
+				new ConsulCoordinationStore.Settings(agent, token, null, this.root, timeout));
+		this.stores.add(opened);
+		return opened;
+	}
+
+	private void commit(Transaction.Builder transaction) {
+		assertThat(join(this.store.commit(transaction.build())).applied()).isTrue();
+	}
+
+	private static void awaitValues(StoreMirror mirror, String... values) {
+		eventually().untilAsserted(() -> assertThat(mirror.entries()).extracting(Entry::value).containsExactly(values));
+	}
+
+	private static AbstractThrowableAssert<?, ?> assertThatFailure(CompletionStage<?> request) {
+		return assertThatThrownBy(() -> join(request)).cause();
+	}
+
+	private static <T> T join(CompletionStage<T> stage) {
+		return stage.toCompletableFuture().join();
+	}
+
+	private static ConditionFactory eventually() {
+		return Awaitility.await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(20));
 	}
 
 }

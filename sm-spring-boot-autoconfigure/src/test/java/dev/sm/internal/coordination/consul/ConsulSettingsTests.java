@@ -28,21 +28,13 @@ class ConsulSettingsTests {
 	}
 
 	@Test
-	void requestTimeoutIsBounded() {
-		assertThatIllegalArgumentException()
-			.isThrownBy(() -> new ConsulCoordinationStore.Settings(URI.create("http://localhost:8500"), null, null,
-					Duration.ofMillis(99)))
-			.withMessageContaining("'requestTimeout'");
-	}
-
-	@Test
 	void tokenIsNotPrinted() {
 		assertThat(settings("http://localhost:8500/consul", "s3cret").toString()).contains("8500/consul")
 			.doesNotContain("s3cret");
 	}
 
 	private static ConsulCoordinationStore.Settings settings(String agent, String token) {
-		return new ConsulCoordinationStore.Settings(URI.create(agent), token, null, Duration.ofSeconds(1));
+		return new ConsulCoordinationStore.Settings(URI.create(agent), token, null, "/sm", Duration.ofSeconds(1));
 	}
 
 }

@@ -5,14 +5,16 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 
 import dev.sm.autoconfigure.ConsulCoordinationTests;
-import dev.sm.fixture.consul.TestConsul;
+import dev.sm.fixture.ConsulServerFixture;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,67 +27,45 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * What an access layer tells Consul of its gateways.
  */
+@Tag("full")
 @Timeout(90)
 class GatewayRegistrationTests {
 
-	private final HttpClient http = HttpClient.newHttpClient();
-
-	private TestConsul consul;
-
-	@BeforeEach
-	void start() {
-		this.consul = TestConsul.start();
-	}
+	private final ConsulServerFixture consul = ConsulServerFixture.shared();
 
 	@AfterEach
-	void stop() {
-		this.consul.close();
+	void deregister() {
+		agent("services").forEach((id) -> this.consul.put("/agent/service/deregister/" + id, ""));
 	}
 
 	@Test
-	void gatewaysAreRegisteredWithTheirChecksAndThoseOfEarlierAreRemoved() throws Exception {
-		register("old_9091", "pushgateway", 9091, "\"sm-pushgateway\":\"pushgateway\"");
-		register("foreign_9091", "pushgateway", 9091, "\"owner\":\"somebody\"");
+	void gatewaysAreRegisteredWithTheirChecksAndThoseOfEarlierAreRemoved() {
+		register("old_9091", Map.of("sm-pushgateway", "pushgateway"));
+		register("foreign_9091", Map.of("owner", "somebody"));
 		try (ConfigurableApplicationContext context = run("--sm.pushgateway.enabled=true",
 				"--sm.pushgateway.gateways=127.0.0.1:1,127.0.0.1:2")) {
 			assertThat(context.isRunning()).isTrue();
 			eventually().untilAsserted(
-					() -> assertThat(agent("services").keySet()).contains("foreign_9091", "127.0.0.1_1", "127.0.0.1_2")
+					() -> assertThat(agent("services")).contains("foreign_9091", "127.0.0.1_1", "127.0.0.1_2")
 						.doesNotContain("old_9091"));
-			assertThat(agent("checks").keySet()).contains("service:127.0.0.1_1", "service:127.0.0.1_2");
+			assertThat(agent("checks")).contains("service:127.0.0.1_1", "service:127.0.0.1_2");
 		}
 	}
 
-	private void register(String id, String service, int port, String meta) throws Exception {
-		put("/v1/agent/service/register",
-				"{\"ID\":\"" + id + "\",\"Name\":\"" + service + "\",\"Address\":\"127.0.0.1\",\"Port\":" + port
-						+ ",\"Meta\":{" + meta + "},\"Check\":{\"TTL\":\"1h\"}}");
-		put("/v1/agent/check/pass/service:" + id, "");
+	private void register(String id, Map<String, String> meta) {
+		this.consul.put("/agent/service/register",
+				Map.of("ID", id, "Name", "pushgateway", "Address", "127.0.0.1", "Port", 9091, "Meta", meta));
 	}
 
-	private void put(String path, String body) throws Exception {
-		HttpResponse<String> response = this.http.send(
-				HttpRequest.newBuilder(uri(path)).PUT(HttpRequest.BodyPublishers.ofString(body)).build(),
-				HttpResponse.BodyHandlers.ofString());
-		assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-	}
-
-	private Map<String, Object> agent(String what) throws Exception {
-		return JsonParserFactory.getJsonParser()
-			.parseMap(this.http
-				.send(HttpRequest.newBuilder(uri("/v1/agent/" + what)).build(), HttpResponse.BodyHandlers.ofString())
-				.body());
-	}
-
-	private URI uri(String path) {
-		return URI.create("http://127.0.0.1:" + this.consul.port() + path);
+	private Collection<String> agent(String what) {
+		return this.consul.get("/agent/" + what).propertyNames();
 	}
 
 	private ConfigurableApplicationContext run(String... arguments) {
 		SpringApplication application = new SpringApplication(ConsulCoordinationTests.Everything.class);
 		application.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off",
-				"spring.application.name", "watching", "sm.shards.count", 0, "spring.cloud.consul.host", "127.0.0.1",
-				"spring.cloud.consul.port", this.consul.port()));
+				"spring.application.name", "orders", "sm.shards.count", 0, "spring.cloud.consul.host", "127.0.0.1",
+				"spring.cloud.consul.port", this.consul.port(), "spring.cloud.consul.token", this.consul.discoveryToken()));
 		return application.run(arguments);
 	}
 

@@ -1,0 +1,71 @@
+package dev.sm.internal.coordination.consul;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
+
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Key as Consul has it. Its flags say how to read the value, and are otherwise random,
+ * because Consul ignores a write that changes nothing.
+ *
+ * @param key the key, with the leading slash that Consul does not have
+ * @param value the value in Base64
+ * @param index the index of its last change
+ */
+record ConsulItem(String key, String value, long flags, long index) {
+
+	/** The first line of the value is the id of a session. */
+	private static final long BOUND = 1;
+
+	private static final long COMPRESSED = 2;
+
+	/** Creates an item to be written. */
+	static ConsulItem of(String key, String value, @Nullable String session, boolean compress) {
+		byte[] bytes = ((session != null) ? session + "\n" + value : value).getBytes(StandardCharsets.UTF_8);
+		// tools that edit a value read the flags as a double, which has 53 bits
+		long flags = (ThreadLocalRandom.current().nextLong(1L << 50) << 2) | ((session != null) ? BOUND : 0)
+				| (compress ? COMPRESSED : 0);
+		byte[] stored = compress ? read(key, new DeflaterInputStream(new ByteArrayInputStream(bytes))) : bytes;
+		return new ConsulItem(key, Base64.getEncoder().encodeToString(stored), flags, 0);
+	}
+
+	static ConsulItem of(JsonNode json) {
+		return new ConsulItem("/" + json.required("Key").asString(), json.path("Value").asString(""),
+				json.path("Flags").asLong(0), json.required("ModifyIndex").asLong());
+	}
+
+	boolean isBound() {
+		return (this.flags & BOUND) != 0;
+	}
+
+	Entry entry() {
+		byte[] bytes = Base64.getDecoder().decode(this.value);
+		if ((this.flags & COMPRESSED) != 0) {
+			bytes = read(this.key, new InflaterInputStream(new ByteArrayInputStream(bytes)));
+		}
+		String text = new String(bytes, StandardCharsets.UTF_8);
+		int end = isBound() ? text.indexOf('\n') : -1;
+		return new Entry(this.key, text.substring(end + 1), this.index, (end >= 0) ? text.substring(0, end) : null);
+	}
+
+	private static byte[] read(String key, InputStream stream) {
+		try (stream) {
+			return stream.readNBytes(2 * Keys.MAX_VALUE_BYTES);
+		}
+		catch (IOException ex) {
+			throw new CoordinationException("The value of '" + key + "' in Consul is damaged. Delete the key", ex);
+		}
+	}
+
+}

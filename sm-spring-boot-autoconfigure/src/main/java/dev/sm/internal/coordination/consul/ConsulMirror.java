@@ -1,0 +1,210 @@
+package dev.sm.internal.coordination.consul;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.WatchEvent;
+import dev.sm.internal.coordination.Change;
+import dev.sm.internal.coordination.consul.ConsulAgent.Kind;
+import dev.sm.internal.coordination.consul.ConsulAgent.Result;
+import dev.sm.internal.coordination.polling.PollingBackend.Changes;
+import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copy of the folders that this instance has listed. Consul returns keys and never
+ * changes, so the changes are the differences between two reads.
+ * <p>
+ * Every commit writes one key, the head. Its index is the revision of the store, and the
+ * folders are read again when it has changed. Thread-safe.
+ */
+final class ConsulMirror {
+
+	/** How long it may take to notice what somebody else than sm has changed. */
+	private static final Duration MAX_AGE = Duration.ofSeconds(2);
+
+	/** One read takes two operations for each folder, and one for the head. */
+	private static final int MAX_FOLDERS = (ConsulAgent.MAX_OPERATIONS - 1) / 2;
+
+	private static final int MAX_DELETIONS = 10_000;
+
+	private final ConsulAgent agent;
+
+	private final String root;
+
+	private final String headKey;
+
+	/** Held during a read, so that the copy never goes back to an earlier one. */
+	private final ReentrantLock lock = new ReentrantLock();
+
+	/** The revisions at which keys were found to be gone. */
+	private final Map<String, Long> deletions = new HashMap<>();
+
+	private volatile Set<String> folders = Set.of();
+
+	private volatile Map<String, ConsulItem> items = Map.of();
+
+	private @Nullable ConsulItem head;
+
+	private long revision;
+
+	private long oldest;
+
+	private long readAt;
+
+	ConsulMirror(ConsulAgent agent, String root, String headKey) {
+		this.agent = agent;
+		this.root = root;
+		this.headKey = headKey;
+	}
+
+	/** Returns the folder of a key: that of its service, for example. */
+	String folder(String key) {
+		int end = key.indexOf('/', this.root.length() + 1);
+		return (end > 0) ? key.substring(0, end) : key;
+	}
+
+	boolean covers(String key) {
+		return this.folders.stream().anyMatch((folder) -> Keys.covers(folder, key));
+	}
+
+	/** Returns the sessions to which keys were bound at the last read. */
+	List<String> boundSessions() {
+		return this.items.values()
+			.stream()
+			.filter(ConsulItem::isBound)
+			.map((item) -> item.entry().sessionId())
+			.filter((id) -> id != null)
+			.distinct()
+			.toList();
+	}
+
+	Snapshot list(String prefix, Deadline deadline) {
+		return locked(deadline, () -> {
+			Set<String> wanted = new HashSet<>(this.folders);
+			if (!covers(prefix)) {
+				wanted.add(folder(prefix));
+			}
+			refresh((wanted.size() <= MAX_FOLDERS) ? wanted : Set.of(this.root), deadline);
+			List<Entry> entries = this.items.values()
+				.stream()
+				.filter((item) -> Keys.covers(prefix, item.key()))
+				.map(ConsulItem::entry)
+				.toList();
+			return new Snapshot(this.revision, entries);
+		});
+	}
+
+	Changes changesAfter(long after, Deadline deadline) {
+		return locked(deadline, () -> {
+			refresh(this.folders, deadline);
+			List<WatchEvent> events = new ArrayList<>();
+			this.items.values()
+				.stream()
+				.filter((item) -> item.index() > after)
+				.forEach((item) -> events.add(new WatchEvent(item.key(), item.index(), item.entry())));
+			this.deletions.forEach((key, at) -> {
+				if (at > after) {
+					events.add(new WatchEvent(key, at, null));
+				}
+			});
+			Map<Long, List<WatchEvent>> changes = new TreeMap<>();
+			events.forEach((event) -> changes.computeIfAbsent(event.revision(), (at) -> new ArrayList<>()).add(event));
+			return new Changes(this.revision, this.oldest,
+					changes.entrySet().stream().map((each) -> new Change(each.getKey(), each.getValue())).toList());
+		});
+	}
+
+	private <T> T locked(Deadline deadline, Supplier<T> action) {
+		try {
+			if (!this.lock.tryLock(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
+				throw new CoordinationException(this.agent + " has not responded to an earlier read");
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new CoordinationException("interrupted while waiting for " + this.agent, ex);
+		}
+		try {
+			return action.get();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private void refresh(Set<String> wanted, Deadline deadline) {
+		if (this.head != null && wanted.equals(this.folders) && System.nanoTime() - this.readAt < MAX_AGE.toNanos()
+				&& this.head.equals(read(Set.of(), deadline).items().get(this.headKey))) {
+			return;
+		}
+		while (!take(wanted, read(wanted, deadline))) {
+			this.agent.send(Kind.REPEATABLE, List.of(ConsulOperation.set(this.headKey, "")), deadline);
+		}
+	}
+
+	private Result read(Set<String> wanted, Deadline deadline) {
+		List<ConsulOperation> operations = new ArrayList<>(List.of(ConsulOperation.get(this.headKey)));
+		for (String folder : wanted) {
+			operations.add(ConsulOperation.checkAccess(folder));
+			operations.add(ConsulOperation.getTree(folder));
+		}
+		return this.agent.send(Kind.REPEATABLE, operations, deadline);
+	}
+
+	/**
+	 * Replaces the copy.
+	 * @return {@code false} if the head must be written first, because it is missing or
+	 * somebody else than sm has made a change, which needs a revision
+	 */
+	private boolean take(Set<String> wanted, Result read) {
+		if (!read.applied()) {
+			return false;
+		}
+		ConsulItem head = read.item(this.headKey);
+		Map<String, ConsulItem> next = new TreeMap<>(read.items());
+		// Consul's user interface creates folders as keys that end with a slash
+		next.keySet()
+			.removeIf((key) -> key.endsWith("/") || folder(key).equals(folder(this.headKey))
+					|| wanted.stream().noneMatch((folder) -> Keys.covers(folder, key)));
+		List<String> gone = this.items.keySet().stream().filter((key) -> !next.containsKey(key)).toList();
+		if ((head.equals(this.head) && !gone.isEmpty())
+				|| next.values().stream().anyMatch((item) -> item.index() > head.index())) {
+			return false;
+		}
+		gone.forEach((key) -> this.deletions.put(key, head.index()));
+		this.deletions.keySet().removeIf(next::containsKey);
+		if (this.head == null || wasRestored(head, next) || this.deletions.size() > MAX_DELETIONS) {
+			this.oldest = head.index();
+			this.deletions.clear();
+		}
+		this.head = head;
+		this.revision = head.index();
+		this.items = next;
+		this.folders = wanted;
+		this.readAt = System.nanoTime();
+		return true;
+	}
+
+	/** Whether a key has changed without a new index, as it does in a restore. */
+	private boolean wasRestored(ConsulItem head, Map<String, ConsulItem> next) {
+		return (head.index() <= this.revision && !head.equals(this.head)) || next.values()
+			.stream()
+			.anyMatch((item) -> item.index() <= this.revision && !item.equals(this.items.get(item.key()))
+					&& covers(item.key()));
+	}
+
+}
