@@ -22,8 +22,8 @@ class ConsulCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
 	ConsulCoordinationStore coordinationStore(SmProperties properties, Environment environment) {
-		return new ConsulCoordinationStore(
-				ConsulSettings.of(environment, properties.coordination().prefix(), RequestTimeout.of(properties.coordination().sessionTtl())));
+		return new ConsulCoordinationStore(ConsulSettings.of(environment, properties.coordination().prefix(),
+				RequestTimeout.of(properties.coordination().sessionTtl())));
 	}
 
 	@Bean

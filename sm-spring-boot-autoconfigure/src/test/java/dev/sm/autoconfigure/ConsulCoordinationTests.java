@@ -9,8 +9,6 @@ import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.MissingClientException;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,17 +37,21 @@ public class ConsulCoordinationTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
-		.withPropertyValues("sm.coordination.type=consul", "spring.cloud.consul.host=127.0.0.1",
-				"sm.shards.count=4");
+		.withPropertyValues("sm.coordination.type=consul", "spring.cloud.consul.host=127.0.0.1", "sm.shards.count=4");
 
 	@Test
 	@Tag("full")
 	void ownsShardsWithTheDocumentedPolicy() {
 		ConsulServerFixture consul = ConsulServerFixture.shared();
-		this.runner.withPropertyValues("spring.cloud.consul.port=" + consul.port(), "spring.cloud.consul.token=" + consul.storeToken()).withUserConfiguration(OwnershipTests.Handlers.class).run((context) -> {
-			assertThat(context).hasSingleBean(ConsulCoordinationStore.class);
-			Awaitility.await().untilAsserted(() -> assertThat(context.getBean(ShardManager.class).held()).hasSize(4));
-		});
+		this.runner
+			.withPropertyValues("spring.cloud.consul.port=" + consul.port(),
+					"spring.cloud.consul.token=" + consul.storeToken())
+			.withUserConfiguration(OwnershipTests.Handlers.class)
+			.run((context) -> {
+				assertThat(context).hasSingleBean(ConsulCoordinationStore.class);
+				Awaitility.await()
+					.untilAsserted(() -> assertThat(context.getBean(ShardManager.class).held()).hasSize(4));
+			});
 	}
 
 	@Test
@@ -115,9 +117,12 @@ public class ConsulCoordinationTests {
 
 	private static ConfigurableApplicationContext run(String... arguments) {
 		ConsulServerFixture consul = ConsulServerFixture.shared();
-		String token = consul.token(ConsulServerFixture.documented("consul-policy.hcl") + ConsulServerFixture.documented("consul-discovery-policy.hcl"));
+		String token = consul.token(ConsulServerFixture.documented("consul-policy.hcl")
+				+ ConsulServerFixture.documented("consul-discovery-policy.hcl"));
 		SpringApplication application = new SpringApplication(Everything.class);
-		application.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off", "spring.cloud.consul.host", "127.0.0.1", "spring.cloud.consul.port", consul.port(), "spring.cloud.consul.token", token));
+		application
+			.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off", "spring.cloud.consul.host",
+					"127.0.0.1", "spring.cloud.consul.port", consul.port(), "spring.cloud.consul.token", token));
 		return application.run(arguments);
 	}
 

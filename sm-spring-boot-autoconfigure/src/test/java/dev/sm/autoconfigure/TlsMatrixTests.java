@@ -26,9 +26,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.TrustManager;
 
+import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.fixture.TestAuthority;
-import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
@@ -207,8 +207,9 @@ class TlsMatrixTests {
 	}
 
 	private static String consul(int port, SSLContext ssl) throws Exception {
-		try (ConsulCoordinationStore store = new ConsulCoordinationStore(new ConsulCoordinationStore.Settings(
-				URI.create("https://127.0.0.1:" + port), ConsulServerFixture.shared().storeToken(), ssl, "/sm", Duration.ofSeconds(5)))) {
+		try (ConsulCoordinationStore store = new ConsulCoordinationStore(
+				new ConsulCoordinationStore.Settings(URI.create("https://127.0.0.1:" + port),
+						ConsulServerFixture.shared().storeToken(), ssl, "/sm", Duration.ofSeconds(5)))) {
 			return outcome(() -> store.get("/sm/k").toCompletableFuture().get(20, TimeUnit.SECONDS));
 		}
 	}

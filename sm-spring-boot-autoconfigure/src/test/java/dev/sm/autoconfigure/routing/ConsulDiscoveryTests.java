@@ -1,13 +1,7 @@
 package dev.sm.autoconfigure.routing;
 
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,7 +11,6 @@ import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.fixture.TcpProxyFixture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,8 +104,9 @@ class ConsulDiscoveryTests {
 		SpringApplication application = new SpringApplication(ConsulCoordinationTests.Everything.class);
 		application.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off",
 				"spring.application.name", "orders", "sm.shards.count", 0, "spring.cloud.consul.host", "127.0.0.1",
-				"spring.cloud.consul.port", this.agent.port(), "spring.cloud.consul.token", this.consul.discoveryToken(), "spring.cloud.consul.discovery.query-passing",
-				queryPassing, "spring.cloud.loadbalancer.cache.ttl", "1h", "sm.routing.services.items.key", "path"));
+				"spring.cloud.consul.port", this.agent.port(), "spring.cloud.consul.token",
+				this.consul.discoveryToken(), "spring.cloud.consul.discovery.query-passing", queryPassing,
+				"spring.cloud.loadbalancer.cache.ttl", "1h", "sm.routing.services.items.key", "path"));
 		return application.run();
 	}
 

@@ -98,7 +98,8 @@ final class ConsulAgent {
 			catch (ExecutionException ex) {
 				Throwable cause = Objects.requireNonNullElse(ex.getCause(), ex);
 				notApplied = cause instanceof ConnectException;
-				failure = new CoordinationException(this + " failed: " + (notApplied ? "cannot connect" : cause), cause);
+				failure = new CoordinationException(this + " failed: " + (notApplied ? "cannot connect" : cause),
+						cause);
 			}
 			if ((kind == Kind.ONCE && !notApplied) || !deadline.pause()) {
 				throw failure;

@@ -153,7 +153,9 @@ final class Registrar {
 		}
 	}
 
-	/** How long an abandoned session may last: its TTL, or twice that after a failover. */
+	/**
+	 * How long an abandoned session may last: its TTL, or twice that after a failover.
+	 */
 	private long maxSessionLifetime() {
 		return this.settings.sessionTtl().toNanos() * 5 / 2;
 	}

@@ -72,8 +72,8 @@ class ConsulFaultTests {
 	void refusalIsQuotedAndNeverLooksLikeAnEmptyStore() {
 		commit(Transaction.builder().put(this.key, "v"));
 		String unknown = UUID.randomUUID().toString();
-		String denied = ConsulServerFixture.documented("consul-policy.hcl") + "key_prefix \""
-				+ this.folder.substring(1) + "\" { policy = \"deny\" }";
+		String denied = ConsulServerFixture.documented("consul-policy.hcl") + "key_prefix \"" + this.folder.substring(1)
+				+ "\" { policy = \"deny\" }";
 		Map.of(unknown, "ACL not found", this.server.token(""), "Permission denied", this.server.token(denied),
 				"Permission denied", this.server.token("key_prefix \"sm/\" { policy = \"read\" }"), "Permission denied")
 			.forEach((token, reason) -> {
@@ -100,8 +100,8 @@ class ConsulFaultTests {
 		new Random(1).nextBytes(noise);
 		String value = Base64.getEncoder().encodeToString(noise);
 		commit(Transaction.builder().put(this.key, value));
-		assertThatFailure(this.store
-			.commit(Transaction.builder().put(this.key, value).put(this.key + 2, value).put(this.key + 3, value).build()))
+		assertThatFailure(this.store.commit(
+				Transaction.builder().put(this.key, value).put(this.key + 2, value).put(this.key + 3, value).build()))
 			.hasMessageContainingAll("413", "txn_max_req_len = 2097152");
 	}
 
@@ -168,7 +168,9 @@ class ConsulFaultTests {
 		long before = threads();
 		this.server.freeze();
 		try {
-			List<CompletionStage<Entry>> requests = IntStream.range(0, 300).mapToObj((i) -> hasty.get(this.key)).toList();
+			List<CompletionStage<Entry>> requests = IntStream.range(0, 300)
+				.mapToObj((i) -> hasty.get(this.key))
+				.toList();
 			assertThat(threads() - before).isLessThan(20);
 			requests.forEach((request) -> assertThatFailure(request).isInstanceOf(CoordinationException.class));
 		}
@@ -184,7 +186,8 @@ class ConsulFaultTests {
 			CoordinationStore far = open(URI.create("http://127.0.0.1:" + proxy.port()), this.token,
 					Duration.ofSeconds(30));
 			proxy.delay(Duration.ofMillis(200));
-			CompletableFuture<?> commit = far.commit(Transaction.builder().ifAbsent(this.key).put(this.key, "v").build())
+			CompletableFuture<?> commit = far
+				.commit(Transaction.builder().ifAbsent(this.key).put(this.key, "v").build())
 				.toCompletableFuture();
 			eventually().until(() -> join(this.store.get(this.key)) != null);
 			proxy.cut();

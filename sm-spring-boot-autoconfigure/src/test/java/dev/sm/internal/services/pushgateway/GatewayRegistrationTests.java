@@ -1,9 +1,5 @@
 package dev.sm.internal.services.pushgateway;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -13,13 +9,11 @@ import dev.sm.fixture.ConsulServerFixture;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.json.JsonParserFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,9 +57,10 @@ class GatewayRegistrationTests {
 
 	private ConfigurableApplicationContext run(String... arguments) {
 		SpringApplication application = new SpringApplication(ConsulCoordinationTests.Everything.class);
-		application.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off",
-				"spring.application.name", "orders", "sm.shards.count", 0, "spring.cloud.consul.host", "127.0.0.1",
-				"spring.cloud.consul.port", this.consul.port(), "spring.cloud.consul.token", this.consul.discoveryToken()));
+		application
+			.setDefaultProperties(Map.of("server.port", 0, "spring.main.banner-mode", "off", "spring.application.name",
+					"orders", "sm.shards.count", 0, "spring.cloud.consul.host", "127.0.0.1", "spring.cloud.consul.port",
+					this.consul.port(), "spring.cloud.consul.token", this.consul.discoveryToken()));
 		return application.run(arguments);
 	}
 

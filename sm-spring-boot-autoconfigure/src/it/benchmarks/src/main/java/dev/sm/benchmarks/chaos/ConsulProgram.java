@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How one agent of Consul is started: a real one if there is a {@code consul} on the
- * path, else the test server. Either keeps everything in memory: killed, it comes back
- * empty.
+ * How one agent of Consul is started, from the path. It keeps everything in memory.
  */
 public final class ConsulProgram {
 
@@ -20,15 +18,7 @@ public final class ConsulProgram {
 		.filter(Files::isExecutable)
 		.findFirst();
 
-	private static final Path TEST_CLASSES = Path.of("sm-spring-boot-autoconfigure/target/test-classes")
-		.toAbsolutePath();
-
 	private ConsulProgram() {
-	}
-
-	/** Whether it is a real agent. */
-	public static boolean real() {
-		return BINARY.isPresent();
 	}
 
 	/**
@@ -41,11 +31,8 @@ public final class ConsulProgram {
 			.map((binary) -> List.of(binary.toString(), "agent", "-dev", "-node", "agent", "-bind", host, "-client",
 					host, "-http-port", "" + port, "-server-port", "" + Ports.free(), "-serf-lan-port",
 					"" + Ports.free(), "-serf-wan-port", "-1", "-dns-port", "-1", "-grpc-port", "-1", "-hcl",
-					"limits { txn_max_req_len = 2097152 }"))
-			.orElseGet(() -> List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
-					"-XX:+UseSerialGC", "-cp",
-					System.getProperty("java.class.path") + File.pathSeparator + TEST_CLASSES,
-					"dev.sm.fixture.consul.TestConsul", "" + port));
+					"disable_update_check = true"))
+			.orElseThrow(() -> new IllegalStateException("There is no consul on the path"));
 	}
 
 }
