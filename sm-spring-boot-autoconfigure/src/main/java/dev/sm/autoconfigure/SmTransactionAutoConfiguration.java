@@ -1,11 +1,17 @@
 package dev.sm.autoconfigure;
 
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
 import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
 import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
+import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -21,6 +27,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Auto-configuration of fenced transactions, if there is a database with a transaction
@@ -55,10 +62,20 @@ public final class SmTransactionAutoConfiguration {
 	/** Writes each new epoch to the table before the shard is added. */
 	@Bean
 	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beans) {
-		return (event, shard,
-				call) -> (beans.containsSingleton(FENCE)
-						&& beans.getBean(FENCE) instanceof JdbcFencedTransactions fence)
-								? fence.intercept(event, shard, call) : call.proceed();
+		SingletonSupplier<ShardingRuntime> runtime = SingletonSupplier.of(() -> beans.getBean(ShardingRuntime.class));
+		Function<String, Optional<Stream<String>>> existing = (service) -> runtime.obtain()
+			.manager(service)
+			.known()
+			.map((known) -> known.shards().stream().map(ShardInfo::id));
+		return (event, shard, call) -> {
+			if (!(beans.containsSingleton(FENCE) && beans.getBean(FENCE) instanceof JdbcFencedTransactions fence)) {
+				return call.proceed();
+			}
+			if (event == ShardCallInterceptor.Event.ADD) {
+				fence.sweep(shard.service(), existing);
+			}
+			return fence.intercept(event, shard, call);
+		};
 	}
 
 }

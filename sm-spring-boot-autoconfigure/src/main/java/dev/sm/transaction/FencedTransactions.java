@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * can never overwrite data of the next owner.
  * <p>
  * They work with all libraries that support Spring's transactions: JPA, JDBC, MyBatis,
- * jOOQ. Thread-safe.
+ * jOOQ. The check runs on the transaction's own connection, so it follows a routing data
+ * source. It covers that transaction only: work that suspends it ({@code REQUIRES_NEW},
+ * {@code NOT_SUPPORTED}), or writes to another data source or on another thread, needs a
+ * fenced transaction of its own. Thread-safe.
  */
 public interface FencedTransactions {
 
@@ -47,12 +50,14 @@ public interface FencedTransactions {
 
 	/**
 	 * Binds the current transaction to a shard, so that it commits only if the shard is
-	 * still owned. For methods with {@code @Transactional}.
+	 * still owned. For methods with {@code @Transactional}, with any transaction manager
+	 * bean that has a data source. If several managers have a current transaction, it
+	 * binds each of them.
 	 * @param shard the shard that the handler received
 	 * @throws dev.sm.shard.ShardNotHeldException if this participant no longer owns the
 	 * shard
 	 * @throws org.springframework.transaction.IllegalTransactionStateException if there
-	 * is no current transaction of this database
+	 * is no current transaction of such a manager
 	 */
 	void join(Shard shard);
 

@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure;
 
+import java.util.List;
 import java.util.Set;
 
 import javax.sql.DataSource;
@@ -15,6 +16,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -31,6 +33,25 @@ class SmTransactionAutoConfigurationTests {
 			.withUserConfiguration(Application.class)
 			.withPropertyValues("sm.coordination.jdbc.initialize-schema=never", "sm.coordination.type=local")
 			.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(Orders.class));
+	}
+
+	@Test
+	void createsAllTablesAfterTheMigrationWithThePrefix() {
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmTransactionAutoConfiguration.class))
+			.withUserConfiguration(Application.class, OwnershipTests.Handlers.class)
+			.withPropertyValues("sm.coordination.jdbc.table-prefix=locks.APP_", "sm.shards.count=2",
+					"spring.main.cloud-platform=none")
+			.run((context) -> {
+				assertThat(context.getBean(Migration.class).tablesBefore()).isEmpty();
+				assertThat(tables(context.getBean(DataSource.class))).contains("LOCKS.APP_STORE", "LOCKS.APP_KEY",
+						"LOCKS.APP_SESSION", "LOCKS.APP_SHARD_EPOCH");
+			});
+	}
+
+	private static List<String> tables(DataSource dataSource) {
+		return new JdbcTemplate(dataSource).queryForList("select table_schema || '.' || table_name"
+				+ " from information_schema.tables where table_schema <> 'INFORMATION_SCHEMA'", String.class);
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -55,9 +76,11 @@ class SmTransactionAutoConfigurationTests {
 
 		@Bean
 		Migration migration(DataSource dataSource) {
+			List<String> before = tables(dataSource);
+			new JdbcTemplate(dataSource).execute("create schema locks");
 			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/transaction/schema-h2.sql"))
 				.execute(dataSource);
-			return new Migration();
+			return new Migration(before);
 		}
 
 	}
@@ -65,7 +88,7 @@ class SmTransactionAutoConfigurationTests {
 	record Orders(FencedTransactions transactions) {
 	}
 
-	record Migration() {
+	record Migration(List<String> tablesBefore) {
 	}
 
 	/** Tells Boot about the migration, as Flyway's detector does. */

@@ -76,7 +76,8 @@ public final class DatabaseStates implements StateStore {
 		List<Object[]> pieces = this.jdbc.query("select epoch, piece from " + this.table + SHARD + " and epoch <= ?",
 				(row, number) -> new Object[] { service, id, row.getLong(1), row.getInt(2) }, service, id,
 				shard.epoch());
-		this.jdbc.batchUpdate("delete from " + this.table + SHARD + " and epoch = ? and piece = ?", pieces);
+		pieces.forEach(
+				(key) -> this.jdbc.update("delete from " + this.table + SHARD + " and epoch = ? and piece = ?", key));
 		try {
 			int count = 0;
 			byte[] piece = state.readNBytes(StatePieces.SIZE);

@@ -5,7 +5,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -24,6 +26,8 @@ final class EpochTable {
 
 	private static final String ROW = " where service = ? and shard = ?";
 
+	private static final String VALUES = "(?, ?, ?)";
+
 	private final String read;
 
 	private final String insert;
@@ -31,6 +35,8 @@ final class EpochTable {
 	private final String update;
 
 	private final String delete;
+
+	private final String list;
 
 	private final Dialect postgreSql;
 
@@ -44,6 +50,7 @@ final class EpochTable {
 		this.insert = "insert into " + table + " (service, shard, epoch) values (?, ?, ?)";
 		this.update = "update " + table + " set epoch = case when epoch < ? then ? else epoch end" + ROW;
 		this.delete = "delete from " + table + ROW + " and epoch = ?";
+		this.list = "select shard, epoch from " + table + " where service = ?";
 		// the server ends the transaction of an owner that freezes before its commit
 		this.postgreSql = new Dialect(
 				"select epoch, set_config('idle_in_transaction_session_timeout', '5000', true) from " + table + ROW
@@ -91,7 +98,7 @@ final class EpochTable {
 		List<Row> ordered = rows.stream().sorted(Comparator.comparing(Row::service).thenComparing(Row::shard)).toList();
 		Dialect dialect = dialect(connection);
 		if (dialect.upserts()) {
-			execute(connection, dialect.upsert(), ordered, timeout);
+			insert(connection, dialect.upsert(), ordered, timeout);
 			return;
 		}
 		for (Row row : ordered) {
@@ -102,7 +109,7 @@ final class EpochTable {
 				statement.setString(3, row.service());
 				statement.setString(4, row.shard());
 				if (statement.executeUpdate() == 0) {
-					execute(connection, this.insert, List.of(row), timeout);
+					insert(connection, this.insert, List.of(row), timeout);
 				}
 			}
 		}
@@ -124,9 +131,29 @@ final class EpochTable {
 		return epoch == row.epoch();
 	}
 
+	List<Row> list(Connection connection, String service) throws SQLException {
+		try (PreparedStatement statement = connection.prepareStatement(this.list)) {
+			statement.setString(1, service);
+			List<Row> rows = new ArrayList<>();
+			try (ResultSet result = statement.executeQuery()) {
+				while (result.next()) {
+					rows.add(new Row(service, result.getString(1), result.getLong(2)));
+				}
+			}
+			return rows;
+		}
+	}
+
 	/** Deletes rows, unless a later owner has raised them. */
 	void delete(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
-		execute(connection, this.delete, rows, timeout);
+		try (PreparedStatement statement = connection.prepareStatement(this.delete)) {
+			statement.setQueryTimeout(timeout);
+			for (Row row : rows) {
+				bind(statement, 0, row);
+				statement.addBatch();
+			}
+			statement.executeBatch();
+		}
 	}
 
 	private static long query(Connection connection, String sql, Row row, int timeout) throws SQLException {
@@ -142,23 +169,25 @@ final class EpochTable {
 		}
 	}
 
-	private static void execute(Connection connection, String sql, Collection<Row> rows, int timeout)
-			throws SQLException {
-		try (PreparedStatement statement = connection.prepareStatement(sql)) {
+	/**
+	 * Executes one statement for all rows. MariaDB's driver sends a batch of inserts in a
+	 * form that fails with {@code binlog_format=STATEMENT}.
+	 */
+	private static void insert(Connection connection, String sql, List<Row> rows, int timeout) throws SQLException {
+		try (PreparedStatement statement = connection
+			.prepareStatement(sql.replace(VALUES, String.join(", ", Collections.nCopies(rows.size(), VALUES))))) {
 			statement.setQueryTimeout(timeout);
-			for (Row row : rows) {
-				statement.setString(1, row.service());
-				statement.setString(2, row.shard());
-				statement.setLong(3, row.epoch());
-				if (rows.size() == 1) {
-					// some drivers ignore the timeout of a batch
-					statement.executeUpdate();
-					return;
-				}
-				statement.addBatch();
+			for (int i = 0; i < rows.size(); i++) {
+				bind(statement, 3 * i, rows.get(i));
 			}
-			statement.executeBatch();
+			statement.executeUpdate();
 		}
+	}
+
+	private static void bind(PreparedStatement statement, int offset, Row row) throws SQLException {
+		statement.setString(offset + 1, row.service());
+		statement.setString(offset + 2, row.shard());
+		statement.setLong(offset + 3, row.epoch());
 	}
 
 	/** Asks each time, because tenants may have different products. It costs no query. */

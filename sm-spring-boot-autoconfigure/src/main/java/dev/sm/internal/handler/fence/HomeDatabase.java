@@ -4,16 +4,23 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import dev.sm.internal.handler.fence.EpochTable.Row;
+import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +45,11 @@ final class HomeDatabase {
 	/** How long one locked row may delay the others of its batch, in seconds. */
 	private static final int BATCH_TIMEOUT = 1;
 
+	private static final int MIN_SWEEP_ADDS = 100;
+
+	/** A sweep delays one add. */
+	private static final int MAX_SWEPT_ROWS = 10_000;
+
 	private final JdbcTemplate jdbc;
 
 	private final TransactionTemplate transactions;
@@ -49,6 +61,8 @@ final class HomeDatabase {
 	private final Queue<Row> waiting = new ConcurrentLinkedQueue<>();
 
 	private final Set<Row> raised = ConcurrentHashMap.newKeySet();
+
+	private final Map<String, AtomicInteger> addsUntilSweep = new ConcurrentHashMap<>();
 
 	private final Lock batch = new ReentrantLock();
 
@@ -135,14 +149,37 @@ final class HomeDatabase {
 	}
 
 	/**
-	 * Deletes the row of a shard that no longer exists. A row that stays does no harm.
+	 * Deletes the rows of shards that no longer exist, now and then. Only adds make rows,
+	 * so their number decides when. A former owner without a row still cannot commit,
+	 * because it does not hold the shard.
+	 * @param existing the ids of all shards of the service, if this instance knows them
 	 */
-	void delete(Row row) {
+	void sweep(String service, Function<String, Optional<Stream<String>>> existing) {
+		AtomicInteger adds = this.addsUntilSweep.computeIfAbsent(service, (name) -> new AtomicInteger());
+		if (adds.getAndDecrement() != 0) {
+			return;
+		}
+		int next = 0;
 		try {
-			write((connection) -> this.epochs.delete(connection, List.of(row), BATCH_TIMEOUT));
+			Set<String> ids = existing.apply(service)
+				.map((all) -> all.map(PortableName::of).collect(Collectors.toSet()))
+				.orElse(Set.of());
+			if (!ids.isEmpty()) {
+				next = Math.max(MIN_SWEEP_ADDS, ids.size());
+				write((connection) -> this.epochs.delete(connection,
+						this.epochs.list(connection, PortableName.of(service))
+							.stream()
+							.filter((row) -> !ids.contains(row.shard()) && !isRaised(row))
+							.limit(MAX_SWEPT_ROWS)
+							.toList(),
+						BATCH_TIMEOUT));
+			}
 		}
 		catch (DataAccessException | TransactionException ex) {
-			logger.debug("Could not delete the epoch of the removed shard '{}'", row.shard(), ex);
+			logger.debug("Could not delete the epochs of removed shards of service '{}'", service, ex);
+		}
+		finally {
+			adds.set(next);
 		}
 	}
 

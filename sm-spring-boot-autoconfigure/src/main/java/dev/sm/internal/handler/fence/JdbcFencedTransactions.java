@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -273,6 +276,17 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	public void raise(Shard shard) {
 		if (this.home != null) {
 			this.home.raise(Row.of(shard));
+		}
+	}
+
+	/**
+	 * Deletes the rows of removed shards in the home database, if that is due. To be
+	 * called for each shard that is added.
+	 * @param existing the ids of all shards of a service, if this instance knows them
+	 */
+	public void sweep(String service, Function<String, Optional<Stream<String>>> existing) {
+		if (this.home != null) {
+			this.home.sweep(service, existing);
 		}
 	}
 

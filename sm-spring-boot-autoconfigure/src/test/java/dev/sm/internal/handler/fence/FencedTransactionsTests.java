@@ -4,8 +4,15 @@ import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
 
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.schema.Schema;
@@ -17,8 +24,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.SimpleTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -163,12 +179,146 @@ class FencedTransactionsTests {
 			.hasMessageContaining("sm.coordination.jdbc.initialize-schema");
 	}
 
+	@Test
+	void joinsTheTransactionOfEachManagerAndChecksItAtItsOwnCommit() {
+		JdbcDataSource second = new JdbcDataSource();
+		second.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+		JdbcTransactionManager other = new JdbcTransactionManager(second);
+		JdbcTemplate there = new JdbcTemplate(second);
+		there.execute("create table written (epoch bigint)");
+		JdbcFencedTransactions next = fence(other);
+		JdbcFencedTransactions both = new JdbcFencedTransactions(List.of(this.manager, other), this.manager,
+				new Schema("SM_", null), Duration.ofSeconds(5));
+		assertThatExceptionOfType(ShardNotHeldException.class)
+			.isThrownBy(() -> new TransactionTemplate(other).executeWithoutResult((status) -> {
+				both.run(new OwnedShard("7", 5), () -> there.update("insert into written values (5)"));
+				elsewhere(() -> next.raise(new OwnedShard("7", 6)));
+			}));
+		assertThat(there.queryForList("select * from written")).isEmpty();
+	}
+
+	@Test
+	void refusesManagersWithoutADataSource() {
+		assertThatThrownBy(() -> fence(new NoDatabase())).hasMessageContaining("declare a JdbcTransactionManager");
+	}
+
+	@Test
+	void checksATransactionThatIsJoinedJustBeforeItsCommitAndRefusesOneThatHasEnded() {
+		OwnedShard former = new OwnedShard("7", 5);
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> with(new TransactionSynchronization() {
+			@Override
+			public void beforeCommit(boolean readOnly) {
+				FencedTransactionsTests.this.fenced.run(former, () -> write(5));
+				elsewhere(() -> FencedTransactionsTests.this.fenced.raise(new OwnedShard("7", 6)));
+			}
+		}));
+		assertThatExceptionOfType(IllegalTransactionStateException.class)
+			.isThrownBy(() -> with(new TransactionSynchronization() {
+				@Override
+				public void afterCommit() {
+					FencedTransactionsTests.this.fenced.run(new OwnedShard("8", 5), () -> write(5));
+				}
+			}));
+		assertThat(written()).isZero();
+	}
+
+	private void with(TransactionSynchronization synchronization) {
+		new TransactionTemplate(this.manager).executeWithoutResult(
+				(status) -> TransactionSynchronizationManager.registerSynchronization(synchronization));
+	}
+
+	@Test
+	void coversSavepointsAndLeavesSuspendingTransactionsToJoinThemselves() {
+		OwnedShard former = new OwnedShard("7", 5);
+		assertThatExceptionOfType(ShardNotHeldException.class)
+			.isThrownBy(() -> new TransactionTemplate(this.manager).executeWithoutResult((status) -> {
+				inner(TransactionDefinition.PROPAGATION_NESTED, (nested) -> {
+					this.fenced.join(former);
+					nested.setRollbackOnly();
+				});
+				write(1);
+				inner(TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
+						(none) -> assertThatExceptionOfType(IllegalTransactionStateException.class)
+							.isThrownBy(() -> this.fenced.join(former)));
+				inner(TransactionDefinition.PROPAGATION_REQUIRES_NEW, (own) -> this.fenced.run(former, () -> write(2)));
+				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6)));
+				inner(TransactionDefinition.PROPAGATION_REQUIRES_NEW, (own) -> write(3));
+			}));
+		assertThat(this.jdbc.queryForList("select epoch from written", Long.class)).containsExactly(2L, 3L);
+	}
+
+	private void inner(int propagation, Consumer<TransactionStatus> work) {
+		new TransactionTemplate(this.manager, new DefaultTransactionDefinition(propagation)).executeWithoutResult(work);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void fencesEachTenantBehindARoutingDataSourceWithoutADefault(boolean lazy) {
+		AtomicReference<String> tenant = new AtomicReference<>();
+		AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
+			@Override
+			protected Object determineCurrentLookupKey() {
+				return tenant.get();
+			}
+		};
+		routing.setTargetDataSources(Map.of("acme", this.dataSource));
+		routing.afterPropertiesSet();
+		this.jdbc.execute("drop table sm_shard_epoch");
+		DataSource used = lazy ? new LazyConnectionDataSourceProxy(routing) : routing;
+		JdbcFencedTransactions fence = fence(new JdbcTransactionManager(used));
+		Runnable write = () -> new JdbcTemplate(used).update("insert into written values (1)");
+		tenant.set("acme");
+		// the next owner has not used this database
+		OwnedShard first = new OwnedShard("7", 5);
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> fence.run(first, () -> {
+			write.run();
+			first.owned().set(false);
+		}));
+		// the former owner does not know
+		assertThatExceptionOfType(ShardNotHeldException.class)
+			.isThrownBy(() -> fence.run(new OwnedShard("7", 6), () -> {
+				write.run();
+				elsewhere(() -> fence.run(new OwnedShard("7", 7), write));
+			}));
+		assertThat(written()).isEqualTo(1);
+	}
+
+	@Test
+	void deletesTheRowsOfRemovedShardsOnceAllShardsAreKnown() {
+		List.of("Kept", "removed").forEach((id) -> this.fenced.run(new OwnedShard(id, 5), () -> write(5)));
+		this.fenced.sweep("orders", (service) -> Optional.empty());
+		assertThat(this.jdbc.queryForList("select shard from sm_shard_epoch")).hasSize(2);
+		this.fenced.sweep("orders", (service) -> Optional.of(Stream.of("Kept")));
+		assertThat(this.jdbc.queryForObject("select shard from sm_shard_epoch", String.class)).startsWith("Kept~");
+	}
+
+	private static JdbcFencedTransactions fence(PlatformTransactionManager manager) {
+		return new JdbcFencedTransactions(List.of(manager), null, new Schema("SM_", null), Duration.ofSeconds(5));
+	}
+
 	private void write(long epoch) {
 		this.jdbc.update("insert into written values (?)", epoch);
 	}
 
 	private long written() {
 		return this.jdbc.queryForObject("select count(*) from written", Long.class);
+	}
+
+	static final class NoDatabase implements PlatformTransactionManager {
+
+		@Override
+		public TransactionStatus getTransaction(TransactionDefinition definition) {
+			return new SimpleTransactionStatus();
+		}
+
+		@Override
+		public void commit(TransactionStatus status) {
+		}
+
+		@Override
+		public void rollback(TransactionStatus status) {
+		}
+
 	}
 
 	/** What another instance does. */
