@@ -85,6 +85,17 @@ public class ConsulCoordinationTests {
 
 	@Test
 	@Tag("full")
+	void tokenWithoutThePolicyFailsTheStartAtOnce(CapturedOutput output) {
+		ConsulServerFixture consul = ConsulServerFixture.shared();
+		assertThat(FailedStart.of(output, "--sm.coordination.type=consul", "--spring.cloud.consul.host=127.0.0.1",
+				"--spring.cloud.consul.port=" + consul.port(), "--spring.cloud.consul.token=" + consul.discoveryToken(),
+				"--sm.coordination.start-timeout=10m"))
+			.startsWith("APPLICATION FAILED TO START")
+			.contains("Permission denied", ConsulServerFixture.documented("consul-policy.hcl").strip());
+	}
+
+	@Test
+	@Tag("full")
 	void discoveryWithoutCoordinationIsLeftAlone() {
 		try (ConfigurableApplicationContext context = run("--spring.application.name=orders")) {
 			assertThat(context.getBean(LocalCoordinationStore.class)).isNotNull();

@@ -8,18 +8,22 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.coordination.consul.ConsulToken;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.routing.consul.AgentServices;
 import dev.sm.internal.routing.consul.ConsulMetadata;
 import dev.sm.internal.routing.consul.ConsulServiceWatch;
+import dev.sm.internal.routing.consul.RegistrationCheck;
 import dev.sm.internal.routing.loadbalancer.ConsulHealth;
 import dev.sm.internal.routing.loadbalancer.InstanceHealth;
 import dev.sm.internal.services.pushgateway.GatewayRegistration;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.cloud.consul.ConsulAutoConfiguration.ConsulClientSettings;
 import org.springframework.cloud.consul.ConsulClient;
 import org.springframework.cloud.consul.serviceregistry.ConsulRegistration;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
@@ -50,8 +54,8 @@ public final class SmConsulAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(InstanceHealth.class)
-	ConsulHealth smConsulHealth() {
-		return new ConsulHealth();
+	ConsulHealth smConsulHealth(ObjectProvider<ConsulServiceWatch> watch) {
+		return new ConsulHealth(watch.getIfAvailable());
 	}
 
 	/**
@@ -67,19 +71,32 @@ public final class SmConsulAutoConfiguration {
 		if (properties.pushgateway().enabled()) {
 			services.add(properties.pushgateway().service());
 		}
-		return new ConsulServiceWatch(consul, ConsulToken.of(environment), services,
+		return new ConsulServiceWatch(consul, ConsulToken.forDiscovery(environment), services,
 				context.getBeanProvider(LoadBalancerCacheManager.class).getIfAvailable(), context);
 	}
 
 	@Bean
-	@ConditionalOnBean(ConsulClient.class)
+	@ConditionalOnBean({ ConsulClientSettings.class, ConsulMetadata.class })
+	@ConditionalOnMissingBean
+	RegistrationCheck smConsulRegistrationCheck(ConsulClientSettings consul, Environment environment,
+			ObjectProvider<ConsulRegistration> registration) {
+		return new RegistrationCheck(agent(consul, environment), registration);
+	}
+
+	@Bean
+	@ConditionalOnBean(ConsulClientSettings.class)
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBooleanProperty(name = "sm.pushgateway.register", matchIfMissing = true)
 	@ConditionalOnMissingBean
-	GatewayRegistration smGatewayRegistration(ConsulClient consul, SmProperties properties, Environment environment) {
+	GatewayRegistration smGatewayRegistration(ConsulClientSettings consul, SmProperties properties,
+			Environment environment) {
 		PushgatewayProperties pushgateway = properties.pushgateway();
-		return new GatewayRegistration(consul, ConsulToken.of(environment), pushgateway.service(),
-				pushgateway.gateways(), pushgateway.checkInterval());
+		return new GatewayRegistration(agent(consul, environment), pushgateway.service(), pushgateway.gateways(),
+				pushgateway.checkInterval());
+	}
+
+	private static AgentServices agent(ConsulClientSettings consul, Environment environment) {
+		return new AgentServices(consul.adapter(), ConsulToken.forDiscovery(environment));
 	}
 
 }

@@ -15,6 +15,7 @@ import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.routing.loadbalancer.InstanceHealth;
 import dev.sm.internal.services.pushgateway.KnownGateways;
 import dev.sm.internal.services.pushgateway.PushgatewayHandler;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
@@ -81,10 +82,11 @@ public final class SmPushgatewayAutoConfiguration {
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
 	PushgatewayRingManager pushgatewayRingManager(CoordinationStore store, PushgatewayRouter router,
-			SmProperties properties, ObjectProvider<DiscoveryClient> discovery) {
+			SmProperties properties, ObjectProvider<DiscoveryClient> discovery, ObjectProvider<InstanceHealth> health) {
 		PushgatewayProperties settings = properties.pushgateway();
+		InstanceHealth maintenance = health.getIfAvailable(() -> (instance) -> true);
 		KnownGateways gateways = new KnownGateways(settings.service(), settings.gateways(),
-				discovery.orderedStream().toList());
+				discovery.orderedStream().toList(), () -> maintenance.inMaintenance(settings.service()));
 		Duration probe = (settings.timeout().compareTo(MAX_PROBE_TIMEOUT) < 0) ? settings.timeout() : MAX_PROBE_TIMEOUT;
 		return new PushgatewayRingManager(store, properties.coordination().prefix(), settings.service(), router,
 				gateways, client(probe), settings.stabilizationWindow());

@@ -2,6 +2,7 @@ package dev.sm.autoconfigure.routing;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,6 +23,7 @@ import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpMethod;
 import org.springframework.mock.http.client.MockClientHttpRequest;
@@ -68,6 +70,22 @@ class ConsulDiscoveryTests {
 			this.consul.put("/agent/check/fail/service:i3", "");
 			register("i4", 1004);
 			awaitPorts(context, 1004);
+			// but not in maintenance mode
+			for (String mode : List.of("/agent/service/maintenance/i4", "/agent/maintenance")) {
+				this.consul.put(mode + "?enable=true", "");
+				awaitPorts(context);
+				this.consul.put(mode + "?enable=false", "");
+				awaitPorts(context, 1004);
+			}
+			this.consul.freeze();
+			try {
+				context.getBeanProvider(LoadBalancerCacheManager.class)
+					.forEach((caches) -> caches.getCacheNames().forEach((name) -> caches.getCache(name).clear()));
+				assertThat(ports(context)).containsExactly(1004);
+			}
+			finally {
+				this.consul.thaw();
+			}
 		}
 	}
 

@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import javax.net.ssl.SSLException;
+
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.DaemonThreads;
@@ -25,6 +28,8 @@ import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Client of an agent's endpoint for transactions, which Spring Cloud Consul does not
@@ -97,6 +102,11 @@ final class ConsulAgent {
 			}
 			catch (ExecutionException ex) {
 				Throwable cause = Objects.requireNonNullElse(ex.getCause(), ex);
+				if (cause instanceof SSLException
+						&& NestedExceptionUtils.getMostSpecificCause(cause) instanceof GeneralSecurityException) {
+					throw new StoreAccessException("The certificate of " + this + " is not accepted: "
+							+ cause.getMessage() + ". Check 'spring.cloud.consul.tls'", cause);
+				}
 				notApplied = cause instanceof ConnectException;
 				failure = new CoordinationException(this + " failed: " + (notApplied ? "cannot connect" : cause),
 						cause);

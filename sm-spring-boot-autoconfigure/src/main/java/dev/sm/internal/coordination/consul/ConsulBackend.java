@@ -83,6 +83,8 @@ final class ConsulBackend implements PollingBackend {
 		List<ConsulOperation> end = List.of(ConsulOperation.check(key, seen.renewals()), ConsulOperation.delete(key));
 		if (this.agent.send(Kind.REPEATABLE, end, deadline).applied() || get(key, deadline) == null) {
 			removeKeysOf(seen.id(), deadline);
+			// without a watch, the copy would go on showing the keys
+			this.mirror.changesAfter(Long.MAX_VALUE, deadline);
 		}
 	}
 

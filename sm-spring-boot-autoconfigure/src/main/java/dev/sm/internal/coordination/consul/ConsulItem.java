@@ -6,10 +6,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
 
-import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +30,17 @@ record ConsulItem(String key, String value, long flags, long index) {
 
 	private static final long COMPRESSED = 2;
 
+	/** Smaller values stay as operators can read and edit them. */
+	private static final int MIN_COMPRESSED_BYTES = 1024;
+
 	/** Creates an item to be written. */
-	static ConsulItem of(String key, String value, @Nullable String session, boolean compress) {
+	static ConsulItem of(String key, String value, @Nullable String session, boolean mayCompress) {
 		byte[] bytes = ((session != null) ? session + "\n" + value : value).getBytes(StandardCharsets.UTF_8);
+		boolean compress = mayCompress && bytes.length >= MIN_COMPRESSED_BYTES;
 		// tools that edit a value read the flags as a double, which has 53 bits
 		long flags = (ThreadLocalRandom.current().nextLong(1L << 50) << 2) | ((session != null) ? BOUND : 0)
 				| (compress ? COMPRESSED : 0);
-		byte[] stored = compress ? read(key, new DeflaterInputStream(new ByteArrayInputStream(bytes))) : bytes;
+		byte[] stored = compress ? convert(bytes, DeflaterInputStream::new) : bytes;
 		return new ConsulItem(key, Base64.getEncoder().encodeToString(stored), flags, 0);
 	}
 
@@ -52,19 +56,20 @@ record ConsulItem(String key, String value, long flags, long index) {
 	Entry entry() {
 		byte[] bytes = Base64.getDecoder().decode(this.value);
 		if ((this.flags & COMPRESSED) != 0) {
-			bytes = read(this.key, new InflaterInputStream(new ByteArrayInputStream(bytes)));
+			bytes = convert(bytes, InflaterInputStream::new);
 		}
 		String text = new String(bytes, StandardCharsets.UTF_8);
 		int end = isBound() ? text.indexOf('\n') : -1;
 		return new Entry(this.key, text.substring(end + 1), this.index, (end >= 0) ? text.substring(0, end) : null);
 	}
 
-	private static byte[] read(String key, InputStream stream) {
-		try (stream) {
+	private static byte[] convert(byte[] bytes, UnaryOperator<InputStream> codec) {
+		try (InputStream stream = codec.apply(new ByteArrayInputStream(bytes))) {
 			return stream.readNBytes(2 * Keys.MAX_VALUE_BYTES);
 		}
 		catch (IOException ex) {
-			throw new CoordinationException("The value of '" + key + "' in Consul is damaged. Delete the key", ex);
+			// not written by sm; the reader of the key reports it
+			return bytes;
 		}
 	}
 

@@ -16,6 +16,12 @@ public final class ConsulToken {
 	private ConsulToken() {
 	}
 
+	/** Returns the token for discovery, which may have one of its own. */
+	public static @Nullable String forDiscovery(Environment environment) {
+		String token = environment.getProperty("spring.cloud.consul.discovery.acl-token");
+		return StringUtils.hasText(token) ? token : of(environment);
+	}
+
 	public static @Nullable String of(Environment environment) {
 		return PROPERTIES.stream().map(environment::getProperty).filter(StringUtils::hasText).findFirst().orElse(null);
 	}

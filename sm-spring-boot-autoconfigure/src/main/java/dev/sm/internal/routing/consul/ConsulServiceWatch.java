@@ -2,8 +2,12 @@ package dev.sm.internal.routing.consul;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,14 +23,17 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.consul.ConsulClient;
 import org.springframework.cloud.consul.ConsulClient.QueryParams;
+import org.springframework.cloud.consul.discovery.ConsulServiceInstance;
+import org.springframework.cloud.consul.model.http.health.HealthService;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.client.UnknownContentTypeException;
 
 /**
- * Watch for the healthy instances of services in Consul, by blocking queries. After a
- * change, it clears the cache of Spring Cloud LoadBalancer and publishes Spring Cloud's
- * discovery event. It uses one thread for each service.
+ * Watch for the instances of services in Consul, by blocking queries. After a change, it
+ * clears the cache of Spring Cloud LoadBalancer and publishes Spring Cloud's discovery
+ * event. It uses one thread for each service.
  */
 public final class ConsulServiceWatch implements SmartLifecycle {
 
@@ -57,6 +64,8 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	private final Map<String, Long> changes = new ConcurrentHashMap<>();
 
+	private final Map<String, Set<String>> maintenance = new ConcurrentHashMap<>();
+
 	private volatile @Nullable ExecutorService threads;
 
 	public ConsulServiceWatch(ConsulClient consul, @Nullable String token, Collection<String> services,
@@ -78,36 +87,78 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 	private void watch(String service) {
 		long index = 0;
 		Duration wait = WAIT;
+		boolean warned = false;
 		while (isRunning()) {
 			try {
 				long now = await(service, index, wait);
 				wait = (now != index) ? WAIT_AFTER_CHANGE : WAIT;
 				// also if it goes back: later changes were not read yet
 				index = now;
+				warned = false;
 			}
 			catch (RuntimeException ex) {
-				logger.debug("Lost the watch of service '{}' in Consul. Reconnecting", service, ex);
+				if (!warned && isRunning()) {
+					logger.warn("Cannot watch service '{}' in Consul. Retrying: {}", service, reason(ex));
+				}
+				warned = true;
 				index = 0;
 				rest();
 			}
 		}
 	}
 
+	/** Spring Cloud Consul tries to read a refusal as a list of instances. */
+	private static @Nullable String reason(RuntimeException ex) {
+		return (ex instanceof UnknownContentTypeException refusal)
+				? refusal.getStatusCode().value() + " " + refusal.getResponseBodyAsString() : ex.getMessage();
+	}
+
 	private long await(String service, long before, Duration wait) {
 		QueryParams query = (before > 0) ? new QueryParams(wait.toSeconds(), before) : QueryParams.DEFAULT;
-		ResponseEntity<?> response = this.consul.getHealthServices(service, true, this.token, List.of(), query);
+		ResponseEntity<List<HealthService>> response = this.consul.getHealthServices(service, false, this.token,
+				List.of(), query);
 		String header = response.getHeaders().getFirst("X-Consul-Index");
 		if (!response.getStatusCode().is2xxSuccessful() || header == null) {
 			throw new IllegalStateException("Consul returned status " + response.getStatusCode());
 		}
 		long now = Math.max(1, Long.parseLong(header));
 		if (isRunning()) {
+			this.maintenance.put(service,
+					inMaintenance(service, Objects.requireNonNullElse(response.getBody(), List.of())));
 			forget(service);
 			if (now != before) {
 				changed(service, now);
 			}
 		}
 		return now;
+	}
+
+	/**
+	 * Returns the addresses of the instances in maintenance mode, as {@code host:port}.
+	 */
+	public Set<String> inMaintenance(String service) {
+		return this.maintenance.getOrDefault(service, Set.of());
+	}
+
+	private static Set<String> inMaintenance(String service, List<HealthService> instances) {
+		Set<String> withdrawn = new HashSet<>();
+		Map<String, Boolean> nodesWithdrawn = new HashMap<>();
+		for (HealthService each : instances) {
+			ConsulServiceInstance instance = new ConsulServiceInstance(each, service);
+			String address = instance.getHost() + ":" + instance.getPort();
+			if (hasCheck(each, "_service_maintenance")) {
+				withdrawn.add(address);
+			}
+			// each proxy registers a Pushgateway on its own node
+			nodesWithdrawn.merge(address, hasCheck(each, "_node_maintenance"), Boolean::logicalAnd);
+		}
+		nodesWithdrawn.values().removeIf((all) -> !all);
+		withdrawn.addAll(nodesWithdrawn.keySet());
+		return withdrawn;
+	}
+
+	private static boolean hasCheck(HealthService instance, String id) {
+		return instance.getChecks().stream().anyMatch((check) -> check.getCheckId().startsWith(id));
 	}
 
 	private void forget(String service) {

@@ -1,5 +1,10 @@
 package dev.sm.internal.routing.loadbalancer;
 
+import java.util.Set;
+
+import dev.sm.internal.routing.consul.ConsulServiceWatch;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.consul.discovery.ConsulServiceInstance;
 import org.springframework.cloud.consul.model.http.health.Check;
@@ -11,6 +16,17 @@ import org.springframework.cloud.consul.model.http.health.HealthService;
  * returns unhealthy instances.
  */
 public final class ConsulHealth implements InstanceHealth {
+
+	private final @Nullable ConsulServiceWatch watch;
+
+	public ConsulHealth(@Nullable ConsulServiceWatch watch) {
+		this.watch = watch;
+	}
+
+	@Override
+	public Set<String> inMaintenance(String service) {
+		return (this.watch != null) ? this.watch.inMaintenance(service) : Set.of();
+	}
 
 	@Override
 	public boolean isHealthy(ServiceInstance instance) {

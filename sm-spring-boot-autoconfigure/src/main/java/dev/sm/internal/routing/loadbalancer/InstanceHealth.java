@@ -1,5 +1,7 @@
 package dev.sm.internal.routing.loadbalancer;
 
+import java.util.Set;
+
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -10,5 +12,13 @@ import org.springframework.cloud.client.ServiceInstance;
 public interface InstanceHealth {
 
 	boolean isHealthy(ServiceInstance instance);
+
+	/**
+	 * Returns the instances that an operator has taken out of service.
+	 * @return their addresses, as {@code host:port}
+	 */
+	default Set<String> inMaintenance(String service) {
+		return Set.of();
+	}
 
 }

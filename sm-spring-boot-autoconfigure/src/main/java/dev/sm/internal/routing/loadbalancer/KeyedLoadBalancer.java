@@ -1,6 +1,8 @@
 package dev.sm.internal.routing.loadbalancer;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
@@ -8,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
@@ -29,6 +32,13 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	private static final Logger logger = LoggerFactory.getLogger(KeyedLoadBalancer.class);
 
+	/**
+	 * How long a request waits for discovery if it can use the last instances instead.
+	 */
+	private static final Duration PATIENCE = Duration.ofMillis(200);
+
+	private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
+
 	private final KeyedService service;
 
 	private final ObjectProvider<ServiceInstanceListSupplier> suppliers;
@@ -40,6 +50,9 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 	private final LastInstances last;
 
 	private final AtomicInteger turn = new AtomicInteger();
+
+	/** The lookup that took too long. No request asks discovery until it has ended. */
+	private volatile CompletableFuture<?> overdue = CompletableFuture.completedFuture(List.of());
 
 	/**
 	 * Creates a load balancer.
@@ -64,11 +77,26 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	@SuppressWarnings("rawtypes")
 	private Mono<Instances> instances(Request request) {
-		ServiceInstanceListSupplier supplier = this.suppliers.getIfAvailable();
-		Mono<List<ServiceInstance>> list = (supplier != null) ? supplier.get(request).next() : Mono.empty();
-		return list.onErrorResume(this::discoveryFailed)
-			.defaultIfEmpty(List.of())
-			.map((known) -> this.last.update(known, this.clock.getAsLong()));
+		return Mono.defer(() -> {
+			ServiceInstanceListSupplier supplier = this.suppliers.getIfAvailable();
+			if (supplier == null || !this.overdue.isDone()) {
+				return Mono.just(this.last.kept(this.clock.getAsLong()));
+			}
+			// a blocking discovery client runs on the thread that subscribes
+			CompletableFuture<Instances> lookup = Mono.defer(() -> supplier.get(request).next())
+				.subscribeOn(Schedulers.boundedElastic())
+				.timeout(LOOKUP_TIMEOUT)
+				.onErrorResume(this::discoveryFailed)
+				.defaultIfEmpty(List.of())
+				.map((known) -> this.last.update(known, this.clock.getAsLong()))
+				.toFuture();
+			Mono<Instances> result = Mono.fromFuture(lookup, true);
+			return !this.last.isKept(this.clock.getAsLong()) ? result
+					: result.timeout(PATIENCE, Mono.fromSupplier(() -> {
+						this.overdue = lookup;
+						return this.last.kept(this.clock.getAsLong());
+					}));
+		});
 	}
 
 	private Mono<List<ServiceInstance>> discoveryFailed(Throwable ex) {

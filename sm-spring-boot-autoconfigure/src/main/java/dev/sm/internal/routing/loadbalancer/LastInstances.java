@@ -1,6 +1,7 @@
 package dev.sm.internal.routing.loadbalancer;
 
 import java.util.List;
+import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +43,33 @@ final class LastInstances {
 	private Instances update(List<ServiceInstance> discovered, List<ServiceInstance> list, @Nullable Known before,
 			long now) {
 		if (list.isEmpty()) {
-			boolean kept = before != null && now - before.at - this.service.keepInstances().toNanos() < 0;
-			return (kept && before != null) ? before.instances : Instances.of(List.of(), this.service, null);
+			return kept(now);
 		}
 		Instances instances = (before != null && before.list.equals(list)) ? before.instances
 				: Instances.of(list, this.service, (before != null) ? before.instances : null);
 		this.known = new Known(discovered, list, instances, now);
 		return instances;
+	}
+
+	/**
+	 * Returns the last instances, if they may still be used, except those in maintenance.
+	 */
+	Instances kept(long now) {
+		Known before = this.known;
+		if (before == null || !isKept(now)) {
+			return Instances.of(List.of(), this.service, null);
+		}
+		Set<String> withdrawn = this.health.inMaintenance(this.service.name());
+		List<ServiceInstance> left = before.list.stream()
+			.filter((instance) -> !withdrawn.contains(instance.getHost() + ":" + instance.getPort()))
+			.toList();
+		return (left.size() == before.list.size()) ? before.instances
+				: Instances.of(left, this.service, before.instances);
+	}
+
+	boolean isKept(long now) {
+		Known before = this.known;
+		return before != null && now - before.at - this.service.keepInstances().toNanos() < 0;
 	}
 
 	/** Last result of discovery, with the instances in use. */

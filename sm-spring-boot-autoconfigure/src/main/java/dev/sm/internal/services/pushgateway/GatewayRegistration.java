@@ -9,13 +9,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.DaemonThreads;
-import org.jspecify.annotations.Nullable;
+import dev.sm.internal.routing.consul.AgentServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
-import org.springframework.cloud.consul.ConsulClient;
 import org.springframework.cloud.consul.model.http.agent.NewService;
 
 /**
@@ -33,9 +32,7 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-	private final ConsulClient consul;
-
-	private final @Nullable String token;
+	private final AgentServices agent;
 
 	private final String serviceName;
 
@@ -47,10 +44,10 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 
 	private final Set<String> registered = new HashSet<>();
 
-	public GatewayRegistration(ConsulClient consul, @Nullable String token, String serviceName, List<String> gateways,
-			Duration checkInterval) {
-		this.consul = consul;
-		this.token = token;
+	private String lastFailure = "";
+
+	public GatewayRegistration(AgentServices agent, String serviceName, List<String> gateways, Duration checkInterval) {
+		this.agent = agent;
 		this.serviceName = serviceName;
 		this.gateways = gateways;
 		this.checkInterval = checkInterval;
@@ -66,9 +63,14 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 		Duration delay = REPEAT_INTERVAL;
 		try {
 			register();
+			this.lastFailure = "";
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Could not register the Pushgateways in Consul. Retrying: {}", ex.getMessage());
+			String failure = String.valueOf(ex.getMessage());
+			if (!failure.equals(this.lastFailure) && !this.loop.isShutdown()) {
+				logger.warn("Could not register the Pushgateways in Consul. Retrying: {}", failure);
+			}
+			this.lastFailure = failure;
 			delay = RETRY_DELAY;
 		}
 		if (!this.loop.isShutdown()) {
@@ -78,23 +80,22 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 
 	private void register() {
 		Set<String> wanted = new HashSet<>();
-		var present = this.consul.getAgentServices().getBody();
+		Map<String, Object> present = this.agent.list();
 		for (String gateway : this.gateways) {
 			NewService service = service(gateway);
 			wanted.add(service.getId());
-			if (present == null || !present.containsKey(service.getId()) || this.registered.add(service.getId())) {
-				this.consul.agentServiceRegister(this.token, service);
+			if (!present.containsKey(service.getId()) || !this.registered.contains(service.getId())) {
+				this.agent.register(service);
+				this.registered.add(service.getId());
 			}
 		}
-		if (present != null) {
-			present.forEach((id, service) -> {
-				Map<String, String> meta = service.getMeta();
-				if (meta != null && this.serviceName.equals(meta.get(META_KEY)) && !wanted.contains(id)) {
-					logger.info("Removed Pushgateway '{}' from Consul: it is no longer configured", id);
-					this.consul.agentServiceDeregister(id, this.token);
-				}
-			});
-		}
+		present.forEach((id, json) -> {
+			if (!wanted.contains(id) && json instanceof Map<?, ?> service
+					&& service.get("Meta") instanceof Map<?, ?> meta && this.serviceName.equals(meta.get(META_KEY))) {
+				this.agent.deregister(id);
+				logger.info("Removed Pushgateway '{}' from Consul: it is no longer configured", id);
+			}
+		});
 	}
 
 	private NewService service(String gateway) {

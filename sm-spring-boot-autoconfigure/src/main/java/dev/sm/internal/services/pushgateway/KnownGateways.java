@@ -1,11 +1,20 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.internal.concurrent.DaemonThreads;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -18,28 +27,89 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 
 	private static final int DEFAULT_WEIGHT = 100;
 
+	private static final Duration PATIENCE = Duration.ofMillis(500);
+
+	/** How often one lookup is waited for before another one starts. */
+	private static final int MAX_WAITS = 30;
+
+	private static final ThreadFactory THREADS = DaemonThreads.named("sm-pushgateway-discovery");
+
 	private final String service;
 
 	private final List<String> configured;
 
 	private final List<DiscoveryClient> discovery;
 
-	public KnownGateways(String service, List<String> configured, List<DiscoveryClient> discovery) {
+	private final Supplier<Set<String>> inMaintenance;
+
+	private @Nullable FutureTask<Map<String, Integer>> lookup;
+
+	private int waits;
+
+	private @Nullable Map<String, Integer> discovered;
+
+	/**
+	 * Creates a supplier, for use by one thread.
+	 * @param inMaintenance returns the gateways that an operator has taken out of service
+	 */
+	public KnownGateways(String service, List<String> configured, List<DiscoveryClient> discovery,
+			Supplier<Set<String>> inMaintenance) {
 		this.service = service;
 		this.configured = configured;
 		this.discovery = discovery;
+		this.inMaintenance = inMaintenance;
 	}
 
 	@Override
 	public Map<String, Integer> get() {
 		Map<String, Integer> known = new TreeMap<>();
 		this.configured.forEach((gateway) -> known.put(gateway, DEFAULT_WEIGHT));
-		for (DiscoveryClient client : this.discovery) {
-			for (ServiceInstance instance : client.getInstances(this.service)) {
-				known.put(instance.getHost() + ":" + instance.getPort(), weight(instance));
-			}
+		known.putAll(discovered());
+		Set<String> withdrawn = this.inMaintenance.get();
+		// without any gateway, the proxy would keep its ring, and notice no failure
+		if (!withdrawn.containsAll(known.keySet())) {
+			known.keySet().removeAll(withdrawn);
 		}
 		return known;
+	}
+
+	/** Asks discovery, and uses its last result if it fails or is slow. */
+	private Map<String, Integer> discovered() {
+		FutureTask<Map<String, Integer>> lookup = this.lookup;
+		if (lookup == null) {
+			lookup = new FutureTask<>(this::discover);
+			this.waits = 0;
+			THREADS.newThread(lookup).start();
+		}
+		this.lookup = null;
+		try {
+			this.discovered = lookup.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+		}
+		catch (InterruptedException | ExecutionException | TimeoutException ex) {
+			if (ex instanceof InterruptedException) {
+				Thread.currentThread().interrupt();
+			}
+			if (ex instanceof TimeoutException && ++this.waits < MAX_WAITS) {
+				this.lookup = lookup;
+			}
+			else {
+				lookup.cancel(true);
+			}
+			if (this.discovered == null) {
+				throw new IllegalStateException("service discovery has not responded: " + ex, ex);
+			}
+		}
+		return this.discovered;
+	}
+
+	private Map<String, Integer> discover() {
+		Map<String, Integer> found = new TreeMap<>();
+		for (DiscoveryClient client : this.discovery) {
+			for (ServiceInstance instance : client.getInstances(this.service)) {
+				found.put(instance.getHost() + ":" + instance.getPort(), weight(instance));
+			}
+		}
+		return found;
 	}
 
 	private static int weight(ServiceInstance instance) {

@@ -12,8 +12,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("full")
 @Timeout(90)
+@ExtendWith(OutputCaptureExtension.class)
 class GatewayRegistrationTests {
 
 	private final ConsulServerFixture consul = ConsulServerFixture.shared();
@@ -43,6 +47,18 @@ class GatewayRegistrationTests {
 					() -> assertThat(agent("services")).contains("foreign_9091", "127.0.0.1_1", "127.0.0.1_2")
 						.doesNotContain("old_9091"));
 			assertThat(agent("checks")).contains("service:127.0.0.1_1", "service:127.0.0.1_2");
+		}
+	}
+
+	@Test
+	void refusedRegistrationsAreReported(CapturedOutput output) {
+		try (ConfigurableApplicationContext context = run("--sm.pushgateway.enabled=true",
+				"--sm.pushgateway.gateways=127.0.0.1:1", "--sm.coordination.type=consul",
+				"--spring.cloud.consul.token=" + this.consul.storeToken())) {
+			assertThat(context.isRunning()).isTrue();
+			String refusal = "403 Permission denied. The token needs the rule service ";
+			eventually()
+				.untilAsserted(() -> assertThat(output).contains(refusal + "\"pushgateway\"", refusal + "\"orders\""));
 		}
 	}
 
