@@ -33,7 +33,13 @@ final class HandlerThreads implements Executor {
 	static final int EAGER_THREADS = 32;
 
 	/** How often the pace is measured within the time that a call may wait. */
-	private static final int MEASUREMENTS = 20;
+	private static final int MEASUREMENTS = 5;
+
+	/** Calls are quick if a thread makes so many within the time that one may wait. */
+	private static final int QUICK_CALLS_IN_TIME = 10;
+
+	/** The gain in pace that shows that doubling the threads has helped. */
+	private static final double MIN_GAIN = 1.5;
 
 	/**
 	 * The number of calls that return between two {@linkplain #grow checks} if more
@@ -62,6 +68,9 @@ final class HandlerThreads implements Executor {
 	private volatile boolean urgent;
 
 	private @Nullable Long measuredSince;
+
+	/** How many calls returned within the patience before the threads last doubled. */
+	private double inTimeAtLastGrowth;
 
 	/**
 	 * @param patience how long a call may wait for a thread
@@ -116,6 +125,7 @@ final class HandlerThreads implements Executor {
 		if (!waiting) {
 			this.urgent = false;
 			this.measuredSince = null;
+			this.inTimeAtLastGrowth = 0;
 		}
 		return waiting;
 	}
@@ -134,7 +144,15 @@ final class HandlerThreads implements Executor {
 			return false;
 		}
 		this.measuredSince = now;
-		return (double) this.waiting.size() * elapsed > (double) this.returned.getAndSet(0) * this.patience;
+		double inTime = (double) this.returned.getAndSet(0) * this.patience / elapsed;
+		// more threads do not help calls that wait for the processor or for a pool
+		boolean slow = inTime < this.waiting.size() && inTime < (double) threads * QUICK_CALLS_IN_TIME
+				&& inTime >= this.inTimeAtLastGrowth * MIN_GAIN;
+		if (slow || inTime == 0) {
+			this.inTimeAtLastGrowth = inTime;
+			return true;
+		}
+		return false;
 	}
 
 	boolean isWaiting() {

@@ -49,7 +49,7 @@ class HandlerThreadsTests {
 	}
 
 	@Test
-	void callsThatWillGetTheirTurnInTimeGetNoMoreThreadsUnlessTheSessionHasEnded() {
+	void quickCallsGetNoMoreThreadsUnlessTheSessionHasEnded() {
 		Semaphore end = new Semaphore(0);
 		AtomicInteger started = new AtomicInteger();
 		AtomicInteger entered = new AtomicInteger();
@@ -68,10 +68,10 @@ class HandlerThreadsTests {
 			soon.until(() -> real.grow(0) && entered.get() == HandlerThreads.EAGER_THREADS);
 			end.release(100);
 			soon.until(() -> entered.get() == HandlerThreads.EAGER_THREADS + 100);
-			real.grow(Duration.ofMillis(250).toNanos());
+			real.grow(Duration.ofMillis(1000).toNanos());
 			assertThat(started).hasValue(HandlerThreads.EAGER_THREADS);
 			real.hurry();
-			real.grow(Duration.ofMillis(260).toNanos());
+			real.grow(Duration.ofMillis(1010).toNanos());
 			assertThat(started).hasValue(2 * HandlerThreads.EAGER_THREADS);
 		}
 		finally {
