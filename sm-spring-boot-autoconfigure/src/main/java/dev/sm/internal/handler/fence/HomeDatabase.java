@@ -64,7 +64,8 @@ final class HomeDatabase {
 
 	private final Map<String, AtomicInteger> addsUntilSweep = new ConcurrentHashMap<>();
 
-	private final Lock batch = new ReentrantLock();
+	/** Fair, or the thread that has just committed would commit its next row alone. */
+	private final Lock batch = new ReentrantLock(true);
 
 	private HomeDatabase(DataSource dataSource, EpochTable epochs, int timeout) {
 		this.jdbc = new JdbcTemplate(dataSource);
