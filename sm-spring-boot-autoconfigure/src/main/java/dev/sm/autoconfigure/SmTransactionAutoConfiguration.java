@@ -12,6 +12,7 @@ import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
 import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ShardManager;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -63,9 +64,9 @@ public final class SmTransactionAutoConfiguration {
 	@Bean
 	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beans) {
 		SingletonSupplier<ShardingRuntime> runtime = SingletonSupplier.of(() -> beans.getBean(ShardingRuntime.class));
-		Function<String, Optional<Stream<String>>> existing = (service) -> runtime.obtain()
-			.manager(service)
-			.known()
+		Function<String, Optional<Stream<String>>> existing = (service) -> Optional
+			.ofNullable(runtime.obtain().managers().get(service))
+			.flatMap(ShardManager::known)
 			.map((known) -> known.shards().stream().map(ShardInfo::id));
 		return (event, shard, call) -> {
 			if (!(beans.containsSingleton(FENCE) && beans.getBean(FENCE) instanceof JdbcFencedTransactions fence)) {

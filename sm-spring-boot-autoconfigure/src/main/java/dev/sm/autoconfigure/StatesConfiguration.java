@@ -58,14 +58,16 @@ class StatesConfiguration {
 		String place = properties.shards().stateStore();
 		return new ShardStates(() -> client(properties.routing().forward(), sslBundles.getIfAvailable()),
 				new StateValues(codec::getObject),
-				new StateRepository(
-						StringUtils.hasText(place) ? SingletonSupplier.of(() -> store(place, beans)) : () -> null,
+				new StateRepository(StringUtils.hasText(place)
+						? SingletonSupplier.of(() -> store(place, properties, beans)) : () -> null,
 						properties.shards().snapshotInterval()));
 	}
 
-	private static StateStore store(String place, ListableBeanFactory beans) {
+	private static StateStore store(String place, SmProperties properties, ListableBeanFactory beans) {
 		if (place.equals("database")) {
-			DataSource dataSource = beans.getBeanProvider(DataSource.class).getIfUnique();
+			String name = properties.coordination().jdbc().dataSource();
+			DataSource dataSource = (name != null) ? JdbcCoordinationConfiguration.dataSource(beans, name)
+					: beans.getBeanProvider(DataSource.class).getIfUnique();
 			if (dataSource == null) {
 				throw new InvalidPropertyException(STORE,
 						"'" + STORE + "' is 'database', and the application has no DataSource, or several.",
