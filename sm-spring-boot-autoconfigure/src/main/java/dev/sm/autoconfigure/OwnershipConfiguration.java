@@ -7,6 +7,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.coordination.StoreDescription;
+import dev.sm.internal.coordination.polling.PollingCoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
@@ -71,8 +72,13 @@ class OwnershipConfiguration {
 	@ConditionalOnMissingBean
 	ShardingRuntime shardingRuntime(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
 			ObjectProvider<StoreDecorator> decorator, Environment environment) {
-		return new ShardingRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store), settings,
-				services.settings(), HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
+		ShardingRuntime runtime = new ShardingRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store),
+				settings, services.settings(),
+				HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
+		if (store instanceof PollingCoordinationStore polled) {
+			runtime.trust(polled.witness());
+		}
+		return runtime;
 	}
 
 	@Bean

@@ -16,8 +16,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 /** Configuration of coordination through a Redis primary. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.REDIS)
-@ConditionalOnClass(name = { "io.lettuce.core.RedisClient",
-		"org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails" })
+@ConditionalOnClass(name = "org.springframework.data.redis.connection.RedisConnectionFactory")
 @ConditionalOnMissingBean(CoordinationStore.class)
 class RedisCoordinationConfiguration {
 
@@ -29,7 +28,8 @@ class RedisCoordinationConfiguration {
 					"Coordination is 'redis', and the application has no single or primary RedisConnectionFactory.",
 					"Mark one connection factory as @Primary.");
 		}
-		return new RedisCoordinationStore(redis, RequestTimeout.of(properties.coordination().sessionTtl()));
+		return new RedisCoordinationStore(redis, properties.coordination().prefix(),
+				RequestTimeout.of(properties.coordination().sessionTtl()));
 	}
 
 }

@@ -22,6 +22,10 @@ final class SmRuntimeHints implements RuntimeHintsRegistrar {
 		hints.reflection()
 			.registerTypeIfPresent(classLoader, "org.springframework.cache.interceptor.SimpleKey",
 					MemberCategory.ACCESS_DECLARED_FIELDS);
+		hints.reflection()
+			.registerTypeIfPresent(classLoader,
+					"org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory",
+					MemberCategory.ACCESS_DECLARED_FIELDS);
 		// Tomcat creates them
 		for (String socket : new String[] { "ShardSocket", "SocketTunnel" }) {
 			hints.reflection()

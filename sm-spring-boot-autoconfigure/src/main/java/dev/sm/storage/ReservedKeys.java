@@ -29,13 +29,17 @@ public final class ReservedKeys {
 	/** The prefix of the metadata of a loaded value, followed by the key. */
 	public static final String LOADED = "sm:loaded:";
 
+	/** The prefix of the coordination store's keys, whose Redis may also be a node. */
+	private static final String COORDINATION = "sm:{coordination}:";
+
 	private static final int MAX_SHOWN_BYTES = 64;
 
 	private static final byte[] COMMON_PREFIX = bytes("sm:");
 
 	private static final List<byte[]> LOAD_PREFIXES = List.of(bytes(LEASE), bytes(LOADED));
 
-	private static final List<byte[]> NODE_PREFIXES = List.of(bytes(NODE), bytes(FENCE), bytes(MOVED), bytes(STAGE));
+	private static final List<byte[]> NODE_PREFIXES = List.of(bytes(NODE), bytes(FENCE), bytes(MOVED), bytes(STAGE),
+			bytes(COORDINATION));
 
 	private ReservedKeys() {
 	}
@@ -76,8 +80,8 @@ public final class ReservedKeys {
 		if (contains(key)) {
 			String shown = new String(key, 0, Math.min(key.length, MAX_SHOWN_BYTES), StandardCharsets.US_ASCII);
 			throw new IllegalArgumentException("key '" + shown.replaceAll("\\p{Cntrl}", "?") + "' must not start with "
-					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + ", " + LEASE + " or " + LOADED
-					+ ", which are reserved for internal use");
+					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + ", " + COORDINATION + ", " + LEASE + " or "
+					+ LOADED + ", which are reserved for internal use");
 		}
 	}
 

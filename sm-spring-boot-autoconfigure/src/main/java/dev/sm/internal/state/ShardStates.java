@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,10 @@ public final class ShardStates {
 
 	private final StateOffers offers;
 
+	private volatile SessionWitness witness = SessionWitness.NONE;
+
+	private volatile Supplier<@Nullable String> session = () -> null;
+
 	private final StateReport report = new StateReport();
 
 	private volatile Supplier<@Nullable URI> source = () -> null;
@@ -80,6 +86,23 @@ public final class ShardStates {
 	 */
 	public void serveAt(Supplier<@Nullable URI> source) {
 		this.source = source;
+	}
+
+	/**
+	 * Contacts only the owners that a witness confirms.
+	 * @param session supplies the id of this instance's session
+	 */
+	public void trust(SessionWitness witness, Supplier<@Nullable String> session) {
+		this.witness = witness;
+		this.session = session;
+	}
+
+	/**
+	 * Whether a reference was written to this store, and not copied into it. An owner
+	 * that stops may end its session before that is confirmed: then the time decides.
+	 */
+	private boolean isOriginal(StateReference reference) {
+		return this.witness.isConfirmed(reference.sessionId()) || reference.since().isAfter(this.witness.joinedAt());
 	}
 
 	@Nullable URI source() {
@@ -144,7 +167,7 @@ public final class ShardStates {
 			.findAny()
 			.orElseGet(StateSecret::random);
 		StateReference reference = new StateReference(this.source.get(), secret, state.length(), state.checksum(),
-				Instant.now());
+				Instant.now(), Objects.requireNonNullElse(this.session.get(), ""));
 		this.outgoing.put(secret.name(), new OutgoingState(shard, secret, state, awaited));
 		return reference.encode();
 	}
@@ -180,7 +203,8 @@ public final class ShardStates {
 	}
 
 	@Nullable StateBuffer download(Shard shard, StateReference reference) throws IOException, InterruptedException {
-		return this.downloads.fetch(shard, reference);
+		this.witness.awaitConfirmed(reference.sessionId());
+		return isOriginal(reference) ? this.downloads.fetch(shard, reference) : null;
 	}
 
 	/**
@@ -228,7 +252,7 @@ public final class ShardStates {
 	public void taken(Shard shard, byte @Nullable [] handed) {
 		if (handed != null && StateReference.isOne(handed)) {
 			StateReference reference = StateReference.decode(handed);
-			if (!forget(reference.secret().name()) && reference.source() != null) {
+			if (!forget(reference.secret().name()) && reference.source() != null && isOriginal(reference)) {
 				this.client.taken(reference);
 			}
 		}

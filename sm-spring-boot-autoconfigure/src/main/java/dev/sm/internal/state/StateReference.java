@@ -15,15 +15,17 @@ import org.jspecify.annotations.Nullable;
  * address
  * @param secret the secret that gives access to the state
  * @param checksum the SHA-256 of the bytes
+ * @param sessionId the session of the last owner, or empty if it had none
  */
-record StateReference(@Nullable URI source, StateSecret secret, long length, String checksum, Instant since) {
+record StateReference(@Nullable URI source, StateSecret secret, long length, String checksum, Instant since,
+		String sessionId) {
 
 	/** The prefix of a reference, which no text starts with. */
 	private static final String PREFIX = "\u0000sm-state\n";
 
 	byte[] encode() {
 		String text = String.join("\n", (this.source != null) ? this.source.toString() : "", this.secret.text(),
-				Long.toString(this.length), this.checksum, this.since.toString());
+				Long.toString(this.length), this.checksum, this.since.toString(), this.sessionId);
 		return (PREFIX + text).getBytes(StandardCharsets.UTF_8);
 	}
 
@@ -36,7 +38,7 @@ record StateReference(@Nullable URI source, StateSecret secret, long length, Str
 	static StateReference decode(byte[] bytes) {
 		String[] parts = new String(bytes, StandardCharsets.UTF_8).substring(PREFIX.length()).split("\n", -1);
 		return new StateReference(parts[0].isEmpty() ? null : URI.create(parts[0]), new StateSecret(parts[1]),
-				Long.parseLong(parts[2]), parts[3], Instant.parse(parts[4]));
+				Long.parseLong(parts[2]), parts[3], Instant.parse(parts[4]), (parts.length > 5) ? parts[5] : "");
 	}
 
 	@Override

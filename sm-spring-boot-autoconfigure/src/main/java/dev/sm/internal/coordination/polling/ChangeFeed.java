@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongFunction;
 
 import dev.sm.internal.coordination.Change;
@@ -34,6 +35,8 @@ final class ChangeFeed implements HistoryWatch.Source {
 
 	private long revision;
 
+	private final AtomicBoolean ending = new AtomicBoolean();
+
 	ChangeFeed(String store, Executor deliveries) {
 		this.store = store;
 		this.deliveries = deliveries;
@@ -47,6 +50,11 @@ final class ChangeFeed implements HistoryWatch.Source {
 		this.joining.add(watch);
 	}
 
+	/** Lets the next poll report a gap to all watches. */
+	void endWatches() {
+		this.ending.set(true);
+	}
+
 	/**
 	 * Reads new changes and wakes the watches.
 	 * @param read reads the changes after a revision
@@ -56,6 +64,10 @@ final class ChangeFeed implements HistoryWatch.Source {
 		List<HistoryWatch> joined = new ArrayList<>();
 		for (HistoryWatch watch = this.joining.poll(); watch != null; watch = this.joining.poll()) {
 			joined.add(watch);
+		}
+		if (this.ending.getAndSet(false)) {
+			this.watches.forEach(HistoryWatch::lose);
+			forgetAll();
 		}
 		this.watches.removeIf(HistoryWatch::isClosed);
 		if (joined.isEmpty() && this.watches.isEmpty()) {

@@ -31,7 +31,9 @@ public interface PollingBackend extends AutoCloseable {
 	/** Counts a renewal, and returns {@code false} if the session no longer exists. */
 	boolean renewSession(String id, Deadline deadline);
 
-	/** Removes a session and the keys that are bound to it, if it exists. */
+	/**
+	 * Removes a session and the keys that are bound to it, even if only they are left.
+	 */
 	void closeSession(String id, Deadline deadline);
 
 	/**
@@ -77,8 +79,8 @@ public interface PollingBackend extends AutoCloseable {
 	 * State of a session on the server.
 	 *
 	 * @param renewals how often the session was renewed
-	 * @param server identifies one start of one server: a restart or a failover changes
-	 * it
+	 * @param server identifies the start of the server that responded: a restart or a
+	 * failover changes it at once, before any write
 	 */
 	record SessionState(String id, Duration ttl, long renewals, String server) {
 

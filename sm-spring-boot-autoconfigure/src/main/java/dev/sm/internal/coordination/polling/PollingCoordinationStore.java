@@ -14,6 +14,7 @@ import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
+import dev.sm.internal.coordination.SessionWitness;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class PollingCoordinationStore implements CoordinationStore {
 
-	private final PollingBackend backend;
+	private final GuardedBackend backend;
 
 	private final StorePoller poller;
 
@@ -39,8 +40,13 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 	 */
 	protected PollingCoordinationStore(String name, PollingBackend backend, Duration requestTimeout,
 			@Nullable Duration pollInterval) {
-		this.backend = backend;
 		this.poller = new StorePoller(name, backend, requestTimeout, pollInterval);
+		this.backend = this.poller.backend();
+	}
+
+	/** Returns the witness of the sessions whose holders use this store. */
+	public SessionWitness witness() {
+		return this.backend;
 	}
 
 	@Override

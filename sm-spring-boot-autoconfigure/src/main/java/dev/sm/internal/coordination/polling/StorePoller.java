@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Watch;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Runs the requests and the polling loop of a store. Renewals have a thread of their own,
  * so that no other request can delay them. Thread-safe.
  */
-final class StorePoller {
+final class StorePoller implements GuardedBackend.Poller {
 
 	/** The maximum number of concurrent requests, besides a renewal and a poll. */
 	private static final int MAX_CONCURRENT_REQUESTS = 2;
@@ -60,7 +61,7 @@ final class StorePoller {
 
 	private final String name;
 
-	private final PollingBackend backend;
+	private final GuardedBackend backend;
 
 	private final Duration timeout;
 
@@ -83,6 +84,8 @@ final class StorePoller {
 	/** Whether the server has sent a notification since the last poll. */
 	private final AtomicBoolean notified = new AtomicBoolean();
 
+	private final AtomicBoolean sessionsWanted = new AtomicBoolean();
+
 	/** Read and written by the poll only. */
 	private long changedAt = System.nanoTime() - BUSY_PERIOD.toNanos();
 
@@ -90,7 +93,7 @@ final class StorePoller {
 
 	StorePoller(String name, PollingBackend backend, Duration timeout, @Nullable Duration pollInterval) {
 		this.name = name;
-		this.backend = backend;
+		this.backend = new GuardedBackend(name, backend, this);
 		this.timeout = timeout;
 		this.pollInterval = pollInterval;
 		this.requests = newExecutor(MAX_CONCURRENT_REQUESTS, "sm-store-request");
@@ -109,6 +112,30 @@ final class StorePoller {
 				new LinkedBlockingQueue<>(), DaemonThreads.named(name));
 		executor.allowCoreThreadTimeOut(true);
 		return executor;
+	}
+
+	GuardedBackend backend() {
+		return this.backend;
+	}
+
+	@Override
+	public void send(Consumer<Deadline> request) {
+		request("check", (deadline) -> {
+			request.accept(deadline);
+			return deadline;
+		});
+	}
+
+	@Override
+	public void readSessions() {
+		this.sessionsWanted.set(true);
+		wake();
+	}
+
+	@Override
+	public void endWatches() {
+		this.feed.endWatches();
+		wake();
 	}
 
 	<T> CompletableFuture<T> request(String what, Request<T> request) {
@@ -181,8 +208,9 @@ final class StorePoller {
 		long failingSince = pollAt;
 		while (!this.closed) {
 			try {
-				if (System.nanoTime() - this.expiry.nextRead() >= 0) {
-					readSessions();
+				if (this.sessionsWanted.getAndSet(false) || this.backend.expectsConfirmations()
+						|| System.nanoTime() - this.expiry.nextRead() >= 0) {
+					expireSessions();
 				}
 				if (woken || System.nanoTime() - pollAt >= 0) {
 					interval = pollChanges(interval);
@@ -191,7 +219,8 @@ final class StorePoller {
 				reached = true;
 				warned = false;
 				long now = System.nanoTime();
-				woken = awaitWakeUp(Math.min(this.expiry.nextRead() - now, pollAt - now));
+				long wait = Math.min(this.expiry.nextRead() - now, pollAt - now);
+				woken = awaitWakeUp(this.backend.expectsConfirmations() ? Math.min(wait, RETRY_DELAY.toNanos()) : wait);
 			}
 			catch (RuntimeException ex) {
 				failingSince = reached ? System.nanoTime() : failingSince;
@@ -226,7 +255,7 @@ final class StorePoller {
 		return (System.nanoTime() - this.changedAt < BUSY_PERIOD.toNanos()) ? interval / BUSY_FACTOR : interval;
 	}
 
-	private void readSessions() {
+	private void expireSessions() {
 		this.expiry.see(this.backend.sessions(new RequestDeadline()), System.nanoTime());
 		for (SessionState session : this.expiry.takeOverdue(System.nanoTime())) {
 			request("end session", (deadline) -> {

@@ -1,81 +1,193 @@
 package dev.sm.internal.coordination.redis;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
-import io.lettuce.core.ClientOptions;
-import io.lettuce.core.ClientOptions.DisconnectedBehavior;
-import io.lettuce.core.TimeoutOptions;
+import dev.sm.coordination.CoordinationException;
+import dev.sm.internal.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.Lifecycle;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.util.ClassUtils;
 
 /**
- * Redis connection for the store alone, with the settings of the application. It never
- * repeats or delays a request: a commit that is repeated after a reconnect would conflict
- * with itself.
+ * Redis connection for the store alone, so that a blocked connection or an exhausted pool
+ * of the application delays no renewal. It is given up after any failure. The next one
+ * has the settings that the application has at that moment, and looks for the primary
+ * anew. A factory other than Lettuce's or Jedis's is used as it is. Thread-safe.
  */
 final class OwnConnection implements AutoCloseable {
 
+	private static final Logger logger = LoggerFactory.getLogger(OwnConnection.class);
+
+	private static final boolean LETTUCE = isPresent("io.lettuce.core.RedisClient");
+
+	private static final boolean JEDIS = isPresent("redis.clients.jedis.Jedis");
+
+	/** How long a failure answers all requests, so that Redis gets few logins. */
+	private static final Duration RECONNECT_DELAY = Duration.ofMillis(200);
+
+	/** No caller waits for a client that starts or stops. */
+	private static final Executor BACKGROUND = (task) -> DaemonThreads.create("sm-store-connect", task).start();
+
 	private final RedisConnectionFactory application;
 
-	private final @Nullable LettuceConnectionFactory own;
+	private final Duration timeout;
+
+	private @Nullable CompletableFuture<Client> current;
+
+	private long failedAt;
+
+	private boolean closed;
 
 	OwnConnection(RedisConnectionFactory application, Duration timeout) {
 		this.application = application;
-		// Jedis does not send again
-		this.own = (application instanceof LettuceConnectionFactory lettuce)
-				? new LettuceConnectionFactory(server(lettuce), client(lettuce, timeout)) : null;
-		if (this.own != null) {
-			this.own.afterPropertiesSet();
-			this.own.start();
+		this.timeout = timeout;
+	}
+
+	private static boolean isPresent(String className) {
+		return ClassUtils.isPresent(className, OwnConnection.class.getClassLoader());
+	}
+
+	/**
+	 * Sends a request.
+	 * @param wait how long to wait for a connection; a slow login goes on afterwards
+	 */
+	<T> T send(Duration wait, Function<StringRedisTemplate, T> request) {
+		CompletableFuture<Client> used = connection();
+		Client client = await(used, wait);
+		try {
+			return request.apply(client.redis());
+		}
+		catch (RuntimeException ex) {
+			giveUp(used, ex);
+			throw ex;
 		}
 	}
 
-	RedisConnectionFactory factory() {
-		return (this.own != null) ? this.own : this.application;
+	private synchronized CompletableFuture<Client> connection() {
+		if (this.closed) {
+			throw new CoordinationException("the store is closed");
+		}
+		CompletableFuture<Client> known = this.current;
+		if (known == null || (known.isCompletedExceptionally()
+				&& System.nanoTime() - this.failedAt > RECONNECT_DELAY.toNanos())) {
+			known = CompletableFuture.supplyAsync(this::connect, BACKGROUND);
+			this.current = known;
+		}
+		return known;
+	}
+
+	private static Client await(CompletableFuture<Client> connection, Duration wait) {
+		try {
+			return connection.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+		}
+		catch (ExecutionException ex) {
+			throw new CoordinationException("no connection", ex.getCause());
+		}
+		catch (TimeoutException ex) {
+			throw new CoordinationException("no connection within " + wait.toMillis() + " ms");
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new CoordinationException("interrupted");
+		}
+	}
+
+	private Client connect() {
+		RedisConnectionFactory own = copy(target(this.application));
+		Client client = new Client(new StringRedisTemplate((own != null) ? own : this.application), own);
+		try {
+			if (own instanceof Lifecycle lifecycle) {
+				lifecycle.start();
+				own.getConnection().close();
+			}
+			return client;
+		}
+		catch (RuntimeException ex) {
+			BACKGROUND.execute(client::close);
+			synchronized (this) {
+				this.failedAt = System.nanoTime();
+			}
+			throw ex;
+		}
+	}
+
+	private @Nullable RedisConnectionFactory copy(Object factory) {
+		if (LETTUCE && factory instanceof LettuceConnectionFactory lettuce) {
+			return LettuceFactories.copy(lettuce, this.timeout);
+		}
+		return (JEDIS && factory instanceof JedisConnectionFactory jedis) ? JedisFactories.copy(jedis, this.timeout)
+				: null;
+	}
+
+	/** The factory behind proxies, such as that of a refresh scope. */
+	private static Object target(Object factory) {
+		try {
+			Object target = (factory instanceof Advised proxy) ? proxy.getTargetSource().getTarget() : null;
+			return (target != null) ? target(target) : factory;
+		}
+		catch (Exception ex) {
+			throw new CoordinationException("the application has no RedisConnectionFactory", ex);
+		}
+	}
+
+	@SuppressWarnings("ReferenceEquality")
+	private synchronized void giveUp(CompletableFuture<Client> used, RuntimeException failure) {
+		if (this.current == used) {
+			this.current = CompletableFuture.failedFuture(failure);
+			this.failedAt = System.nanoTime();
+			used.thenAcceptAsync(Client::close, BACKGROUND);
+		}
 	}
 
 	@Override
 	public void close() {
-		if (this.own != null) {
-			this.own.destroy();
+		CompletableFuture<Client> last;
+		synchronized (this) {
+			this.closed = true;
+			last = this.current;
+		}
+		if (last != null) {
+			// briefly, before the application shuts down the threads that Lettuce shares
+			last.thenAcceptAsync(Client::close, BACKGROUND)
+				.exceptionally((failure) -> null)
+				.completeOnTimeout(null, 1, TimeUnit.SECONDS)
+				.join();
 		}
 	}
 
-	private static RedisConfiguration server(LettuceConnectionFactory factory) {
-		if (factory.getClusterConfiguration() != null) {
-			return factory.getClusterConfiguration();
-		}
-		RedisConfiguration other = (factory.getSentinelConfiguration() != null) ? factory.getSentinelConfiguration()
-				: factory.getSocketConfiguration();
-		return (other != null) ? other : factory.getStandaloneConfiguration();
-	}
+	/**
+	 * Started client.
+	 *
+	 * @param own its factory, or {@code null} if that is the application's
+	 */
+	private record Client(StringRedisTemplate redis, @Nullable RedisConnectionFactory own) {
 
-	private static LettuceClientConfiguration client(LettuceConnectionFactory factory, Duration timeout) {
-		LettuceClientConfiguration given = factory.getClientConfiguration();
-		ClientOptions options = given.getClientOptions().orElseGet(ClientOptions::create);
-		LettuceClientConfiguration.LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
-			.commandTimeout(timeout)
-			.clientOptions(options.mutate()
-				.autoReconnect(true)
-				.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
-				.replayFilter((command) -> true)
-				.timeoutOptions(TimeoutOptions.enabled(timeout))
-				.build());
-		given.getClientResources().ifPresent(builder::clientResources);
-		given.getRedisCredentialsProviderFactory().ifPresent(builder::redisCredentialsProviderFactory);
-		given.getClientName().ifPresent(builder::clientName);
-		if (given.isUseSsl()) {
-			LettuceClientConfiguration.LettuceSslClientConfigurationBuilder ssl = builder.useSsl()
-				.verifyPeer(given.getVerifyMode());
-			if (given.isStartTls()) {
-				ssl.startTls();
+		void close() {
+			try {
+				if (this.own instanceof DisposableBean factory) {
+					factory.destroy();
+				}
+			}
+			catch (Exception ex) {
+				logger.debug("A connection to the coordination Redis did not close", ex);
 			}
 		}
-		return builder.build();
+
 	}
 
 }

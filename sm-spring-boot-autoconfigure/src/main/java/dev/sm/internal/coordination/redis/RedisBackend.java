@@ -1,10 +1,14 @@
 package dev.sm.internal.coordination.redis;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import dev.sm.coordination.CommitResult;
@@ -19,10 +23,10 @@ import dev.sm.coordination.WatchEvent;
 import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.polling.PollingBackend;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.core.io.ClassPathResource;
-import org.springframework.dao.DataAccessException;
-import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.script.RedisScript;
 
 /**
@@ -31,34 +35,43 @@ import org.springframework.data.redis.core.script.RedisScript;
  */
 final class RedisBackend implements PollingBackend {
 
-	/** The keys of the store. The hash tag keeps them in one slot of a Redis Cluster. */
-	private static final List<String> KEYS = Stream
-		.of("head", "values", "bound", "index", "changed", "removed", "ttls", "renewals")
-		.map((name) -> "{sm-coordination}:" + name)
-		.toList();
+	private static final Logger logger = LoggerFactory.getLogger(RedisBackend.class);
+
+	/** The first element of a response if the script has deleted what a loss has left. */
+	private static final String CLEARED = "cleared";
+
+	@SuppressWarnings("rawtypes")
+	private static final RedisScript<List> SCRIPT = RedisScript
+		.of(new ClassPathResource("store.lua", RedisBackend.class), List.class);
 
 	private final OwnConnection connection;
 
-	private final StringRedisTemplate redis;
+	private final String keyPrefix;
 
-	@SuppressWarnings("rawtypes")
-	private final RedisScript<List> script;
+	private final List<String> keys;
 
-	RedisBackend(OwnConnection connection) {
+	RedisBackend(OwnConnection connection, String prefix) {
 		this.connection = connection;
-		this.redis = new StringRedisTemplate(connection.factory());
-		this.script = RedisScript.of(new ClassPathResource("store.lua", RedisBackend.class), List.class);
+		// the hash tag keeps the keys in one slot of a Redis Cluster
+		this.keyPrefix = prefix.substring(1).replace('/', ':') + ":{coordination}:";
+		this.keys = Stream.of("head", "values", "bound", "sessions", "index", "changed", "removed")
+			.map(this.keyPrefix::concat)
+			.toList();
 	}
 
-	/** Sends a request that is safe to repeat. */
+	/**
+	 * Sends a request, and again after a failure: all are safe to repeat. It stops while
+	 * there is time to report the reason.
+	 */
 	private List<String> repeat(Deadline deadline, String... arguments) {
+		Duration half = deadline.left().dividedBy(2);
 		while (true) {
 			try {
 				return ask(deadline, arguments);
 			}
-			catch (CoordinationException ex) {
-				if (!deadline.pause()) {
-					throw ex;
+			catch (RuntimeException ex) {
+				if (deadline.left().compareTo(half) < 0 || !deadline.pause()) {
+					throw RedisRefusals.translate(ex, this.keyPrefix);
 				}
 			}
 		}
@@ -66,17 +79,24 @@ final class RedisBackend implements PollingBackend {
 
 	@SuppressWarnings("unchecked")
 	private List<String> ask(Deadline deadline, String... arguments) {
-		if (deadline.left().isNegative()) {
-			throw new CoordinationException("the request to the coordination Redis timed out before it was sent");
+		String micros = Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+		Object[] all = Stream.concat(Stream.of(micros), Stream.of(arguments)).toArray();
+		List<String> response = this.connection.send(deadline.left(), (redis) -> {
+			if (deadline.left().isNegative()) {
+				return List.of();
+			}
+			return (List<String>) Objects.requireNonNull(redis.execute(SCRIPT, this.keys, all));
+		});
+		if (response.isEmpty()) {
+			throw new CoordinationException("the request timed out before it was sent");
 		}
-		try {
-			List<String> response = this.redis.execute(this.script, KEYS, (Object[]) arguments);
-			return (response != null) ? response : List.of();
+		if (response.get(0).equals(CLEARED)) {
+			logger.warn("Data is lost: the keys {} of the coordination Redis were evicted, deleted or restored. "
+					+ "The store starts empty. Against evictions, set 'maxmemory-policy' to 'noeviction' or "
+					+ "'volatile-lru'", response.subList(1, response.size()));
+			return ask(deadline, arguments);
 		}
-		catch (DataAccessException ex) {
-			throw new CoordinationException("the coordination Redis failed: " + ex.getMostSpecificCause().getMessage(),
-					ex);
-		}
+		return response.subList(1, response.size());
 	}
 
 	@Override
@@ -129,7 +149,8 @@ final class RedisBackend implements PollingBackend {
 
 	@Override
 	public CommitResult commit(Transaction transaction, Deadline deadline) {
-		List<String> arguments = new ArrayList<>(List.of("commit", "" + transaction.compares().size()));
+		List<String> arguments = new ArrayList<>(
+				List.of("commit", UUID.randomUUID().toString(), "" + transaction.compares().size()));
 		for (Compare compare : transaction.compares()) {
 			arguments.addAll(List.of(compare.key(), Long.toString(compare.revision())));
 		}
@@ -142,7 +163,7 @@ final class RedisBackend implements PollingBackend {
 				arguments.addAll(List.of(operation.key(), "delete", "", ""));
 			}
 		}
-		List<String> response = ask(deadline, arguments.toArray(String[]::new));
+		List<String> response = repeat(deadline, arguments.toArray(String[]::new));
 		if (response.get(0).equals("lost")) {
 			throw new SessionLostException(response.get(1));
 		}

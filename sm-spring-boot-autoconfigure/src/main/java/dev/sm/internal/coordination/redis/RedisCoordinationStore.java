@@ -18,12 +18,14 @@ public final class RedisCoordinationStore extends PollingCoordinationStore {
 
 	/**
 	 * Opens the store, without waiting for a connection.
+	 * @param prefix the prefix of the store, such as {@code /sm}, which names the Redis
+	 * keys
 	 * @param requestTimeout the timeout of one request; should be shorter than the
 	 * interval of session renewals
 	 */
-	public RedisCoordinationStore(RedisConnectionFactory factory, Duration requestTimeout) {
-		super("the coordination Redis", new RedisBackend(new OwnConnection(factory, requestTimeout)), requestTimeout,
-				null);
+	public RedisCoordinationStore(RedisConnectionFactory factory, String prefix, Duration requestTimeout) {
+		super("the coordination Redis", new RedisBackend(new OwnConnection(factory, requestTimeout), prefix),
+				requestTimeout, null);
 	}
 
 }

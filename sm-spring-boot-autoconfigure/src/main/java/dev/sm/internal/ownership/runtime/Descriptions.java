@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.controller.StandbyRegistry;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
@@ -47,7 +48,10 @@ final class Descriptions {
 
 	private final DocumentSnapshot state;
 
-	Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot state) {
+	private final SessionWitness witness;
+
+	Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot state, SessionWitness witness) {
+		this.witness = witness;
 		this.settings = settings;
 		this.keys = keys;
 		this.state = state;
@@ -154,7 +158,8 @@ final class Descriptions {
 				.sum();
 		}
 		boolean draining = registration.draining() || this.state.drains().contains(id);
-		return new ParticipantInfo(id, registration.address(), registration.zone(), registration.weight(),
+		String address = this.witness.isConfirmed(registration.sessionId()) ? registration.address() : null;
+		return new ParticipantInfo(id, address, registration.zone(), registration.weight(),
 				draining ? ParticipantState.DRAINING : ParticipantState.ACTIVE, load, shards);
 	}
 

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 import dev.sm.coordination.Entry;
+import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.HandoffSupport;
 import dev.sm.internal.ownership.OwnershipSettings;
@@ -384,7 +385,7 @@ public final class OwnershipStateMachine {
 	/** Returns a snapshot of the current state, which any thread may read later. */
 	ServiceSnapshot snapshot() {
 		return new ServiceSnapshot(this.service, this.state.keys(), DocumentSnapshot.of(this.state, this.fault),
-				isFullySynced());
+				isFullySynced(), SessionWitness.NONE);
 	}
 
 	/** Returns the last known assignment, computed on request. */

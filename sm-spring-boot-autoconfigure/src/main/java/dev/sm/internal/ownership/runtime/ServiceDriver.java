@@ -18,6 +18,7 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
+import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.coordination.session.EventLoop;
 import dev.sm.internal.coordination.session.MembershipListener;
@@ -82,6 +83,8 @@ final class ServiceDriver implements MembershipListener {
 
 	private final Runnable changed;
 
+	private final SessionWitness witness;
+
 	private final ThrottledLogger failures = new ThrottledLogger(logger);
 
 	private final ThrottledLogger warnings = new ThrottledLogger(logger, Duration.ofSeconds(10));
@@ -103,7 +106,8 @@ final class ServiceDriver implements MembershipListener {
 
 	ServiceDriver(CoordinationStore store, OwnershipSettings settings, ServiceSettings service,
 			@Nullable ShardCallback callback, Executor executor, EventLoop loop, Consumer<String> exit,
-			Runnable changed) {
+			Runnable changed, SessionWitness witness) {
+		this.witness = witness;
 		this.settings = settings;
 		this.service = service.service();
 		this.loop = loop;
@@ -317,8 +321,14 @@ final class ServiceDriver implements MembershipListener {
 		event.log("Service '{}', participant '{}': {}", this.service, this.settings.participantId(), notify.message());
 	}
 
+	/** Publishes the addresses of sessions that were confirmed meanwhile. */
+	void confirmed() {
+		this.published = this.published.confirmedBy(this.witness);
+		this.changed.run();
+	}
+
 	private void publish() {
-		this.published = this.machine.snapshot();
+		this.published = this.machine.snapshot().confirmedBy(this.witness);
 		if (this.published.isFull() && this.watchesAll) {
 			this.fullySynced.complete(null);
 		}

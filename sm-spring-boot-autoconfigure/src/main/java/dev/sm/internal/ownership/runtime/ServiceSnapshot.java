@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
+import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.state.DocumentSnapshot;
@@ -27,6 +29,8 @@ final class ServiceSnapshot {
 
 	private final boolean complete;
 
+	private final SessionWitness witness;
+
 	private @Nullable Descriptions descriptions;
 
 	private @Nullable Assignment assignment;
@@ -38,8 +42,9 @@ final class ServiceSnapshot {
 	 * @param complete whether these are all documents, and not only those that this
 	 * instance needs itself
 	 */
-	ServiceSnapshot(ServiceSettings settings, ServiceKeys keys, @Nullable DocumentSnapshot documents,
-			boolean complete) {
+	ServiceSnapshot(ServiceSettings settings, ServiceKeys keys, @Nullable DocumentSnapshot documents, boolean complete,
+			SessionWitness witness) {
+		this.witness = witness;
 		this.settings = settings;
 		this.keys = keys;
 		this.documents = documents;
@@ -47,7 +52,13 @@ final class ServiceSnapshot {
 	}
 
 	static ServiceSnapshot empty(ServiceSettings settings) {
-		return new ServiceSnapshot(settings, ServiceKeys.of("/sm", settings.service()), null, false);
+		return new ServiceSnapshot(settings, ServiceKeys.of("/sm", settings.service()), null, false,
+				SessionWitness.NONE);
+	}
+
+	/** Returns this snapshot with only those addresses that a witness confirms. */
+	ServiceSnapshot confirmedBy(SessionWitness witness) {
+		return new ServiceSnapshot(this.settings, this.keys, this.documents, this.complete, witness);
 	}
 
 	/**
@@ -69,9 +80,9 @@ final class ServiceSnapshot {
 		return (count != null) ? OptionalInt.of(count.count()) : OptionalInt.empty();
 	}
 
-	/** Where the running owner of a shard offers its state, or {@code null}. */
-	@Nullable String stateSource(String shard) {
-		return (this.documents != null) ? this.documents.stateSource(shard) : null;
+	/** The registration of the running owner of a shard, or {@code null}. */
+	@Nullable Registration owner(String shard) {
+		return (this.documents != null) ? this.documents.owner(shard) : null;
 	}
 
 	synchronized Assignment assignment() {
@@ -96,7 +107,7 @@ final class ServiceSnapshot {
 	private Descriptions descriptions(DocumentSnapshot documents) {
 		Descriptions cached = this.descriptions;
 		if (cached == null) {
-			cached = new Descriptions(this.settings, this.keys, documents);
+			cached = new Descriptions(this.settings, this.keys, documents, this.witness);
 			this.descriptions = cached;
 		}
 		return cached;

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.coordination.session.EventLoop;
 import dev.sm.internal.coordination.session.MembershipStatus;
@@ -31,6 +32,7 @@ import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.RunLog;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.ShardManager;
@@ -79,6 +81,8 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private volatile Map<String, ServiceDriver> running = Map.of();
 
+	private volatile SessionWitness witness = SessionWitness.NONE;
+
 	private @Nullable URI address;
 
 	private boolean started;
@@ -99,6 +103,16 @@ public final class ShardingRuntime implements AutoCloseable {
 		this.handlerExecutor = handlerExecutor;
 		this.sessionDriver = new SessionDriver(store, settings.sessionTtl(), this.loop);
 		services.forEach(this::addService);
+	}
+
+	/** Uses only the addresses that a witness confirms. Call it before the start. */
+	public void trust(SessionWitness witness) {
+		this.witness = witness;
+		witness.addListener(() -> this.loop.execute(() -> this.running.values().forEach(ServiceDriver::confirmed)));
+	}
+
+	public SessionWitness witness() {
+		return this.witness;
 	}
 
 	private void addService(ServiceSettings service) {
@@ -205,7 +219,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	private ServiceDriver driver(String service) {
 		return new ServiceDriver(this.store, this.settings.withAddress(this.address),
 				Objects.requireNonNull(this.services.get(service)), this.callbacks.get(service), this.handlerExecutor,
-				this.loop, this::exit, this::changed);
+				this.loop, this::exit, this::changed, this.witness);
 	}
 
 	/** Replaces a driver that only observes a service by one that participates. */
@@ -373,7 +387,15 @@ public final class ShardingRuntime implements AutoCloseable {
 	 */
 	public @Nullable String stateSource(Shard shard) {
 		ServiceDriver driver = this.running.get(shard.service());
-		return (driver != null) ? driver.published().stateSource(shard.id()) : null;
+		Registration owner = (driver != null) ? driver.published().owner(shard.id()) : null;
+		try {
+			return (owner != null && owner.stateSource() != null && this.witness.awaitConfirmed(owner.sessionId()))
+					? owner.stateSource() : null;
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return null;
+		}
 	}
 
 	private synchronized boolean markStopped() {

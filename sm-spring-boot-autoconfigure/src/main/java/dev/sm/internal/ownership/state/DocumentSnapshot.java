@@ -44,12 +44,12 @@ public record DocumentSnapshot(long generation, Map<String, Versioned<Registrati
 		}
 	}
 
-	/** Where the running owner of a shard offers its state, or {@code null}. */
-	public @Nullable String stateSource(String shard) {
+	/** The registration of the running owner of a shard, or {@code null}. */
+	public @Nullable Registration owner(String shard) {
 		for (Map.Entry<String, Versioned<Registration>> participant : this.registrations.entrySet()) {
 			AssignmentDocument.Item item = item(participant.getKey(), shard);
 			if (item != null && item.owns()) {
-				return participant.getValue().value().stateSource();
+				return participant.getValue().value();
 			}
 		}
 		return null;

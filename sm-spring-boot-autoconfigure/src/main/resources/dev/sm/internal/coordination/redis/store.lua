@@ -1,26 +1,43 @@
--- The coordination store on one Redis primary. ARGV[1] names what to do.
--- head: revision, oldest revision a watch can begin after, run of the server that wrote last
--- values, bound: of each key; index: keys in their order; changed, removed: keys by revision
-local head, values, bound, index, changed, removed, ttls, renewals = unpack(KEYS)
+-- The coordination store on one Redis primary. ARGV: the client's time in microseconds, what to do, its arguments.
+-- head: revision, oldest revision a watch can begin after, run of the server that wrote last, latest commits
+-- values, bound: of each key; sessions: TTL and renewals; index: keys in their order; changed, removed: keys by revision
+local head, values, bound, sessions, index, changed, removed = unpack(KEYS)
+-- Each of them has a stamp, the negative revision, under the name ''. So none is ever empty, and one that was
+-- evicted, deleted or restored differs from the others.
+local HASHES = 4
 
 -- more revisions than a server that fails can have lost
 local JUMP = 2 ^ 30
 -- how many revisions removed keys are remembered for
 local REMEMBERED = 10000
 
-local revision = tonumber(redis.call('HGET', head, 'revision') or '1')
-local oldest = tonumber(redis.call('HGET', head, 'oldest') or '1')
-local server = redis.call('HGET', head, 'server') or ''
+local stored = redis.call('HMGET', head, '', 'oldest', 'server')
+local revision, oldest, server = -(tonumber(stored[1]) or 0), tonumber(stored[2]), stored[3]
 local present, moved, next, dirty
 
 local function text(number)
 	return string.format('%.0f', number)
 end
 
+local function run()
+	local info = redis.pcall('INFO', 'server')
+	return type(info) == 'string' and string.match(info, 'run_id:(%x+)') or ''
+end
+
+local function stamp()
+	redis.call('HSET', head, '', text(-revision), 'oldest', text(oldest), 'server', present)
+	for i = 2, #KEYS do
+		if i <= HASHES then
+			redis.call('HSET', KEYS[i], '', text(-revision))
+		else
+			redis.call('ZADD', KEYS[i], text(-revision), '')
+		end
+	end
+end
+
 -- Another run of the server may lack the last writes: revisions go on above all of them.
 local function begin()
-	local info = redis.pcall('INFO', 'server')
-	present = type(info) == 'string' and string.match(info, 'run_id:(%x+)') or ''
+	present = run()
 	moved = present ~= server
 	if moved then
 		revision = revision + JUMP + (tonumber(string.sub(present, 1, 7), 16) or 0)
@@ -34,10 +51,10 @@ local function save()
 	if dirty then
 		if next % 1000 == 0 and next - REMEMBERED > oldest then
 			oldest = next - REMEMBERED
-			redis.call('ZREMRANGEBYSCORE', removed, '-inf', text(oldest))
+			redis.call('ZREMRANGEBYSCORE', removed, 0, text(oldest))
 		end
-		redis.call('HSET', head, 'revision', text(next), 'oldest', text(oldest), 'server', present)
 		revision = next
+		stamp()
 	end
 	return text(revision)
 end
@@ -65,8 +82,7 @@ local function put(key, value, session)
 end
 
 local function close(id)
-	redis.call('HDEL', ttls, id)
-	redis.call('HDEL', renewals, id)
+	redis.call('HDEL', sessions, id)
 	local keys = redis.call('HGETALL', bound)
 	for i = 1, #keys, 2 do
 		if keys[i + 1] == id then
@@ -84,17 +100,29 @@ end
 
 local verbs = {}
 
+local function session(id)
+	return string.match(redis.call('HGET', sessions, id) or '', '(%d+) (%d+)')
+end
+
 function verbs.open(id, ttl)
-	redis.call('HSET', ttls, id, ttl)
-	redis.call('HSET', renewals, id, 0)
+	if not session(id) then
+		redis.call('HSET', sessions, id, ttl .. ' 0')
+	end
+	-- These change nothing. A missing permission shows now, and not in the middle of a commit.
+	redis.call('ZADD', index, 'XX', 0, id)
+	redis.call('ZREM', index, id)
+	redis.call('ZREMRANGEBYSCORE', index, 1, 0)
+	redis.call('DEL', head .. ':' .. id)
 	return {}
 end
 
 function verbs.renew(id)
-	if redis.call('HEXISTS', ttls, id) == 0 then
+	local ttl, renewals = session(id)
+	if not ttl then
 		return {}
 	end
-	return { text(redis.call('HINCRBY', renewals, id, 1)) }
+	redis.call('HSET', sessions, id, ttl .. ' ' .. text(renewals + 1))
+	return { 'renewed' }
 end
 
 function verbs.close(id)
@@ -103,21 +131,24 @@ function verbs.close(id)
 	return { save() }
 end
 
-function verbs.expire(id, seen, run)
+function verbs.expire(id, seen, seenRun)
 	begin()
-	if not moved and server == run and redis.call('HGET', renewals, id) == seen then
+	if present == seenRun and select(2, session(id)) == seen then
 		close(id)
 	end
 	return { save() }
 end
 
 function verbs.sessions()
-	local found = { server }
-	local all = redis.call('HGETALL', ttls)
+	local found = { run() }
+	local all = redis.call('HGETALL', sessions)
 	for i = 1, #all, 2 do
-		found[#found + 1] = all[i]
-		found[#found + 1] = all[i + 1]
-		found[#found + 1] = redis.call('HGET', renewals, all[i]) or '0'
+		if all[i] ~= '' then
+			local ttl, renewals = string.match(all[i + 1], '(%d+) (%d+)')
+			found[#found + 1] = all[i]
+			found[#found + 1] = ttl
+			found[#found + 1] = renewals
+		end
 	end
 	return found
 end
@@ -143,6 +174,7 @@ function verbs.list(prefix)
 end
 
 function verbs.changes(after)
+	after = text(math.max(tonumber(after), 0))
 	local entries = { text(revision), text(oldest) }
 	for _, key in ipairs(redis.call('ZRANGEBYSCORE', changed, '(' .. after, '+inf')) do
 		add(entries, key)
@@ -155,7 +187,13 @@ function verbs.changes(after)
 end
 
 -- compares: their number, then key and revision of each; operations: key, 'put' or 'delete', value, session
-function verbs.commit(compares, ...)
+function verbs.commit(id, compares, ...)
+	-- a commit that is sent again must not conflict with itself
+	local slot = 'commit:' .. string.sub(id, 1, 3)
+	local earlier, at = string.match(redis.call('HGET', head, slot) or '', '(%S+) (%d+)')
+	if earlier == id then
+		return { 'applied', at }
+	end
 	local arguments = { ... }
 	local first = 2 * tonumber(compares) + 1
 	begin()
@@ -166,9 +204,8 @@ function verbs.commit(compares, ...)
 		end
 	end
 	for i = first, #arguments, 4 do
-		local session = arguments[i + 3]
-		if session ~= '' and redis.call('HEXISTS', ttls, session) == 0 then
-			return { 'lost', session }
+		if arguments[i + 3] ~= '' and not session(arguments[i + 3]) then
+			return { 'lost', arguments[i + 3] }
 		end
 	end
 	for i = first, #arguments, 4 do
@@ -178,7 +215,35 @@ function verbs.commit(compares, ...)
 			remove(arguments[i])
 		end
 	end
-	return { 'applied', save() }
+	at = save()
+	if dirty then
+		redis.call('HSET', head, slot, id .. ' ' .. at)
+	end
+	return { 'applied', at }
 end
 
-return verbs[ARGV[1]](unpack(ARGV, 2))
+-- A store that has lost some of its keys starts empty, at a revision that it has not had.
+local lost, left = { 'cleared' }, 0
+for i, key in ipairs(KEYS) do
+	local found = tonumber(redis.call(i <= HASHES and 'HGET' or 'ZSCORE', key, '') or 0)
+	left = math.max(left, -found)
+	if found == 0 or (revision > 0 and found ~= -revision) then
+		lost[#lost + 1] = key
+	end
+end
+if #lost > 1 then
+	redis.call('DEL', unpack(KEYS))
+	revision = math.max(left + JUMP, tonumber(ARGV[1]))
+	oldest, present = revision, run()
+	server = present
+	stamp()
+	if left > 0 then
+		return lost
+	end
+end
+
+local response = verbs[ARGV[2]](unpack(ARGV, 3))
+-- This changes nothing. A replica, whose data may be old, refuses it.
+redis.call('HDEL', head, 'absent')
+table.insert(response, 1, 'done')
+return response

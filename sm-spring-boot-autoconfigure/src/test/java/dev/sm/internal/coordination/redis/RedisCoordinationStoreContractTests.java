@@ -36,7 +36,7 @@ class RedisCoordinationStoreContractTests extends CoordinationStoreContractTests
 
 	@Override
 	protected CoordinationStore open() {
-		return new RedisCoordinationStore(factory, Duration.ofSeconds(5));
+		return new RedisCoordinationStore(factory, "/sm", Duration.ofSeconds(5));
 	}
 
 }

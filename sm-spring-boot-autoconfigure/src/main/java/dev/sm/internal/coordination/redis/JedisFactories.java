@@ -1,0 +1,48 @@
+package dev.sm.internal.coordination.redis;
+
+import java.time.Duration;
+import java.util.Objects;
+
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+
+/** Copies of the application's Jedis factory. */
+final class JedisFactories {
+
+	private JedisFactories() {
+	}
+
+	/** Returns a factory with a pool of its own: one connection for each thread. */
+	static JedisConnectionFactory copy(JedisConnectionFactory factory, Duration timeout) {
+		JedisClientConfiguration client = client(factory.getClientConfiguration(), timeout);
+		RedisClusterConfiguration cluster = factory.getClusterConfiguration();
+		RedisSentinelConfiguration sentinel = factory.getSentinelConfiguration();
+		JedisConnectionFactory copy = (cluster != null) ? new JedisConnectionFactory(cluster, client)
+				: (sentinel != null) ? new JedisConnectionFactory(sentinel, client) : new JedisConnectionFactory(
+						Objects.requireNonNull(factory.getStandaloneConfiguration()), client);
+		copy.setUseUnifiedJedis(factory.isUseUnifiedJedis());
+		copy.afterPropertiesSet();
+		return copy;
+	}
+
+	private static JedisClientConfiguration client(JedisClientConfiguration given, Duration timeout) {
+		JedisClientConfiguration.JedisClientConfigurationBuilder builder = JedisClientConfiguration.builder()
+			.customizeClientConfig((config) -> {
+				given.getClientConfigCustomizer().ifPresent((customizer) -> customizer.customize(config));
+				config.timeoutMillis((int) timeout.toMillis());
+			});
+		builder.usePooling();
+		given.getClientCustomizer().ifPresent(builder::customizeClient);
+		given.getClientName().ifPresent(builder::clientName);
+		if (given.isUseSsl()) {
+			JedisClientConfiguration.JedisSslClientConfigurationBuilder ssl = builder.useSsl();
+			given.getSslSocketFactory().ifPresent(ssl::sslSocketFactory);
+			given.getSslParameters().ifPresent(ssl::sslParameters);
+			given.getHostnameVerifier().ifPresent(ssl::hostnameVerifier);
+		}
+		return builder.build();
+	}
+
+}

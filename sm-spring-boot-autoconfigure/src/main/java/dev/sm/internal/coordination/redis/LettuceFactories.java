@@ -1,0 +1,65 @@
+package dev.sm.internal.coordination.redis;
+
+import java.time.Duration;
+
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.ClientOptions.DisconnectedBehavior;
+import io.lettuce.core.ReadFrom;
+import io.lettuce.core.TimeoutOptions;
+
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/** Copies of the application's Lettuce factory. */
+final class LettuceFactories {
+
+	private LettuceFactories() {
+	}
+
+	/**
+	 * Returns a factory for one connection to the primary, which never reconnects and so
+	 * never sends a request late.
+	 */
+	static LettuceConnectionFactory copy(LettuceConnectionFactory factory, Duration timeout) {
+		// a static master/replica configuration has no getter
+		RedisConfiguration server = (RedisConfiguration) new DirectFieldAccessor(factory)
+			.getPropertyValue("configuration");
+		return new LettuceConnectionFactory((server != null) ? server : factory.getStandaloneConfiguration(),
+				client(factory, timeout));
+	}
+
+	private static LettuceClientConfiguration client(LettuceConnectionFactory factory, Duration timeout) {
+		LettuceClientConfiguration given = factory.getClientConfiguration();
+		ClientOptions options = given.getClientOptions().orElseGet(ClientOptions::create);
+		// Lettuce waits this long for a login, and for each node of a topology that hangs
+		Duration login = (factory.isClusterAware() || factory.isRedisSentinelAware()) ? timeout
+				: timeout.multipliedBy(2);
+		LettuceClientConfiguration.LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
+			.commandTimeout(login)
+			.clientOptions(options.mutate()
+				.autoReconnect(false)
+				.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
+				.socketOptions(options.getSocketOptions().mutate().connectTimeout(login).build())
+				.timeoutOptions(TimeoutOptions.enabled(timeout))
+				.build());
+		if (given.getReadFrom().isPresent() && !factory.isRedisSentinelAware()) {
+			// with this, Lettuce finds the primary even if the configured host is a
+			// replica
+			builder.readFrom(ReadFrom.UPSTREAM);
+		}
+		given.getClientResources().ifPresent(builder::clientResources);
+		given.getRedisCredentialsProviderFactory().ifPresent(builder::redisCredentialsProviderFactory);
+		given.getClientName().ifPresent(builder::clientName);
+		if (given.isUseSsl()) {
+			LettuceClientConfiguration.LettuceSslClientConfigurationBuilder ssl = builder.useSsl()
+				.verifyPeer(given.getVerifyMode());
+			if (given.isStartTls()) {
+				ssl.startTls();
+			}
+		}
+		return builder.build();
+	}
+
+}

@@ -1,0 +1,229 @@
+package dev.sm.internal.coordination.redis;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.coordination.Transaction;
+import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.SelfSignedCertificate;
+import dev.sm.fixture.TcpProxyFixture;
+import io.lettuce.core.ReadFrom;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConnection;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** The Redis store connects wherever the application can, and quotes refusals. */
+@Tag("full")
+class RedisStoreConnectionTests {
+
+	private static final String HOST = "127.0.0.1";
+
+	private static final Duration TTL = Duration.ofMinutes(1);
+
+	private final List<AutoCloseable> opened = new ArrayList<>();
+
+	@TempDir
+	private Path directory;
+
+	@AfterEach
+	void close() throws Exception {
+		for (AutoCloseable each : this.opened) {
+			each.close();
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "lettuce", "jedis" })
+	void applicationWithTlsAndTheDocumentedUserKeepsItsOnlyConnection(String client) throws Exception {
+		SelfSignedCertificate certificate = SelfSignedCertificate.create(this.directory);
+		String file = certificate.certificateFile().toString();
+		int port = RedisServerFixture.freePort();
+		RedisServerFixture server = redis("--tls-port", "" + port, "--tls-cert-file", file, "--tls-key-file",
+				certificate.keyFile().toString(), "--tls-ca-cert-file", file, "--tls-auth-clients", "no");
+		Matcher documented = Pattern.compile("ACL SETUSER sm .*")
+			.matcher(Files.readString(Path.of("../docs/coordination.md").toFile().exists()
+					? Path.of("../docs/coordination.md") : Path.of("docs/coordination.md")));
+		assertThat(documented.find()).isTrue();
+		assertThat(server.execute(documented.group().split(" "))).isEqualTo("+OK");
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, DataRedisAutoConfiguration.class,
+					SmAutoConfiguration.class))
+			.withPropertyValues("sm.coordination.type=redis", "spring.data.redis.client-type=" + client,
+					"spring.data.redis.host=" + HOST, "spring.data.redis.port=" + port, "spring.data.redis.database=3",
+					"spring.data.redis.username=sm", "spring.data.redis.password=secret",
+					"spring.data.redis." + client + ".pool.max-active=1", "spring.data.redis.ssl.bundle=redis",
+					"spring.ssl.bundle.pem.redis.truststore.certificate=file:" + file)
+			.run((context) -> {
+				CoordinationStore store = context.getBean(CoordinationStore.class);
+				try (RedisConnection only = context.getBean(RedisConnectionFactory.class).getConnection()) {
+					only.openPipeline();
+					only.ping();
+					use(store);
+				}
+				assertThat(server.execute("INFO", "keyspace")).contains("db3:keys=7").doesNotContain("db0");
+			});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void sessionOutlivesSilenceKilledConnectionsLostScriptsAndANewPassword(boolean jedis) {
+		RedisServerFixture server = redis();
+		server.execute("ACL", "SETUSER", "app", "on", ">first", "~*", "+@all");
+		TcpProxyFixture proxy = closedLater(TcpProxyFixture.start(server.port()));
+		RedisStandaloneConfiguration settings = new RedisStandaloneConfiguration(HOST, proxy.port());
+		settings.setUsername("app");
+		settings.setPassword("first");
+		CoordinationStore store = store(
+				jedis ? new JedisConnectionFactory(settings) : new LettuceConnectionFactory(settings));
+		Session session = open(store);
+		server.execute("SCRIPT", "FLUSH");
+		server.execute("ACL", "SETUSER", "app", "resetpass", ">second");
+		settings.setPassword("second");
+		server.execute("CLIENT", "KILL", "USER", "app");
+		eventually().untilAsserted(() -> join(session.renew()));
+		// the old connections stay open and silent
+		proxy.hold();
+		settings.setPort(server.port());
+		eventually().untilAsserted(() -> join(session.renew()));
+		server.pause();
+		store.close();
+	}
+
+	@Test
+	void storeLeavesAHungPrimaryAndAPrimaryThatBecameAReplica() throws Exception {
+		RedisServerFixture primary = redis("--repl-diskless-sync-delay", "0");
+		RedisServerFixture replica = redis("--replicaof", HOST, "" + primary.port(), "--repl-diskless-sync-delay", "0");
+		eventually().until(() -> primary.execute("INFO", "replication").contains("state=online"));
+		Path file = Files.writeString(this.directory.resolve("sentinel.conf"), "sentinel monitor main " + HOST + " "
+				+ primary.port() + " 1\nsentinel down-after-milliseconds main 1000\n");
+		RedisServerFixture sentinel = redis(file.toString(), "--sentinel");
+		RedisSentinelConfiguration watched = new RedisSentinelConfiguration("main",
+				Set.of(HOST + ":" + sentinel.port()));
+		RedisStaticMasterReplicaConfiguration listed = new RedisStaticMasterReplicaConfiguration(HOST, replica.port());
+		listed.addNode(HOST, primary.port());
+		LettuceClientConfiguration fromReplica = LettuceClientConfiguration.builder()
+			.readFrom(ReadFrom.REPLICA)
+			.build();
+		CoordinationStore ofList = store(new LettuceConnectionFactory(listed, fromReplica));
+		List<CoordinationStore> ofSentinel = List.of(store(new LettuceConnectionFactory(watched, fromReplica)),
+				store(new JedisConnectionFactory(watched)));
+		use(ofList);
+		ofSentinel.forEach(this::use);
+		primary.pause();
+		eventually().until(() -> replica.execute("INFO", "replication").contains("role:master"));
+		ofSentinel.forEach(this::use);
+		primary.resume();
+		primary.execute("REPLICAOF", HOST, "" + replica.port());
+		use(ofList);
+	}
+
+	@Test
+	void storeWorksOnACluster() {
+		RedisServerFixture.assumeVersion(7);
+		RedisServerFixture server = redis("--cluster-enabled", "yes", "--cluster-port",
+				"" + RedisServerFixture.freePort(), "--cluster-announce-ip", HOST);
+		server.execute("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+		RedisClusterConfiguration cluster = new RedisClusterConfiguration(List.of(HOST + ":" + server.port()));
+		use(store(new LettuceConnectionFactory(cluster)));
+		server.execute("SCRIPT", "FLUSH");
+		server.execute("FLUSHALL");
+		use(store(new JedisConnectionFactory(cluster)));
+	}
+
+	@Test
+	void refusalsAreQuotedAndTellWhetherWaitingHelps() {
+		RedisServerFixture server = redis();
+		server.execute("ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all");
+		RedisStandaloneConfiguration settings = new RedisStandaloneConfiguration(HOST, server.port());
+		settings.setUsername("app");
+		settings.setPassword("secret");
+		CoordinationStore store = store(new LettuceConnectionFactory(settings));
+		use(store);
+		Consumer<String> run = (command) -> assertThat(server.execute(command.split(" "))).doesNotStartWith("-");
+		String[][] cases = { { "CONFIG SET maxmemory 1", "OOM command not allowed", "CONFIG SET maxmemory 0" },
+				{ "REPLICAOF 127.0.0.1 1", "READONLY You can't write", "REPLICAOF NO ONE" },
+				{ "ACL SETUSER app -zrem", "can't run this command", "ACL SETUSER app +zrem" },
+				{ "ACL SETUSER app resetkeys", "NOPERM", "ACL SETUSER app ~*" },
+				{ "CONFIG SET min-replicas-to-write 1", "NOREPLICAS", "CONFIG SET min-replicas-to-write 0" },
+				{ "ACL SETUSER app off resetkeys", "WRONGPASS", "ACL SETUSER app on ~*" } };
+		for (String[] each : cases) {
+			run.accept(each[0]);
+			eventually().untilAsserted(() -> assertThatThrownBy(() -> join(store.openSession(TTL))).cause()
+				.hasMessageContaining(each[1])
+				.matches((failure) -> (failure instanceof StoreAccessException) != each[1].equals("NOREPLICAS")));
+			run.accept(each[2]);
+		}
+		use(store);
+	}
+
+	private void use(CoordinationStore store) {
+		eventually().untilAsserted(() -> {
+			Session session = join(store.openSession(TTL));
+			join(store.commit(Transaction.builder().put("/k", session.id(), session.id()).build()));
+			assertThat(join(store.get("/k")).value()).isEqualTo(session.id());
+			assertThat(join(store.list("/k")).entries()).hasSize(1);
+			join(session.renew());
+			join(session.close());
+		});
+	}
+
+	private Session open(CoordinationStore store) {
+		return eventually().until(() -> join(store.openSession(TTL)), (session) -> true);
+	}
+
+	private CoordinationStore store(RedisConnectionFactory factory) {
+		return closedLater(new RedisCoordinationStore(factory, "/sm", Duration.ofMillis(500)));
+	}
+
+	private RedisServerFixture redis(String... options) {
+		return closedLater(RedisServerFixture.start(options));
+	}
+
+	private <T extends AutoCloseable> T closedLater(T resource) {
+		this.opened.add(0, resource);
+		return resource;
+	}
+
+	private static ConditionFactory eventually() {
+		return Awaitility.await().atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(20)).ignoreExceptions();
+	}
+
+	private static <T> T join(CompletionStage<T> stage) {
+		return stage.toCompletableFuture().join();
+	}
+
+}
