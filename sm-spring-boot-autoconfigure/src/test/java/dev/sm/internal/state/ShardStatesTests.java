@@ -1,5 +1,7 @@
 package dev.sm.internal.state;
 
+import dev.sm.internal.coordination.SessionWitness;
+import java.time.Instant;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -63,6 +65,31 @@ class ShardStatesTests {
 		this.next.taken(SHARD, handed);
 		this.last.awaitTaken(Duration.ofSeconds(10));
 		assertThat(states().take(SHARD, handed)).isNull();
+	}
+
+	@Test
+	void referenceInACopyOfTheStoreNeitherFetchesNorDeletesTheState() throws Exception {
+		this.last.serveAt(this.server::get);
+		this.last.trust(SessionWitness.NONE, () -> "production");
+		byte[] state = bytes(100_000);
+		byte[] handed = this.last.handOver(SHARD, buffer(state));
+		ShardStates staging = this.next;
+		staging.trust(new SessionWitness() {
+
+			@Override
+			public boolean isConfirmed(String sessionId) {
+				return !sessionId.equals("production");
+			}
+
+			@Override
+			public Instant joinedAt() {
+				return Instant.now().plusSeconds(1);
+			}
+
+		}, () -> "staging");
+		assertThat(staging.take(SHARD, handed)).isNull();
+		staging.taken(SHARD, handed);
+		assertThat(read(states().take(SHARD, handed))).isEqualTo(state);
 	}
 
 	@Test

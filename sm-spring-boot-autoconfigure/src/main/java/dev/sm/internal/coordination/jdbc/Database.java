@@ -47,6 +47,11 @@ enum Database {
 		};
 	}
 
+	/** The expression for the identity and start of the server. */
+	String server() {
+		return this.server;
+	}
+
 	/** Locks the store, and returns the identity and start of the server. */
 	String lock() {
 		return "select revision, oldest, server, " + this.server + " as present" + this.settings

@@ -50,9 +50,8 @@ final class JdbcBackend implements PollingBackend {
 	public void closeSession(String id, Deadline deadline) {
 		this.requests.transaction(deadline, (tables) -> {
 			LockedStore store = new LockedStore(tables);
-			if (tables.update("delete from SM_SESSION where id = ?", id) > 0) {
-				store.unbind(id);
-			}
+			tables.update("delete from SM_SESSION where id = ?", id);
+			store.unbind(id);
 			return store.save();
 		});
 	}
@@ -72,7 +71,7 @@ final class JdbcBackend implements PollingBackend {
 	@Override
 	public List<SessionState> sessions(Deadline deadline) {
 		return this.requests.statement(deadline, (tables) -> tables.query(
-				"select t.server, s.id, s.ttl_millis, s.renewals from SM_STORE t cross join SM_SESSION s where t.id = 1",
+				"select " + tables.database().server() + " as server, id, ttl_millis, renewals from SM_SESSION",
 				(row, number) -> new SessionState(row.getString("id"), Duration.ofMillis(row.getLong("ttl_millis")),
 						row.getLong("renewals"), row.getString("server"))));
 	}

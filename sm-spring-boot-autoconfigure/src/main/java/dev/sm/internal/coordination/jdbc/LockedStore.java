@@ -63,8 +63,11 @@ final class LockedStore {
 				(row, number) -> new Head(row.getLong("revision"), row.getLong("oldest"), row.getString("server"),
 						row.getString("present")));
 		if (read.isEmpty()) {
-			throw new IllegalStateException(
-					"table " + this.tables.prefix() + "STORE has no row: execute the schema script again");
+			// Somebody deleted the row. The clock in microseconds is above the lost revisions.
+			this.tables.update("insert into SM_STORE (id, revision, oldest, server)"
+					+ " select 1, greatest(coalesce(max(revision), 0), ?), 1, '' from SM_KEY",
+					System.currentTimeMillis() * 1_000);
+			return read();
 		}
 		return read.get(0);
 	}
@@ -82,7 +85,7 @@ final class LockedStore {
 	 * @param server the server start that was read
 	 */
 	boolean isServer(String server) {
-		return !this.head.isMoved() && this.head.server().equals(server);
+		return this.head.present().equals(server);
 	}
 
 	/** Whether all compares of a transaction hold. */

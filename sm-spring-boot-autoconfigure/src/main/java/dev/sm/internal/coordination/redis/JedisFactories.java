@@ -23,6 +23,7 @@ final class JedisFactories {
 				: (sentinel != null) ? new JedisConnectionFactory(sentinel, client) : new JedisConnectionFactory(
 						Objects.requireNonNull(factory.getStandaloneConfiguration()), client);
 		copy.setUseUnifiedJedis(factory.isUseUnifiedJedis());
+		copy.setEarlyStartup(false);
 		copy.afterPropertiesSet();
 		return copy;
 	}

@@ -123,6 +123,35 @@ class JdbcFaultTests {
 	}
 
 	@Test
+	void sessionThatWasReadAfterARestartNeedsNoSecondTimeToLive() {
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(1)));
+		long before = put("/k", "v", session.id());
+		// another start of the server, which nobody has written to yet
+		this.jdbc.execute("update APP_START set id = random_uuid()");
+		eventually().until(() -> resultOf(this.store.list("/k")).revision() != before);
+		// the first write ends the session, and does not only note the new start
+		assertThat(get("/k")).isNull();
+	}
+
+	@Test
+	void deletedRowsAreNoticed() {
+		Session session = resultOf(this.store.openSession(Duration.ofSeconds(30)));
+		put("/k", "v", session.id());
+		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
+			put("/k/a", "v", null);
+			eventually().until(() -> mirror.entries().size() == 2);
+			this.jdbc.execute("delete from APP_KEY");
+			resultOf(session.renew());
+			eventually().until(() -> mirror.entries().isEmpty());
+		}
+		resultOf(session.close());
+		long before = put("/k", "v", resultOf(this.store.openSession(Duration.ofMillis(500))).id());
+		this.jdbc.execute("delete from APP_SESSION; delete from APP_STORE");
+		assertThat(put("/other", "v", null)).isGreaterThan(before);
+		eventually().ignoreExceptions().until(() -> resultOf(this.store.list("/k")).entries().isEmpty());
+	}
+
+	@Test
 	void removedKeysAreForgottenAndLateWatchesReadAnew() {
 		long early = put("/k", "v", null);
 		put("/gone", "v", null);
