@@ -34,6 +34,7 @@ final class Rooms {
 			entry("io.etcd..", List.of("internal.coordination.etcd")),
 			entry("org.apache.ratis..", List.of("internal.coordination.raft")),
 			entry("org.postgresql..", List.of("internal.coordination.jdbc")),
+			entry("redis.clients..", List.of("internal.coordination.redis")),
 			entry("io.lettuce..", List.of("internal.*.redis")),
 			entry("org.springframework.data.redis..", List.of("internal.*.redis")),
 			entry("com.zaxxer..", List.of("internal.*.jdbc")),

@@ -278,6 +278,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	@Override
 	public Snapshot list(String prefix, Deadline deadline) {
 		Snapshot snapshot = read(() -> this.backend.list(prefix, deadline), Snapshot::revision, deadline);
+		requireTold();
 		snapshot.entries().forEach(this::noteSession);
 		return snapshot;
 	}
@@ -285,6 +286,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	@Override
 	public Changes changesAfter(long revision, Deadline deadline) {
 		Changes changes = read(() -> this.backend.changesAfter(revision, deadline), Changes::revision, deadline);
+		requireTold();
 		changes.changes().forEach((change) -> change.events().forEach((event) -> noteSession(event.entry())));
 		return changes;
 	}
@@ -323,7 +325,6 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 			this.renewalsLost &= !doubt;
 			this.revision = Math.max(this.revision, found);
 		}
-		requireTold();
 		return response;
 	}
 

@@ -118,7 +118,7 @@ class JdbcFaultTests {
 		this.jdbc.update("update APP_SESSION set renewals = ?", renewals.get(0));
 		long start = System.nanoTime();
 		put("/other", "v", null);
-		eventually().until(() -> get("/k") == null);
+		eventually().ignoreExceptions().until(() -> get("/k") == null);
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(session.ttl());
 	}
 

@@ -91,7 +91,7 @@ class RedisStoreConnectionTests {
 				CoordinationStore store = context.getBean(CoordinationStore.class);
 				try (RedisConnection only = context.getBean(RedisConnectionFactory.class).getConnection()) {
 					only.openPipeline();
-					only.ping();
+					only.keyCommands().del("sm:{coordination}:absent".getBytes());
 					use(store);
 				}
 				assertThat(server.execute("INFO", "keyspace")).contains("db3:keys=7").doesNotContain("db0");
