@@ -1,7 +1,5 @@
 package dev.sm.internal.state;
 
-import dev.sm.internal.coordination.SessionWitness;
-import java.time.Instant;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -21,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.AwkwardIds;

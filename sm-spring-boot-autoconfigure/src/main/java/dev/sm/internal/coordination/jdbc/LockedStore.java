@@ -63,9 +63,11 @@ final class LockedStore {
 				(row, number) -> new Head(row.getLong("revision"), row.getLong("oldest"), row.getString("server"),
 						row.getString("present")));
 		if (read.isEmpty()) {
-			// Somebody deleted the row. The clock in microseconds is above the lost revisions.
-			this.tables.update("insert into SM_STORE (id, revision, oldest, server)"
-					+ " select 1, greatest(coalesce(max(revision), 0), ?), 1, '' from SM_KEY",
+			// Somebody deleted the row. The clock in microseconds is above the lost
+			// revisions.
+			this.tables.update(
+					"insert into SM_STORE (id, revision, oldest, server)"
+							+ " select 1, greatest(coalesce(max(revision), 0), ?), 1, '' from SM_KEY",
 					System.currentTimeMillis() * 1_000);
 			return read();
 		}

@@ -85,7 +85,8 @@ class RedisStoreConnectionTests {
 			.withPropertyValues("sm.coordination.type=redis", "spring.data.redis.client-type=" + client,
 					"spring.data.redis.host=" + HOST, "spring.data.redis.port=" + port, "spring.data.redis.database=3",
 					"spring.data.redis.username=sm", "spring.data.redis.password=secret",
-					"spring.data.redis." + client + ".pool.max-active=" + (client.equals("lettuce") ? 2 : 1), "spring.data.redis.ssl.bundle=redis",
+					"spring.data.redis." + client + ".pool.max-active=" + (client.equals("lettuce") ? 2 : 1),
+					"spring.data.redis.ssl.bundle=redis",
 					"spring.ssl.bundle.pem.redis.truststore.certificate=file:" + file)
 			.run((context) -> {
 				CoordinationStore store = context.getBean(CoordinationStore.class);
