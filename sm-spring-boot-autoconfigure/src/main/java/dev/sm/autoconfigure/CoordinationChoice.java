@@ -92,7 +92,7 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 
 	MissingClientException missingClient() {
 		ClientLibrary library = switch (this.type) {
-			case JDBC -> ClientLibrary.JDBC;
+			case JDBC -> ClientLibrary.SPRING_JDBC;
 			case REDIS -> ClientLibrary.REDIS;
 			case ETCD -> ClientLibrary.ETCD;
 			case RAFT -> ClientLibrary.RAFT;

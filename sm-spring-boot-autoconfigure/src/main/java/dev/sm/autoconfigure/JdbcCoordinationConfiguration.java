@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Configuration;
 /** Configuration of coordination through a relational database. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.JDBC)
-@ConditionalOnClass(name = { "org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource" })
+@ConditionalOnClass(name = "org.springframework.jdbc.core.JdbcTemplate")
 @ConditionalOnMissingBean(CoordinationStore.class)
 class JdbcCoordinationConfiguration {
 

@@ -11,6 +11,7 @@ import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.coordination.jdbc.PhysicalConnections;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
 
@@ -27,15 +28,20 @@ import org.springframework.core.annotation.Order;
 @ConditionalOnClass(name = { "org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource" })
 class JdbcNodesConfiguration {
 
+	/** The node of the default pool, which connects as the application does. */
+	private static final String DEFAULT_NODE = "database";
+
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
-	JdbcNodeFactory jdbcNodeFactory(SmProperties properties, ObjectProvider<Schema> tables) {
+	JdbcNodeFactory jdbcNodeFactory(SmProperties properties, ObjectProvider<Schema> tables, ApplicationContext context) {
 		CacheProperties.Jdbc jdbc = properties.cache().jdbc();
 		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(jdbc.initializeSchema(),
 				properties.coordination().jdbc().initializeSchema());
 		return new JdbcNodeFactory(
 				new JdbcNodeFactory.Settings(schema.create(), jdbc.connections(), jdbc.sweepInterval()),
-				() -> tables.getObject().prefix());
+				() -> tables.getObject().prefix(),
+				(node) -> (properties.cache().pools().isEmpty() && node.id().equals(DEFAULT_NODE))
+						? new PhysicalConnections(dataSource(properties, context), node.timeout().plusSeconds(1)) : null);
 	}
 
 	/**
@@ -51,19 +57,22 @@ class JdbcNodesConfiguration {
 		if (CoordinationChoice.of(context).type() != CoordinationType.JDBC) {
 			return Optional.empty();
 		}
-		DataSource dataSource = JdbcCoordinationConfiguration.dataSource(context,
-				properties.coordination().jdbc().dataSource());
+		DataSource dataSource = dataSource(properties, context);
 		try {
 			return dataSource.isWrapperFor(HikariDataSource.class)
 					? Optional.of(dataSource.unwrap(HikariDataSource.class))
 						.filter((pool) -> pool.getJdbcUrl() != null)
-						.map((pool) -> PoolSettingsMapper.defaultPool("database", pool.getJdbcUrl(), pool.getUsername(),
-								pool.getPassword()))
+						.map((pool) -> PoolSettingsMapper.defaultPool(DEFAULT_NODE, pool.getJdbcUrl(), null, null))
 					: Optional.empty();
 		}
-		catch (SQLException ex) {
+		catch (SQLException | RuntimeException ex) {
+			// the store reports a data source that leads nowhere
 			return Optional.empty();
 		}
+	}
+
+	private static DataSource dataSource(SmProperties properties, ApplicationContext context) {
+		return JdbcCoordinationConfiguration.dataSource(context, properties.coordination().jdbc().dataSource());
 	}
 
 }

@@ -37,6 +37,8 @@ final class Rooms {
 			entry("redis.clients..", List.of("internal.coordination.redis")),
 			entry("io.lettuce..", List.of("internal.*.redis")),
 			entry("org.springframework.data.redis..", List.of("internal.*.redis")),
+			entry("org.apache.tomcat.jdbc..", List.of("internal.coordination.jdbc")),
+			entry("org.apache.commons.dbcp2..", List.of("internal.coordination.jdbc")),
 			entry("com.zaxxer..", List.of("internal.*.jdbc")),
 			entry("org.springframework.jdbc..", List.of("internal.*.jdbc", "internal.handler.fence", "internal.state")),
 			entry("com.github.benmanes..", List.of("internal.cache.near")),

@@ -257,7 +257,7 @@ class StartFailureTests {
 	@Test
 	void storeThatRejectsTheLogin(CapturedOutput output) {
 		assertThat(FailedStart.of(output, LockedStore.class, "--sm.coordination.start-timeout=1h"))
-			.contains("rejected this application: wrong password", "Check user, password and permissions");
+			.contains("rejected this application: wrong password", "Waiting does not help");
 	}
 
 	private static ConfigurableApplicationContext start(String... arguments) {

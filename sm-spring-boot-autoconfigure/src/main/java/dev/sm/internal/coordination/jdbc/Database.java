@@ -2,7 +2,7 @@ package dev.sm.internal.coordination.jdbc;
 
 import java.util.Locale;
 
-import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.StoreAccessException;
 
 /**
  * Supported database, with its differences from the others.
@@ -10,12 +10,11 @@ import dev.sm.coordination.CoordinationException;
 enum Database {
 
 	/**
-	 * PostgreSQL. Its settings apply to one transaction: it ends that of a client that no
-	 * longer responds, and confirms a commit only once it is on disk. The notification is
+	 * PostgreSQL. It confirms a commit only once it is on disk. The notification is
 	 * sent with the commit.
 	 */
 	POSTGRESQL("cast(pg_postmaster_start_time() as text)",
-			", pg_notify('sm_store', ''), set_config('idle_in_transaction_session_timeout', '5000', true),"
+			", pg_notify('sm_store', ''),"
 					+ " case current_setting('synchronous_commit') when 'off'"
 					+ " then set_config('synchronous_commit', 'on', true) end"),
 
@@ -42,8 +41,9 @@ enum Database {
 			case "postgresql" -> POSTGRESQL;
 			case "mysql", "mariadb" -> MYSQL;
 			case "h2" -> H2;
-			default -> throw new CoordinationException(
-					"coordination works with PostgreSQL, MariaDB, MySQL and H2, and not with " + product);
+			default -> throw new StoreAccessException("sm cannot coordinate through " + product
+					+ ". It works with PostgreSQL, MariaDB, MySQL and H2: name such a DataSource in"
+					+ " 'sm.coordination.jdbc.data-source', or set 'sm.coordination.type' to redis, etcd, consul or raft", null);
 		};
 	}
 

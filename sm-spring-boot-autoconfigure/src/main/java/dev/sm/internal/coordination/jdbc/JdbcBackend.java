@@ -36,13 +36,17 @@ final class JdbcBackend implements PollingBackend {
 
 	@Override
 	public void openSession(String id, Duration ttl, Deadline deadline) {
-		this.requests.transaction(deadline, (tables) -> tables
-			.update("insert into SM_SESSION (id, ttl_millis, renewals) values (?, ?, 0)", id, ttl.toMillis()));
+		this.requests.transaction(deadline, (tables) -> {
+			// No timeout ends a commit that waits for a replica. With the lock, only one can.
+			LockedStore store = new LockedStore(tables);
+			tables.update("insert into SM_SESSION (id, ttl_millis, renewals) values (?, ?, 0)", id, ttl.toMillis());
+			return store.save();
+		});
 	}
 
 	@Override
 	public boolean renewSession(String id, Deadline deadline) {
-		return this.requests.statement(deadline,
+		return this.requests.renewal(deadline,
 				(tables) -> tables.update("update SM_SESSION set renewals = renewals + 1 where id = ?", id)) > 0;
 	}
 

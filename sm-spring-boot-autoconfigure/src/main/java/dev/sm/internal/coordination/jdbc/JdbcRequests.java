@@ -1,10 +1,14 @@
 package dev.sm.internal.coordination.jdbc;
 
-import java.util.Objects;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.function.Function;
-import java.util.function.Supplier;
-
-import javax.sql.DataSource;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
@@ -13,17 +17,11 @@ import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.NestedExceptionUtils;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
-import org.springframework.jdbc.CannotGetJdbcConnectionException;
-import org.springframework.jdbc.core.ConnectionCallback;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.CannotCreateTransactionException;
-import org.springframework.transaction.TransactionException;
-import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Executor of database requests, which retries until the deadline if a request certainly
@@ -34,141 +32,187 @@ final class JdbcRequests implements AutoCloseable {
 
 	private final JdbcCoordinationStore.Settings settings;
 
+	private final PhysicalConnections physical;
+
 	private final ConnectionPool pool;
 
-	private final JdbcTemplate jdbc;
-
-	private final TransactionTemplate transactions;
-
-	private volatile @Nullable Tables tables;
-
-	private Runnable changed = () -> {
+	private volatile Runnable changed = () -> {
 	};
 
-	private @Nullable PostgreSqlListener notifications;
+	private volatile @Nullable PostgreSqlListener notifications;
+
+	/** The catalog and schema of the last connection that worked. */
+	private volatile @Nullable String place;
+
+	private boolean closed;
 
 	JdbcRequests(JdbcCoordinationStore.Settings settings) {
 		this.settings = settings;
-		this.pool = new ConnectionPool(settings.dataSource(), settings.requestTimeout());
-		this.jdbc = new JdbcTemplate(this.pool);
-		this.transactions = new TransactionTemplate(new Transactions(this.pool));
+		this.physical = new PhysicalConnections(settings.dataSource(), settings.requestTimeout());
+		this.pool = new ConnectionPool(this::connect, settings.requestTimeout());
 	}
 
 	/** Registers a callback for changes, if the database supports notifications. */
-	synchronized void listen(Runnable changed) {
+	void listen(Runnable changed) {
 		this.changed = changed;
-	}
-
-	private synchronized void listen(Database database) {
-		if (database == Database.POSTGRESQL && this.notifications == null) {
-			this.notifications = PostgreSqlListener.start(this.pool, this.changed);
-		}
 	}
 
 	/** Executes one statement that may be executed twice. */
 	<T> T statement(Deadline deadline, Function<Tables, T> statement) {
-		return repeat(deadline, new boolean[1], () -> statement.apply(tables()));
+		return repeat(deadline, false, new boolean[1], (connection) -> statement.apply(connection.tables()));
+	}
+
+	/** Executes such a statement before all others that wait for a connection. */
+	<T> T renewal(Deadline deadline, Function<Tables, T> statement) {
+		return repeat(deadline, true, new boolean[1], (connection) -> statement.apply(connection.tables()));
 	}
 
 	/** Executes statements together or not at all. */
 	<T> T transaction(Deadline deadline, Function<Tables, T> statements) {
 		boolean[] sent = new boolean[1];
-		return repeat(deadline, sent, () -> {
-			Tables known = tables();
-			return this.transactions.execute((status) -> {
-				T result = statements.apply(known);
-				if (deadline.left().isNegative()) {
-					throw new CoordinationException("the transaction timed out and was rolled back");
-				}
-				sent[0] = true;
-				return result;
-			});
-		});
+		return repeat(deadline, false, sent, (connection) -> connection.transaction((tables) -> {
+			T result = statements.apply(tables);
+			if (deadline.left().isNegative()) {
+				throw new CoordinationException("the transaction timed out and was rolled back");
+			}
+			sent[0] = true;
+			return result;
+		}));
 	}
 
-	private <T> T repeat(Deadline deadline, boolean[] sent, Supplier<T> request) {
+	private <T> T repeat(Deadline deadline, boolean renewal, boolean[] sent, Request<T> request) {
 		while (true) {
+			StoreConnection connection = this.pool.take(deadline, renewal);
+			Duration before = deadline.left();
+			Exception failure = null;
 			try {
-				return request.get();
+				return request.run(connection);
 			}
-			catch (SchemaException ex) {
-				throw new StoreAccessException(String.valueOf(ex.getMessage()), ex);
+			catch (SQLException | DataAccessException ex) {
+				failure = ex;
 			}
-			catch (BadSqlGrammarException ex) {
-				// the next try finds out whether the tables are gone
-				this.tables = null;
-				if (sent[0] || !deadline.pause()) {
-					throw new StoreAccessException("the coordination database refused: " + reason(ex), ex);
-				}
+			finally {
+				release(connection, failure);
 			}
-			catch (DataAccessException | TransactionException ex) {
-				if (sent[0] || isUnreachable(ex, deadline) || !deadline.pause()) {
-					throw new CoordinationException("the coordination database failed: " + reason(ex), ex);
-				}
+			CoordinationException reason = Failures.translate(failure);
+			// a try that has too little time ends in a timeout, which hides the reason
+			Duration needed = before.minus(deadline.left()).plus(this.settings.requestTimeout().dividedBy(4));
+			if (sent[0] || reason instanceof StoreAccessException
+					|| deadline.left().compareTo(needed) < 0 || !deadline.pause()) {
+				throw reason;
 			}
+		}
+	}
+
+	private void release(StoreConnection connection, @Nullable Exception failure) {
+		if (failure == null || Failures.isConflict(failure)) {
+			this.pool.release(connection);
+			return;
+		}
+		this.pool.failed(connection, Failures.isConnectionLost(failure) || connection.isClosed());
+		PostgreSqlListener listener = this.notifications;
+		if (listener != null) {
+			listener.reconnect();
+		}
+	}
+
+	/** Opens a connection beside the application's pool, or else borrows one from it. */
+	private StoreConnection connect() throws SQLException {
+		PhysicalConnections.Pool application;
+		try {
+			application = this.physical.pool();
+		}
+		catch (RuntimeException ex) {
+			throw unusable(ex);
+		}
+		if (application == null) {
+			return borrow(false);
+		}
+		try {
+			return listening(prepare(this.physical.open(application), false, false));
+		}
+		catch (SQLException | DataAccessException | SchemaException ex) {
+			// a wrapper around the pool may supply the login, the role or the schema
+			if ((Failures.translate(ex) instanceof StoreAccessException || (Failures.isCrowded(ex) && this.place != null))
+					&& application.canLend()) {
+				return borrow(true);
+			}
+			throw ex;
 		}
 	}
 
 	/**
-	 * Whether to stop retrying while there is time to report the reason, such as a wrong
-	 * password.
+	 * @param fallback whether other instances may use connections of their own, so that
+	 * another schema would be another store
 	 */
-	private boolean isUnreachable(Exception ex, Deadline deadline) {
-		return (ex instanceof CannotGetJdbcConnectionException || ex instanceof CannotCreateTransactionException)
-				&& deadline.left().multipliedBy(2).compareTo(this.settings.requestTimeout()) < 0;
-	}
-
-	private static String reason(Exception ex) {
-		Throwable root = NestedExceptionUtils.getMostSpecificCause(ex);
-		return (root.getMessage() != null) ? root.getMessage() : root.getClass().getSimpleName();
-	}
-
-	private Tables tables() {
-		Tables known = this.tables;
-		if (known == null) {
-			known = find();
-			this.tables = known;
-			listen(known.database());
+	private StoreConnection borrow(boolean fallback) throws SQLException {
+		BeanWrapper pool = new BeanWrapperImpl(this.physical.target());
+		// the names in c3p0 and UCP, Vibur, and Druid
+		if (Stream.of("maxPoolSize", "poolMaxSize", "maxActive")
+			.anyMatch((size) -> pool.isReadableProperty(size) && Integer.valueOf(1).equals(pool.getPropertyValue(size)))) {
+			throw new StoreAccessException("sm keeps one connection of a " + pool.getWrappedClass().getSimpleName()
+					+ ", and this one has no other. Enlarge it, or name another DataSource in"
+					+ " 'sm.coordination.jdbc.data-source'", null);
 		}
-		return known;
+		try {
+			return prepare(this.settings.dataSource().getConnection(), true, fallback);
+		}
+		catch (RuntimeException ex) {
+			throw (ex instanceof CoordinationException || ex instanceof SchemaException || !Failures.causes(ex).isEmpty()) ? ex : unusable(ex);
+		}
 	}
 
-	private Tables find() {
-		ConnectionCallback<Tables> prepare = (connection) -> {
-			Database database = Database.of(connection.getMetaData().getDatabaseProductName());
-			new Schema(this.settings.tablePrefix(), this.settings.initializeSchema()).prepare(connection,
+	private static StoreAccessException unusable(RuntimeException ex) {
+		return new StoreAccessException("the DataSource gives no connection to a background thread: "
+				+ Failures.quote(ex) + ". Set 'sm.coordination.jdbc.data-source' to the name of a DataSource bean"
+				+ " for one database, or give a routing DataSource a default target", ex);
+	}
+
+	private StoreConnection prepare(Connection opened, boolean borrowed, boolean fallback) throws SQLException {
+		StoreConnection connection = new StoreConnection(opened, borrowed, this.settings.tablePrefix(),
+				this.settings.requestTimeout());
+		try {
+			String place = opened.getCatalog() + "." + opened.getSchema();
+			if (fallback && this.place != null && !place.equals(this.place)) {
+				throw new CoordinationException("the coordination database refuses sm's own connection to " + this.place
+						+ ", and those of the application lead to " + place);
+			}
+			new Schema(this.settings.tablePrefix(), this.settings.initializeSchema()).prepare(opened,
 					Schema.Script.COORDINATION);
-			return new Tables(this.jdbc, database, this.settings.tablePrefix());
-		};
-		return Objects.requireNonNull(this.jdbc.execute(prepare));
+			this.place = place;
+			return connection;
+		}
+		catch (SQLException | RuntimeException ex) {
+			connection.close();
+			throw ex;
+		}
+	}
+
+	private synchronized StoreConnection listening(StoreConnection connection) {
+		if (connection.tables().database() == Database.POSTGRESQL && this.notifications == null && !this.closed) {
+			PostgreSqlListener listener = new PostgreSqlListener(this.physical, () -> this.changed.run());
+			this.notifications = listener;
+			ConnectionPool.start(listener);
+		}
+		return connection;
 	}
 
 	@Override
-	public synchronized void close() {
-		if (this.notifications != null) {
-			this.notifications.close();
+	public void close() {
+		synchronized (this) {
+			this.closed = true;
+			PostgreSqlListener listener = this.notifications;
+			if (listener != null) {
+				listener.close();
+			}
 		}
 		this.pool.close();
 	}
 
-	/**
-	 * Transactions that fail with the first failure, and not with that of the rollback.
-	 */
-	private static final class Transactions extends JdbcTransactionManager {
+	/** Work on one connection. */
+	private interface Request<T> {
 
-		Transactions(DataSource pool) {
-			super(pool);
-		}
-
-		@Override
-		protected void doRollback(DefaultTransactionStatus status) {
-			try {
-				super.doRollback(status);
-			}
-			catch (DataAccessException | TransactionException ex) {
-				// the connection is cut: the database rolls back
-			}
-		}
+		T run(StoreConnection connection) throws SQLException;
 
 	}
 

@@ -4,12 +4,10 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
-import dev.sm.internal.concurrent.DaemonThreads;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,59 +21,55 @@ final class PostgreSqlListener implements Runnable {
 
 	private static final Logger logger = LoggerFactory.getLogger(PostgreSqlListener.class);
 
-	private static final Duration CONNECTION_CHECK_INTERVAL = Duration.ofSeconds(20);
+	private static final int WAIT_MILLIS = 1000;
 
-	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+	/** After how many quiet waits the connection is checked. */
+	private static final int WAITS_PER_CHECK = 20;
 
 	private final DataSource dataSource;
 
 	private final Runnable changed;
 
+	private volatile boolean current;
+
 	private volatile boolean closed;
 
-	private PostgreSqlListener(DataSource dataSource, Runnable changed) {
+	PostgreSqlListener(DataSource dataSource, Runnable changed) {
 		this.dataSource = dataSource;
 		this.changed = changed;
 	}
 
-	static PostgreSqlListener start(DataSource dataSource, Runnable changed) {
-		PostgreSqlListener listener = new PostgreSqlListener(dataSource, changed);
-		DaemonThreads.create("sm-store-listen", listener).start();
-		return listener;
-	}
-
 	@Override
 	public void run() {
-		boolean possible = true;
-		while (possible && !this.closed) {
+		do {
+			this.current = true;
 			try (Connection connection = this.dataSource.getConnection()) {
-				possible = listen(connection);
+				listen(connection);
 			}
 			catch (SQLException | RuntimeException ex) {
-				// a pool that is being closed may throw any exception
 				logger.debug("Notifications are interrupted", ex);
-				possible = !this.closed && pause();
 			}
 		}
+		while (pause());
 	}
 
-	private boolean listen(Connection connection) throws SQLException {
+	private void listen(Connection connection) throws SQLException {
 		PGConnection postgreSql = connection.unwrap(PGConnection.class);
 		try (Statement statement = connection.createStatement()) {
 			if (!isDirect(postgreSql, statement)) {
-				return false;
+				close();
+				return;
 			}
 			statement.execute("listen sm_store");
 			this.changed.run();
-			while (!this.closed) {
-				if (postgreSql.getNotifications((int) CONNECTION_CHECK_INTERVAL.toMillis()).length > 0) {
+			for (long waits = 1; this.current && !this.closed; waits++) {
+				if (postgreSql.getNotifications(WAIT_MILLIS).length > 0) {
 					this.changed.run();
 				}
-				else {
+				else if (waits % WAITS_PER_CHECK == 0) {
 					statement.execute("select 1");
 				}
 			}
-			return false;
 		}
 	}
 
@@ -91,12 +85,17 @@ final class PostgreSqlListener implements Runnable {
 
 	private boolean pause() {
 		try {
-			TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
-			return true;
+			TimeUnit.MILLISECONDS.sleep(WAIT_MILLIS);
+			return !this.closed;
 		}
 		catch (InterruptedException ex) {
 			return false;
 		}
+	}
+
+	/** Takes a new connection, because another server may be the primary now. */
+	void reconnect() {
+		this.current = false;
 	}
 
 	void close() {

@@ -3,7 +3,10 @@ package dev.sm.internal.storage.jdbc;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
+
+import javax.sql.DataSource;
 
 import dev.sm.internal.schema.Schema;
 import dev.sm.storage.NodeConfig;
@@ -29,15 +32,20 @@ public final class JdbcNodeFactory implements NodeFactory {
 
 	private final Supplier<String> tablePrefix;
 
+	private final Function<NodeConfig, @Nullable DataSource> sources;
+
 	public JdbcNodeFactory(Settings settings) {
-		this(settings, () -> "SM_");
+		this(settings, () -> "SM_", (config) -> null);
 	}
 
 	/**
 	 * Creates a factory.
 	 * @param tablePrefix asked when a node is created, before it touches its database
+	 * @param sources returns the source of a node's physical connections, or {@code null}
+	 * if the driver opens them from the node's URL
 	 */
-	public JdbcNodeFactory(Settings settings, Supplier<String> tablePrefix) {
+	public JdbcNodeFactory(Settings settings, Supplier<String> tablePrefix, Function<NodeConfig, @Nullable DataSource> sources) {
+		this.sources = sources;
 		this.tablePrefix = tablePrefix;
 		this.settings = settings;
 	}
@@ -51,7 +59,7 @@ public final class JdbcNodeFactory implements NodeFactory {
 	public NodeStorage create(NodeConfig config) {
 		JdbcUrl url = JdbcUrl.of(config);
 		boolean create = Objects.requireNonNullElse(this.settings.createTables(), url.embedded());
-		DriverDataSource dataSource = new DriverDataSource(config.id(), url);
+		DataSource dataSource = Objects.requireNonNullElseGet(this.sources.apply(config), () -> new DriverDataSource(config.id(), url));
 		JdbcErrors errors = new JdbcErrors(config);
 		JdbcCommands commands = new JdbcCommands(config.id(), url.dialect());
 		JdbcConnections connections = new JdbcConnections(config.id(), dataSource,

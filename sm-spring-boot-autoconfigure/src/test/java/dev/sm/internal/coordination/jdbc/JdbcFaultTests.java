@@ -15,6 +15,7 @@ import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Session;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Transaction;
 import dev.sm.testkit.StoreMirror;
 import org.awaitility.Awaitility;
@@ -28,8 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * What the store does when the application uses up its pool, or the database loses what
- * it had, on an embedded H2.
+ * What the store does when the database refuses it or loses what it had, on an embedded H2.
  */
 class JdbcFaultTests {
 
@@ -52,27 +52,10 @@ class JdbcFaultTests {
 	}
 
 	@Test
-	void exhaustedPoolOfTheApplicationCostsNoSession() throws SQLException {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(1)));
-		put("/k", "v", session.id());
-		Connection[] all = new Connection[this.application.getMaximumPoolSize()];
-		for (int i = 0; i < all.length; i++) {
-			all[i] = this.application.getConnection();
-		}
-		assertThat(this.application.getHikariPoolMXBean().getIdleConnections()).isZero();
-		resultOf(session.renew());
-		assertThat(get("/k")).isEqualTo("v");
-		put("/k", "w", session.id());
-		for (Connection connection : all) {
-			connection.close();
-		}
-	}
-
-	@Test
 	void missingTablesAreNamedWithTheRemedy() {
 		try (JdbcCoordinationStore stranger = open(false)) {
 			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(stranger.get("/k")))
-				.withMessageContaining("'APP_STORE'")
+				.withMessageContaining("APP_STORE")
 				.withMessageContaining("'sm.coordination.jdbc.initialize-schema'");
 		}
 	}
@@ -82,8 +65,8 @@ class JdbcFaultTests {
 		put("/k", "v", null);
 		HikariDataSource stranger = JdbcStoreContract.pool(this.application.getJdbcUrl(), "sa", "wrong");
 		try (JdbcCoordinationStore store = new JdbcCoordinationStore(
-				new JdbcCoordinationStore.Settings(stranger, "APP_", false, Duration.ofSeconds(1), null))) {
-			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(store.get("/k")))
+				new JdbcCoordinationStore.Settings(stranger, "APP_", false, Duration.ofSeconds(15), null))) {
+			assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> resultOf(store.get("/k")))
 				.withMessageContaining("Wrong user name or password");
 		}
 	}

@@ -8,12 +8,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 @Timeout(60)
@@ -42,6 +44,14 @@ class BlockingStoreTests {
 	void retryingStoreRepeatsUntilSuccess() {
 		BlockingStore retrying = BlockingStore.retrying(this.store, LONG, IllegalStateException::new);
 		assertThat(retrying.<Integer>await(() -> failTimes(2))).isEqualTo(3);
+	}
+
+	@Test
+	void refusalEndsTheRetriesAtOnce() {
+		StoreAccessException refusal = new StoreAccessException("wrong password", null);
+		BlockingStore retrying = BlockingStore.retrying(this.store, LONG, IllegalStateException::new);
+		assertThatException().isThrownBy(() -> retrying.await(() -> CompletableFuture.failedFuture(refusal)))
+			.isSameAs(refusal);
 	}
 
 	@Test

@@ -79,6 +79,15 @@ class SessionStateMachineTests {
 	}
 
 	@Test
+	void endOfASessionQuotesTheLastFailure() {
+		open();
+		SessionValidity validity = this.machine.session().orElseThrow();
+		this.machine.on(new SessionEvent.RenewFailed("s1", "read-only"), START + 8 * SECOND);
+		assertThat(this.machine.on(new SessionEvent.Tick(), START + 9 * SECOND))
+			.contains(new SessionAction.Ended(validity, "it was not renewed in time (read-only)"));
+	}
+
+	@Test
 	void lostSessionIsReplaced() {
 		open();
 		assertThat(this.machine.on(new SessionEvent.Lost("s1"), START + SECOND)).hasSize(2)

@@ -1,0 +1,110 @@
+package dev.sm.internal.coordination.jdbc;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.schema.SchemaException;
+
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * Translator of the failures of drivers and pools. Each message quotes the database.
+ */
+final class Failures {
+
+	/** A read-only server, transaction or file, by state. */
+	private static final Set<String> READ_ONLY = Set.of("25006", "90097");
+
+	/** The same by MySQL's codes, for which it has no state. */
+	private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1836);
+
+	/** The states of a login, a database, a schema, a table, a right, and a full disk. */
+	private static final Pattern REFUSED = Pattern.compile("28...|3[DF]000|42...|90079|9009[56]|53100");
+
+	/** MySQL's codes of a full disk, a host, a log format, and an unusable account. */
+	private static final Set<Integer> REFUSED_CODES = Set.of(1021, 1114, 1130, 1665, 1820, 1862, 3118, 4151);
+
+	/** MySQL's codes of too many connections, some with the state of a missing right. */
+	private static final Set<Integer> CROWDED_CODES = Set.of(1040, 1203, 1226);
+
+	/** PgBouncer and PostgreSQL's driver give these the state of a lost connection. */
+	private static final Pattern REFUSED_TEXT = Pattern
+		.compile("authentication failed|no such (user|database)|no password was provided");
+
+	/** MariaDB's id of the connection, which would make each refusal look new. */
+	private static final Pattern CONNECTION_ID = Pattern.compile("\\(conn=\\d+\\) ");
+
+	private static final Pattern SECRET = Pattern.compile("(?i)(?<=password=)[^&;\\s]+|(?<=://)[^/@\\s]+(?=@)");
+
+	private Failures() {
+	}
+
+	static CoordinationException translate(Throwable failure) {
+		if (failure instanceof CoordinationException known) {
+			return known;
+		}
+		if (failure instanceof SchemaException) {
+			return new StoreAccessException(String.valueOf(failure.getMessage()), failure);
+		}
+		List<SQLException> causes = causes(failure);
+		// from the innermost: a pool repeats the driver's state with words of its own
+		for (int i = causes.size() - 1; i >= 0; i--) {
+			SQLException cause = causes.get(i);
+			if (READ_ONLY.contains(state(cause)) || READ_ONLY_CODES.contains(cause.getErrorCode())) {
+				return refusal(cause, ". Use the primary; 'sm.coordination.jdbc.data-source' can name its DataSource");
+			}
+			if ((REFUSED.matcher(state(cause)).matches() && !isCrowded(cause))
+					|| REFUSED_CODES.contains(cause.getErrorCode()) || REFUSED_TEXT.matcher(quote(cause)).find()) {
+				return refusal(cause, "");
+			}
+		}
+		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
+		String reason = quote(causes.isEmpty() ? root : causes.get(causes.size() - 1));
+		return new CoordinationException(
+				"the coordination database failed: " + reason + (reason.contains(quote(root)) ? "" : " (" + quote(root) + ")"),
+				failure);
+	}
+
+	private static StoreAccessException refusal(SQLException cause, String advice) {
+		return new StoreAccessException("the coordination database refused: " + quote(cause) + advice, cause);
+	}
+
+	/** Whether the server has no room for another connection. */
+	static boolean isCrowded(Throwable failure) {
+		return causes(failure).stream()
+			.anyMatch((cause) -> state(cause).equals("53300") || CROWDED_CODES.contains(cause.getErrorCode()));
+	}
+
+	/** Whether another transaction was in the way, which says nothing of the server. */
+	static boolean isConflict(Throwable failure) {
+		return causes(failure).stream().anyMatch((cause) -> state(cause).startsWith("40"));
+	}
+
+	static boolean isConnectionLost(Throwable failure) {
+		return causes(failure).stream().anyMatch((cause) -> state(cause).matches("08...|57P..|90067|90098|90121"));
+	}
+
+	static List<SQLException> causes(Throwable failure) {
+		return Stream.iterate(failure, (cause) -> cause != null, Throwable::getCause)
+			.limit(10)
+			.filter(SQLException.class::isInstance)
+			.map(SQLException.class::cast)
+			.toList();
+	}
+
+	private static String state(SQLException failure) {
+		return String.valueOf(failure.getSQLState());
+	}
+
+	static String quote(Throwable failure) {
+		String message = (failure.getMessage() != null) ? failure.getMessage() : failure.getClass().getSimpleName();
+		String line = CONNECTION_ID.matcher(message.lines().findFirst().orElse("")).replaceAll("");
+		return SECRET.matcher(line).replaceAll("***");
+	}
+
+}

@@ -1,0 +1,326 @@
+package dev.sm.internal.coordination.jdbc;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
+import dev.sm.coordination.Session;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.coordination.Transaction;
+import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.fixture.TcpProxyFixture;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.jdbc.support.JdbcUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/**
+ * How the store gets its connections, and when it gives them up.
+ */
+class JdbcConnectionTests {
+
+	private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+	private static final Duration LONG = Duration.ofSeconds(20);
+
+	private static final String PREFIX = "LINK_";
+
+	private final String h2 = "jdbc:h2:mem:" + UUID.randomUUID();
+
+	private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+	@AfterEach
+	void close() throws Exception {
+		for (AutoCloseable resource : this.resources) {
+			resource.close();
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "hikari", "provider", "tomcat" })
+	void newConnectionHasTheRotatedPasswordAndNeedsNoneOfThePool(String kind) throws SQLException {
+		JdbcTemplate admin = admin();
+		admin.execute("create user app password 'first' admin; create schema shop");
+		HikariDataSource hikari = closing(JdbcStoreContract.pool(this.h2, "app", "first"));
+		hikari.setMaximumPoolSize(1);
+		hikari.setAutoCommit(false);
+		hikari.setSchema("SHOP");
+		var tomcat = new org.apache.tomcat.jdbc.pool.DataSource();
+		this.resources.push(tomcat::close);
+		tomcat.setDriverClassName("org.h2.Driver");
+		tomcat.setUrl(this.h2);
+		tomcat.setUsername("app");
+		tomcat.setPassword("first");
+		tomcat.setInitialSize(1);
+		tomcat.setMinIdle(1);
+		tomcat.setMaxIdle(1);
+		tomcat.setMaxActive(1);
+		tomcat.setInitSQL("set schema shop");
+		String[] password = { "first" };
+		if (kind.equals("provider")) {
+			hikari.setCredentialsProvider(() -> Credentials.of("app", password[0]));
+		}
+		DataSource pool = kind.equals("tomcat") ? tomcat : hikari;
+		Connection only = pool.getConnection();
+		this.resources.push(() -> JdbcUtils.closeConnection(only));
+		int loginTimeout = DriverManager.getLoginTimeout();
+		Session session = session(
+				store(new TransactionAwareDataSourceProxy(new LazyConnectionDataSourceProxy(pool)), LONG));
+		admin.execute("alter user app set password 'second'");
+		switch (kind) {
+			case "hikari" -> hikari.getHikariConfigMXBean().setPassword("second");
+			case "tomcat" -> tomcat.setPassword("second");
+			default -> password[0] = "second";
+		}
+		admin.execute("select abort_session(session_id) from information_schema.sessions where user_name = 'APP'");
+		join(session.renew());
+		assertThat(admin.queryForObject("select renewals from shop.link_session", Long.class)).isPositive();
+		assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout);
+	}
+
+	@Test
+	void wrapperThatSelectsTheSchemaIsNotBypassed() {
+		admin().execute("create schema shop");
+		session(store(new DriverManagerDataSource(this.h2 + ";SCHEMA=SHOP", "sa", ""), LONG));
+		HikariDataSource pool = closing(JdbcStoreContract.pool(this.h2, "sa", ""));
+		DataSource wrapper = new DelegatingDataSource(pool) {
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection connection = super.getConnection();
+				connection.setSchema("SHOP");
+				return connection;
+			}
+		};
+		assertThat(session(closing(new JdbcCoordinationStore(
+				new JdbcCoordinationStore.Settings(wrapper, PREFIX, false, LONG, null))))).isNotNull();
+	}
+
+	@Test
+	void routingWithoutADefaultIsRefusedWithTheProperty() {
+		IsolationLevelDataSourceRouter routing = new IsolationLevelDataSourceRouter();
+		routing.setTargetDataSources(Map.of("ISOLATION_SERIALIZABLE", new DriverManagerDataSource(this.h2)));
+		routing.afterPropertiesSet();
+		refused(store(routing, LONG), "Cannot determine target DataSource", "'sm.coordination.jdbc.data-source'");
+	}
+
+	@Test
+	void unsupportedDatabaseIsRefusedWithTheStoresThatWork() {
+		DataSource oracle = new DriverManagerDataSource(this.h2) {
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection connection = super.getConnection();
+				return answering(Connection.class, connection, "getMetaData", answering(DatabaseMetaData.class,
+						connection.getMetaData(), "getDatabaseProductName", "Oracle"));
+			}
+		};
+		refused(store(oracle, LONG), "Oracle", "PostgreSQL, MariaDB, MySQL", "redis, etcd");
+	}
+
+	private static <T> T answering(Class<T> type, T target, String method, Object answer) {
+		ProxyFactory proxy = new ProxyFactory(type, (org.aopalliance.intercept.MethodInterceptor) (
+				call) -> call.getMethod().getName().equals(method) ? answer : call.proceed());
+		proxy.setTarget(target);
+		return type.cast(proxy.getProxy());
+	}
+
+	@Test
+	void loginsThatHangAreFewAndServeLaterRequests() {
+		admin();
+		CompletableFuture<Void> gate = new CompletableFuture<>();
+		AtomicInteger logins = new AtomicInteger();
+		JdbcCoordinationStore store = store(new DriverManagerDataSource(this.h2, "sa", "") {
+			@Override
+			public Connection getConnection() throws SQLException {
+				logins.incrementAndGet();
+				gate.join();
+				return super.getConnection();
+			}
+		}, Duration.ofMillis(30));
+		for (int i = 0; i < 25; i++) {
+			assertThatException().isThrownBy(() -> join(store.get("/k")));
+		}
+		assertThat(logins).hasValueBetween(1, 4);
+		gate.complete(null);
+		eventually(() -> store.get("/k"));
+	}
+
+	@Tag("full")
+	@ParameterizedTest
+	@ValueSource(strings = { "postgresql", "mariadb", "mysql" })
+	void serverEndsBlockedStatementsAndTheTransactionOfASilentClient(String kind) throws Exception {
+		DatabaseServerFixture server = server(kind);
+		JdbcCoordinationStore store = store(pool(server, server.url()), Duration.ofMillis(1500));
+		eventually(() -> put(store));
+		JdbcTemplate admin = new JdbcTemplate(new SingleConnectionDataSource(closing(server.connect()), true));
+		admin.execute("begin");
+		admin.execute("select id from LINK_STORE for update");
+		// the server's words: it has ended the statement, and holds no connection for it
+		eventually().untilAsserted(() -> assertThatException().isThrownBy(() -> join(put(store)))
+			.withMessageMatching(".*(statement timeout|Lock wait timeout|max_statement_time).*"));
+		admin.execute("rollback");
+		StoreConnection silent = closing(new StoreConnection(server.connect(), false, PREFIX, TIMEOUT));
+		boolean[] overtaken = new boolean[1];
+		assertThatException().isThrownBy(() -> silent.transaction((tables) -> {
+			new LockedStore(tables);
+			eventually(() -> put(store));
+			overtaken[0] = true;
+			return tables.update("update SM_STORE set revision = revision");
+		}));
+		assertThat(overtaken[0]).isTrue();
+	}
+
+	@Tag("full")
+	@ParameterizedTest
+	@ValueSource(strings = { "mariadb", "mysql" })
+	void borrowedConnectionGetsItsSettingsBack(String kind) throws SQLException {
+		Connection connection = closing(server(kind).connect());
+		SingleConnectionDataSource pool = new SingleConnectionDataSource(connection, true);
+		JdbcTemplate application = new JdbcTemplate(pool);
+		application.execute("set sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES', sql_safe_updates = 1");
+		connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+		connection.setAutoCommit(false);
+		String settings = "show session variables where variable_name regexp 'timeout|_time$|^sql_|isolation|autocommit'";
+		List<Map<String, Object>> before = application.queryForList(settings);
+		try (JdbcCoordinationStore store = store(pool, LONG)) {
+			join(put(store));
+		}
+		eventually().until(() -> connection.getNetworkTimeout() == 0);
+		assertThat(application.queryForList(settings)).isEqualTo(before);
+	}
+
+	@Tag("full")
+	@Test
+	void severalKeysAreWrittenWhileMariaDbLogsStatements() throws SQLException {
+		DatabaseServerFixture server = server("mariadb");
+		Connection connection = closing(DriverManager
+			.getConnection(server.url() + "?sessionVariables=binlog_format=STATEMENT", "root", ""));
+		JdbcCoordinationStore store = store(new SingleConnectionDataSource(connection, true), LONG);
+		assertThat(join(store.commit(Transaction.builder().put("/a", "1").put("/b", "2").build())).applied()).isTrue();
+	}
+
+	@Tag("full")
+	@Test
+	void silentConnectionsAreReplaced() {
+		DatabaseServerFixture server = server("postgresql");
+		TcpProxyFixture proxy = closing(TcpProxyFixture.start(server.port()));
+		JdbcCoordinationStore store = store(pool(server, "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/cache"),
+				TIMEOUT);
+		eventually(() -> put(store));
+		proxy.hold();
+		eventually(() -> put(store));
+		proxy.release();
+	}
+
+	@Tag("full")
+	@Test
+	void connectionsToAReadOnlyServerAreRefusedAndReplaced() {
+		DatabaseServerFixture server = server("postgresql");
+		session(store(pool(server, server.url()), LONG));
+		List<String> options = new CopyOnWriteArrayList<>(List.of("?options=-c%20default_transaction_read_only=on"));
+		HikariDataSource pool = closing(new HikariDataSource());
+		pool.setMaximumPoolSize(1);
+		pool.setDataSource(new DriverManagerDataSource() {
+			@Override
+			public Connection getConnection() throws SQLException {
+				return DriverManager.getConnection(server.url() + String.join("", options), server.username(),
+						server.password());
+			}
+		});
+		JdbcCoordinationStore store = store(pool, LONG);
+		refused(store, "read-only transaction");
+		options.clear();
+		eventually(() -> put(store));
+	}
+
+	private static DatabaseServerFixture server(String kind) {
+		return switch (kind) {
+			case "postgresql" -> DatabaseServerFixture.postgreSql();
+			case "mariadb" -> DatabaseServerFixture.mariaDb();
+			default -> DatabaseServerFixture.mySql();
+		};
+	}
+
+	private HikariDataSource pool(DatabaseServerFixture server, String url) {
+		HikariDataSource pool = closing(JdbcStoreContract.pool(url, server.username(), server.password()));
+		pool.setMaximumPoolSize(1);
+		pool.setConnectionInitSql("select 1");
+		return pool;
+	}
+
+	/** Also keeps the database in memory. */
+	private JdbcTemplate admin() {
+		JdbcTemplate admin = new JdbcTemplate(closing(new SingleConnectionDataSource(this.h2, "sa", "", true)));
+		admin.execute("select 1");
+		return admin;
+	}
+
+	private JdbcCoordinationStore store(DataSource dataSource, Duration timeout) {
+		return closing(
+				new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(dataSource, PREFIX, true, timeout, null)));
+	}
+
+	private <T extends AutoCloseable> T closing(T resource) {
+		this.resources.push(resource);
+		return resource;
+	}
+
+	private static void refused(JdbcCoordinationStore store, String... texts) {
+		assertThatException().isThrownBy(() -> session(store))
+			.havingCause()
+			.isInstanceOf(StoreAccessException.class)
+			.withMessageContainingAll(texts);
+	}
+
+	private static Session session(JdbcCoordinationStore store) {
+		return join(store.openSession(Duration.ofMinutes(1)));
+	}
+
+	private static CompletionStage<?> put(JdbcCoordinationStore store) {
+		return store.commit(Transaction.builder().put("/k", "v").build());
+	}
+
+	private static void eventually(Supplier<CompletionStage<?>> request) {
+		eventually().ignoreExceptions().untilAsserted(() -> join(request.get()));
+	}
+
+	private static ConditionFactory eventually() {
+		return Awaitility.await().atMost(LONG).pollInterval(Duration.ofMillis(20));
+	}
+
+	private static <T> T join(CompletionStage<T> stage) {
+		return stage.toCompletableFuture().join();
+	}
+
+}
