@@ -33,7 +33,8 @@ class JdbcNodesConfiguration {
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
-	JdbcNodeFactory jdbcNodeFactory(SmProperties properties, ObjectProvider<Schema> tables, ApplicationContext context) {
+	JdbcNodeFactory jdbcNodeFactory(SmProperties properties, ObjectProvider<Schema> tables,
+			ApplicationContext context) {
 		CacheProperties.Jdbc jdbc = properties.cache().jdbc();
 		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(jdbc.initializeSchema(),
 				properties.coordination().jdbc().initializeSchema());
@@ -41,7 +42,8 @@ class JdbcNodesConfiguration {
 				new JdbcNodeFactory.Settings(schema.create(), jdbc.connections(), jdbc.sweepInterval()),
 				() -> tables.getObject().prefix(),
 				(node) -> (properties.cache().pools().isEmpty() && node.id().equals(DEFAULT_NODE))
-						? new PhysicalConnections(dataSource(properties, context), node.timeout().plusSeconds(1)) : null);
+						? new PhysicalConnections(dataSource(properties, context), node.timeout().plusSeconds(1))
+						: null);
 	}
 
 	/**

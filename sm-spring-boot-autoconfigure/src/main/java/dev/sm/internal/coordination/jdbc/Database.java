@@ -10,12 +10,11 @@ import dev.sm.coordination.StoreAccessException;
 enum Database {
 
 	/**
-	 * PostgreSQL. It confirms a commit only once it is on disk. The notification is
-	 * sent with the commit.
+	 * PostgreSQL. It confirms a commit only once it is on disk. The notification is sent
+	 * with the commit.
 	 */
 	POSTGRESQL("cast(pg_postmaster_start_time() as text)",
-			", pg_notify('sm_store', ''),"
-					+ " case current_setting('synchronous_commit') when 'off'"
+			", pg_notify('sm_store', '')," + " case current_setting('synchronous_commit') when 'off'"
 					+ " then set_config('synchronous_commit', 'on', true) end"),
 
 	/**
@@ -43,7 +42,8 @@ enum Database {
 			case "h2" -> H2;
 			default -> throw new StoreAccessException("sm cannot coordinate through " + product
 					+ ". It works with PostgreSQL, MariaDB, MySQL and H2: name such a DataSource in"
-					+ " 'sm.coordination.jdbc.data-source', or set 'sm.coordination.type' to redis, etcd, consul or raft", null);
+					+ " 'sm.coordination.jdbc.data-source', or set 'sm.coordination.type' to redis, etcd, consul or raft",
+					null);
 		};
 	}
 

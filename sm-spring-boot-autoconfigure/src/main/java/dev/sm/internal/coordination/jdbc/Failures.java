@@ -65,9 +65,8 @@ final class Failures {
 		}
 		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
 		String reason = quote(causes.isEmpty() ? root : causes.get(causes.size() - 1));
-		return new CoordinationException(
-				"the coordination database failed: " + reason + (reason.contains(quote(root)) ? "" : " (" + quote(root) + ")"),
-				failure);
+		return new CoordinationException("the coordination database failed: " + reason
+				+ (reason.contains(quote(root)) ? "" : " (" + quote(root) + ")"), failure);
 	}
 
 	private static StoreAccessException refusal(SQLException cause, String advice) {

@@ -37,7 +37,8 @@ final class JdbcBackend implements PollingBackend {
 	@Override
 	public void openSession(String id, Duration ttl, Deadline deadline) {
 		this.requests.transaction(deadline, (tables) -> {
-			// No timeout ends a commit that waits for a replica. With the lock, only one can.
+			// No timeout ends a commit that waits for a replica. With the lock, only one
+			// can.
 			LockedStore store = new LockedStore(tables);
 			tables.update("insert into SM_SESSION (id, ttl_millis, renewals) values (?, ?, 0)", id, ttl.toMillis());
 			return store.save();

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * rows only, without advisory locks or other state of a connection, so it also works
  * through a pooler such as PgBouncer.
  * <p>
- * The store keeps a few connections for itself, so that an application with an
- * exhausted pool keeps its sessions. Thread-safe.
+ * The store keeps a few connections for itself, so that an application with an exhausted
+ * pool keeps its sessions. Thread-safe.
  */
 public final class JdbcCoordinationStore extends PollingCoordinationStore {
 

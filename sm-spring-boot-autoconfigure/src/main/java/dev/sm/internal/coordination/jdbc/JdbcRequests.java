@@ -1,13 +1,9 @@
 package dev.sm.internal.coordination.jdbc;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import dev.sm.coordination.CoordinationException;
@@ -19,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.BadSqlGrammarException;
 
 /**
  * Executor of database requests, which retries until the deadline if a request certainly
@@ -97,8 +91,8 @@ final class JdbcRequests implements AutoCloseable {
 			CoordinationException reason = Failures.translate(failure);
 			// a try that has too little time ends in a timeout, which hides the reason
 			Duration needed = before.minus(deadline.left()).plus(this.settings.requestTimeout().dividedBy(4));
-			if (sent[0] || reason instanceof StoreAccessException
-					|| deadline.left().compareTo(needed) < 0 || !deadline.pause()) {
+			if (sent[0] || reason instanceof StoreAccessException || deadline.left().compareTo(needed) < 0
+					|| !deadline.pause()) {
 				throw reason;
 			}
 		}
@@ -133,8 +127,8 @@ final class JdbcRequests implements AutoCloseable {
 		}
 		catch (SQLException | DataAccessException | SchemaException ex) {
 			// a wrapper around the pool may supply the login, the role or the schema
-			if ((Failures.translate(ex) instanceof StoreAccessException || (Failures.isCrowded(ex) && this.place != null))
-					&& application.canLend()) {
+			if ((Failures.translate(ex) instanceof StoreAccessException
+					|| (Failures.isCrowded(ex) && this.place != null)) && application.canLend()) {
 				return borrow(true);
 			}
 			throw ex;
@@ -149,7 +143,8 @@ final class JdbcRequests implements AutoCloseable {
 		BeanWrapper pool = new BeanWrapperImpl(this.physical.target());
 		// the names in c3p0 and UCP, Vibur, and Druid
 		if (Stream.of("maxPoolSize", "poolMaxSize", "maxActive")
-			.anyMatch((size) -> pool.isReadableProperty(size) && Integer.valueOf(1).equals(pool.getPropertyValue(size)))) {
+			.anyMatch((size) -> pool.isReadableProperty(size)
+					&& Integer.valueOf(1).equals(pool.getPropertyValue(size)))) {
 			throw new StoreAccessException("sm keeps one connection of a " + pool.getWrappedClass().getSimpleName()
 					+ ", and this one has no other. Enlarge it, or name another DataSource in"
 					+ " 'sm.coordination.jdbc.data-source'", null);
@@ -158,7 +153,8 @@ final class JdbcRequests implements AutoCloseable {
 			return prepare(this.settings.dataSource().getConnection(), true, fallback);
 		}
 		catch (RuntimeException ex) {
-			throw (ex instanceof CoordinationException || ex instanceof SchemaException || !Failures.causes(ex).isEmpty()) ? ex : unusable(ex);
+			throw (ex instanceof CoordinationException || ex instanceof SchemaException
+					|| !Failures.causes(ex).isEmpty()) ? ex : unusable(ex);
 		}
 	}
 

@@ -200,8 +200,7 @@ public final class PhysicalConnections extends AbstractDataSource {
 
 		@Override
 		public boolean canLend() {
-			return this.pool.getMaxActive() > 1
-					&& this.pool.getIdle() > 0;
+			return this.pool.getMaxActive() > 1 && this.pool.getIdle() > 0;
 		}
 
 	}

@@ -32,7 +32,8 @@ public enum ClientLibrary {
 			"org.springframework.boot:spring-boot-starter-data-redis"),
 
 	/** For a database as coordination store, with any pool. */
-	SPRING_JDBC(List.of("org.springframework.jdbc.core.JdbcTemplate"), "org.springframework.boot:spring-boot-starter-jdbc"),
+	SPRING_JDBC(List.of("org.springframework.jdbc.core.JdbcTemplate"),
+			"org.springframework.boot:spring-boot-starter-jdbc"),
 
 	/** For database nodes; the application chooses the driver. */
 	JDBC(List.of("org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource"),

@@ -44,7 +44,8 @@ public final class JdbcNodeFactory implements NodeFactory {
 	 * @param sources returns the source of a node's physical connections, or {@code null}
 	 * if the driver opens them from the node's URL
 	 */
-	public JdbcNodeFactory(Settings settings, Supplier<String> tablePrefix, Function<NodeConfig, @Nullable DataSource> sources) {
+	public JdbcNodeFactory(Settings settings, Supplier<String> tablePrefix,
+			Function<NodeConfig, @Nullable DataSource> sources) {
 		this.sources = sources;
 		this.tablePrefix = tablePrefix;
 		this.settings = settings;
@@ -59,7 +60,8 @@ public final class JdbcNodeFactory implements NodeFactory {
 	public NodeStorage create(NodeConfig config) {
 		JdbcUrl url = JdbcUrl.of(config);
 		boolean create = Objects.requireNonNullElse(this.settings.createTables(), url.embedded());
-		DataSource dataSource = Objects.requireNonNullElseGet(this.sources.apply(config), () -> new DriverDataSource(config.id(), url));
+		DataSource dataSource = Objects.requireNonNullElseGet(this.sources.apply(config),
+				() -> new DriverDataSource(config.id(), url));
 		JdbcErrors errors = new JdbcErrors(config);
 		JdbcCommands commands = new JdbcCommands(config.id(), url.dialect());
 		JdbcConnections connections = new JdbcConnections(config.id(), dataSource,

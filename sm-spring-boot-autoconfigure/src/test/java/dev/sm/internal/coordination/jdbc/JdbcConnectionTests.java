@@ -123,8 +123,9 @@ class JdbcConnectionTests {
 				return connection;
 			}
 		};
-		assertThat(session(closing(new JdbcCoordinationStore(
-				new JdbcCoordinationStore.Settings(wrapper, PREFIX, false, LONG, null))))).isNotNull();
+		assertThat(session(closing(
+				new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(wrapper, PREFIX, false, LONG, null)))))
+			.isNotNull();
 	}
 
 	@Test
@@ -149,8 +150,9 @@ class JdbcConnectionTests {
 	}
 
 	private static <T> T answering(Class<T> type, T target, String method, Object answer) {
-		ProxyFactory proxy = new ProxyFactory(type, (org.aopalliance.intercept.MethodInterceptor) (
-				call) -> call.getMethod().getName().equals(method) ? answer : call.proceed());
+		ProxyFactory proxy = new ProxyFactory(type,
+				(org.aopalliance.intercept.MethodInterceptor) (call) -> call.getMethod().getName().equals(method)
+						? answer : call.proceed());
 		proxy.setTarget(target);
 		return type.cast(proxy.getProxy());
 	}
@@ -224,8 +226,8 @@ class JdbcConnectionTests {
 	@Test
 	void severalKeysAreWrittenWhileMariaDbLogsStatements() throws SQLException {
 		DatabaseServerFixture server = server("mariadb");
-		Connection connection = closing(DriverManager
-			.getConnection(server.url() + "?sessionVariables=binlog_format=STATEMENT", "root", ""));
+		Connection connection = closing(
+				DriverManager.getConnection(server.url() + "?sessionVariables=binlog_format=STATEMENT", "root", ""));
 		JdbcCoordinationStore store = store(new SingleConnectionDataSource(connection, true), LONG);
 		assertThat(join(store.commit(Transaction.builder().put("/a", "1").put("/b", "2").build())).applied()).isTrue();
 	}

@@ -1,7 +1,5 @@
 package dev.sm.internal.coordination.jdbc;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -29,7 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * What the store does when the database refuses it or loses what it had, on an embedded H2.
+ * What the store does when the database refuses it or loses what it had, on an embedded
+ * H2.
  */
 class JdbcFaultTests {
 

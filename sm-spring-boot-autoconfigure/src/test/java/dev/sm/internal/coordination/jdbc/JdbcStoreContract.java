@@ -1,6 +1,8 @@
 package dev.sm.internal.coordination.jdbc;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 import javax.sql.DataSource;
 
@@ -13,6 +15,9 @@ import dev.sm.testkit.CoordinationStoreContractTests;
  */
 abstract class JdbcStoreContract extends CoordinationStoreContractTests {
 
+	/** The application of each database. Its pool keeps a connection until the JVM ends. */
+	private static final Map<Class<?>, DataSource> applications = new ConcurrentHashMap<>();
+
 	abstract DataSource dataSource();
 
 	static HikariDataSource pool(String url, String username, String password) {
@@ -20,13 +25,14 @@ abstract class JdbcStoreContract extends CoordinationStoreContractTests {
 		pool.setJdbcUrl(url);
 		pool.setUsername(username);
 		pool.setPassword(password);
+		pool.setMinimumIdle(0);
 		return pool;
 	}
 
 	@Override
 	protected CoordinationStore open() {
 		return new JdbcCoordinationStore(
-				new JdbcCoordinationStore.Settings(dataSource(), "SM_", true, Duration.ofSeconds(5), null));
+				new JdbcCoordinationStore.Settings(applications.computeIfAbsent(getClass(), (type) -> dataSource()), "SM_", true, Duration.ofSeconds(5), null));
 	}
 
 }
