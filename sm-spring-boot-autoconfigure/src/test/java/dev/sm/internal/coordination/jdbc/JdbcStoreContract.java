@@ -15,7 +15,9 @@ import dev.sm.testkit.CoordinationStoreContractTests;
  */
 abstract class JdbcStoreContract extends CoordinationStoreContractTests {
 
-	/** The application of each database. Its pool keeps a connection until the JVM ends. */
+	/**
+	 * The application of each database. Its pool keeps a connection until the JVM ends.
+	 */
 	private static final Map<Class<?>, DataSource> applications = new ConcurrentHashMap<>();
 
 	abstract DataSource dataSource();
@@ -32,7 +34,8 @@ abstract class JdbcStoreContract extends CoordinationStoreContractTests {
 	@Override
 	protected CoordinationStore open() {
 		return new JdbcCoordinationStore(
-				new JdbcCoordinationStore.Settings(applications.computeIfAbsent(getClass(), (type) -> dataSource()), "SM_", true, Duration.ofSeconds(5), null));
+				new JdbcCoordinationStore.Settings(applications.computeIfAbsent(getClass(), (type) -> dataSource()),
+						"SM_", true, Duration.ofSeconds(5), null));
 	}
 
 }
