@@ -21,6 +21,8 @@ import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.services.pushgateway.PushgatewayShard;
+import dev.sm.manager.DropTimeoutPolicy;
+import dev.sm.manager.OwnershipMode;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -65,6 +67,25 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 			}
 		});
 		return owned;
+	}
+
+	/**
+	 * Returns the settings for the single jobs of a service. They are exclusive even if
+	 * its shards are not.
+	 */
+	ServiceSettings forSingleJobs(String own, String name) {
+		if (this.settings.stream().anyMatch((service) -> service.service().equals(name))) {
+			throw new InvalidPropertyException("sm.shards.services." + name,
+					"The service '" + name + "' has the name that sm uses for the single jobs of '" + own + "'.",
+					"Give the service another name.");
+		}
+		ServiceSettings base = this.settings.stream()
+			.filter((service) -> service.service().equals(own))
+			.findFirst()
+			.orElseThrow();
+		return new ServiceSettings(name, 0, OwnershipMode.EXCLUSIVE, base.handlerTimeout(), DropTimeoutPolicy.WAIT,
+				base.maxMovesInFlight(), base.tolerance(), base.recoveryGrace(), base.zoneSpread(), base.loads(),
+				base.documentBytes(), base.maxRemoval());
 	}
 
 	/** Creates a timer for each service whose handler defines the shards. */

@@ -9,6 +9,8 @@ import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.polling.PollingCoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
+import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.job.JobThreads;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -16,7 +18,6 @@ import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
-import io.micrometer.observation.ObservationRegistry;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -82,19 +83,33 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	ShardScheduling shardScheduling(ShardingRuntime runtime, OwnedServices services,
-			ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders,
-			ObjectProvider<ObservationRegistry> observations) {
-		ShardScheduling scheduling = new ShardScheduling(runtime, services, builders, observations);
-		return scheduling;
+	SnapshotScheduler smSnapshotScheduler(ObjectProvider<SimpleAsyncTaskSchedulerBuilder> builders) {
+		return new SnapshotScheduler(builders);
+	}
+
+	@Bean
+	JobThreads smJobThreads(Environment environment) {
+		return new JobThreads(Threading.VIRTUAL.isActive(environment), this.context.getClassLoader());
+	}
+
+	@Bean(ApplicationJobs.RUNTIME)
+	JobRuntime smJobs(CoordinationStore store, ObjectProvider<StoreDecorator> decorator, OwnershipSettings settings,
+			JobThreads threads, ShardingRuntime runtime) {
+		return new JobRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store), settings, threads,
+				(service) -> runtime.manager(service).known());
+	}
+
+	@Bean
+	ApplicationJobs smApplicationJobs(JobRuntime jobs, OwnedServices services) {
+		return new ApplicationJobs(this.context, jobs, services, this.service);
 	}
 
 	@Bean
 	OwnershipLifecycle ownershipLifecycle(ShardingRuntime runtime, OwnedServices services, ShardStates states,
-			ShardScheduling scheduling, ObjectProvider<ShardCallInterceptor> interceptors) {
+			SnapshotScheduler snapshots, ApplicationJobs jobs, ObjectProvider<ShardCallInterceptor> interceptors) {
 		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors,
-				scheduling, states, services.programs());
-		return new OwnershipLifecycle(this.properties, this.context, runtime, states, callbacks,
+				snapshots, jobs, states, services.programs());
+		return new OwnershipLifecycle(this.properties, this.context, runtime, states, callbacks, jobs,
 				services.refreshTimers(runtime));
 	}
 

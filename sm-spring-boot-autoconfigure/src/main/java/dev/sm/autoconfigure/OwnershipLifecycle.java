@@ -45,6 +45,8 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	private final ShardCallbacks callbacks;
 
+	private final ApplicationJobs jobs;
+
 	private final List<ShardRefreshTimer> refreshTimers;
 
 	private boolean mayOwn;
@@ -52,13 +54,14 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 	private final CountDownLatch stopped = new CountDownLatch(1);
 
 	OwnershipLifecycle(SmProperties properties, ConfigurableApplicationContext context, ShardingRuntime runtime,
-			ShardStates states, ShardCallbacks callbacks, List<ShardRefreshTimer> refreshTimers) {
+			ShardStates states, ShardCallbacks callbacks, ApplicationJobs jobs, List<ShardRefreshTimer> refreshTimers) {
 		this.refreshTimers = refreshTimers;
 		this.properties = properties;
 		this.context = context;
 		this.runtime = runtime;
 		this.states = states;
 		this.callbacks = callbacks;
+		this.jobs = jobs;
 	}
 
 	/** Looks for handlers only now, because they may inject the manager or the router. */
@@ -87,6 +90,7 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 		this.states.offers()
 			.connect(this.runtime::stateSource, StatesConfiguration.usesWebServer(address, this.context));
 		this.refreshTimers.forEach(this.runtime::addListener);
+		this.jobs.start();
 		this.runtime.start(address);
 		this.runtime.exited().thenAccept(this::exit);
 		awaitReady(this.properties.coordination().startTimeout());

@@ -20,8 +20,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * Factory that finds the shard handlers of an application and creates their callbacks
- * with all interceptors.
+ * Factory that finds the shard handlers and jobs of an application, and creates their
+ * callbacks with all interceptors.
  */
 final class ShardCallbacks {
 
@@ -33,7 +33,9 @@ final class ShardCallbacks {
 
 	private final ObjectProvider<ShardCallInterceptor> interceptors;
 
-	private final ShardScheduling scheduling;
+	private final SnapshotScheduler snapshots;
+
+	private final ApplicationJobs jobs;
 
 	private final ShardStates states;
 
@@ -44,10 +46,11 @@ final class ShardCallbacks {
 	 * @param programs the URLs of external processes that replace handlers, by service
 	 */
 	ShardCallbacks(ListableBeanFactory beanFactory, String defaultService,
-			ObjectProvider<ShardCallInterceptor> interceptors, ShardScheduling scheduling, ShardStates states,
-			Map<String, URI> programs) {
+			ObjectProvider<ShardCallInterceptor> interceptors, SnapshotScheduler snapshots, ApplicationJobs jobs,
+			ShardStates states, Map<String, URI> programs) {
 		this.states = states;
-		this.scheduling = scheduling;
+		this.snapshots = snapshots;
+		this.jobs = jobs;
 		this.programs = programs;
 		this.beanFactory = beanFactory;
 		this.defaultService = defaultService;
@@ -56,9 +59,7 @@ final class ShardCallbacks {
 
 	/** Returns whether there is any, so that this instance may own shards. */
 	boolean registerWith(ShardingRuntime runtime) {
-		ShardHandlers handlers = ShardHandlers.of(this.beanFactory, this.defaultService, this.scheduling::of,
-				this.states);
-		this.scheduling.show(handlers.scheduledTasks());
+		ShardHandlers handlers = ShardHandlers.of(this.beanFactory, this.defaultService, this.snapshots, this.states);
 		Map<String, ShardCallback> callbacks = new TreeMap<>(handlers.callbacks());
 		this.programs.forEach((service, url) -> {
 			ShardCallback program = new ProgramCallback(url);
@@ -67,6 +68,7 @@ final class ShardCallbacks {
 				throw new DuplicateShardHandlerException(service, List.of(handler.toString(), program.toString()));
 			}
 		});
+		this.jobs.addTo(callbacks, runtime);
 		runtime.services()
 			.stream()
 			.filter((service) -> !callbacks.containsKey(service))

@@ -10,31 +10,48 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Annotation for a method of a {@link ShardHandler} that runs on a schedule for each
- * shard, on its owner. Exactly one of {@link #cron()}, {@link #fixedDelay()} and
- * {@link #fixedRate()} must be set, or the corresponding string attribute. The attributes
- * have the same meaning as in Spring's {@code @Scheduled}.
+ * Annotation for a job: a method of any singleton bean that runs on a schedule. Set one
+ * of {@link #cron()}, {@link #fixedDelay()} and {@link #fixedRate()}, or its string
+ * attribute. They have the same meaning as in Spring's {@code @Scheduled}, but the
+ * schedule belongs to the job: it goes on through handoffs and restarts, and an overdue
+ * run starts at once.
  * <p>
- * The method takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, or nothing,
- * and must not be private. Runs for one shard never overlap; runs for different shards
- * do. Before a shard is dropped, a run in progress may end. It is interrupted if it takes
- * almost as long as {@code sm.shards.handler-timeout}.
+ * A method without a shard parameter is a <em>single job</em>, which runs once among all
+ * instances. A method that takes a {@link dev.sm.shard.Shard}, or its id as a
+ * {@code String}, {@code long} or {@code UUID}, runs for each shard on its owner. The
+ * shards are those of the bean's {@link ShardHandler}, or else those of
+ * {@code sm.service}. Either kind may also take a {@code dev.sm.job.JobRun}.
+ * <p>
+ * Two runs of a job for one shard never overlap. A rebalance or a drain waits for a run.
+ * A shutdown waits almost as long as {@code spring.lifecycle.timeout-per-shutdown-phase},
+ * and then interrupts it. An instance that loses its session interrupts at once; only a
+ * fenced transaction stops a run that ignores this.
+ * <p>
+ * A run is done if the method returns normally, was not interrupted, and its shard is
+ * still held. A run that was cut off is repeated. So may be one that ended in the last
+ * second before a crash, or while the coordination store was away. If the method returns
+ * a future or a publisher, the run lasts until that completes, and an interrupt cancels
+ * it. Work that goes on after it was cancelled is no longer part of the run.
+ * <p>
+ * Times of day come from the application's {@link java.time.Clock} bean, if it has one.
  */
-@Target(ElementType.METHOD)
+@Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Reflective
 public @interface ShardScheduled {
 
 	/**
-	 * Returns the cron expression in Spring's format, with seconds.
+	 * The cron expression in Spring's format, with seconds. A time that passes during a
+	 * run is skipped. When daylight saving time begins or ends, a fixed time of day runs
+	 * once, and a job that runs every hour or more often keeps its rhythm.
 	 * @return the expression, which may have placeholders; {@code "-"} for never
 	 */
 	String cron() default "";
 
 	/**
 	 * The time zone of {@link #cron()}.
-	 * @return its id, which may have placeholders; that of the server by default
+	 * @return its id, which may have placeholders; that of the clock by default
 	 */
 	String zone() default "";
 
@@ -52,7 +69,7 @@ public @interface ShardScheduled {
 	String fixedDelayString() default "";
 
 	/**
-	 * The time between the starts of two runs.
+	 * The time between the starts of two runs. One run replaces all that are late.
 	 * @return the time in {@link #timeUnit()}
 	 */
 	long fixedRate() default -1;
@@ -65,14 +82,14 @@ public @interface ShardScheduled {
 	String fixedRateString() default "";
 
 	/**
-	 * The time between adding a shard and its first run. By default the first runs of an
-	 * instance's shards are spread over the period.
+	 * The time to the very first run for a shard; none by default. It does not apply
+	 * again after a handoff or a restart. Without a period, that run is the only one.
 	 * @return the time in {@link #timeUnit()}
 	 */
 	long initialDelay() default -1;
 
 	/**
-	 * The time between adding a shard and its first run.
+	 * The time to the very first run for a shard.
 	 * @return a number in {@link #timeUnit()}, or a duration such as {@code 10s} or
 	 * {@code PT10S}; may have placeholders
 	 */
@@ -85,9 +102,66 @@ public @interface ShardScheduled {
 	TimeUnit timeUnit() default TimeUnit.MILLISECONDS;
 
 	/**
-	 * Returns the policy for a run of {@link #cron()} that was due after a crash, while
-	 * the shard had no owner. If a run is due during a planned handoff, the next owner
-	 * always does it.
+	 * A SpEL expression that gives a shard its own schedule, such as {@code "task()"}.
+	 * Its root is the {@link dev.sm.shard.Shard}, and it may refer to beans. It is
+	 * evaluated when an instance adds the shard, and when the shard's task changes.
+	 * <p>
+	 * The result is a cron expression with an optional zone at its end
+	 * ({@code 0 0 3 * * * Europe/Berlin}), a duration ({@code 10m}), {@code "-"} for
+	 * never, or {@code null} for the schedule of the other attributes. A duration is a
+	 * fixed delay, unless the annotation has a fixed rate. With any other result, the job
+	 * does not run for that shard, and shows as failing there.
+	 * @return the expression, without <code>#{}</code>; may have placeholders
+	 */
+	String shardSchedule() default "";
+
+	/**
+	 * The name of the job, which is unique in the application. Progress is stored under
+	 * it, so set it to keep a job's history when you rename its class or method.
+	 * @return the name, which may have placeholders; by default {@code Class.method}, or
+	 * {@code bean.method} if the class has several beans
+	 */
+	String name() default "";
+
+	/**
+	 * The most runs of this job at once on an instance. Other shards wait their turn. The
+	 * default leaves most of a default connection pool to other work.
+	 * @return 1 or more
+	 */
+	int concurrency() default 4;
+
+	/**
+	 * The most runs of this job at once on an instance, in place of
+	 * {@link #concurrency()}.
+	 * @return a number; may have placeholders
+	 */
+	String concurrencyString() default "";
+
+	/**
+	 * The time after which a run is interrupted and counts as failed; no limit by
+	 * default. The next run for its shard starts only after the method has returned.
+	 * @return the time in {@link #timeUnit()}
+	 */
+	long timeout() default -1;
+
+	/**
+	 * The time after which a run is interrupted and counts as failed.
+	 * @return a number in {@link #timeUnit()}, or a duration such as {@code 10s} or
+	 * {@code PT10S}; may have placeholders
+	 */
+	String timeoutString() default "";
+
+	/**
+	 * How often a failed run is repeated, also after a restart. The delay doubles from 1
+	 * second to 5 minutes, and ends at the next scheduled time. A run that was cut off
+	 * has not failed, and uses no retry.
+	 * @return 0 or more
+	 */
+	int retries() default 0;
+
+	/**
+	 * The policy for runs that were cut off, or were due while the shard had no owner. If
+	 * a run is due during a planned handoff, the next owner always does it.
 	 * @return the policy
 	 */
 	Missed missed() default Missed.RUN_ONCE;
@@ -96,14 +170,12 @@ public @interface ShardScheduled {
 	enum Missed {
 
 		/**
-		 * Missed runs are skipped: no run ever happens twice.
+		 * Missed runs are skipped, and no run ever happens twice. For that, a run starts
+		 * only after the coordination store has recorded it.
 		 */
 		SKIP,
 
-		/**
-		 * One run replaces all missed ones. A run that the crash has interrupted is
-		 * repeated.
-		 */
+		/** One run replaces all missed ones. A run that was cut off is repeated. */
 		RUN_ONCE
 
 	}

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param lastSuccess when the last successful run ended, or {@code null} if there was
  * none
  * @param lastFailure when the last failed run ended, or {@code null} if there was none
- * @param error the class of the exception of that run; its message is in the log only
+ * @param error the class of the exception of that run; its message is in the log only.
+ * For a shard whose own schedule cannot be read, {@code invalid shardSchedule}
  * @param nextRun when the next run is due, the earliest of all shards; {@code null} if
  * none is scheduled
  * @param running whether a run is in progress
  * @param paused whether the job is paused
  * @param failing whether the last run has failed, for any shard
- * @param overdue whether a run should have started a while ago and has not, for any shard
+ * @param overdue whether a run should have started over a minute ago and has not, for any
+ * shard
  */
 public record JobStatus(String job, @Nullable String shardId, @Nullable Instant lastSuccess,
 		@Nullable Instant lastFailure, @Nullable String error, @Nullable Instant nextRun, boolean running,

@@ -16,7 +16,7 @@ final class Rooms {
 	 * the floors below its own.
 	 */
 	static final List<List<String>> FLOORS = List.of(List.of("operations"), List.of("services"),
-			List.of("routing", "handler"), List.of("cache", "state"), List.of("ownership"),
+			List.of("routing", "handler", "job"), List.of("cache", "state"), List.of("ownership"),
 			List.of("coordination", "storage"), List.of("concurrent", "schema"));
 
 	/** Packages with one adapter each. Only the wiring uses them. */
@@ -58,9 +58,9 @@ final class Rooms {
 	/** Packages that a simulation runs. Time, threads and chance are arguments there. */
 	static final List<String> SIMULATED = List.of("continuum", "shard", "internal.coordination",
 			"internal.ownership.planner", "internal.ownership.document", "internal.ownership.state",
-			"internal.ownership.participant", "internal.ownership.controller", "internal.cache.node",
-			"internal.cache.topology", "internal.cache.command", "internal.cache.replication", "internal.cache.pool",
-			"internal.cache.loading", "internal.cache.migration");
+			"internal.ownership.participant", "internal.ownership.controller", "internal.job.machine",
+			"internal.cache.node", "internal.cache.topology", "internal.cache.command", "internal.cache.replication",
+			"internal.cache.pool", "internal.cache.loading", "internal.cache.migration");
 
 	/** Classes in those packages that a simulation replaces. */
 	static final List<String> NOT_SIMULATED = List.of("MigrationRuntime", "InitialPhaseLoader", "PoolTimer");

@@ -30,7 +30,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,11 +55,6 @@ class ShardWorkTests {
 			jdbc.update("delete from device where id = 'b'");
 			eventually(() -> context.getBean(ShardManager.class).held("c").isPresent()
 					&& context.getBean(ShardManager.class).held("b").isEmpty());
-			assertThat(context.getBean(ScheduledTaskHolder.class).getScheduledTasks()).singleElement()
-				.satisfies((task) -> {
-					assertThat(task.getTask()).hasToString(DevicePoller.class.getName() + ".poll");
-					assertThat(task.getTask().getLastExecutionOutcome().executionTime()).isNotNull();
-				});
 		});
 	}
 

@@ -3,20 +3,27 @@ package dev.sm.testkit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 import javax.sql.DataSource;
 
-import dev.sm.internal.handler.Scheduling;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
+import dev.sm.internal.job.JobMethod;
+import dev.sm.internal.job.JobMethods;
+import dev.sm.internal.job.JobPlatform;
+import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.simulation.Timeline;
+import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.transaction.FencedTransactions;
-import io.micrometer.observation.ObservationRegistry;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -32,9 +39,13 @@ final class ParticipantBeans implements AutoCloseable {
 
 	private final ShardCallback callback;
 
+	private final ShardCallback singleJobs;
+
+	private final JobRuntime jobs;
+
 	private SimulatedParticipant participant;
 
-	ParticipantBeans(String participantId, SimulatedCluster cluster, ApplicationContext parent,
+	ParticipantBeans(OwnershipSettings settings, SimulatedCluster cluster, ApplicationContext parent,
 			List<Class<?>> classes) {
 		String service = cluster.settings().service();
 		if (parent != null) {
@@ -43,30 +54,38 @@ final class ParticipantBeans implements AutoCloseable {
 		this.context.getEnvironment()
 			.getPropertySources()
 			.addFirst(new MapPropertySource("participant",
-					Map.of("sm.participant.id", participantId, "sm.service", service)));
+					Map.of("sm.participant.id", settings.participantId(), "sm.service", service)));
 		this.context.registerBean("virtualClock", VirtualClock.class, cluster::clock, (bean) -> bean.setPrimary(true));
 		ParticipantManager manager = new ParticipantManager(service, () -> this.participant, cluster.manager());
 		this.context.registerBean("shardManager", ShardManager.class, () -> manager);
 		this.context.registerBean("shardRouter", ShardRouter.class,
 				() -> new DefaultShardRouter(manager, Map.of(service, cluster.settings().count())));
 		this.context.registerBean("fencedTransactions", FencedTransactions.class, () -> transactions(cluster));
+		this.jobs = new JobRuntime(
+				new ParticipantStore(cluster.site().store(),
+						() -> this.participant.connected() && !cluster.site().network().isDown()),
+				settings, new VirtualPlatform(cluster.site().time()),
+				(name) -> Optional.ofNullable(this.participant).map((known) -> known.describe(name)));
+		this.context.registerBean("smJobs", Jobs.class, () -> this.jobs);
 		this.context.register(classes.toArray(Class<?>[]::new));
 		this.context.refresh();
-		Map<String, ShardCallback> callbacks = ShardHandlers
-			.of(this.context, service, (name) -> scheduling(cluster), cluster.states())
-			.callbacks();
-		if (!callbacks.containsKey(service)) {
-			this.context.close();
-			throw new IllegalArgumentException("one of " + classes + " must be a @ShardHandler of service '" + service
-					+ "' (there are handlers of " + callbacks.keySet() + ")");
-		}
-		this.callback = raisingEpochs(callbacks.get(service));
-	}
-
-	private Scheduling scheduling(SimulatedCluster cluster) {
 		VirtualScheduler scheduler = new VirtualScheduler(cluster.site().time(), cluster.clock(),
 				(task) -> this.participant.run(task));
-		return new Scheduling(scheduler, ObservationRegistry.NOOP, cluster.runs(), cluster.settings().handlerTimeout());
+		Map<String, ShardCallback> callbacks = new TreeMap<>(
+				ShardHandlers.of(this.context, service, () -> scheduler, cluster.states()).callbacks());
+		this.jobs.find(List.of(this.context.getBeanFactory()), service)
+			.stream()
+			.map(JobMethod::service)
+			.distinct()
+			.forEach((name) -> callbacks.put(name, this.jobs.callback(name, callbacks.get(name))));
+		ShardCallback singleJobs = callbacks.remove(JobMethods.singleJobsOf(service));
+		if (!callbacks.containsKey(service) && (singleJobs == null || !callbacks.isEmpty())) {
+			this.context.close();
+			throw new IllegalArgumentException("one of " + classes + " must be a @ShardHandler of service '" + service
+					+ "', or have a job (there are handlers of " + callbacks.keySet() + ")");
+		}
+		this.callback = raisingEpochs(callbacks.getOrDefault(service, ShardCallback.NONE));
+		this.singleJobs = (singleJobs != null) ? raisingEpochs(singleJobs) : null;
 	}
 
 	/** Real ones where the test brings a database, else ones for fakes. */
@@ -93,6 +112,12 @@ final class ParticipantBeans implements AutoCloseable {
 
 	void belongTo(SimulatedParticipant participant) {
 		this.participant = participant;
+		this.jobs.start();
+	}
+
+	/** The callback for the service of single jobs, or {@code null} if there are none. */
+	ShardCallback singleJobs() {
+		return this.singleJobs;
 	}
 
 	ShardCallback callback() {
@@ -106,6 +131,32 @@ final class ParticipantBeans implements AutoCloseable {
 	@Override
 	public void close() {
 		this.context.close();
+	}
+
+	/** Runs jobs on the test's thread, so a run takes no virtual time. */
+	private final class VirtualPlatform implements JobPlatform {
+
+		private final Timeline time;
+
+		private VirtualPlatform(Timeline time) {
+			this.time = time;
+		}
+
+		@Override
+		public long now() {
+			return this.time.now();
+		}
+
+		@Override
+		public void later(long nanos, Runnable task) {
+			this.time.after(nanos, () -> ParticipantBeans.this.participant.run(task));
+		}
+
+		@Override
+		public void execute(Runnable task) {
+			later(0, task);
+		}
+
 	}
 
 }

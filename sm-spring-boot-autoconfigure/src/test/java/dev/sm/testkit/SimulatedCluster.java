@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.ownership.RunLog;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -67,7 +66,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private final Duration sessionTtl;
 
-	private final Function<String, ParticipantBeans> beans;
+	private final Function<OwnershipSettings, ParticipantBeans> beans;
 
 	private final Function<String, ShardCallback> callbacks;
 
@@ -101,8 +100,8 @@ public final class SimulatedCluster implements AutoCloseable {
 		this.settings = builder.settings();
 		this.sessionTtl = builder.sessionTtl;
 		this.callbacks = builder.callbacks;
-		this.beans = (builder.classes.isEmpty()) ? (id) -> null
-				: (id) -> new ParticipantBeans(id, this, builder.parent, builder.classes);
+		this.beans = (builder.classes.isEmpty()) ? (own) -> null
+				: (own) -> new ParticipantBeans(own, this, builder.parent, builder.classes);
 		this.wishes = new ShardingRuntime(new SimulatedCoordination(store), TestSettings.participant("/sm", "person"),
 				List.of(this.settings), Runnable::run);
 		this.wishes.register(this.settings.service(), new NamedShards());
@@ -161,7 +160,7 @@ public final class SimulatedCluster implements AutoCloseable {
 		OwnershipSettings settings = new OwnershipSettings("/sm", id, null, zone, weight, null, Set.of(tags), true,
 				this.sessionTtl, defaults.requestTimeout());
 		note(id, "starts");
-		ParticipantBeans beans = this.beans.apply(id);
+		ParticipantBeans beans = this.beans.apply(settings);
 		SimulatedParticipant participant = new SimulatedParticipant(this, settings,
 				id + "." + this.lives.merge(id, 1, Integer::sum), beans,
 				(beans != null) ? beans.callback() : this.callbacks.apply(id));
@@ -362,10 +361,6 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	void note(String who, String what) {
 		this.history.add(String.format(Locale.ROOT, "%.3f %s %s", this.time.now() / 1e9, who, what));
-	}
-
-	RunLog runs() {
-		return this.wishes.runs(this.settings.service());
 	}
 
 	ShardStates states() {

@@ -8,10 +8,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 import dev.sm.internal.coordination.session.SessionStateMachine;
+import dev.sm.internal.job.JobMethods;
 import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.simulation.TestSettings;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.internal.ownership.state.ServiceAction.Call;
 import dev.sm.internal.ownership.state.ServiceAction.Invoke;
@@ -19,6 +23,7 @@ import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.internal.simulation.SimulatedProcess;
 import dev.sm.internal.simulation.SimulatedService;
 import dev.sm.internal.simulation.SimulatedSite;
+import dev.sm.manager.ServiceDescription;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 
@@ -35,17 +40,12 @@ public final class SimulatedParticipant {
 
 	private final ParticipantBeans beans;
 
-	private final ShardCallback callback;
-
 	private final Process process;
 
-	private final SimulatedService service;
+	private final Calls own;
 
-	private final Map<String, Shard> given = new TreeMap<>();
-
-	private final Set<String> added = new TreeSet<>();
-
-	private final Map<Long, Invoke> running = new HashMap<>();
+	/** The service of single jobs, or {@code null} if there are none. */
+	private final Calls singleJobs;
 
 	private Duration handlerTime = Duration.ofMillis(1);
 
@@ -54,11 +54,11 @@ public final class SimulatedParticipant {
 		this.cluster = cluster;
 		this.id = settings.participantId();
 		this.beans = beans;
-		this.callback = callback;
 		this.process = new Process(cluster.site(), name);
-		this.service = this.process
-			.add(new OwnershipStateMachine(settings, cluster.settings(), true, this.process::clock), new Calls());
-		this.service.deliver(new ServiceEvent.WatchAll());
+		this.own = new Calls(settings, cluster.settings(), callback);
+		this.singleJobs = (beans != null && beans.singleJobs() != null) ? new Calls(settings,
+				TestSettings.service(JobMethods.singleJobsOf(cluster.settings().service()), 0), beans.singleJobs())
+				: null;
 		if (beans != null) {
 			beans.belongTo(this);
 		}
@@ -79,8 +79,8 @@ public final class SimulatedParticipant {
 	 */
 	public Set<String> held() {
 		Set<String> held = new TreeSet<>();
-		this.given.forEach((shard, given) -> {
-			if (running() && this.added.contains(shard) && given.held()) {
+		this.own.given.forEach((shard, given) -> {
+			if (running() && this.own.added.contains(shard) && given.held()) {
 				held.add(shard);
 			}
 		});
@@ -94,7 +94,7 @@ public final class SimulatedParticipant {
 	 * @throws IllegalArgumentException if it was never given to this participant
 	 */
 	public Shard shard(String shardId) {
-		Shard shard = this.given.get(shardId);
+		Shard shard = this.own.given.get(shardId);
 		if (shard == null) {
 			throw new IllegalArgumentException("shard '" + shardId + "' was never given to '" + this.id + "'");
 		}
@@ -171,25 +171,35 @@ public final class SimulatedParticipant {
 	}
 
 	ShardCallback callback() {
-		return this.callback;
+		return this.own.callback;
 	}
 
 	boolean reachable() {
 		return this.process.reachable() && !this.process.stopping();
 	}
 
+	boolean connected() {
+		return this.process.reachable();
+	}
+
+	ServiceDescription describe(String service) {
+		Calls calls = service.equals(this.cluster.settings().service()) ? this.own : this.singleJobs;
+		return calls.service.machine().describe();
+	}
+
 	OwnershipStateMachine machine() {
-		return this.service.machine();
+		return this.own.service.machine();
 	}
 
 	/** Every shard that it was given, as it was given last. */
 	List<Shard> given() {
-		return new ArrayList<>(this.given.values());
+		return new ArrayList<>(this.own.given.values());
 	}
 
 	/** Whether a call of the handler has not returned. */
 	boolean busy() {
-		return running() && !this.running.isEmpty();
+		return running()
+				&& (!this.own.running.isEmpty() || (this.singleJobs != null && !this.singleJobs.running.isEmpty()));
 	}
 
 	void close() {
@@ -217,14 +227,48 @@ public final class SimulatedParticipant {
 	 */
 	private final class Calls implements SimulatedService.Calls {
 
+		private final ShardCallback callback;
+
+		private final SimulatedService service;
+
+		private final Map<String, Shard> given = new TreeMap<>();
+
+		private final Set<String> added = new TreeSet<>();
+
+		private final Map<Long, Invoke> running = new HashMap<>();
+
+		private Calls(OwnershipSettings settings, ServiceSettings service, ShardCallback callback) {
+			Process process = SimulatedParticipant.this.process;
+			OwnershipStateMachine machine = new OwnershipStateMachine(settings, service, true, process::clock);
+			machine.offer(callback.offered());
+			this.callback = callback;
+			this.service = process.add(machine, this);
+			this.service.deliver(new ServiceEvent.WatchAll());
+		}
+
+		/** Whether a drop must wait for the progress of jobs. */
+		private boolean defers(Invoke invoke) {
+			Shard shard = invoke.shard();
+			CompletableFuture<?> quiet = this.callback.quiesce(shard).toCompletableFuture();
+			if (quiet.isDone()) {
+				return false;
+			}
+			this.service.deliver(new ServiceEvent.DropDeferred(invoke.invocationId()));
+			quiet.thenRun(() -> this.service.deliver(new ServiceEvent.Quiesced(shard.id(), shard.epoch())));
+			return true;
+		}
+
 		@Override
 		public void invoke(Invoke invoke) {
+			if (invoke.deferrable() && defers(invoke)) {
+				return;
+			}
 			Shard shard = invoke.shard();
 			if (invoke.call() == Call.ADD) {
-				SimulatedParticipant.this.given.put(shard.id(), shard);
+				this.given.put(shard.id(), shard);
 			}
 			SimulatedParticipant.this.cluster.told(SimulatedParticipant.this.id, invoke);
-			SimulatedParticipant.this.running.put(invoke.invocationId(), invoke);
+			this.running.put(invoke.invocationId(), invoke);
 			byte[] left = null;
 			String error = null;
 			try {
@@ -241,16 +285,15 @@ public final class SimulatedParticipant {
 		}
 
 		private byte[] call(Invoke invoke, Shard shard) throws Exception {
-			ShardCallback callback = SimulatedParticipant.this.callback;
 			switch (invoke.call()) {
-				case PREPARE -> callback.prepare(shard);
-				case ADD -> callback.add(shard, invoke.state());
+				case PREPARE -> this.callback.prepare(shard);
+				case ADD -> this.callback.add(shard, invoke.state());
 				case DROP -> {
-					return callback.drop(shard);
+					return this.callback.drop(shard);
 				}
-				case DISCARD -> callback.discard(shard);
+				case DISCARD -> this.callback.discard(shard);
 				case KEEP -> {
-					if (!callback.keep(shard, invoke.state())) {
+					if (!this.callback.keep(shard, invoke.state())) {
 						throw new IllegalStateException("no place is set for it");
 					}
 				}
@@ -265,19 +308,19 @@ public final class SimulatedParticipant {
 		}
 
 		private void done(ServiceEvent.InvocationDone done) {
-			Invoke invoke = SimulatedParticipant.this.running.remove(done.invocationId());
+			Invoke invoke = this.running.remove(done.invocationId());
 			if (invoke == null) {
 				// it was interrupted before
 				return;
 			}
 			String shard = invoke.shard().id();
 			if (invoke.call() == Call.ADD && done.error() == null) {
-				SimulatedParticipant.this.added.add(shard);
+				this.added.add(shard);
 			}
 			else if (invoke.call() == Call.DROP) {
-				SimulatedParticipant.this.added.remove(shard);
+				this.added.remove(shard);
 			}
-			SimulatedParticipant.this.service.deliver(done);
+			this.service.deliver(done);
 		}
 
 		@Override
@@ -285,7 +328,7 @@ public final class SimulatedParticipant {
 			Map<String, ShardLoad> loads = new TreeMap<>();
 			for (Shard shard : shards) {
 				try {
-					ShardLoad load = SimulatedParticipant.this.callback.load(shard);
+					ShardLoad load = this.callback.load(shard);
 					if (!load.equals(ShardLoad.none())) {
 						loads.put(shard.id(), load);
 					}

@@ -8,9 +8,11 @@ import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.StoreDecorator;
+import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.operations.metrics.CacheMetrics;
 import dev.sm.internal.operations.metrics.HandlerMetrics;
 import dev.sm.internal.operations.metrics.HandoffMetrics;
+import dev.sm.internal.operations.metrics.JobRunMetrics;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.operations.metrics.PoolMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
@@ -47,6 +49,12 @@ public final class SmMetricsAutoConfiguration {
 	@ConditionalOnMissingBean
 	OwnershipMetrics ownershipMetrics(ShardingRuntime runtime) {
 		return new OwnershipMetrics(runtime);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	JobRunMetrics smJobRunMetrics(JobRuntime jobs) {
+		return new JobRunMetrics(jobs);
 	}
 
 	@Bean

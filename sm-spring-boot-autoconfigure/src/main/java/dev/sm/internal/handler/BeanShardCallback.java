@@ -1,7 +1,6 @@
 package dev.sm.internal.handler;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -15,10 +14,11 @@ import dev.sm.shard.ShardLoad;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.scheduling.TaskScheduler;
+
 /**
- * Shard callback that calls the methods of a handler bean. Scheduled methods and the
- * resources that the handler has returned start after it has added the shard, and stop
- * before it drops the shard.
+ * Shard callback that calls the methods of a handler bean. The resources that the handler
+ * has returned start after it has added the shard, and stop before it drops the shard.
  */
 final class BeanShardCallback implements ShardCallback {
 
@@ -30,9 +30,7 @@ final class BeanShardCallback implements ShardCallback {
 
 	private final Map<HandlerEvent, HandlerMethod> methods;
 
-	private final List<ScheduledMethod> scheduled;
-
-	private final Supplier<Scheduling> scheduling;
+	private final Supplier<TaskScheduler> scheduler;
 
 	private final ShardStates states;
 
@@ -42,12 +40,11 @@ final class BeanShardCallback implements ShardCallback {
 
 	private final Map<String, AddedShard> added = new ConcurrentHashMap<>();
 
-	BeanShardCallback(String service, String description, HandlerMethods methods, Supplier<Scheduling> scheduling,
+	BeanShardCallback(String service, String description, HandlerMethods methods, Supplier<TaskScheduler> scheduler,
 			ShardStates states, ShardResources resources) {
 		this.description = description;
 		this.methods = methods.byEvent();
-		this.scheduled = methods.scheduled();
-		this.scheduling = scheduling;
+		this.scheduler = scheduler;
 		this.states = states;
 		this.service = service;
 		this.resources = resources;
@@ -99,15 +96,13 @@ final class BeanShardCallback implements ShardCallback {
 	private void begin(Shard shard, @Nullable Object returned) throws Exception {
 		this.resources.start(shard, returned);
 		try {
-			ShardTasks tasks = this.scheduled.isEmpty() ? ShardTasks.NONE
-					: ShardTasks.start(this.scheduled, shard, this.scheduling.get());
 			ShardSnapshots snapshots = hasSnapshots()
 					? new ShardSnapshots(shard,
 							(target) -> this.stateMethods.write(HandlerEvent.SNAPSHOT, shard, target), this.states)
 					: null;
-			this.added.put(shard.id(), new AddedShard(tasks, snapshots));
+			this.added.put(shard.id(), new AddedShard(snapshots));
 			if (snapshots != null) {
-				snapshots.start(this.scheduling.get().scheduler());
+				snapshots.start(this.scheduler.get());
 			}
 		}
 		catch (Throwable ex) {
@@ -170,12 +165,10 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	/** Resources that exist as long as a shard is owned. */
-	private record AddedShard(ShardTasks tasks, @Nullable ShardSnapshots snapshots) {
+	private record AddedShard(@Nullable ShardSnapshots snapshots) {
 
 		@Nullable StateBuffer end() {
-			StateBuffer offered = (this.snapshots != null) ? this.snapshots.stop() : null;
-			this.tasks.stop();
-			return offered;
+			return (this.snapshots != null) ? this.snapshots.stop() : null;
 		}
 
 	}

@@ -3,7 +3,6 @@ package dev.sm.internal.handler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.util.UUID;
 
 import dev.sm.shard.Shard;
@@ -32,19 +31,6 @@ record HandlerMethod(Object bean, Method method) {
 		}
 		catch (InvocationTargetException ex) {
 			throw unwrap(ex);
-		}
-	}
-
-	/** Calls the method for a shard and ignores the result. */
-	void run(Shard shard) {
-		try {
-			invoke(shard, null);
-		}
-		catch (RuntimeException ex) {
-			throw ex;
-		}
-		catch (Exception ex) {
-			throw new UndeclaredThrowableException(ex, name() + " failed: " + ex);
 		}
 	}
 

@@ -2,21 +2,15 @@ package dev.sm.internal.handler;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-
-import dev.sm.handler.ShardScheduled;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
@@ -31,17 +25,14 @@ final class HandlerMethods {
 
 	private final Map<HandlerEvent, HandlerMethod> byEvent;
 
-	private final List<ScheduledMethod> scheduled;
-
 	/**
 	 * Finds the methods.
 	 * @throws InvalidShardHandlerException if a method is invalid
 	 */
-	HandlerMethods(Class<?> type, Object bean, UnaryOperator<@Nullable String> resolver) {
+	HandlerMethods(Class<?> type, Object bean) {
 		this.type = type;
 		this.bean = bean;
 		this.byEvent = findByEvent();
-		this.scheduled = findScheduled(resolver);
 		checkIncremental();
 	}
 
@@ -68,10 +59,6 @@ final class HandlerMethods {
 		return this.byEvent.containsKey(HandlerEvent.SNAPSHOT) || (drop != null && drop.leavesState());
 	}
 
-	List<ScheduledMethod> scheduled() {
-		return this.scheduled;
-	}
-
 	private Map<HandlerEvent, HandlerMethod> findByEvent() {
 		Map<HandlerEvent, HandlerMethod> methods = new EnumMap<>(HandlerEvent.class);
 		for (HandlerEvent event : HandlerEvent.values()) {
@@ -83,27 +70,6 @@ final class HandlerMethods {
 			found.forEach((method) -> methods.put(event, checked(event, method)));
 		}
 		return methods;
-	}
-
-	private List<ScheduledMethod> findScheduled(UnaryOperator<@Nullable String> resolver) {
-		List<ScheduledMethod> methods = new ArrayList<>();
-		for (Method method : annotatedWith((each) -> AnnotatedElementUtils.hasAnnotation(each, ShardScheduled.class))) {
-			HandlerMethod handler = callable(method);
-			if (!HandlerEvent.LOAD.takes(method.getParameterTypes())) {
-				throw invalid(method, "must take " + HandlerEvent.LOAD.expectedParameters());
-			}
-			ShardScheduled annotation = AnnotatedElementUtils.findMergedAnnotation(method, ShardScheduled.class);
-			try {
-				Schedule schedule = (annotation != null) ? Schedule.of(annotation, resolver) : null;
-				if (annotation != null && schedule != null) {
-					methods.add(new ScheduledMethod(handler, schedule, annotation.missed()));
-				}
-			}
-			catch (IllegalArgumentException ex) {
-				throw invalid(method, "@ShardScheduled " + ex.getMessage());
-			}
-		}
-		return List.copyOf(methods);
 	}
 
 	private List<Method> annotatedWith(MethodFilter filter) {

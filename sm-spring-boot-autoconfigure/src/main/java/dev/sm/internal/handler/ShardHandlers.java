@@ -1,13 +1,12 @@
 package dev.sm.internal.handler;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
@@ -16,7 +15,7 @@ import dev.sm.internal.state.ShardStates;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
-import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
@@ -28,11 +27,8 @@ public final class ShardHandlers {
 
 	private final Map<String, ShardCallback> callbacks;
 
-	private final List<Task> scheduledTasks;
-
-	private ShardHandlers(Map<String, ShardCallback> callbacks, List<Task> scheduledTasks) {
+	private ShardHandlers(Map<String, ShardCallback> callbacks) {
 		this.callbacks = Collections.unmodifiableMap(callbacks);
-		this.scheduledTasks = List.copyOf(scheduledTasks);
 	}
 
 	/**
@@ -40,24 +36,23 @@ public final class ShardHandlers {
 	 * do not exist yet. Call it when the singletons exist. For a lazy bean of a factory
 	 * method, the return type must have the annotation.
 	 * @param defaultService the service of handlers that name none
-	 * @param scheduling the environment of scheduled methods, by service
+	 * @param scheduler takes the snapshots of states
 	 * @param states hands states to the next owners
 	 * @throws InvalidShardHandlerException if a handler has an invalid method
 	 * @throws DuplicateShardHandlerException if a service has two handlers
 	 */
 	public static ShardHandlers of(ListableBeanFactory beanFactory, String defaultService,
-			Function<String, Scheduling> scheduling, ShardStates states) {
+			Supplier<TaskScheduler> scheduler, ShardStates states) {
 		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
 		Map<String, ShardCallback> callbacks = new TreeMap<>();
-		List<Task> scheduledTasks = new ArrayList<>();
 		for (String name : beans.names()) {
 			Object bean = beans.bean(name);
 			Class<?> type = beans.type(bean);
 			String description = "bean '" + name + "' of class " + type.getName();
 			String service = beans.service(name, type, defaultService);
-			HandlerMethods methods = new HandlerMethods(type, bean, beans::resolve);
-			ShardCallback callback = new BeanShardCallback(service, description, methods,
-					() -> scheduling.apply(service), states, new ShardResources(beans.factory()));
+			HandlerMethods methods = new HandlerMethods(type, bean);
+			ShardCallback callback = new BeanShardCallback(service, description, methods, scheduler, states,
+					new ShardResources(beans.factory()));
 			ShardCallback other = callbacks.put(service, callback);
 			if (other != null) {
 				throw new DuplicateShardHandlerException(service, List.of(other.toString(), description));
@@ -65,9 +60,8 @@ public final class ShardHandlers {
 			if (methods.leaveState()) {
 				states.repository().use(service);
 			}
-			methods.scheduled().forEach((method) -> scheduledTasks.add(method.task()));
 		}
-		return new ShardHandlers(callbacks, scheduledTasks);
+		return new ShardHandlers(callbacks);
 	}
 
 	/**
@@ -101,14 +95,6 @@ public final class ShardHandlers {
 
 	public Map<String, ShardCallback> callbacks() {
 		return this.callbacks;
-	}
-
-	/**
-	 * Returns the scheduled methods of all handlers.
-	 * @return a task for each, which has the result of its last run
-	 */
-	public List<Task> scheduledTasks() {
-		return this.scheduledTasks;
 	}
 
 }

@@ -106,7 +106,7 @@ class HandedOverStateTests {
 				throw new IllegalStateException("nobody else is there");
 			}, new StateValues(() -> new JsonCacheCodec(new JsonMapper())),
 					new StateRepository(() -> null, Duration.ZERO));
-			return ShardHandlers.of(context, "orders", (service) -> {
+			return ShardHandlers.of(context, "orders", () -> {
 				throw new IllegalStateException("nothing is scheduled");
 			}, states).callbacks().get("orders");
 		}

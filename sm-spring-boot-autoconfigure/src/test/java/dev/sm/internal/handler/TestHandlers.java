@@ -16,9 +16,9 @@ final class TestHandlers {
 	private TestHandlers() {
 	}
 
-	/** Finds handlers that have no scheduled methods. */
+	/** Finds handlers that have no snapshots. */
 	static ShardHandlers of(ListableBeanFactory beanFactory, String defaultService) {
-		return ShardHandlers.of(beanFactory, defaultService, (service) -> {
+		return ShardHandlers.of(beanFactory, defaultService, () -> {
 			throw new IllegalStateException("there is no scheduler");
 		}, states());
 	}

@@ -68,7 +68,8 @@ public final class OperatorService {
 	public OperatorService(Map<String, ShardManager> managers, Supplier<MembershipStatus> session,
 			Supplier<ShardRouter> router, Timeline timeline, ShardedTemplates templates,
 			Supplier<@Nullable PoolMigrations> migrations, OperatorLog log, @Nullable String role) {
-		this.managers = Map.copyOf(managers);
+		// no copy: the service of single jobs is added when all beans exist
+		this.managers = managers;
 		this.session = session;
 		this.router = router;
 		this.timeline = timeline;

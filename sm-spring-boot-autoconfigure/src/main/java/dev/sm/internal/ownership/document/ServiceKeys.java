@@ -100,10 +100,6 @@ public record ServiceKeys(String root) {
 		return Keys.child(this.root + "/states", encode(shardId));
 	}
 
-	public String run(String shardId, String task) {
-		return Keys.child(Keys.child(this.root + "/runs", encode(shardId)), task);
-	}
-
 	public String report() {
 		return this.root + "/report";
 	}

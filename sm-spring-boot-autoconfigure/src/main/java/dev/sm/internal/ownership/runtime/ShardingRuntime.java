@@ -29,7 +29,6 @@ import dev.sm.internal.coordination.session.EventLoop;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.coordination.session.SessionDriver;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.ownership.RunLog;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.document.Registration;
@@ -115,7 +114,11 @@ public final class ShardingRuntime implements AutoCloseable {
 		return this.witness;
 	}
 
-	private void addService(ServiceSettings service) {
+	/** Makes this instance participate in one more service, before the start. */
+	public synchronized void addService(ServiceSettings service) {
+		if (this.started) {
+			throw new IllegalStateException("services must be added before the start");
+		}
 		String name = service.service();
 		if (this.services.put(name, service) != null) {
 			throw new IllegalArgumentException("service '" + name + "' must be named only once");
@@ -150,12 +153,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	private @Nullable Collection<ShardSpec> shards(String service) throws Exception {
 		ShardCallback callback = this.callbacks.get(service);
 		return (callback != null) ? callback.shards() : null;
-	}
-
-	/** Returns the log of the scheduled runs of a service's shards. */
-	public RunLog runs(String service) {
-		return new StoredRunLog(this.store, ServiceKeys.of(this.settings.prefix(), service),
-				this.settings.requestTimeout());
 	}
 
 	/**

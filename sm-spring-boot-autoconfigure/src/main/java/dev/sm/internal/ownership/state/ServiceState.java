@@ -97,8 +97,7 @@ public final class ServiceState implements ServiceDocuments {
 	public void apply(String key, @Nullable Entry entry) {
 		ServiceKeys.Path path = this.keys.path(key);
 		String name = path.name();
-		// Every cron run writes its log. That must not wake the controller.
-		this.version += path.kind().equals("runs") ? 0 : 1;
+		this.version++;
 		this.corrupt.remove(key);
 		switch (path.kind()) {
 			case "participants" -> registration(name, entry);

@@ -1,6 +1,5 @@
 package dev.sm.internal.ownership.runtime;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -9,9 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
-import dev.sm.internal.ownership.RunLog;
 import dev.sm.internal.ownership.ShardCallback;
-import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.ownership.runtime.Instances.Instance;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -77,17 +74,6 @@ class NamedShardsTests {
 		this.rows.retainAll(List.of("a=2Fb"));
 		one.manager().refresh();
 		eventually(() -> one.heldIds().equals(Set.of("a=2Fb")));
-	}
-
-	@Test
-	void runLogKeepsEveryIdApart() {
-		RunLog log = this.instances.start("p1").runtime.runs(Instances.SERVICE);
-		for (String id : AwkwardIds.ALL) {
-			RunLog.Entry entry = new RunLog.Entry(Instant.EPOCH, true);
-			assertThat(log.read(TestShard.held(id), "poll")).isNull();
-			log.write(TestShard.held(id), "poll", entry);
-			assertThat(log.read(TestShard.held(id), "poll")).isEqualTo(entry);
-		}
 	}
 
 	@Test

@@ -1,0 +1,79 @@
+package dev.sm.autoconfigure;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import dev.sm.internal.job.JobMethod;
+import dev.sm.internal.job.JobMethods;
+import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/** Connects the jobs of an application context and its parents with their services. */
+final class ApplicationJobs implements ApplicationListener<ContextRefreshedEvent> {
+
+	static final String RUNTIME = "smJobs";
+
+	private final ConfigurableApplicationContext context;
+
+	private final JobRuntime jobs;
+
+	private final OwnedServices services;
+
+	private final String defaultService;
+
+	ApplicationJobs(ConfigurableApplicationContext context, JobRuntime jobs, OwnedServices services,
+			String defaultService) {
+		this.context = context;
+		this.jobs = jobs;
+		this.services = services;
+		this.defaultService = defaultService;
+	}
+
+	/** Finds the jobs, and adds them to the callbacks of their services. */
+	void addTo(Map<String, ShardCallback> callbacks, ShardingRuntime runtime) {
+		List<ConfigurableListableBeanFactory> factories = new ArrayList<>(List.of(this.context.getBeanFactory()));
+		ApplicationContext parent = this.context.getParent();
+		while (parent instanceof ConfigurableApplicationContext configurable && !parent.containsBean(RUNTIME)) {
+			factories.add(configurable.getBeanFactory());
+			parent = parent.getParent();
+		}
+		List<JobMethod> methods = this.jobs.find(factories, this.defaultService);
+		methods.stream()
+			.filter((method) -> Objects.requireNonNullElse(runtime.configuredCounts().get(method.service()), 0) > 0)
+			.forEach(JobMethod::checkFixedShards);
+		for (String service : methods.stream().map(JobMethod::service).distinct().toList()) {
+			if (service.equals(JobMethods.singleJobsOf(this.defaultService))) {
+				runtime.addService(this.services.forSingleJobs(this.defaultService, service));
+			}
+			callbacks.put(service, this.jobs.callback(service, callbacks.get(service)));
+			if (runtime.services().contains(service)) {
+				// makes this instance follow all shards, for the status and the cleanup
+				runtime.manager(service).describe();
+			}
+		}
+	}
+
+	void start() {
+		this.jobs.start();
+	}
+
+	/** Ownership has started before a child context exists, so its jobs come too late. */
+	@Override
+	public void onApplicationEvent(ContextRefreshedEvent event) {
+		if (event.getApplicationContext() instanceof ConfigurableApplicationContext child
+				&& !child.containsLocalBean(RUNTIME)) {
+			new JobMethods(child.getBeanFactory())
+				.refuse("is in a child of the application context that runs sm; move its bean to that context");
+		}
+	}
+
+}

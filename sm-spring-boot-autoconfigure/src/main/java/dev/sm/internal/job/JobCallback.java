@@ -1,0 +1,78 @@
+package dev.sm.internal.job;
+
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shard callback that runs the jobs of a shard after the handler has added it, and until
+ * the handler drops it.
+ *
+ * @param handler the service's handler, or {@link ShardCallback#NONE}
+ * @param offered the single jobs; none for another service
+ */
+record JobCallback(ShardCallback handler, JobDriver driver, Set<String> offered) implements ShardCallback {
+
+	@Override
+	public void add(Shard shard, byte @Nullable [] state) throws Exception {
+		long ownedAt = this.driver.now();
+		this.handler.add(shard, state);
+		this.driver.add(shard, ownedAt);
+	}
+
+	@Override
+	public CompletionStage<?> quiesce(Shard shard) {
+		return CompletableFuture.allOf(this.driver.quiesce(shard), this.handler.quiesce(shard).toCompletableFuture());
+	}
+
+	@Override
+	public byte @Nullable [] drop(Shard shard) throws Exception {
+		this.driver.drop(shard);
+		return this.handler.drop(shard);
+	}
+
+	@Override
+	public HandoffSupport handoffSupport() {
+		return ShardCallback.NONE.equals(this.handler) ? new HandoffSupport(false, null)
+				: this.handler.handoffSupport();
+	}
+
+	@Override
+	public @Nullable Collection<ShardSpec> shards() throws Exception {
+		return this.handler.shards();
+	}
+
+	@Override
+	public void prepare(Shard shard) throws Exception {
+		this.handler.prepare(shard);
+	}
+
+	@Override
+	public boolean keep(Shard shard, byte[] state) throws Exception {
+		return this.handler.keep(shard, state);
+	}
+
+	@Override
+	public void discard(Shard shard) throws Exception {
+		this.handler.discard(shard);
+	}
+
+	@Override
+	public ShardLoad load(Shard shard) throws Exception {
+		return this.handler.load(shard);
+	}
+
+	@Override
+	public String toString() {
+		return ShardCallback.NONE.equals(this.handler) ? "of @ShardScheduled methods" : this.handler.toString();
+	}
+
+}

@@ -1,0 +1,160 @@
+package dev.sm.internal.job;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Function;
+
+import dev.sm.handler.ShardScheduled;
+import dev.sm.internal.job.machine.Job;
+import dev.sm.job.JobRun;
+import dev.sm.shard.Shard;
+
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.NestedExceptionUtils;
+
+/** A valid method with {@link ShardScheduled}, on its bean. Thread-safe. */
+public final class JobMethod {
+
+	private static final Map<Class<?>, Function<JobRun, Object>> ARGUMENTS = Map.of(JobRun.class, (run) -> run,
+			Shard.class, JobRun::shard, String.class, (run) -> run.shard().id(), long.class,
+			(run) -> Long.valueOf(run.shard().id()), Long.class, (run) -> Long.valueOf(run.shard().id()), UUID.class,
+			(run) -> UUID.fromString(run.shard().id()));
+
+	private static final int MAX_ID_LENGTH = 120;
+
+	private final Object bean;
+
+	private final Method method;
+
+	private final List<Function<JobRun, Object>> arguments;
+
+	private final String name;
+
+	private final String service;
+
+	private final Job job;
+
+	private final Schedules schedules;
+
+	/**
+	 * Checks a method and its annotation.
+	 * @param method the method as it can be called on the bean
+	 * @param service the service whose shards it runs for
+	 * @throws InvalidJobException if they cannot work
+	 */
+	JobMethod(Object bean, Method method, ShardScheduled annotation, String defaultName, String service,
+			ConfigurableBeanFactory beans, ZoneId zone) {
+		List<Class<?>> types = List.of(method.getParameterTypes());
+		long shardParameters = types.stream().filter((type) -> type != JobRun.class).count();
+		if (!ARGUMENTS.keySet().containsAll(types) || shardParameters > 1) {
+			throw new InvalidJobException(method, "must take a Shard or its id (String, long or UUID) to run for "
+					+ "each shard, or neither to run once among all instances; it may also take a JobRun");
+		}
+		this.bean = bean;
+		this.method = method;
+		this.service = service;
+		this.arguments = types.stream().map((type) -> Objects.requireNonNull(ARGUMENTS.get(type))).toList();
+		try {
+			this.schedules = new Schedules(annotation, beans, zone);
+			String name = this.schedules.resolve(annotation.name());
+			this.name = name.isEmpty() ? defaultName : name;
+			this.job = job(annotation, id(this.name), shardParameters == 0, this.schedules);
+		}
+		catch (RuntimeException ex) {
+			Throwable cause = NestedExceptionUtils.getMostSpecificCause(ex);
+			throw new InvalidJobException(method,
+					"is invalid: " + Objects.requireNonNullElse(ex.getMessage(), cause.toString()), ex);
+		}
+	}
+
+	private static Job job(ShardScheduled annotation, String id, boolean single, Schedules schedules) {
+		String text = schedules.resolve(annotation.concurrencyString());
+		if (!text.isEmpty() && !text.matches("\\d{1,9}")) {
+			throw new IllegalArgumentException("'concurrencyString' must be a number (was '" + text + "')");
+		}
+		int concurrency = text.isEmpty() ? annotation.concurrency() : Integer.parseInt(text);
+		if (concurrency < 1) {
+			throw new IllegalArgumentException("'concurrency' must be 1 or more (was " + concurrency + ")");
+		}
+		if (annotation.retries() < 0) {
+			throw new IllegalArgumentException("'retries' must be 0 or more (was " + annotation.retries() + ")");
+		}
+		Duration timeout = schedules.duration("timeout", annotation.timeout(), annotation.timeoutString());
+		if (timeout != null && timeout.isZero()) {
+			throw new IllegalArgumentException("'timeout' must be more than 0; leave it out for no limit");
+		}
+		if (single && schedules.varies()) {
+			throw new IllegalArgumentException("'shardSchedule' needs a parameter for the shard or its id");
+		}
+		return new Job(id, single, annotation.missed(), concurrency, timeout, annotation.retries());
+	}
+
+	/** Makes a valid shard id of any name. */
+	private static String id(String name) {
+		String plain = name.replaceAll("[\\p{Cntrl}\\p{Cs}\\x{10000}-\\x{10FFFF}]", "_");
+		if (plain.equals(name) && name.length() <= MAX_ID_LENGTH) {
+			return name;
+		}
+		String chars = Arrays.toString(name.chars().toArray());
+		return plain.substring(0, Math.min(plain.length(), MAX_ID_LENGTH)) + "-"
+				+ UUID.nameUUIDFromBytes(chars.getBytes(StandardCharsets.UTF_8));
+	}
+
+	public String name() {
+		return this.name;
+	}
+
+	/** Returns the service whose shards it runs for. */
+	public String service() {
+		return this.service;
+	}
+
+	/**
+	 * Checks that the method can take the ids of fixed shards.
+	 * @throws InvalidJobException if not
+	 */
+	public void checkFixedShards() {
+		if (List.of(this.method.getParameterTypes()).contains(UUID.class)) {
+			throw new InvalidJobException(this.method, "takes a UUID, but the shards of service '" + this.service
+					+ "' are numbered; take a long, or name the shards with @ShardIds");
+		}
+	}
+
+	Job job() {
+		return this.job;
+	}
+
+	Schedules schedules() {
+		return this.schedules;
+	}
+
+	Method method() {
+		return this.method;
+	}
+
+	/** Calls the method, and waits for a future or publisher that it returns. */
+	void call(JobRun run) throws Throwable {
+		Object[] arguments = new Object[this.arguments.size()];
+		Arrays.setAll(arguments, (index) -> this.arguments.get(index).apply(run));
+		try {
+			Results.await(this.method.invoke(this.bean, arguments));
+		}
+		catch (InvocationTargetException ex) {
+			throw ex.getTargetException();
+		}
+	}
+
+	@Override
+	public String toString() {
+		return "job '" + this.name + "'";
+	}
+
+}

@@ -1,0 +1,197 @@
+package dev.sm.internal.job;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardScheduled;
+import dev.sm.job.JobRun;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+import org.springframework.util.StringUtils;
+
+/** Finds the methods with {@link ShardScheduled} on the beans of a bean factory. */
+public final class JobMethods {
+
+	private final ConfigurableListableBeanFactory beans;
+
+	/** The classes of the beans that have such methods, by bean name. */
+	private final Map<String, Class<?>> types = new LinkedHashMap<>();
+
+	/**
+	 * Looks at all beans without creating one. Call it when the singletons exist. For a
+	 * lazy bean of a factory method, the return type must have the annotation.
+	 */
+	public JobMethods(ConfigurableListableBeanFactory beans) {
+		this.beans = beans;
+		Set<String> names = new LinkedHashSet<>(List.of(beans.getBeanDefinitionNames()));
+		names.addAll(List.of(beans.getSingletonNames()));
+		for (String name : names) {
+			Class<?> type = type(name);
+			if (type != null && !methods(type).isEmpty()) {
+				this.types.put(name, type);
+			}
+		}
+	}
+
+	/** Returns the name of the service whose shards are the single jobs of another. */
+	public static String singleJobsOf(String service) {
+		return service + ".jobs";
+	}
+
+	private @Nullable Class<?> type(String name) {
+		Object singleton = this.beans.getSingleton(name);
+		if (singleton != null && !(singleton instanceof FactoryBean)) {
+			return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(singleton));
+		}
+		boolean standsForAnother = this.beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name))
+				|| (this.beans.containsBeanDefinition(name) && this.beans.getBeanDefinition(name).isAbstract());
+		Class<?> type = standsForAnother ? null : this.beans.getType(name, false);
+		return (type != null) ? ClassUtils.getUserClass(type) : null;
+	}
+
+	private static List<Method> methods(Class<?> type) {
+		// most beans are Spring's, and a look at all their methods would slow the start
+		if (type.getName().startsWith("org.springframework.")
+				|| !AnnotationUtils.isCandidateClass(type, ShardScheduled.class)) {
+			return List.of();
+		}
+		MethodFilter annotated = (method) -> AnnotatedElementUtils.hasAnnotation(method, ShardScheduled.class);
+		return MethodIntrospector.selectMethods(type, annotated)
+			.stream()
+			.sorted(Comparator.comparing(Method::toString))
+			.toList();
+	}
+
+	boolean any() {
+		return !this.types.isEmpty();
+	}
+
+	/**
+	 * Fails if there is such a method.
+	 * @param reason why it cannot run
+	 */
+	public void refuse(String reason) {
+		if (any()) {
+			throw new InvalidJobException(methods(this.types.values().iterator().next()).get(0), reason);
+		}
+	}
+
+	/**
+	 * Creates the jobs, and their beans if these are lazy.
+	 * @param defaultService the service of beans that name none
+	 * @param zone the time zone of jobs that name none
+	 * @throws InvalidJobException if one cannot work
+	 */
+	List<JobMethod> create(String defaultService, ZoneId zone) {
+		// two bean methods may return one object
+		IdentityHashMap<Object, String> names = new IdentityHashMap<>();
+		Map<String, Object> beans = new LinkedHashMap<>();
+		Map<String, Integer> namesakes = new HashMap<>();
+		this.types.forEach((name, type) -> {
+			Object bean = bean(name, type);
+			if (names.putIfAbsent(bean, name) == null) {
+				beans.put(name, bean);
+				namesakes.merge(type.getName(), 1, Integer::sum);
+			}
+		});
+		List<JobMethod> jobs = new ArrayList<>();
+		beans.forEach((name, bean) -> {
+			Class<?> type = Objects.requireNonNull(this.types.get(name));
+			boolean named = !type.isAnonymousClass() && namesakes.getOrDefault(type.getName(), 0) == 1;
+			for (Method method : methods(type)) {
+				boolean single = Stream.of(method.getParameterTypes()).allMatch(JobRun.class::equals);
+				jobs.add(new JobMethod(bean, invocable(bean, type, method), annotation(method),
+						(named ? type.getSimpleName() : name) + "." + method.getName(),
+						single ? singleJobsOf(defaultService) : service(name, type, defaultService), this.beans, zone));
+			}
+		});
+		return jobs;
+	}
+
+	private Object bean(String name, Class<?> type) {
+		BeanDefinition definition = this.beans.containsBeanDefinition(name) ? this.beans.getMergedBeanDefinition(name)
+				: null;
+		if (definition == null || definition.isSingleton()) {
+			return this.beans.getBean(name);
+		}
+		if ("refresh".equals(definition.getScope()) && ScopedProxyUtils.isScopedTarget(name)) {
+			return this.beans.getBean(ScopedProxyUtils.getOriginalBeanName(name));
+		}
+		throw new InvalidJobException(methods(type).get(0), "is on the bean '" + name + "' of scope '"
+				+ definition.getScope() + "', but a job needs one bean that is always there; move it to a singleton");
+	}
+
+	private String service(String name, Class<?> type, String defaultService) {
+		ShardHandler handler = AnnotatedElementUtils.findMergedAnnotation(type, ShardHandler.class);
+		handler = (handler != null) ? handler : this.beans.findAnnotationOnBean(name, ShardHandler.class);
+		String service = (handler != null) ? this.beans.resolveEmbeddedValue(handler.service()) : null;
+		return StringUtils.hasText(service) ? service : defaultService;
+	}
+
+	private static ShardScheduled annotation(Method method) {
+		if (AnnotatedElementUtils.getAllMergedAnnotations(method, ShardScheduled.class).size() > 1) {
+			throw new InvalidJobException(method, "has the annotation twice; give each schedule a method of its own");
+		}
+		return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, ShardScheduled.class));
+	}
+
+	private static Method invocable(Object bean, Class<?> type, Method method) {
+		if (MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(Scheduled.class)) {
+			throw new InvalidJobException(method,
+					"also has @Scheduled, which runs it on every instance; remove @Scheduled");
+		}
+		if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
+				|| AnnotatedElementUtils.hasAnnotation(type, Async.class)) {
+			throw new InvalidJobException(method, "is @Async, so sm could neither wait for a run nor interrupt it; "
+					+ "remove @Async, as each run has a thread of its own");
+		}
+		if (KotlinDetector.isSuspendingFunction(method)) {
+			throw new InvalidJobException(method, "must not suspend; use runBlocking, or return a Mono");
+		}
+		int hiding = method.getModifiers()
+				& (Modifier.PRIVATE | Modifier.STATIC | (AopUtils.isCglibProxy(bean) ? Modifier.FINAL : 0));
+		if (hiding != 0 && AopUtils.isAopProxy(bean)) {
+			throw new InvalidJobException(method,
+					"must not be " + Modifier.toString(hiding) + ", since the bean is proxied");
+		}
+		try {
+			Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+			ReflectionUtils.makeAccessible(invocable);
+			return invocable;
+		}
+		catch (IllegalStateException ex) {
+			throw new InvalidJobException(method, "must be on an interface of the bean, which has a JDK proxy", ex);
+		}
+	}
+
+}

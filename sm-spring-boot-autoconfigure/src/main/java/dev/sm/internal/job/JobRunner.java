@@ -1,0 +1,167 @@
+package dev.sm.internal.job;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+
+import dev.sm.handler.ShardScheduled;
+import dev.sm.internal.job.machine.Run;
+import dev.sm.job.JobRun;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardNotHeldException;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+
+/** Executes the runs of one job, each with MDC, observation and log. Thread-safe. */
+final class JobRunner {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
+
+	private static final String JOB = "sm.job";
+
+	private static final String SHARD = "sm.shard";
+
+	private final JobMethod method;
+
+	private final ObservationRegistry observations;
+
+	private final Map<Run, Thread> threads = new ConcurrentHashMap<>();
+
+	JobRunner(JobMethod method, ObservationRegistry observations) {
+		this.method = method;
+		this.observations = observations;
+	}
+
+	JobMethod method() {
+		return this.method;
+	}
+
+	/** Executes a run on the caller's thread. */
+	Result execute(Run run) {
+		MDC.put(JOB, this.method.name());
+		MDC.put(SHARD, run.shard().id());
+		try {
+			Observation observation = Observation.createNotStarted("sm.job.run", this.observations)
+				.contextualName("job " + this.method.name())
+				.lowCardinalityKeyValue(JOB, this.method.name())
+				.highCardinalityKeyValue(SHARD, run.shard().id());
+			return observe(run, observation.start());
+		}
+		catch (RuntimeException | Error ex) {
+			logger.error("The observation of {} failed for shard '{}'", this.method, run.shard().id(), ex);
+			return new Result(ex.getClass().getName(), run.shard().held());
+		}
+		finally {
+			// also what the method has left, since the thread goes on with other shards
+			MDC.clear();
+		}
+	}
+
+	private Result observe(Run run, Observation observation) {
+		Observation.Scope scope = observation.openScope();
+		try {
+			Throwable error = call(run);
+			boolean held = run.shard().held() && !isFencedOff(run.shard(), error);
+			Run.Interruption interruption = run.interruption();
+			String outcome = "success";
+			if (interruption == Run.Interruption.TIMEOUT) {
+				outcome = "failure";
+				observation.error(new TimeoutException("the run took longer than " + run.job().timeout()));
+			}
+			else if (interruption != null || !held) {
+				outcome = "interrupted";
+				logger.info("A run of {} for shard '{}' was cut off, because {}", this.method, run.shard().id(),
+						(interruption == Run.Interruption.SHUTDOWN) ? "the application stops"
+								: "the shard is no longer held");
+			}
+			else if (error != null) {
+				outcome = "failure";
+				observation.error(error);
+				logger.error("A run of {} failed for shard '{}' (attempt {} of {})", this.method, run.shard().id(),
+						run.attempt(), run.job().retries() + 1L, error);
+			}
+			observation.lowCardinalityKeyValue("outcome", outcome);
+			return new Result((error != null) ? error.getClass().getName() : null, held);
+		}
+		finally {
+			scope.close();
+			observation.stop();
+		}
+	}
+
+	private @Nullable Throwable call(Run run) {
+		Throwable error = null;
+		this.threads.put(run, Thread.currentThread());
+		try {
+			if (run.interruption() == null && run.shard().held()) {
+				this.method.call(new DefaultJobRun(this.method.name(), run.shard(), run.due(), run.attempt(),
+						run.lastSuccess()));
+			}
+		}
+		catch (Throwable ex) {
+			error = ex;
+		}
+		this.threads.remove(run);
+		boolean interrupted = Thread.interrupted();
+		return (error == null && interrupted) ? new InterruptedException("the run ended with an interrupt") : error;
+	}
+
+	/** The fence may know of a next owner before this instance does. */
+	private static boolean isFencedOff(Shard shard, @Nullable Throwable error) {
+		if (error == null) {
+			return false;
+		}
+		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+		for (Throwable cause = error; cause != null && seen.add(cause); cause = cause.getCause()) {
+			if (cause instanceof ShardNotHeldException lost && lost.getEpoch() == shard.epoch()
+					&& lost.getShardId().equals(shard.id()) && lost.getService().equals(shard.service())) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	void interrupt(Run run) {
+		// atomic with the removal, so that it never hits the thread's next run
+		this.threads.computeIfPresent(run, (same, thread) -> {
+			thread.interrupt();
+			return thread;
+		});
+		if (run.interruption() == Run.Interruption.TIMEOUT) {
+			logger.error("A run of {} for shard '{}' is interrupted, because it exceeds its timeout of {} ms",
+					this.method, run.shard().id(), (run.job().timeout() != null) ? run.job().timeout().toMillis() : 0);
+		}
+	}
+
+	void logIgnoredInterrupt(Run run) {
+		Thread thread = this.threads.get(run);
+		Throwable position = new Throwable("the run is here");
+		position.setStackTrace((thread != null) ? thread.getStackTrace() : new StackTraceElement[0]);
+		logger.warn("A run of {} for shard '{}' ignores its interrupt. {} Make it end at an interrupt", this.method,
+				run.shard().id(), run.shard().held() ? "No other run starts for the shard until it returns."
+						: "Another instance may run it too, and only a fence stops its writes.",
+				position);
+	}
+
+	/**
+	 * End of a run.
+	 *
+	 * @param error the class of what it threw, or {@code null}
+	 * @param held whether its shard was still held
+	 */
+	record Result(@Nullable String error, boolean held) {
+	}
+
+	private record DefaultJobRun(String job, Shard shard, Instant due, int attempt,
+			@Nullable Instant lastSuccess) implements JobRun {
+	}
+
+}

@@ -1,0 +1,303 @@
+package dev.sm.internal.job;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.session.BlockingStore;
+import dev.sm.internal.job.machine.Command;
+import dev.sm.internal.job.machine.JobKey;
+import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.job.JobStatus;
+import dev.sm.job.Jobs;
+import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardManagerException;
+import dev.sm.manager.ShardManagerException.Kind;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/** The jobs of one instance, with a driver for each service that has any. Thread-safe. */
+public final class JobRuntime implements Jobs, AutoCloseable {
+
+	private final CoordinationStore store;
+
+	private final OwnershipSettings settings;
+
+	private final JobPlatform platform;
+
+	private final Function<String, Optional<ServiceDescription>> descriptions;
+
+	private volatile Map<String, JobMethod> methods = Map.of();
+
+	private volatile Map<String, Service> services = Map.of();
+
+	private volatile Clock clock = Clock.system(ZoneId.systemDefault());
+
+	private volatile boolean started;
+
+	/**
+	 * Creates a runtime without jobs.
+	 * @param descriptions returns what is known of a service, without blocking
+	 */
+	public JobRuntime(CoordinationStore store, OwnershipSettings settings, JobPlatform platform,
+			Function<String, Optional<ServiceDescription>> descriptions) {
+		this.store = store;
+		this.settings = settings;
+		this.platform = platform;
+		this.descriptions = descriptions;
+	}
+
+	/**
+	 * Finds the jobs. Call it once, when the singletons exist.
+	 * @param factories the application's bean factory, and then its parents that have no
+	 * runtime of their own
+	 * @throws InvalidJobException if one cannot work
+	 */
+	public List<JobMethod> find(List<ConfigurableListableBeanFactory> factories, String defaultService) {
+		List<JobMethods> found = factories.stream().map(JobMethods::new).filter(JobMethods::any).toList();
+		if (found.isEmpty()) {
+			return List.of();
+		}
+		ConfigurableListableBeanFactory beans = factories.get(0);
+		this.clock = beans.getBeanProvider(Clock.class).getIfUnique(Clock::systemDefaultZone);
+		// a mock has no zone
+		ZoneId zone = Objects.requireNonNullElseGet(this.clock.getZone(), ZoneId::systemDefault);
+		Map<String, JobMethod> methods = new TreeMap<>();
+		found.stream().flatMap((each) -> each.create(defaultService, zone).stream()).forEach((method) -> {
+			JobMethod other = methods.put(method.name(), method);
+			if (other != null) {
+				throw new InvalidJobException(method.method(), "has the same name '" + method.name() + "' as '"
+						+ ClassUtils.getQualifiedMethodName(other.method()) + "'; give each its own 'name'");
+			}
+		});
+		ObservationRegistry observations = beans.getBeanProvider(ObservationRegistry.class)
+			.getIfUnique(() -> ObservationRegistry.NOOP);
+		Map<String, Service> services = new TreeMap<>();
+		methods.values()
+			.stream()
+			.collect(Collectors.groupingBy(JobMethod::service))
+			.forEach((name, jobs) -> services.put(name, new Service(name, jobs, observations)));
+		this.services = services;
+		this.methods = methods;
+		return List.copyOf(methods.values());
+	}
+
+	/** Returns the callback for a service with jobs, around that of its handler. */
+	public ShardCallback callback(String service, @Nullable ShardCallback handler) {
+		Service jobs = Objects.requireNonNull(this.services.get(service));
+		return new JobCallback(Objects.requireNonNullElse(handler, ShardCallback.NONE), jobs.driver, jobs.singleJobs);
+	}
+
+	/** Begins to follow the progress in the store. */
+	public void start() {
+		this.services.values().forEach((service) -> service.driver.start());
+		this.started = true;
+	}
+
+	/** Returns how many runs have gone on long after their interrupt. */
+	public long ignoredInterrupts() {
+		return this.services.values().stream().mapToLong((service) -> service.driver.ignoredInterrupts()).sum();
+	}
+
+	@Override
+	public void runNow(String job) {
+		command(Command.Kind.RUN, job, null);
+	}
+
+	@Override
+	public void runNow(String job, String shardId) {
+		command(Command.Kind.RUN, job, shardId);
+	}
+
+	@Override
+	public void pause(String job) {
+		command(Command.Kind.PAUSE, job, null);
+	}
+
+	@Override
+	public void pause(String job, String shardId) {
+		command(Command.Kind.PAUSE, job, shardId);
+	}
+
+	@Override
+	public void resume(String job) {
+		command(Command.Kind.RESUME, job, null);
+	}
+
+	@Override
+	public void resume(String job, String shardId) {
+		command(Command.Kind.RESUME, job, shardId);
+	}
+
+	private void command(Command.Kind kind, String job, @Nullable String shardId) {
+		JobMethod method = method(job);
+		if (shardId != null) {
+			epoch(method, shardId);
+		}
+		String id = method.job().id();
+		JobKey target = (shardId == null || method.job().single()) ? JobKey.allShards(id) : new JobKey(id, shardId);
+		JobDriver driver = service(method).driver;
+		Command command = new Command(kind, target, wall(), 0);
+		Transaction transaction = Transaction.builder().put(command.key(driver.root()), command.encode()).build();
+		CommitResult result = blocking(method).await(() -> this.store.commit(transaction));
+		driver.step((machine) -> machine.stored(new Command(kind, target, command.issued(), result.revision())));
+	}
+
+	@Override
+	public List<JobStatus> status() {
+		return this.methods.keySet().stream().map(this::status).sorted(JobStatuses.WORST_FIRST).toList();
+	}
+
+	@Override
+	public JobStatus status(String job) {
+		JobMethod method = method(job);
+		List<JobStatus> shards = statuses(method, shards(method));
+		return JobStatuses.of(job, shards,
+				service(method).driver.read((machine) -> machine.isPaused(JobKey.allShards(method.job().id()))));
+	}
+
+	@Override
+	public JobStatus status(String job, String shardId) {
+		JobMethod method = method(job);
+		return statuses(method, Map.of(shardId, epoch(method, shardId))).get(0);
+	}
+
+	@Override
+	public List<JobStatus> shards(String job) {
+		JobMethod method = method(job);
+		return statuses(method, shards(method)).stream().sorted(JobStatuses.WORST_FIRST).toList();
+	}
+
+	private List<JobStatus> statuses(JobMethod method, Map<String, Long> shards) {
+		JobDriver driver = service(method).driver;
+		if (!driver.awaitLoaded(this.started ? this.settings.requestTimeout() : Duration.ZERO)) {
+			throw new ShardManagerException(Kind.UNAVAILABLE,
+					"the progress of " + method + " has not been read from the coordination store yet");
+		}
+		long wall = wall();
+		return driver.read((machine) -> {
+			List<JobStatus> statuses = new ArrayList<>();
+			shards.forEach((shardId, epoch) -> {
+				JobKey key = new JobKey(method.job().id(), shardId);
+				statuses.add(JobStatuses.of(method.name(), shardId, machine.progress(key), epoch, machine.isPaused(key),
+						wall));
+			});
+			return statuses;
+		});
+	}
+
+	/** Returns the epochs of the shards that a job runs for. */
+	private Map<String, Long> shards(JobMethod method) {
+		Map<String, Long> shards = Objects.requireNonNullElse(service(method).shards(), Map.of());
+		String id = method.job().id();
+		return method.job().single() ? Map.of(id, shards.getOrDefault(id, 0L)) : shards;
+	}
+
+	/** Asks the store for a shard that is not known here, as it may be new. */
+	private long epoch(JobMethod method, String shardId) {
+		Long epoch = shards(method).get(shardId);
+		if (epoch == null && (method.job().single() || !hasSpec(method, shardId))) {
+			throw new ShardManagerException(Kind.NOT_FOUND, method + " has no shard '" + shardId + "'");
+		}
+		return Objects.requireNonNullElse(epoch, 0L);
+	}
+
+	private boolean hasSpec(JobMethod method, String shardId) {
+		try {
+			return blocking(method).get(ServiceKeys.of(this.settings.prefix(), method.service()).spec(shardId)) != null;
+		}
+		catch (IllegalArgumentException ex) {
+			return false;
+		}
+	}
+
+	private BlockingStore blocking(JobMethod method) {
+		return BlockingStore.of(this.store, this.settings.requestTimeout(),
+				(reason, cause) -> new ShardManagerException(Kind.UNAVAILABLE,
+						"a request for " + method + " failed: " + reason, cause));
+	}
+
+	private JobMethod method(String job) {
+		JobMethod method = this.methods.get(job);
+		if (method == null) {
+			throw new ShardManagerException(Kind.NOT_FOUND,
+					"there is no job '" + job + "'; this application has " + this.methods.keySet());
+		}
+		return method;
+	}
+
+	private Service service(JobMethod method) {
+		return Objects.requireNonNull(this.services.get(method.service()));
+	}
+
+	/** A mock has no time until a test gives it one. */
+	private long wall() {
+		return Objects.requireNonNullElseGet(this.clock.instant(), Clock.systemUTC()::instant).toEpochMilli();
+	}
+
+	@Override
+	public void close() {
+		this.services.values().forEach((service) -> service.driver.close());
+	}
+
+	private final class Service {
+
+		private final String name;
+
+		private final Set<String> singleJobs;
+
+		private final JobDriver driver;
+
+		private volatile @Nullable Shards shards;
+
+		private Service(String name, List<JobMethod> jobs, ObservationRegistry observations) {
+			JobRuntime runtime = JobRuntime.this;
+			this.name = name;
+			this.singleJobs = jobs.stream()
+				.filter((method) -> method.job().single())
+				.map((method) -> method.job().id())
+				.collect(Collectors.toUnmodifiableSet());
+			// beside the keys of the service, whose watchers need none of this
+			this.driver = new JobDriver(Keys.child(runtime.settings.prefix(), name + ".progress"),
+					jobs.stream().map((method) -> new JobRunner(method, observations)).toList(), runtime.store,
+					runtime.platform, runtime::wall, runtime.settings.sessionTtl(), this::shards);
+		}
+
+		@SuppressWarnings("ReferenceEquality") // a description is replaced at each change
+		private @Nullable Map<String, Long> shards() {
+			ServiceDescription description = JobRuntime.this.descriptions.apply(this.name).orElse(null);
+			Shards known = this.shards;
+			if (description != null && (known == null || known.description() != description)) {
+				Map<String, Long> epochs = new LinkedHashMap<>();
+				description.shards().forEach((shard) -> epochs.put(shard.id(), shard.epoch()));
+				known = new Shards(description, epochs);
+				this.shards = known;
+			}
+			return (description != null && known != null) ? known.epochs() : null;
+		}
+
+	}
+
+	private record Shards(ServiceDescription description, Map<String, Long> epochs) {
+	}
+
+}

@@ -1,0 +1,104 @@
+package dev.sm.internal.job;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.FlowAdapters;
+
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.util.ClassUtils;
+
+/** Waits for the work that a job's method has returned instead of doing it. */
+final class Results {
+
+	private static final boolean REACTIVE_STREAMS = ClassUtils.isPresent("org.reactivestreams.FlowAdapters",
+			Results.class.getClassLoader());
+
+	private Results() {
+	}
+
+	/**
+	 * Waits for a future or a publisher, and cancels it at an interrupt. Returns at once
+	 * for any other value.
+	 * @throws Throwable its failure
+	 */
+	static void await(@Nullable Object result) throws Throwable {
+		Future<?> future = (result != null) ? future(result) : null;
+		if (future == null) {
+			return;
+		}
+		try {
+			future.get();
+		}
+		catch (InterruptedException ex) {
+			future.cancel(true);
+			throw ex;
+		}
+		catch (ExecutionException ex) {
+			throw (ex.getCause() != null) ? ex.getCause() : ex;
+		}
+	}
+
+	private static @Nullable Future<?> future(Object result) {
+		if (result instanceof CompletionStage<?> stage) {
+			return stage.toCompletableFuture();
+		}
+		if (result instanceof Future<?> future) {
+			return future;
+		}
+		Flow.Publisher<?> publisher = (result instanceof Flow.Publisher<?> flow) ? flow
+				: REACTIVE_STREAMS ? ReactiveStreams.adapt(result) : null;
+		if (publisher == null) {
+			return null;
+		}
+		Completion completion = new Completion();
+		publisher.subscribe(completion);
+		return completion.done;
+	}
+
+	/** Loaded only if the library is there. */
+	private static final class ReactiveStreams {
+
+		static Flow.@Nullable Publisher<?> adapt(Object result) {
+			ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(null, result);
+			return (adapter != null) ? FlowAdapters.toFlowPublisher(adapter.toPublisher(result)) : null;
+		}
+
+	}
+
+	private static final class Completion implements Flow.Subscriber<Object> {
+
+		private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+
+		@Override
+		public void onSubscribe(Flow.Subscription subscription) {
+			this.done.exceptionally((error) -> {
+				subscription.cancel();
+				return false;
+			});
+			subscription.request(Long.MAX_VALUE);
+		}
+
+		@Override
+		public void onNext(Object item) {
+			// only the end counts
+		}
+
+		@Override
+		public void onError(Throwable error) {
+			this.done.completeExceptionally(error);
+		}
+
+		@Override
+		public void onComplete() {
+			this.done.complete(true);
+		}
+
+	}
+
+}

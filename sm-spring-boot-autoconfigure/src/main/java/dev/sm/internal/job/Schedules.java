@@ -1,0 +1,156 @@
+package dev.sm.internal.job;
+
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import dev.sm.handler.ShardScheduled;
+import dev.sm.internal.job.machine.Schedule;
+import dev.sm.internal.job.machine.Schedule.Periodic;
+import dev.sm.internal.job.machine.Schedule.Periodic.Kind;
+import dev.sm.internal.job.machine.Time;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.expression.Expression;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.expression.spel.support.StandardEvaluationContext;
+import org.springframework.format.annotation.DurationFormat;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.StringUtils;
+
+/**
+ * The schedules that an annotation gives to shards. All methods throw a
+ * {@link RuntimeException} with the reason for an invalid value. Thread-safe.
+ */
+final class Schedules {
+
+	private final ConfigurableBeanFactory beans;
+
+	private final TimeUnit unit;
+
+	private final ZoneId zone;
+
+	private final Duration initialDelay;
+
+	private final Kind kind;
+
+	private final Schedule common;
+
+	private final @Nullable Expression own;
+
+	Schedules(ShardScheduled annotation, ConfigurableBeanFactory beans, ZoneId defaultZone) {
+		this.beans = beans;
+		this.unit = annotation.timeUnit();
+		String zone = resolve(annotation.zone());
+		this.zone = zone.isEmpty() ? defaultZone : zone(zone);
+		String own = Objects.requireNonNullElse(beans.resolveEmbeddedValue(annotation.shardSchedule()), "");
+		this.own = own.isBlank() ? null : new SpelExpressionParser().parseExpression(own);
+		String cron = resolve(annotation.cron());
+		Duration delay = duration("fixedDelay", annotation.fixedDelay(), annotation.fixedDelayString());
+		Duration rate = duration("fixedRate", annotation.fixedRate(), annotation.fixedRateString());
+		Duration initial = duration("initialDelay", annotation.initialDelay(), annotation.initialDelayString());
+		long given = Stream.of(!cron.isEmpty(), delay != null, rate != null).filter(Boolean::booleanValue).count();
+		if (given > 1 || (given == 0 && initial == null && this.own == null)) {
+			throw new IllegalArgumentException("it must have exactly one of 'cron', 'fixedDelay' and 'fixedRate'");
+		}
+		if (!cron.isEmpty() && initial != null) {
+			throw new IllegalArgumentException("it must not have 'initialDelay' beside 'cron'");
+		}
+		this.initialDelay = Objects.requireNonNullElse(initial, Duration.ZERO);
+		this.kind = (rate != null) ? Kind.FIXED_RATE : Kind.FIXED_DELAY;
+		Duration period = (rate != null) ? rate : delay;
+		if (period != null) {
+			this.common = periodic(period);
+		}
+		else if (!cron.isEmpty()) {
+			this.common = cron(cron, this.zone);
+		}
+		else {
+			this.common = (this.own != null) ? Schedule.Off.DISABLED
+					: new Periodic(Kind.ONCE, Duration.ZERO, this.initialDelay);
+		}
+	}
+
+	/** Whether a shard may have a schedule of its own. */
+	boolean varies() {
+		return this.own != null;
+	}
+
+	/** Returns the schedule of a shard. This may call the application's beans. */
+	Schedule of(Shard shard) {
+		if (this.own == null) {
+			return this.common;
+		}
+		StandardEvaluationContext context = new StandardEvaluationContext(shard);
+		context.setBeanResolver(new BeanFactoryResolver(this.beans));
+		String text = Objects.toString(this.own.getValue(context), "").strip();
+		if (text.isEmpty()) {
+			return this.common;
+		}
+		int fields = StringUtils.tokenizeToStringArray(text, " ").length;
+		boolean macro = text.startsWith("@");
+		if (fields == (macro ? 2 : 7)) {
+			int last = text.lastIndexOf(' ');
+			return cron(text.substring(0, last), zone(text.substring(last + 1)));
+		}
+		boolean cron = macro || text.equals(Scheduled.CRON_DISABLED) || (fields > 1 && !isDuration(text));
+		return cron ? cron(text, this.zone) : periodic(parse("shardSchedule", text));
+	}
+
+	/** A duration may have spaces too, as in {@code 1h 30m}. */
+	private static boolean isDuration(String text) {
+		return text.matches("(\\d+[a-z]+ *)+");
+	}
+
+	private static Schedule cron(String cron, ZoneId zone) {
+		return cron.equals(Scheduled.CRON_DISABLED) ? Schedule.Off.DISABLED : new Schedule.Cron(cron, zone);
+	}
+
+	private static ZoneId zone(String id) {
+		return ZoneId.of(id, ZoneId.SHORT_IDS);
+	}
+
+	private Schedule periodic(Duration period) {
+		if (period.toMillis() <= 0) {
+			throw new IllegalArgumentException("the period must be 1 ms or more (was " + period + ")");
+		}
+		return new Periodic(this.kind, period, this.initialDelay);
+	}
+
+	/** Reads a pair of attributes such as {@code timeout} and {@code timeoutString}. */
+	@Nullable Duration duration(String name, long number, String text) {
+		String resolved = resolve(text);
+		if (number >= 0 && !resolved.isEmpty()) {
+			throw new IllegalArgumentException("it must not have both '" + name + "' and '" + name + "String'");
+		}
+		return (number >= 0) ? limited(Duration.ofNanos(this.unit.toNanos(number)))
+				: resolved.isEmpty() ? null : parse(name + "String", resolved);
+	}
+
+	private Duration parse(String name, String text) {
+		Duration duration = DurationFormatterUtils.detectAndParse(text,
+				DurationFormat.Unit.fromChronoUnit(this.unit.toChronoUnit()));
+		if (duration.isNegative()) {
+			throw new IllegalArgumentException("'" + name + "' must not be negative (was '" + text + "')");
+		}
+		return limited(duration);
+	}
+
+	/** {@code Long.MAX_VALUE} is a common way to say "never again". */
+	private static Duration limited(Duration duration) {
+		return (duration.compareTo(Time.MAX_DURATION) > 0) ? Time.MAX_DURATION : duration;
+	}
+
+	/** Resolves placeholders and expressions, as Spring does for {@code @Scheduled}. */
+	String resolve(String text) {
+		return Objects.requireNonNullElse(new EmbeddedValueResolver(this.beans).resolveStringValue(text), "").strip();
+	}
+
+}

@@ -1,0 +1,119 @@
+package dev.sm.internal.job;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+import dev.sm.handler.ShardScheduled;
+import dev.sm.internal.job.machine.Job;
+import dev.sm.internal.job.machine.Schedule;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Evaluates the schedules of a service's shards, and again when a shard's task changes.
+ * Thread-safe.
+ */
+final class ShardSchedules {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
+
+	private static final long CHECK_INTERVAL = Duration.ofSeconds(1).toNanos();
+
+	/** An expression may fail only because its database is away. */
+	private static final long RETRY_DELAY = Duration.ofSeconds(10).toNanos();
+
+	private final List<JobMethod> methods;
+
+	private final JobPlatform platform;
+
+	private final BiConsumer<Shard, Function<Job, Schedule>> changed;
+
+	private final Map<Shard, Evaluation> evaluations = new ConcurrentHashMap<>();
+
+	private final AtomicBoolean checking = new AtomicBoolean();
+
+	ShardSchedules(List<JobMethod> methods, JobPlatform platform, BiConsumer<Shard, Function<Job, Schedule>> changed) {
+		this.methods = methods;
+		this.platform = platform;
+		this.changed = changed;
+	}
+
+	/**
+	 * Evaluates the schedules of a shard. This may block.
+	 * @param added takes them, before any change is reported
+	 */
+	void add(Shard shard, BiConsumer<Shard, Function<Job, Schedule>> added) {
+		Evaluation evaluation = evaluate(shard, Level.ERROR);
+		added.accept(shard, evaluation);
+		if (this.methods.stream().anyMatch((method) -> method.schedules().varies())) {
+			this.evaluations.put(shard, evaluation);
+			if (this.checking.compareAndSet(false, true)) {
+				checkLater();
+			}
+		}
+	}
+
+	void remove(Shard shard) {
+		this.evaluations.remove(shard);
+	}
+
+	private void checkLater() {
+		this.platform.later(CHECK_INTERVAL, () -> this.platform.execute(() -> {
+			try {
+				this.evaluations.forEach(this::check);
+			}
+			finally {
+				checkLater();
+			}
+		}));
+	}
+
+	private void check(Shard shard, Evaluation last) {
+		boolean sameTask = Objects.equals(shard.task(), last.task());
+		if (!sameTask || this.platform.now() >= last.retryAt()) {
+			Evaluation evaluation = evaluate(shard, sameTask ? Level.DEBUG : Level.ERROR);
+			this.evaluations.replace(shard, evaluation);
+			this.changed.accept(shard, evaluation);
+		}
+	}
+
+	private Evaluation evaluate(Shard shard, Level level) {
+		String task = shard.task();
+		Map<Job, Schedule> schedules = new HashMap<>();
+		long retryAt = Long.MAX_VALUE;
+		for (JobMethod method : this.methods) {
+			try {
+				schedules.put(method.job(), method.schedules().of(shard));
+			}
+			catch (RuntimeException | Error ex) {
+				retryAt = this.platform.now() + RETRY_DELAY;
+				logger.atLevel(level)
+					.setCause(ex)
+					.log("The 'shardSchedule' of {} is invalid for shard '{}', so the job does not run for it. "
+							+ "It must give a cron expression, a duration, \"-\" or null", method, shard.id());
+			}
+		}
+		return new Evaluation(task, schedules, retryAt);
+	}
+
+	private record Evaluation(@Nullable String task, Map<Job, Schedule> schedules,
+			long retryAt) implements Function<Job, Schedule> {
+
+		@Override
+		public Schedule apply(Job job) {
+			return this.schedules.getOrDefault(job, Schedule.Off.INVALID);
+		}
+
+	}
+
+}

@@ -1,0 +1,485 @@
+package dev.sm.internal.job.machine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+import dev.sm.coordination.Entry;
+import dev.sm.internal.job.machine.OwnedShard.Stage;
+import dev.sm.internal.job.machine.Run.Interruption;
+import dev.sm.internal.job.machine.Run.Outcome;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State machine for the jobs of one service on one instance. A driver calls
+ * {@link #on(Time, Runnable)} with each event, and again when the returned time has come.
+ * Not thread-safe.
+ */
+public final class JobStateMachine {
+
+	/** How long a run may take to obey its interrupt. */
+	private static final long INTERRUPT_GRACE = Duration.ofSeconds(5).toNanos();
+
+	/** A larger difference between the two clocks makes all jobs look at their times. */
+	private static final long MAX_CLOCK_STEP = Duration.ofSeconds(30).toMillis();
+
+	/** A watch may skip the segment of a barrier if it is compacted at once. */
+	private static final long BARRIER_TIMEOUT = Duration.ofSeconds(5).toNanos();
+
+	private final String root;
+
+	private final Duration handoffTime;
+
+	private final JobActions actions;
+
+	private final Map<String, Lane> lanes = new LinkedHashMap<>();
+
+	private final Map<String, OwnedShard> shards = new LinkedHashMap<>();
+
+	private final Set<OwnedShard> loading = new LinkedHashSet<>();
+
+	private final Set<OwnedShard> saving = new LinkedHashSet<>();
+
+	private final Timers monotonicTimers = new Timers();
+
+	private final Timers wallTimers = new Timers();
+
+	private final Commands commands = new Commands();
+
+	private final ProgressLog log;
+
+	private final ProgressWriter writer;
+
+	private final LogCleaner cleaner;
+
+	private Time time = new Time(0, 0);
+
+	private Time lastClockStep = this.time;
+
+	private long revision;
+
+	private long checkRunsAt = Time.NEVER;
+
+	private long repeatBarrierAt = Time.NEVER;
+
+	/**
+	 * Creates a machine.
+	 * @param root the prefix of its keys in the store
+	 * @param author a name that no other process ever has
+	 * @param handoffTime the longest time from a drop to an add that is still a handoff
+	 */
+	public JobStateMachine(String root, String author, List<Job> jobs, Duration handoffTime, JobActions actions) {
+		this.root = root;
+		this.handoffTime = handoffTime;
+		this.actions = actions;
+		Map<String, Job> byId = new LinkedHashMap<>();
+		for (Job job : jobs) {
+			byId.put(job.id(), job);
+			this.lanes.put(job.id(), new Lane(job, new LinkedHashSet<>(), new LinkedHashMap<>()));
+		}
+		this.log = new ProgressLog(root, author);
+		this.writer = new ProgressWriter(this.log, actions, this::written);
+		this.cleaner = new LogCleaner(byId, this.log, this.commands, actions);
+	}
+
+	/**
+	 * Processes an event, and does all that is due.
+	 * @param event calls the other methods of this machine, or none
+	 * @return the monotonic time for the next call, or {@link Time#NEVER}
+	 */
+	public long on(Time time, Runnable event) {
+		this.time = time;
+		if (Math.abs(this.lastClockStep.toWall(time.now()) - time.wall()) > MAX_CLOCK_STEP) {
+			this.lastClockStep = time;
+			this.shards.values().forEach(this::plan);
+		}
+		event.run();
+		if (time.now() >= this.checkRunsAt) {
+			checkRuns();
+		}
+		if (time.now() >= this.repeatBarrierAt) {
+			this.repeatBarrierAt = Time.NEVER;
+			this.loading.forEach(this.writer::requestBarrier);
+		}
+		fire(this.monotonicTimers, time.now());
+		fire(this.wallTimers, time.wall());
+		this.lanes.values().forEach(this::startRuns);
+		this.writer.advance(time);
+		this.cleaner.advance(time);
+		long timers = Math.min(this.monotonicTimers.next(), time.toMonotonic(this.wallTimers.next()));
+		long store = Math.min(this.repeatBarrierAt, Math.min(this.writer.wakeUpAt(), this.cleaner.wakeUpAt()));
+		return Math.min(this.checkRunsAt, Math.min(timers, store));
+	}
+
+	/**
+	 * Starts the jobs of a shard, as soon as its progress is known.
+	 * @param ownedAt when this instance became its owner
+	 */
+	public void add(Shard shard, long ownedAt, Function<Job, Schedule> schedules) {
+		OwnedShard last = this.shards.get(shard.id());
+		if (last != null && last.shard.epoch() == shard.epoch()) {
+			return;
+		}
+		if (last != null) {
+			drop(last.shard);
+		}
+		OwnedShard owned = new OwnedShard(shard, ownedAt);
+		for (Lane lane : this.lanes.values()) {
+			if (lane.job().runsFor(shard.id())) {
+				owned.jobs.add(new ShardJob(lane.job(), owned, schedules.apply(lane.job())));
+			}
+		}
+		this.shards.put(shard.id(), owned);
+		this.loading.add(owned);
+		this.writer.requestBarrier(owned);
+	}
+
+	/** Changes the schedules of a shard. A run in progress ends first. */
+	public void reschedule(Shard shard, Function<Job, Schedule> schedules) {
+		OwnedShard owned = owned(shard);
+		if (owned != null) {
+			owned.jobs.forEach((job) -> job.wanted = schedules.apply(job.job));
+			plan(owned);
+		}
+	}
+
+	/**
+	 * Prepares a planned drop.
+	 * @param done is called when no run is in progress and the store has all progress, or
+	 * at the drop
+	 */
+	public void quiesce(Shard shard, Runnable done) {
+		OwnedShard owned = owned(shard);
+		if (owned == null) {
+			done.run();
+			return;
+		}
+		owned.waiting.add(done);
+		if (owned.mayRun()) {
+			owned.stage = Stage.LEAVING;
+			plan(owned);
+		}
+		else if (owned.stage == Stage.LOADING || owned.stage == Stage.ENDED) {
+			end(owned);
+		}
+	}
+
+	/**
+	 * Interrupts the runs of a shard whose drop can wait no longer.
+	 * @return whether there were any
+	 */
+	public boolean cutOff(Shard shard) {
+		OwnedShard owned = owned(shard);
+		if (owned == null) {
+			return false;
+		}
+		List<Run> runs = owned.jobs.stream().map((job) -> job.run).filter(Objects::nonNull).toList();
+		for (Run run : runs) {
+			run.delaysHandoff = false;
+			interrupt(run, shard.held() ? Interruption.SHUTDOWN : Interruption.NOT_HELD);
+		}
+		return !runs.isEmpty();
+	}
+
+	/** Ends the jobs of a shard. */
+	public void drop(Shard shard) {
+		OwnedShard owned = owned(shard);
+		if (owned != null) {
+			cutOff(shard);
+			this.shards.remove(shard.id());
+			end(owned);
+			this.cleaner.lookSoon(shard.epoch(), this.time);
+		}
+	}
+
+	private void end(OwnedShard owned) {
+		boolean loaded = !this.loading.remove(owned) && owned.stage != Stage.ENDED;
+		owned.stage = Stage.ENDED;
+		this.saving.remove(owned);
+		if (loaded) {
+			plan(owned);
+		}
+		owned.waiting.forEach(Runnable::run);
+		owned.waiting.clear();
+	}
+
+	private @Nullable OwnedShard owned(Shard shard) {
+		OwnedShard owned = this.shards.get(shard.id());
+		return (owned != null && owned.shard.epoch() == shard.epoch()) ? owned : null;
+	}
+
+	/**
+	 * Processes the end of a run.
+	 * @param error the class of the exception that it threw, or {@code null}
+	 * @param held whether its shard was held when it ended
+	 */
+	public Outcome finished(Run run, @Nullable String error, boolean held) {
+		ShardJob job = run.shardJob;
+		lane(job).runs().remove(job.key.shard());
+		job.run = null;
+		job.lastDuration = this.time.now() - run.startedAt;
+		Outcome outcome = Outcome.FAILURE;
+		if (run.interruption == Interruption.TIMEOUT) {
+			job.sequence++;
+		}
+		else {
+			outcome = (run.interruption != null || !held) ? Outcome.CUT_OFF
+					: (error != null) ? Outcome.FAILURE : Outcome.SUCCESS;
+			job.end(run, outcome, Objects.requireNonNullElse(error, ""), this.time);
+		}
+		if (run.turn.request() != null) {
+			this.cleaner.lookSoon(0, this.time);
+		}
+		this.writer.save(job, this.time);
+		OwnedShard current = this.shards.get(job.key.shard());
+		if (job.owned.stage == Stage.ACTIVE) {
+			plan(job);
+		}
+		else if (current != null) {
+			plan(current);
+		}
+		return outcome;
+	}
+
+	/**
+	 * Interrupts the runs that are out of time or whose shard is no longer held. Nothing
+	 * announces the latter, so a driver calls this often while {@link #hasRuns()}.
+	 */
+	public void checkRuns() {
+		this.checkRunsAt = Time.NEVER;
+		for (Run run : runs()) {
+			if (!run.shard().held()) {
+				interrupt(run, Interruption.NOT_HELD);
+			}
+			if (this.time.now() >= run.deadlineAt && run.interruption == null) {
+				interrupt(run, Interruption.TIMEOUT);
+				run.shardJob.end(run, Outcome.FAILURE, TimeoutException.class.getName(), this.time);
+				this.writer.save(run.shardJob, this.time);
+			}
+			else if (this.time.now() >= run.deadlineAt) {
+				run.deadlineAt = Time.NEVER;
+				this.actions.ignoredInterrupt(run);
+			}
+			this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt);
+		}
+	}
+
+	private void interrupt(Run run, Interruption reason) {
+		if (run.interruption == null) {
+			run.interruption = reason;
+			run.deadlineAt = this.time.now() + INTERRUPT_GRACE;
+			this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt);
+			this.actions.interrupt(run);
+		}
+	}
+
+	/** Takes all keys below the root, as they are at a revision. */
+	public void stored(Iterable<Entry> entries, long revision) {
+		List<Entry> segments = new ArrayList<>();
+		List<Entry> commands = new ArrayList<>();
+		String commandPrefix = this.root + "/commands/";
+		entries.forEach((entry) -> (entry.key().startsWith(commandPrefix) ? commands : segments).add(entry));
+		this.revision = revision;
+		if (this.log.update(segments)) {
+			restoreLostProgress();
+		}
+		this.commands.update(commands, revision).forEach(this::commanded);
+		load();
+	}
+
+	/** An instance that took a shard for removed may have deleted its progress. */
+	private void restoreLostProgress() {
+		for (OwnedShard owned : this.shards.values()) {
+			for (ShardJob job : owned.jobs) {
+				if (owned.mayRun() && job.storedSequence == job.sequence && this.log.get(job.key) == null) {
+					job.sequence++;
+					this.writer.save(job, this.time);
+				}
+			}
+		}
+	}
+
+	/** Takes a command that this instance has stored, without waiting for the watch. */
+	public void stored(Command command) {
+		if (command.revision() > this.revision) {
+			this.commands.put(command.key(this.root), command);
+			commanded(command.target());
+		}
+	}
+
+	private void commanded(JobKey target) {
+		this.cleaner.lookSoon(0, this.time);
+		OwnedShard one = this.shards.get(target.shard());
+		if (one != null) {
+			plan(one);
+		}
+		else if (target.isAllShards()) {
+			this.shards.values().forEach(this::plan);
+		}
+	}
+
+	private void written() {
+		this.cleaner.compactSoon(this.time);
+		this.repeatBarrierAt = this.time.now() + BARRIER_TIMEOUT;
+		load();
+		for (OwnedShard owned : List.copyOf(this.saving)) {
+			if (owned.jobs.stream().allMatch((job) -> job.storedSequence == job.sequence)) {
+				end(owned);
+			}
+		}
+	}
+
+	private void load() {
+		for (OwnedShard owned : this.loading.stream().filter((each) -> each.barrier <= this.revision).toList()) {
+			this.loading.remove(owned);
+			owned.stage = Stage.ACTIVE;
+			for (ShardJob job : owned.jobs) {
+				job.adopt(Objects.requireNonNullElseGet(this.log.get(job.key), () -> Progress.none(job.key)),
+						this.commands.request(job.key), this.handoffTime, this.time);
+			}
+			plan(owned);
+			this.cleaner.lookSoon(owned.shard.epoch(), this.time);
+		}
+		if (this.loading.isEmpty()) {
+			this.repeatBarrierAt = Time.NEVER;
+		}
+	}
+
+	private void fire(Timers timers, long until) {
+		for (ShardJob job = timers.poll(until); job != null; job = timers.poll(until)) {
+			plan(job);
+		}
+	}
+
+	private void plan(OwnedShard owned) {
+		if (owned.stage == Stage.LEAVING && owned.jobs.stream().noneMatch(this::isBusy)) {
+			owned.stage = Stage.SAVING;
+			for (ShardJob job : owned.jobs) {
+				job.reconcile(this.commands.pause(job.key), this.time);
+				job.handOver();
+			}
+			this.saving.add(owned);
+			this.writer.hurry();
+		}
+		owned.jobs.forEach(this::plan);
+	}
+
+	/** Also a run from an earlier epoch counts, which has not obeyed its interrupt. */
+	private boolean isBusy(ShardJob job) {
+		return lane(job).runs().containsKey(job.key.shard());
+	}
+
+	/** Puts a job into the queue, sets its timer, or lets it wait for an event. */
+	private void plan(ShardJob job) {
+		ShardJob.Turn turn = null;
+		long wakeUpAt = Time.NEVER;
+		long wakeUpByWall = Time.NEVER;
+		if (job.owned.mayRun() && job.run == null) {
+			job.reconcile(this.commands.pause(job.key), this.time);
+			long allowedAt = allowedAt(job);
+			if (allowedAt > this.time.now()) {
+				wakeUpAt = allowedAt;
+			}
+			else {
+				turn = job.ready(this.commands.request(job.key), this.time);
+				wakeUpAt = (turn == null) ? job.readyAt(this.time) : Time.NEVER;
+				wakeUpByWall = (turn == null && wakeUpAt == Time.NEVER) ? job.readyByWall() : Time.NEVER;
+			}
+		}
+		this.monotonicTimers.set(job, wakeUpAt);
+		this.wallTimers.set(job, wakeUpByWall);
+		if (turn != null) {
+			lane(job).queue().add(job);
+		}
+		else {
+			lane(job).queue().remove(job);
+		}
+		if (job.run == null && job.await(turn)) {
+			this.writer.hurry();
+		}
+		this.writer.save(job, this.time);
+	}
+
+	/**
+	 * Returns from when a job may start. While a handoff waits for a long run, shorter
+	 * jobs go on. Their runs allow no further ones, so the handoff comes.
+	 */
+	private long allowedAt(ShardJob job) {
+		if (isBusy(job) || !job.owned.shard.held()) {
+			return Time.NEVER;
+		}
+		if (job.owned.stage == Stage.ACTIVE) {
+			return Time.NONE;
+		}
+		long allowedAt = Time.NEVER;
+		for (ShardJob other : job.owned.jobs) {
+			Run run = lane(other).runs().get(other.key.shard());
+			if (run != null && run.delaysHandoff) {
+				allowedAt = Math.min(allowedAt, run.startedAt + job.lastDuration);
+			}
+		}
+		return allowedAt;
+	}
+
+	private void startRuns(Lane lane) {
+		while (lane.runs().size() < lane.job().concurrency() && !lane.queue().isEmpty()) {
+			ShardJob job = lane.queue().iterator().next();
+			if (!job.mayStart()) {
+				return;
+			}
+			lane.queue().remove(job);
+			if (job.owned.shard.held()) {
+				Run run = job.start(this.time);
+				lane.runs().put(job.key.shard(), run);
+				this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt);
+				this.writer.save(job, this.time);
+				this.actions.start(run);
+			}
+		}
+	}
+
+	private Lane lane(ShardJob job) {
+		return Objects.requireNonNull(this.lanes.get(job.job.id()));
+	}
+
+	private List<Run> runs() {
+		return this.lanes.values().stream().flatMap((lane) -> lane.runs().values().stream()).toList();
+	}
+
+	public boolean hasRuns() {
+		return this.lanes.values().stream().anyMatch((lane) -> !lane.runs().isEmpty());
+	}
+
+	/** Returns the latest progress that this instance knows, or {@code null}. */
+	public @Nullable Progress progress(JobKey key) {
+		Progress stored = this.log.get(key);
+		OwnedShard owned = this.shards.get(key.shard());
+		if (owned != null && (stored == null || stored.epoch() <= owned.shard.epoch())) {
+			for (ShardJob job : owned.jobs) {
+				if (job.sequence > 0 && job.key.equals(key)) {
+					return job.toShow(this.time);
+				}
+			}
+		}
+		return stored;
+	}
+
+	public boolean isPaused(JobKey key) {
+		return this.commands.pause(key) != null;
+	}
+
+	/**
+	 * The shards of one job that wait for their turn, and its runs by shard id.
+	 */
+	private record Lane(Job job, Set<ShardJob> queue, Map<String, Run> runs) {
+	}
+
+}
