@@ -168,7 +168,8 @@ class SimulatedClusterTests {
 			.withMessage("shard '9' was never given to 'p1'");
 		try (SimulatedCluster other = SimulatedCluster.builder().beans(null, OfAnother.class).build()) {
 			assertThatIllegalArgumentException().isThrownBy(() -> other.start("p1"))
-				.withMessageContaining("must be a @ShardHandler of service 'test', or have a job (there are handlers of [another])");
+				.withMessageContaining(
+						"must be a @ShardHandler of service 'test', or have a job (there are handlers of [another])");
 		}
 	}
 

@@ -32,7 +32,6 @@ import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.document.Registration;
-import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
