@@ -26,7 +26,7 @@ class RedisCoordinationConfiguration {
 		if (redis == null) {
 			throw new InvalidPropertyException("sm.coordination.type",
 					"Coordination is 'redis', and the application has no single or primary RedisConnectionFactory.",
-					"Mark one connection factory as @Primary.");
+					"Add org.springframework.boot:spring-boot-starter-data-redis, or mark one connection factory as @Primary.");
 		}
 		return new RedisCoordinationStore(redis, properties.coordination().prefix(),
 				RequestTimeout.of(properties.coordination().sessionTtl()));

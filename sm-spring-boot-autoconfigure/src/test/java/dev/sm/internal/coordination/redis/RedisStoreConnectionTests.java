@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +22,8 @@ import dev.sm.fixture.RedisServerFixture;
 import dev.sm.fixture.SelfSignedCertificate;
 import dev.sm.fixture.TcpProxyFixture;
 import io.lettuce.core.ReadFrom;
+import io.lettuce.core.RedisCredentials;
+import io.lettuce.core.RedisCredentialsProvider;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -32,8 +36,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.Lifecycle;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
@@ -42,6 +49,7 @@ import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfigu
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -75,11 +83,11 @@ class RedisStoreConnectionTests {
 		RedisServerFixture server = redis("--tls-port", "" + port, "--tls-cert-file", file, "--tls-key-file",
 				certificate.keyFile().toString(), "--tls-ca-cert-file", file, "--tls-auth-clients", "no");
 		Matcher documented = Pattern.compile("ACL SETUSER sm .*")
-			.matcher(Files.readString(Path.of("../docs/coordination.md").toFile().exists()
-					? Path.of("../docs/coordination.md") : Path.of("docs/coordination.md")));
+			.matcher(Files.readString(Path.of("../docs/coordination.md")));
 		assertThat(documented.find()).isTrue();
 		assertThat(server.execute(documented.group().split(" "))).isEqualTo("+OK");
 		new ApplicationContextRunner()
+			.withClassLoader(new FilteredClassLoader(client.equals("jedis") ? "io.lettuce" : "redis.clients"))
 			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, DataRedisAutoConfiguration.class,
 					SmAutoConfiguration.class))
 			.withPropertyValues("sm.coordination.type=redis", "spring.data.redis.client-type=" + client,
@@ -95,6 +103,8 @@ class RedisStoreConnectionTests {
 					only.keyCommands().del("sm:{coordination}:absent".getBytes());
 					use(store);
 				}
+				((Lifecycle) context.getBean(RedisConnectionFactory.class)).stop();
+				use(store);
 				assertThat(server.execute("INFO", "keyspace")).contains("db3:keys=7").doesNotContain("db0");
 			});
 	}
@@ -183,12 +193,63 @@ class RedisStoreConnectionTests {
 				{ "ACL SETUSER app off resetkeys", "WRONGPASS", "ACL SETUSER app on ~*" } };
 		for (String[] each : cases) {
 			run.accept(each[0]);
-			eventually().untilAsserted(() -> assertThatThrownBy(() -> join(store.openSession(TTL))).cause()
-				.hasMessageContaining(each[1])
-				.matches((failure) -> (failure instanceof StoreAccessException) != each[1].equals("NOREPLICAS")));
+			refused(store, each[1], !each[1].equals("NOREPLICAS"));
 			run.accept(each[2]);
 		}
 		use(store);
+	}
+
+	@Test
+	void busyLoadingAndUnsavedRedisIsQuoted() throws Exception {
+		RedisServerFixture server = redis("--lua-time-limit", "100", "--rdbcompression", "no");
+		CoordinationStore store = store(new LettuceConnectionFactory(HOST, server.port()));
+		use(store);
+		CompletableFuture.runAsync(() -> server.execute("EVAL", "while true do end", "0"));
+		refused(store, "BUSY", false);
+		server.execute("SCRIPT", "KILL");
+		use(store);
+		server.execute("EVAL", "for i = 1, 5000 do redis.call('SET', i, string.rep('x', 1100)) end", "0");
+		server.execute("SAVE");
+		server.restart("--key-load-delay", "5000", "--loading-process-events-interval-bytes", "1024");
+		refused(store, "LOADING", false);
+		server.restart("--save", "3600 1");
+		use(store);
+		// a snapshot cannot replace a directory
+		Files.delete(server.directory().resolve("dump.rdb"));
+		Files.createDirectory(server.directory().resolve("dump.rdb"));
+		server.execute("BGSAVE");
+		refused(store, "MISCONF", true);
+	}
+
+	@Test
+	void credentialsProviderIsAskedForEachConnection() {
+		RedisServerFixture server = redis();
+		AtomicReference<String> password = new AtomicReference<>();
+		RedisCredentialsProviderFactory credentials = new RedisCredentialsProviderFactory() {
+
+			@Override
+			public RedisCredentialsProvider createCredentialsProvider(RedisConfiguration configuration) {
+				return RedisCredentialsProvider.from(() -> RedisCredentials.just("app", password.get()));
+			}
+
+		};
+		password.set("first");
+		CoordinationStore store = store(
+				new LettuceConnectionFactory(new RedisStandaloneConfiguration(HOST, server.port()),
+						LettuceClientConfiguration.builder().redisCredentialsProviderFactory(credentials).build()));
+		for (String next : List.of("first", "second")) {
+			server.execute("ACL", "SETUSER", "app", "on", "resetpass", ">" + next, "~*", "+@all");
+			password.set(next);
+			server.execute("CLIENT", "KILL", "USER", "app");
+			use(store);
+			assertThat(server.execute("CLIENT", "LIST")).contains("user=app");
+		}
+	}
+
+	private static void refused(CoordinationStore store, String words, boolean forGood) {
+		eventually().untilAsserted(() -> assertThatThrownBy(() -> join(store.openSession(TTL))).cause()
+			.hasMessageContaining(words)
+			.matches((failure) -> (failure instanceof StoreAccessException) == forGood));
 	}
 
 	private void use(CoordinationStore store) {
