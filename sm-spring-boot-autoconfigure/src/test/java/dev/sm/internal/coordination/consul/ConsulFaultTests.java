@@ -163,6 +163,20 @@ class ConsulFaultTests {
 	}
 
 	@Test
+	void renewalsGetThroughTheRateLimitOfAnAgent() {
+		try (ConsulServerFixture limited = ConsulServerFixture.start("limits { rpc_rate = 20, rpc_max_burst = 5 }")) {
+			String token = eventually().pollInterval(Duration.ofMillis(300))
+				.ignoreExceptions()
+				.until(limited::storeToken, (each) -> true);
+			CoordinationStore busy = open(limited.url(), token, Duration.ofSeconds(20));
+			Session session = join(busy.openSession(Duration.ofMinutes(1)));
+			List<CompletionStage<Entry>> reads = IntStream.range(0, 1000).mapToObj((i) -> busy.get(this.key)).toList();
+			IntStream.range(0, 10).forEach((i) -> join(session.renew()));
+			assertThat(reads.get(999).toCompletableFuture()).isNotDone();
+		}
+	}
+
+	@Test
 	void frozenAgentCostsNoThreadsAndIsUsedAgain() {
 		CoordinationStore hasty = open(this.server.url(), this.token, Duration.ofMillis(300));
 		long before = threads();
