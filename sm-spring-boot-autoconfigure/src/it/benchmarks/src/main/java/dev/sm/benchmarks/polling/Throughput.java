@@ -77,12 +77,13 @@ public final class Throughput {
 				Waits.sleep(WARM_UP.toMillis());
 				long from = System.currentTimeMillis();
 				Waits.sleep(MEASURED.toMillis());
-				System.out.println(scheduler.getSimpleName() + ": " + jdbc.sql("""
-						select count(*) / ? || ' runs a second, for ' || count(distinct device) || ' rows, on '
-						|| count(distinct instance) || ' instances' from poll where at >= ? and at < ?""")
-					.params(MEASURED.toSeconds(), from, from + MEASURED.toMillis())
-					.query(String.class)
-					.single());
+				System.out.println(scheduler.getSimpleName() + ": "
+						+ jdbc.sql("""
+								select count(*) / ? || ' runs a second, for ' || count(distinct device) || ' rows, on '
+								|| count(distinct instance) || ' instances' from poll where at >= ? and at < ?""")
+							.params(MEASURED.toSeconds(), from, from + MEASURED.toMillis())
+							.query(String.class)
+							.single());
 			}
 			finally {
 				instances.forEach((instance) -> instance.destroyForcibly().onExit().join());
