@@ -46,6 +46,9 @@ public record OperatorAction(String who, Source where, String action, Map<String
 		/** The actuator endpoint {@code migration}. */
 		MIGRATION,
 
+		/** The actuator endpoint {@code jobs}. */
+		JOBS,
+
 		/** The console. */
 		CONSOLE,
 

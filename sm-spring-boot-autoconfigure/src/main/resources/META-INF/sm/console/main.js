@@ -5,6 +5,7 @@ import { showVerdict } from './verdict.js';
 import { showOwners, prepareOwners } from './owners.js';
 import { showEvents, prepareEvents } from './events.js';
 import { showCache } from './cache.js';
+import { prepareJobs, showJobs } from './jobs.js';
 import { prepareFind, showFound } from './find.js';
 import { loadPermissions } from './operations.js';
 
@@ -33,6 +34,9 @@ function show() {
   }
   if (what.some((name) => CACHE.has(name))) {
     showCache();
+  }
+  if (what.includes('jobs')) {
+    showJobs();
   }
   showVerdict();
   showEvents();
@@ -156,4 +160,5 @@ prepareFind();
 prepareParts();
 prepareTheme();
 await loadPermissions();
+prepareJobs(() => later('jobs'));
 connect();

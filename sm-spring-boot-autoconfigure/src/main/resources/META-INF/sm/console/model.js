@@ -4,7 +4,7 @@ export const HANDOFF = 3000;
 const PALETTE = 6;
 
 export const model = {
-  hello: null, session: null, services: new Map(), pools: [], migrations: [], nodes: new Map(), timeline: new Map(), samples: [],
+  hello: null, session: null, services: new Map(), pools: [], migrations: [], nodes: new Map(), timeline: new Map(), samples: [], jobs: [],
   skew: 0, cutSince: 0, chosen: null,
 };
 

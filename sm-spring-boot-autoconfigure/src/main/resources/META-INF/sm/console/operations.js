@@ -73,6 +73,16 @@ export async function tryNow(service, ids) {
   }
 }
 
+export function changeJob(action, job, shard) {
+  const what = shard === undefined ? job : `${job} for shard ${shard}`;
+  const [label, title, text, done] = {
+    run: ['Run now', `Run ${what} now?`, `It runs once${shard === undefined ? ' for each of its shards' : ''}, even if it is paused. A run in progress ends first.`, `${what} will run`],
+    pause: ['Pause', `Pause ${what}?`, 'Runs in progress go on. No scheduled run starts until you resume it, even after a restart.', `${what} is paused`],
+    resume: ['Resume', `Resume ${what}?`, 'It runs by its schedule again. Times of a cron that passed during the pause are skipped.', `${what} is resumed`],
+  }[action];
+  confirmFirst(title, text, label, { action, job, shard }, done);
+}
+
 export function finish(pool) {
   confirmFirst(`Finish moving keys of pool ${pool}?`, 'The new shares become final. Keys are no longer read from their old nodes.', 'Finish', { action: 'end', pool }, `Pool ${pool} has its new shares`);
 }

@@ -1,6 +1,7 @@
 // Is everything served? One sentence, the causes if not, and the last 15 minutes in three figures.
 import { h, svg, byId, put, count, clock, duration, list, percent, shards as some, dialog, facts, closeButton } from './dom.js';
 import { model, services, now, missing, HANDOFF } from './model.js';
+import { jobIssues, jobVerdict } from './jobs.js';
 import { permissions, tryNow } from './operations.js';
 
 const MAX_ISSUES = 3;
@@ -47,7 +48,7 @@ function verdict() {
   const found = services().map((service) => [service, missing(service)]);
   const unserved = found.reduce((sum, [, shards]) => sum + shards.length, 0);
   const causes = found.flatMap(([service, shards]) => byReason(service, shards));
-  const all = [...causes, ...issues];
+  const all = [...causes, ...issues, ...jobIssues()];
   const keys = unreadable();
   if (total === 0) {
     return { level: '', text: 'There are no shards yet.', issues: all, calm: all.length === 0 ? people() : null };
@@ -61,7 +62,8 @@ function verdict() {
   if (keys.share > 0) {
     return { level: 'warn', text: ['All shards are served. ', h('em', {}, `${part(keys.share)} of the cached keys cannot be read`), `: ${list(keys.nodes)} ${keys.nodes.length === 1 ? 'does' : 'do'} not respond.`], issues: all };
   }
-  return { level: '', text: `All ${some(total)} are served.`.replace('All 1 shard are', 'The only shard is'), issues: all, calm: all.length === 0 ? people() : null };
+  const jobs = jobVerdict();
+  return { level: jobs ? 'warn' : '', text: [`All ${some(total)} are served.`.replace('All 1 shard are', 'The only shard is'), jobs ? [' ', h('em', {}, jobs)] : null], issues: all, calm: all.length === 0 ? people() : null };
 }
 
 function cutOff() {

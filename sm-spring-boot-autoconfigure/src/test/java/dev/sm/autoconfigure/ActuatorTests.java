@@ -5,6 +5,7 @@ import dev.sm.autoconfigure.operations.SmHealthAutoConfiguration;
 import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
+import dev.sm.internal.operations.endpoint.JobsEndpoint;
 import dev.sm.internal.operations.endpoint.MigrationEndpoint;
 import dev.sm.internal.operations.endpoint.ShardsEndpoint;
 import dev.sm.internal.operations.health.SmCacheHealthIndicator;
@@ -44,6 +45,7 @@ class ActuatorTests {
 			assertThat(context).hasSingleBean(ContinuumEndpoint.class);
 			assertThat(context).hasSingleBean(ShardsEndpoint.class);
 			assertThat(context).hasSingleBean(MigrationEndpoint.class);
+			assertThat(context).hasSingleBean(JobsEndpoint.class);
 		});
 	}
 

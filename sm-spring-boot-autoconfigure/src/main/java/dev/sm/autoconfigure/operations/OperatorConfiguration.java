@@ -7,6 +7,7 @@ import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.job.Jobs;
 import dev.sm.routing.ShardRouter;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -27,12 +28,12 @@ class OperatorConfiguration {
 	@ConditionalOnMissingBean
 	OperatorService smOperatorService(ShardingRuntime runtime, ObjectProvider<ShardRouter> router,
 			ObjectProvider<Timeline> timeline, @Lazy ShardedTemplates templates,
-			ObjectProvider<PoolMigrations> migrations, ObjectProvider<OperatorLog> log, SmProperties properties) {
+			ObjectProvider<PoolMigrations> migrations, ObjectProvider<Jobs> jobs, ObjectProvider<OperatorLog> log, SmProperties properties) {
 		// Without Spring Security, no user has a role.
 		boolean secured = ClassUtils.isPresent(SECURITY, getClass().getClassLoader());
 		return new OperatorService(runtime.managers(), runtime::status, router::getObject,
 				timeline.getIfAvailable(() -> new Timeline(System::currentTimeMillis)), templates,
-				migrations::getIfAvailable, log.getIfAvailable(() -> OperatorLog.NONE),
+				migrations::getIfAvailable, jobs::getObject, log.getIfAvailable(() -> OperatorLog.NONE),
 				secured ? properties.console().operatorRole() : null);
 	}
 

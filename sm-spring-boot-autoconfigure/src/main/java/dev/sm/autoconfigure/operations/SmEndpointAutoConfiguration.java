@@ -5,6 +5,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
+import dev.sm.internal.operations.endpoint.JobsEndpoint;
 import dev.sm.internal.operations.endpoint.MigrationEndpoint;
 import dev.sm.internal.operations.endpoint.PushgatewayEndpoint;
 import dev.sm.internal.operations.endpoint.SecretSanitizer;
@@ -27,7 +28,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /**
- * Auto-configuration of the actuator endpoints for pools, shards and migrations.
+ * Auto-configuration of the actuator endpoints for pools, shards, jobs and migrations.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(
@@ -58,6 +59,13 @@ public final class SmEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	MigrationEndpoint migrationEndpoint(OperatorService operator) {
 		return new MigrationEndpoint(operator);
+	}
+
+	@Bean
+	@ConditionalOnAvailableEndpoint
+	@ConditionalOnMissingBean
+	JobsEndpoint smJobsEndpoint(OperatorService operator) {
+		return new JobsEndpoint(operator);
 	}
 
 	@Bean

@@ -42,7 +42,7 @@ public final class ConsoleController {
 
 	private static final String CONSOLE_HEADER = "X-Sm-Console";
 
-	private static final List<String> ACTIONS = List.of("drain", "resume", "move", "end", "abort");
+	private static final List<String> ACTIONS = List.of("drain", "resume", "move", "end", "abort", "run", "pause");
 
 	private static final int MAX_KEY_LENGTH = 1024;
 
@@ -107,6 +107,20 @@ public final class ConsoleController {
 	ResponseEntity<Map<String, Long>> shard(@RequestParam String service, @RequestParam String shard) {
 		Long since = this.timeline.since(service, shard);
 		return uncached((since != null) ? Map.of("since", since) : Map.of());
+	}
+
+	/** The page asks for jobs itself, because reading them may wait for the store. */
+	@GetMapping("/api/jobs")
+	ResponseEntity<Object> jobs(@RequestParam(required = false) @Nullable String job,
+			@RequestParam(required = false) @Nullable String shard,
+			@RequestParam(required = false) @Nullable String offset,
+			@RequestParam(required = false) @Nullable String limit) {
+		try {
+			return uncached(this.operator.jobs(job, shard, offset, limit));
+		}
+		catch (RuntimeException ex) {
+			throw RequestFailedException.of(ex);
+		}
 	}
 
 	@GetMapping("/api/timeline")

@@ -25,6 +25,7 @@ import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.ServiceView.ParticipantView;
 import dev.sm.internal.operations.operator.ServiceView.ShardView;
+import dev.sm.job.Jobs;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -54,6 +55,8 @@ public final class OperatorService {
 
 	private final Supplier<@Nullable PoolMigrations> migrations;
 
+	private final Supplier<Jobs> jobs;
+
 	private final OperatorLog log;
 
 	private final @Nullable String role;
@@ -67,7 +70,7 @@ public final class OperatorService {
 	 */
 	public OperatorService(Map<String, ShardManager> managers, Supplier<MembershipStatus> session,
 			Supplier<ShardRouter> router, Timeline timeline, ShardedTemplates templates,
-			Supplier<@Nullable PoolMigrations> migrations, OperatorLog log, @Nullable String role) {
+			Supplier<@Nullable PoolMigrations> migrations, Supplier<Jobs> jobs, OperatorLog log, @Nullable String role) {
 		// no copy: the service of single jobs is added when all beans exist
 		this.managers = managers;
 		this.session = session;
@@ -75,6 +78,7 @@ public final class OperatorService {
 		this.timeline = timeline;
 		this.templates = templates;
 		this.migrations = migrations;
+		this.jobs = jobs;
 		this.log = log;
 		this.role = role;
 	}
@@ -88,8 +92,8 @@ public final class OperatorService {
 		ServiceDescription description = manager(service).describe();
 		List<ShardInfo> page = description.shards()
 			.stream()
-			.skip(RequestValidator.integer("offset", offset, 0, 0, Integer.MAX_VALUE))
-			.limit(RequestValidator.integer("limit", limit, ServiceView.MAX_SHARDS, 1, ServiceView.MAX_SHARDS))
+			.skip(offset(offset))
+			.limit(limit(limit))
 			.toList();
 		String outdated = whyOutdated();
 		return new ServiceView(description.generation(), (outdated != null) ? null : description.controller(), outdated,
@@ -183,6 +187,29 @@ public final class OperatorService {
 		return byName(pools(), (pool) -> MigrationView.of(requireMigrations().status(pool)));
 	}
 
+	/** Returns all jobs, a page of one job's shards, or one of these shards. */
+	public Object jobs(@Nullable String job, @Nullable String shard, @Nullable String offset, @Nullable String limit) {
+		Jobs jobs = this.jobs.get();
+		if (job == null) {
+			if (shard != null || offset != null || limit != null) {
+				throw new IllegalArgumentException("'shard', 'offset' and 'limit' need 'job', the job that they are for");
+			}
+			return Map.of("jobs", jobs.status().stream().map(JobView::of).toList());
+		}
+		if (shard != null) {
+			return JobView.of(jobs.status(job, shard));
+		}
+		return JobView.Page.of(job, jobs.shards(job), offset(offset), limit(limit));
+	}
+
+	private static int offset(@Nullable String offset) {
+		return RequestValidator.integer("offset", offset, 0, 0, Integer.MAX_VALUE);
+	}
+
+	private static int limit(@Nullable String limit) {
+		return RequestValidator.integer("limit", limit, ServiceView.MAX_SHARDS, 1, ServiceView.MAX_SHARDS);
+	}
+
 	public boolean mayOperate(Predicate<String> hasRole) {
 		return this.role == null || hasRole.test(this.role);
 	}
@@ -209,6 +236,9 @@ public final class OperatorService {
 			String action = RequestValidator.action(request.action(), actions);
 			Object result = switch (action) {
 				case "plan", "begin", "end", "abort" -> migrate(action, request);
+				case "run", "pause" -> changeJob(action, request);
+				case "resume" -> request.parameters().containsKey("job") ? changeJob(action, request)
+						: changeShards(action, request);
 				default -> changeShards(action, request);
 			};
 			outcome = Outcome.DONE;
@@ -223,6 +253,27 @@ public final class OperatorService {
 		finally {
 			this.log.record(request.toAction(outcome, reason));
 		}
+	}
+
+	private JobView.Accepted changeJob(String action, OperatorRequest request) {
+		Jobs jobs = this.jobs.get();
+		String job = request.required("job");
+		String shard = request.get("shard");
+		if (shard == null) {
+			switch (action) {
+				case "run" -> jobs.runNow(job);
+				case "pause" -> jobs.pause(job);
+				default -> jobs.resume(job);
+			}
+		}
+		else {
+			switch (action) {
+				case "run" -> jobs.runNow(job, shard);
+				case "pause" -> jobs.pause(job, shard);
+				default -> jobs.resume(job, shard);
+			}
+		}
+		return new JobView.Accepted(job, action, shard);
 	}
 
 	private Accepted changeShards(String action, OperatorRequest request) {

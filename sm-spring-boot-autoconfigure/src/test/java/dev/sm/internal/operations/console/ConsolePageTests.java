@@ -1,10 +1,15 @@
 package dev.sm.internal.operations.console;
 
+import java.net.URLEncoder;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.internal.operations.console.ConsoleApplication.Nothing;
+import dev.sm.internal.operations.endpoint.BodyLimit;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -157,6 +162,67 @@ class ConsolePageTests {
 			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
 			assertThat(browser.errors()).isEmpty();
 		}
+	}
+
+	/** The page and the endpoint share an application, because it is large. */
+	@Test
+	void showsAndOperatesOneFailingJobAmongTenThousandShards() {
+		try (ConsoleApplication application = ConsoleApplication.start(DeviceJobs.class, "sm.console.read-only=false",
+				"sm.shards.count=0", "management.endpoints.web.exposure.include=jobs",
+				"management.endpoint.jobs.access=unrestricted")) {
+			String job = "/actuator/jobs?job=" + URLEncoder.encode(DeviceJobs.JOB, StandardCharsets.UTF_8);
+			await().until(() -> application.get(job + "&limit=1").body().contains("\"total\":10000"));
+			assertThat(application.post("/actuator/jobs", request("run", DeviceJobs.BROKEN)).statusCode()).isEqualTo(200);
+
+			browser.open(application.url() + "/sm/console/");
+			await().until(() -> browser.text(".says").endsWith("are served. 1 job is failing."));
+			assertThat(browser.text(".issue")).contains("Job " + DeviceJobs.JOB + " fails for 1 of 10,000 shards",
+					"java.net.SocketTimeoutException");
+			assertThat(browser.text("#job-list tbody tr")).startsWith(DeviceJobs.JOB + " failing");
+			assertThat(browser.text("#job-shards tbody tr")).startsWith(DeviceJobs.BROKEN + " failing");
+			assertThat(browser.run("return document.querySelectorAll('#jobs tbody tr').length")).isEqualTo(7L);
+			browser.picture("jobs");
+			assertThat(application.get(job + "&limit=1").body()).contains("\"failing\":1", DeviceJobs.BROKEN)
+				.doesNotContain("secret", "\"d1");
+			assertThat(application.get(job + "&offset=1").body().split("\"shard\":\"d")).hasSize(1 + 1000);
+			assertThat(application.get("/actuator/jobs").body()).containsSubsequence(DeviceJobs.JOB, "invoices");
+
+			browser.find("#job-shards [data-offset='5']").sendKeys(Keys.ENTER);
+			await().until(() -> browser.text("#job-shards").contains("6 to 10 of 10,000"));
+			browser.find("#job-find").sendKeys("d7777");
+			await().until(() -> browser.text("#job-shards tbody").startsWith("d7777 idle never"));
+			operate("#job-shards [data-action=run]");
+			await().until(() -> application.bean(DeviceJobs.class).polled.equals(Set.of("d7777")));
+			operate("#job-shards [data-action=pause]");
+			await().until(() -> application.get(job + "&shard=d7777").body().contains("\"paused\":true"));
+			await().until(() -> browser.text("#job-shards tbody").startsWith("d7777 paused"));
+			operate("#job-shards [data-action=resume]");
+			await().until(() -> browser.text("#timeline").contains("Resume job " + DeviceJobs.JOB + " for shard d7777"));
+			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
+
+			// An empty id must not stand for all shards.
+			assertRefused(application.post("/actuator/jobs", request("run", "")), 404);
+			assertRefused(application.post("/actuator/jobs", request("stop", "d1")), 400);
+			assertRefused(application.post("/actuator/jobs", "{\"action\":\"resume\"}"), 400);
+			assertRefused(application.post("/actuator/jobs", " ".repeat(BodyLimit.MAX) + "{}"), 413);
+			assertRefused(application.get("/actuator/jobs?job=nothing"), 404);
+			assertRefused(application.get("/actuator/jobs?shard=d1"), 400);
+			assertRefused(application.get(job + "&limit=1001"), 400);
+		}
+	}
+
+	private static String request(String action, String shard) {
+		return "{\"action\":\"%s\",\"job\":\"%s\",\"shard\":\"%s\"}".formatted(action, DeviceJobs.JOB, shard);
+	}
+
+	private static void assertRefused(HttpResponse<String> response, int status) {
+		assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+		assertThat(response.body()).startsWith("{\"error\":");
+	}
+
+	private static void operate(String button) {
+		browser.find(button).sendKeys(Keys.ENTER);
+		browser.find("#dialog button.main").sendKeys(Keys.ENTER);
 	}
 
 	private static List<?> loadedFromElsewhere(String url) {

@@ -51,7 +51,8 @@ class AccessTests {
 	@BeforeAll
 	static void start() {
 		writable = run("--management.endpoint.shards.access=unrestricted",
-				"--management.endpoint.migration.access=unrestricted", "--sm.console.read-only=false",
+				"--management.endpoint.migration.access=unrestricted", "--management.endpoint.jobs.access=unrestricted",
+				"--sm.console.read-only=false",
 				"--sm.coordination.type=raft", "--sm.coordination.raft.data-dir=" + folder,
 				"--sm.coordination.raft.address=localhost:" + TestSocketUtils.findAvailableTcpPort(),
 				"--sm.coordination.raft.http.enabled=true", "--sm.cache.pools.default.allow-private-nodes=true");
@@ -82,7 +83,8 @@ class AccessTests {
 	@ParameterizedTest
 	@ValueSource(
 			strings = { "/actuator/shards", "/actuator/shards/orders", "/actuator/migration", "/actuator/continuum",
-					"/actuator/continuum/default?key=k", "/sm/console/", "/sm/console/api/permissions", "/sm/raft" })
+					"/actuator/continuum/default?key=k", "/actuator/jobs", "/sm/console/", "/sm/console/api/jobs",
+					"/sm/console/api/permissions", "/sm/raft" })
 	void whoeverHasANameMayRead(String path) {
 		assertThat(as(null).get(path).statusCode()).isEqualTo(401);
 		assertThat(as("viewer").get(path).statusCode()).isEqualTo(200);
@@ -118,6 +120,9 @@ class AccessTests {
 			/actuator/migration/default | {"action":"end"}
 			/actuator/migration/default | {"action":"abort"}
 			/actuator/migration/nothing | {}
+			/actuator/jobs              | {"action":"run","job":"nothing"}
+			/actuator/jobs              | {"action":"pause"}
+			/actuator/jobs              | {"action":"resume"}
 			/sm/lease/keepalive/none    |
 			/sm/lease/revoke/none       |
 			/sm/lease/timetolive/none   |
