@@ -15,7 +15,25 @@ tests:
       - { series: 'sm_participants_lost_total{sm_service="orders", instance="a"}', values: '0x3 1x10' }
       - { series: 'sm_store_requests_seconds_count{operation="renew", outcome="success", instance="a"}', values: '0+10x13' }
       - { series: 'sm_store_requests_seconds_count{operation="renew", outcome="error", instance="a"}', values: '0+10x13' }
+      - { series: 'sm_job_failing{sm_service="orders", sm_job="export", instance="a"}', values: '0x3 NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN' }
+      - { series: 'sm_job_failing{sm_service="orders", sm_job="export", instance="b"}', values: '0 1x13' }
+      - { series: 'sm_job_failing{sm_service="orders", sm_job="retried", instance="b"}', values: '0x9 1x4' }
+      - { series: 'sm_job_overdue{sm_service="orders", sm_job="export", instance="b"}', values: '0x3 1x10' }
     alert_rule_test:
+      - eval_time: 6m
+        alertname: SmJobFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, sm_service: orders, sm_job: export }
+            exp_annotations:
+              summary: "Job export of orders fails"
+              description: "Its last run has failed for at least one shard. GET /actuator/jobs?job=NAME shows which. The log has the exception."
+      - eval_time: 6m
+        alertname: SmJobOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, sm_service: orders, sm_job: export }
+            exp_annotations:
+              summary: "Job export of orders is overdue"
+              description: "A run is due and does not start. Its shard has no owner, or it waits for other runs. GET /actuator/jobs?job=NAME shows the shard."
       - eval_time: 3m
         alertname: SmInstanceLost
         exp_alerts:

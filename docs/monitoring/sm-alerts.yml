@@ -43,6 +43,20 @@ groups:
         annotations:
           summary: "{{ $value }} shards of {{ $labels.sm_service }} are quarantined"
           description: "Their handler failed repeatedly. GET /actuator/shards shows the reason. Resume the shards after you have fixed it."
+      - alert: SmJobFailing
+        expr: max by (sm_service, sm_job) (sm_job_failing) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Job {{ $labels.sm_job }} of {{ $labels.sm_service }} fails"
+          description: "Its last run has failed for at least one shard. GET /actuator/jobs?job=NAME shows which. The log has the exception."
+      - alert: SmJobOverdue
+        expr: max by (sm_service, sm_job) (sm_job_overdue) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Job {{ $labels.sm_job }} of {{ $labels.sm_service }} is overdue"
+          description: "A run is due and does not start. Its shard has no owner, or it waits for other runs. GET /actuator/jobs?job=NAME shows the shard."
       - alert: SmNodeDown
         expr: min by (pool, node) (sm_cache_node_up) == 0
         for: 1m

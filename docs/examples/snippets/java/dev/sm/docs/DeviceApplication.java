@@ -2,12 +2,10 @@ package dev.sm.docs;
 
 // tag::application[]
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
-import dev.sm.shard.Shard;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -25,10 +23,14 @@ public class DeviceApplication {
 		return List.of("boiler", "freezer", "oven");
 	}
 
-	@ShardScheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS) // on the owner of each
-																	// shard
-	void poll(Shard device) {
-		System.out.println("Polling the " + device.id());
+	@ShardScheduled(fixedDelayString = "1s") // for each device, on its owner
+	void poll(String device) {
+		System.out.println("Polling the " + device);
+	}
+
+	@ShardScheduled(cron = "0 0 3 * * *") // no parameter: once among all instances
+	void report() {
+		System.out.println("Sending the report");
 	}
 
 }

@@ -3,6 +3,7 @@ package dev.sm.docs;
 import com.github.kagkarlsson.scheduler.task.Task;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.github.kagkarlsson.scheduler.task.schedule.Schedules;
+import dev.sm.handler.ShardScheduled;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.quartz.Job;
 import org.quartz.JobBuilder;
@@ -16,7 +17,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.quartz.CronScheduleBuilder.cronSchedule;
 
-/** The job of {@link InvoiceLeader} with other libraries: docs/schedulers.md. */
+/** The job of {@link Billing} with other libraries: docs/jobs.md. */
 class OtherSchedulers {
 
 	// tag::shedlock[]
@@ -26,6 +27,18 @@ class OtherSchedulers {
 		// runs at three, on the instance that gets the lock
 	}
 	// end::shedlock[]
+
+	static class Switching {
+
+		// tag::switching[]
+		@ShardScheduled(name = "invoices", cron = "0 0 3 * * *")
+		@SchedulerLock(name = "invoices", lockAtMostFor = "30m")
+		void sendInvoices() {
+			// the lock stays until all instances are new
+		}
+		// end::switching[]
+
+	}
 
 	class DbScheduler {
 

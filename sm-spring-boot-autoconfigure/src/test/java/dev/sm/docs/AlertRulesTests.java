@@ -4,7 +4,11 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Bean;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
@@ -73,7 +79,7 @@ class AlertRulesTests {
 	void start() throws Exception {
 		this.node = RedisServerFixture.start();
 		this.processes = new ApplicationProcesses(Application.class, this.directory, "--spring.application.name=orders",
-				"--sm.shards.refresh-interval=1s", "--sm.shards.max-removal=1",
+				"--later=" + this.directory.resolve("later"), "--sm.shards.refresh-interval=1s", "--sm.shards.max-removal=1",
 				"--sm.cache.pools.default.nodes.n1.url=" + this.node.url(),
 				"--spring.main.web-application-type=servlet", "--server.address=127.0.0.1",
 				"--spring.cloud.consul.enabled=false", "--management.endpoints.web.exposure.include=prometheus");
@@ -119,9 +125,11 @@ class AlertRulesTests {
 		this.jdbc.sql("delete from region where id like 'broken-%'").update();
 		awaitCalm();
 
-		add(1, "'gpu'", "null");
+		this.jdbc.sql("update region set tag = 'gpu' fetch first row only").update();
 		awaitAlerts("SmShardsUnplaced");
-		this.jdbc.sql("delete from region where tag is not null").update();
+		Files.createFile(this.directory.resolve("later"));
+		awaitAlerts("SmShardsUnplaced", "SmJobOverdue");
+		this.jdbc.sql("update region set tag = null").update();
 		awaitCalm();
 
 		add(60, "null", "'P0'");
@@ -130,7 +138,7 @@ class AlertRulesTests {
 		awaitCalm();
 
 		this.node.kill();
-		awaitAlerts("SmNodeDown", "SmCacheFailures");
+		awaitAlerts("SmNodeDown", "SmCacheFailures", "SmJobFailing");
 		this.node.restart();
 		awaitCalm();
 
@@ -172,6 +180,13 @@ class AlertRulesTests {
 
 		public static void main(String[] args) {
 			SpringApplication.run(Application.class, args);
+		}
+
+		/** Skips the minute after which a run is overdue, once a file exists. */
+		@Bean
+		Clock clock(@Value("${later}") String file) {
+			InstantSource time = () -> Instant.now().plusSeconds(Files.exists(Path.of(file)) ? 60 : 0);
+			return time.withZone(ZoneOffset.UTC);
 		}
 
 	}

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardScheduled;
 import dev.sm.shard.Shard;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -44,8 +45,8 @@ class MonitoringTests {
 
 	private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
 
-	/** Names of meters, not the label that names a service. */
-	private static final Pattern METER = Pattern.compile("\\bsm_(?!service\\b)[a-z_]+");
+	/** Names of meters, not the labels that name a service or a job. */
+	private static final Pattern METER = Pattern.compile("\\bsm_(?!(?:service|job)\\b)[a-z_]+");
 
 	private static final Pattern SAMPLE = Pattern.compile("(?m)^([a-z_]+)[ {]");
 
@@ -105,6 +106,10 @@ class MonitoringTests {
 		@OnShardAdd
 		void add(Shard shard) {
 			assertThat(shard.held()).isTrue();
+		}
+
+		@ShardScheduled(cron = "-")
+		void export(Shard shard) {
 		}
 
 	}

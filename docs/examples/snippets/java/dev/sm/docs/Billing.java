@@ -1,0 +1,17 @@
+package dev.sm.docs;
+
+import dev.sm.handler.ShardScheduled;
+
+import org.springframework.stereotype.Service;
+
+// tag::single[]
+@Service
+class Billing {
+
+	@ShardScheduled(cron = "0 0 3 * * *")
+	void sendInvoices() {
+		// runs at three, on one instance
+	}
+
+}
+// end::single[]
