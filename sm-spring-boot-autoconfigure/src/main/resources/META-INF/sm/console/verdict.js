@@ -50,6 +50,7 @@ function verdict() {
   const causes = found.flatMap(([service, shards]) => byReason(service, shards));
   const all = [...causes, ...issues, ...jobIssues()];
   const keys = unreadable();
+  const jobs = jobVerdict();
   if (total === 0) {
     return { level: '', text: 'There are no shards yet.', issues: all, calm: all.length === 0 ? people() : null };
   }
@@ -57,12 +58,11 @@ function verdict() {
     return { level: 'bad', text: [h('em', {}, 'No shard is served.'), ` ${model.services.size === 1 && services()[0].participants.length === 0 ? 'There is no participant.' : ''}`], issues: all };
   }
   if (unserved > 0) {
-    return { level: 'warn', text: [`${count(total - unserved)} of ${some(total)} are served. `, h('em', {}, unserved === 1 ? '1 is not.' : `${count(unserved)} are not.`)], issues: all };
+    return { level: 'warn', text: [`${count(total - unserved)} of ${some(total)} are served. `, h('em', {}, unserved === 1 ? '1 is not.' : `${count(unserved)} are not.`), jobs && ` ${jobs}`], issues: all };
   }
   if (keys.share > 0) {
     return { level: 'warn', text: ['All shards are served. ', h('em', {}, `${part(keys.share)} of the cached keys cannot be read`), `: ${list(keys.nodes)} ${keys.nodes.length === 1 ? 'does' : 'do'} not respond.`], issues: all };
   }
-  const jobs = jobVerdict();
   return { level: jobs ? 'warn' : '', text: [`All ${some(total)} are served.`.replace('All 1 shard are', 'The only shard is'), jobs ? [' ', h('em', {}, jobs)] : null], issues: all, calm: all.length === 0 ? people() : null };
 }
 

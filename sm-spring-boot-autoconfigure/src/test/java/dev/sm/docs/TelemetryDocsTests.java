@@ -26,6 +26,7 @@ import dev.sm.fixture.RedisServerFixture;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.operations.metrics.CacheMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
@@ -138,6 +139,8 @@ class TelemetryDocsTests {
 	void observationsAreAsThePageSays() {
 		observations.areAsThePageSays("sm.cache.command");
 		observations.areAsThePageSays("sm.handler.call");
+		await(() -> !observations.named("sm.job.run").isEmpty());
+		observations.areAsThePageSays("sm.job.run");
 		await(() -> observations.named("sm.handoff").size() >= 4);
 		observations.areAsThePageSays("sm.handoff");
 	}
@@ -222,6 +225,10 @@ class TelemetryDocsTests {
 		@OnShardDrop
 		void drop(Shard shard) {
 			assertThat(shard.id()).isNotEmpty();
+		}
+
+		@ShardScheduled(fixedDelayString = "1d")
+		void export(Shard shard) {
 		}
 
 	}

@@ -12,7 +12,7 @@ import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.operations.metrics.CacheMetrics;
 import dev.sm.internal.operations.metrics.HandlerMetrics;
 import dev.sm.internal.operations.metrics.HandoffMetrics;
-import dev.sm.internal.operations.metrics.JobRunMetrics;
+import dev.sm.internal.operations.metrics.JobMetrics;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.operations.metrics.PoolMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
@@ -32,6 +32,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 
 /**
@@ -51,10 +53,11 @@ public final class SmMetricsAutoConfiguration {
 		return new OwnershipMetrics(runtime);
 	}
 
+	/** A binder bean would be bound before the jobs are found. */
 	@Bean
-	@ConditionalOnMissingBean
-	JobRunMetrics smJobRunMetrics(JobRuntime jobs) {
-		return new JobRunMetrics(jobs);
+	ApplicationListener<ContextRefreshedEvent> smJobMetrics(JobRuntime jobs, ShardingRuntime runtime,
+			ObjectProvider<MeterRegistry> registry) {
+		return (event) -> registry.ifUnique(new JobMetrics(jobs, () -> runtime.status().valid())::bindTo);
 	}
 
 	@Bean

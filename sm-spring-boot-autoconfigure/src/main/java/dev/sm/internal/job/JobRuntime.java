@@ -98,7 +98,12 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 			.forEach((name, jobs) -> services.put(name, new Service(name, jobs, observations)));
 		this.services = services;
 		this.methods = methods;
-		return List.copyOf(methods.values());
+		return methods();
+	}
+
+	/** Returns the jobs that were found. */
+	public List<JobMethod> methods() {
+		return List.copyOf(this.methods.values());
 	}
 
 	/** Returns the callback for a service with jobs, around that of its handler. */

@@ -168,15 +168,15 @@ class ConsolePageTests {
 	@Test
 	void showsAndOperatesOneFailingJobAmongTenThousandShards() {
 		try (ConsoleApplication application = ConsoleApplication.start(DeviceJobs.class, "sm.console.read-only=false",
-				"sm.shards.count=0", "management.endpoints.web.exposure.include=jobs",
+				"management.endpoints.web.exposure.include=jobs",
 				"management.endpoint.jobs.access=unrestricted")) {
 			String job = "/actuator/jobs?job=" + URLEncoder.encode(DeviceJobs.JOB, StandardCharsets.UTF_8);
 			await().until(() -> application.get(job + "&limit=1").body().contains("\"total\":10000"));
 			assertThat(application.post("/actuator/jobs", request("run", DeviceJobs.BROKEN)).statusCode()).isEqualTo(200);
 
 			browser.open(application.url() + "/sm/console/");
-			await().until(() -> browser.text(".says").endsWith("are served. 1 job is failing."));
-			assertThat(browser.text(".issue")).contains("Job " + DeviceJobs.JOB + " fails for 1 of 10,000 shards",
+			await().until(() -> browser.text(".says").endsWith("1 job is failing."));
+			assertThat(browser.text("#issues")).contains("Job " + DeviceJobs.JOB + " fails for 1 of 10,000 shards",
 					"java.net.SocketTimeoutException");
 			assertThat(browser.text("#job-list tbody tr")).startsWith(DeviceJobs.JOB + " failing");
 			assertThat(browser.text("#job-shards tbody tr")).startsWith(DeviceJobs.BROKEN + " failing");
