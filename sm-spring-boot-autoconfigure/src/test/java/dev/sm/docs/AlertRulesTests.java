@@ -38,9 +38,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.context.annotation.Bean;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -79,8 +79,8 @@ class AlertRulesTests {
 	void start() throws Exception {
 		this.node = RedisServerFixture.start();
 		this.processes = new ApplicationProcesses(Application.class, this.directory, "--spring.application.name=orders",
-				"--later=" + this.directory.resolve("later"), "--sm.shards.refresh-interval=1s", "--sm.shards.max-removal=1",
-				"--sm.cache.pools.default.nodes.n1.url=" + this.node.url(),
+				"--later=" + this.directory.resolve("later"), "--sm.shards.refresh-interval=1s",
+				"--sm.shards.max-removal=1", "--sm.cache.pools.default.nodes.n1.url=" + this.node.url(),
 				"--spring.main.web-application-type=servlet", "--server.address=127.0.0.1",
 				"--spring.cloud.consul.enabled=false", "--management.endpoints.web.exposure.include=prometheus");
 		this.jdbc = this.processes.jdbc();

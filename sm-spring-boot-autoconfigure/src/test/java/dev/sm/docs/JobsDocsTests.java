@@ -91,8 +91,8 @@ class JobsDocsTests {
 	private static void awaitNextRun(Jobs jobs, String tenant, String time) {
 		Awaitility.await()
 			.ignoreExceptions()
-			.untilAsserted(() -> assertThat(jobs.status("report", tenant).nextRun())
-				.isEqualTo("2026-01-01T" + time + ":00Z"));
+			.untilAsserted(
+					() -> assertThat(jobs.status("report", tenant).nextRun()).isEqualTo("2026-01-01T" + time + ":00Z"));
 	}
 
 	@EnableSchedulerLock(defaultLockAtMostFor = "30m")

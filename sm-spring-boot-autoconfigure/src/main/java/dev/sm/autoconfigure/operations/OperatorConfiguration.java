@@ -28,7 +28,8 @@ class OperatorConfiguration {
 	@ConditionalOnMissingBean
 	OperatorService smOperatorService(ShardingRuntime runtime, ObjectProvider<ShardRouter> router,
 			ObjectProvider<Timeline> timeline, @Lazy ShardedTemplates templates,
-			ObjectProvider<PoolMigrations> migrations, ObjectProvider<Jobs> jobs, ObjectProvider<OperatorLog> log, SmProperties properties) {
+			ObjectProvider<PoolMigrations> migrations, ObjectProvider<Jobs> jobs, ObjectProvider<OperatorLog> log,
+			SmProperties properties) {
 		// Without Spring Security, no user has a role.
 		boolean secured = ClassUtils.isPresent(SECURITY, getClass().getClassLoader());
 		return new OperatorService(runtime.managers(), runtime::status, router::getObject,

@@ -14,7 +14,8 @@ import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
  */
 final class OwnEndpoints {
 
-	private static final Set<Class<?>> WITH_BODIES = Set.of(ShardsEndpoint.class, MigrationEndpoint.class, JobsEndpoint.class);
+	private static final Set<Class<?>> WITH_BODIES = Set.of(ShardsEndpoint.class, MigrationEndpoint.class,
+			JobsEndpoint.class);
 
 	private OwnEndpoints() {
 	}

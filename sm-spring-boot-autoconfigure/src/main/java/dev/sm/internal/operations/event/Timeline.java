@@ -85,13 +85,15 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		}
 		Map<String, String> details = action.details();
 		String job = details.containsKey("job") ? " job " + details.get("job") : "";
-		String shard = details.containsKey("shard") ? (job.isEmpty() ? "" : " for") + " shard " + details.get("shard") : "";
+		String shard = details.containsKey("shard") ? (job.isEmpty() ? "" : " for") + " shard " + details.get("shard")
+				: "";
 		String participant = details.containsKey("participant")
 				? (shard.isEmpty() ? " " : " to ") + details.get("participant") : "";
 		String pool = details.containsKey("pool") ? " migration of pool " + details.get("pool") : "";
 		Activity request = open(Kind.OPERATOR, details.getOrDefault("service", ""), "");
 		request.who = action.who();
-		request.describe(StringUtils.capitalize(action.action()) + job + shard + participant + pool, "").end(request.at);
+		request.describe(StringUtils.capitalize(action.action()) + job + shard + participant + pool, "")
+			.end(request.at);
 	}
 
 	synchronized void node(NodeEvent event) {

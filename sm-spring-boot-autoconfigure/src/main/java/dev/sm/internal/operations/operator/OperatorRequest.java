@@ -20,8 +20,8 @@ public record OperatorRequest(String who, Source source, @Nullable String action
 		Map<String, @Nullable String> parameters) {
 
 	/** Not the task of a shard, which may be secret. */
-	private static final List<String> LOGGED = List.of("service", "job", "shard", "participant", "pool", "nodes", "mode",
-			"continuum", "hash");
+	private static final List<String> LOGGED = List.of("service", "job", "shard", "participant", "pool", "nodes",
+			"mode", "continuum", "hash");
 
 	public OperatorRequest {
 		parameters = Collections.unmodifiableMap(new HashMap<>(parameters));

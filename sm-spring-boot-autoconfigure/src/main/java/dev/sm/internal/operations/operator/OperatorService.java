@@ -70,7 +70,8 @@ public final class OperatorService {
 	 */
 	public OperatorService(Map<String, ShardManager> managers, Supplier<MembershipStatus> session,
 			Supplier<ShardRouter> router, Timeline timeline, ShardedTemplates templates,
-			Supplier<@Nullable PoolMigrations> migrations, Supplier<Jobs> jobs, OperatorLog log, @Nullable String role) {
+			Supplier<@Nullable PoolMigrations> migrations, Supplier<Jobs> jobs, OperatorLog log,
+			@Nullable String role) {
 		// no copy: the service of single jobs is added when all beans exist
 		this.managers = managers;
 		this.session = session;
@@ -90,11 +91,7 @@ public final class OperatorService {
 
 	public ServiceView service(String service, @Nullable String offset, @Nullable String limit) {
 		ServiceDescription description = manager(service).describe();
-		List<ShardInfo> page = description.shards()
-			.stream()
-			.skip(offset(offset))
-			.limit(limit(limit))
-			.toList();
+		List<ShardInfo> page = description.shards().stream().skip(offset(offset)).limit(limit(limit)).toList();
 		String outdated = whyOutdated();
 		return new ServiceView(description.generation(), (outdated != null) ? null : description.controller(), outdated,
 				description.participants().stream().map((one) -> ParticipantView.of(one, outdated)).toList(),
@@ -192,7 +189,8 @@ public final class OperatorService {
 		Jobs jobs = this.jobs.get();
 		if (job == null) {
 			if (shard != null || offset != null || limit != null) {
-				throw new IllegalArgumentException("'shard', 'offset' and 'limit' need 'job', the job that they are for");
+				throw new IllegalArgumentException(
+						"'shard', 'offset' and 'limit' need 'job', the job that they are for");
 			}
 			return Map.of("jobs", jobs.status().stream().map(JobView::of).toList());
 		}

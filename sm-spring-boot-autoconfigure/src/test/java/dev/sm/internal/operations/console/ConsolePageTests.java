@@ -168,11 +168,11 @@ class ConsolePageTests {
 	@Test
 	void showsAndOperatesOneFailingJobAmongTenThousandShards() {
 		try (ConsoleApplication application = ConsoleApplication.start(DeviceJobs.class, "sm.console.read-only=false",
-				"management.endpoints.web.exposure.include=jobs",
-				"management.endpoint.jobs.access=unrestricted")) {
+				"management.endpoints.web.exposure.include=jobs", "management.endpoint.jobs.access=unrestricted")) {
 			String job = "/actuator/jobs?job=" + URLEncoder.encode(DeviceJobs.JOB, StandardCharsets.UTF_8);
 			await().until(() -> application.get(job + "&limit=1").body().contains("\"total\":10000"));
-			assertThat(application.post("/actuator/jobs", request("run", DeviceJobs.BROKEN)).statusCode()).isEqualTo(200);
+			assertThat(application.post("/actuator/jobs", request("run", DeviceJobs.BROKEN)).statusCode())
+				.isEqualTo(200);
 
 			browser.open(application.url() + "/sm/console/");
 			await().until(() -> browser.text(".says").endsWith("1 job is failing."));
@@ -197,7 +197,8 @@ class ConsolePageTests {
 			await().until(() -> application.get(job + "&shard=d7777").body().contains("\"paused\":true"));
 			await().until(() -> browser.text("#job-shards tbody").startsWith("d7777 paused"));
 			operate("#job-shards [data-action=resume]");
-			await().until(() -> browser.text("#timeline").contains("Resume job " + DeviceJobs.JOB + " for shard d7777"));
+			await()
+				.until(() -> browser.text("#timeline").contains("Resume job " + DeviceJobs.JOB + " for shard d7777"));
 			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
 
 			// An empty id must not stand for all shards.

@@ -31,7 +31,8 @@ final class OperatorServices {
 	}
 
 	static OperatorService ofPools(ShardedTemplates templates, PoolMigrations migrations) {
-		return new OperatorService(Map.of(), null, null, null, templates, () -> migrations, null, OperatorLog.NONE, null);
+		return new OperatorService(Map.of(), null, null, null, templates, () -> migrations, null, OperatorLog.NONE,
+				null);
 	}
 
 }

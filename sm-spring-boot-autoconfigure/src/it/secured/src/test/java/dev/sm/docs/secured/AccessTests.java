@@ -52,8 +52,8 @@ class AccessTests {
 	static void start() {
 		writable = run("--management.endpoint.shards.access=unrestricted",
 				"--management.endpoint.migration.access=unrestricted", "--management.endpoint.jobs.access=unrestricted",
-				"--sm.console.read-only=false",
-				"--sm.coordination.type=raft", "--sm.coordination.raft.data-dir=" + folder,
+				"--sm.console.read-only=false", "--sm.coordination.type=raft",
+				"--sm.coordination.raft.data-dir=" + folder,
 				"--sm.coordination.raft.address=localhost:" + TestSocketUtils.findAvailableTcpPort(),
 				"--sm.coordination.raft.http.enabled=true", "--sm.cache.pools.default.allow-private-nodes=true");
 		readOnly = run("--sm.coordination.type=local");
@@ -81,10 +81,9 @@ class AccessTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(
-			strings = { "/actuator/shards", "/actuator/shards/orders", "/actuator/migration", "/actuator/continuum",
-					"/actuator/continuum/default?key=k", "/actuator/jobs", "/sm/console/", "/sm/console/api/jobs",
-					"/sm/console/api/permissions", "/sm/raft" })
+	@ValueSource(strings = { "/actuator/shards", "/actuator/shards/orders", "/actuator/migration",
+			"/actuator/continuum", "/actuator/continuum/default?key=k", "/actuator/jobs", "/sm/console/",
+			"/sm/console/api/jobs", "/sm/console/api/permissions", "/sm/raft" })
 	void whoeverHasANameMayRead(String path) {
 		assertThat(as(null).get(path).statusCode()).isEqualTo(401);
 		assertThat(as("viewer").get(path).statusCode()).isEqualTo(200);
