@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
@@ -89,8 +88,9 @@ public record Schema(String prefix, @Nullable Boolean create) {
 	}
 
 	private @Nullable SchemaException check(Statement statement, Script script) throws SQLException {
-		try (ResultSet rows = statement.executeQuery(named(script.probe))) {
-			return rows.next() ? null : missing(statement, script, null);
+		try {
+			statement.execute(named(script.probe));
+			return null;
 		}
 		catch (SQLException ex) {
 			if (!isUnusable(ex)) {
@@ -105,10 +105,8 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		return UNUSABLE.matcher(String.valueOf(ex.getSQLState())).matches();
 	}
 
-	private SchemaException missing(Statement statement, Script script, @Nullable SQLException cause)
-			throws SQLException {
-		return new SchemaException("sm cannot use " + named(script.tables) + " ("
-				+ ((cause != null) ? cause.getMessage() : "the row that the script inserts is missing") + "); set "
+	private SchemaException missing(Statement statement, Script script, SQLException cause) throws SQLException {
+		return new SchemaException("sm cannot use " + named(script.tables) + " (" + cause.getMessage() + "); set "
 				+ PROPERTY + " to 'always', or " + byHand(statement, script), cause);
 	}
 
@@ -156,7 +154,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 
 		/** The tables of the coordination store. */
 		COORDINATION("coordination/jdbc", "the tables 'SM_STORE', 'SM_KEY' and 'SM_SESSION'",
-				"select id from SM_STORE where id = 1 and not exists (select 1 from SM_KEY, SM_SESSION where 1 = 0)"),
+				"select count(*) from SM_STORE, SM_KEY, SM_SESSION where 1 = 0"),
 
 		/** The table of fenced transactions. */
 		FENCE("transaction", "the table 'sm_shard_epoch' for fenced transactions",
@@ -174,7 +172,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 
 		private final String tables;
 
-		/** Returns a row if the script has run to its end. */
+		/** Fails if a table is missing. */
 		private final String probe;
 
 		Script(String directory, String tables, String probe) {

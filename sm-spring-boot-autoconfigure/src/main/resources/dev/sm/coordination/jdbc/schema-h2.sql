@@ -27,4 +27,4 @@ create table if not exists SM_STORE (
 );
 
 insert into SM_STORE (id, revision, oldest, server)
-	select 1, 1, 1, '' where not exists (select id from SM_STORE);
+	select 1, 1, 1, '-' where not exists (select id from SM_STORE);

@@ -11,9 +11,10 @@ enum Database {
 
 	/**
 	 * PostgreSQL. It confirms a commit only once it is on disk. The notification is sent
-	 * with the commit.
+	 * with the commit. Its start time is a number, because each client has its own time
+	 * zone.
 	 */
-	POSTGRESQL("cast(pg_postmaster_start_time() as text)",
+	POSTGRESQL("cast(extract(epoch from pg_postmaster_start_time()) as text)",
 			", pg_notify('sm_store', '')," + " case current_setting('synchronous_commit') when 'off'"
 					+ " then set_config('synchronous_commit', 'on', true) end"),
 
@@ -23,8 +24,11 @@ enum Database {
 	 */
 	MYSQL("cast(uuid_short() >> 24 as char)", ""),
 
-	/** H2. The table with the id of the start is empty after each start. */
-	H2("coalesce((select cast(max(id) as varchar) from SM_START), '')", "");
+	/**
+	 * H2. The table with the id of the start is empty after each start. The result is
+	 * then a dash, because in Oracle mode an empty text is null.
+	 */
+	H2("coalesce((select cast(max(id) as varchar) from SM_START), '-')", "");
 
 	private final String server;
 

@@ -35,8 +35,8 @@ final class JdbcRequests implements AutoCloseable {
 
 	private volatile @Nullable PostgreSqlListener notifications;
 
-	/** The catalog and schema of the last connection that worked. */
-	private volatile @Nullable String place;
+	/** The place of the last connection that worked. */
+	private volatile @Nullable Place place;
 
 	private boolean closed;
 
@@ -120,26 +120,22 @@ final class JdbcRequests implements AutoCloseable {
 			throw unusable(ex);
 		}
 		if (application == null) {
-			return borrow(false);
+			return borrow();
 		}
 		try {
-			return listening(prepare(this.physical.open(application), false, false));
+			return listening(prepare(this.physical.open(application), false));
 		}
 		catch (SQLException | DataAccessException | SchemaException ex) {
-			// a wrapper around the pool may supply the login, the role or the schema
-			if ((Failures.translate(ex) instanceof StoreAccessException
-					|| (Failures.isCrowded(ex) && this.place != null)) && application.canLend()) {
-				return borrow(true);
+			// a wrapper around the pool may supply the login or the role
+			if ((Failures.translate(ex) instanceof StoreAccessException || Failures.isCrowded(ex))
+					&& application.canLend()) {
+				return borrow();
 			}
 			throw ex;
 		}
 	}
 
-	/**
-	 * @param fallback whether other instances may use connections of their own, so that
-	 * another schema would be another store
-	 */
-	private StoreConnection borrow(boolean fallback) throws SQLException {
+	private StoreConnection borrow() throws SQLException {
 		BeanWrapper pool = new BeanWrapperImpl(this.physical.target());
 		// the names in c3p0 and UCP, Vibur, and Druid
 		if (Stream.of("maxPoolSize", "poolMaxSize", "maxActive")
@@ -150,7 +146,7 @@ final class JdbcRequests implements AutoCloseable {
 					+ " 'sm.coordination.jdbc.data-source'", null);
 		}
 		try {
-			return prepare(this.settings.dataSource().getConnection(), true, fallback);
+			return prepare(this.settings.dataSource().getConnection(), true);
 		}
 		catch (RuntimeException ex) {
 			throw (ex instanceof CoordinationException || ex instanceof SchemaException
@@ -164,17 +160,19 @@ final class JdbcRequests implements AutoCloseable {
 				+ " for one database, or give a routing DataSource a default target", ex);
 	}
 
-	private StoreConnection prepare(Connection opened, boolean borrowed, boolean fallback) throws SQLException {
+	private StoreConnection prepare(Connection opened, boolean borrowed) throws SQLException {
 		StoreConnection connection = new StoreConnection(opened, borrowed, this.settings.tablePrefix(),
 				this.settings.requestTimeout());
 		try {
-			String place = opened.getCatalog() + "." + opened.getSchema();
-			if (fallback && this.place != null && !place.equals(this.place)) {
-				throw new CoordinationException("the coordination database refuses sm's own connection to " + this.place
-						+ ", and those of the application lead to " + place);
+			Place place = Place.of(opened);
+			Place last = this.place;
+			// its last user may have left a tenant's schema selected
+			if (borrowed && last != null && last.url().equals(place.url()) && !last.equals(place)) {
+				throw new CoordinationException("the tables of coordination are in " + last
+						+ ", but a connection of the application leads to " + place
+						+ ". Name a DataSource with a fixed schema in 'sm.coordination.jdbc.data-source'");
 			}
-			new Schema(this.settings.tablePrefix(), this.settings.initializeSchema()).prepare(opened,
-					Schema.Script.COORDINATION);
+			prepareTables(opened, connection.tables());
 			this.place = place;
 			return connection;
 		}
@@ -182,6 +180,29 @@ final class JdbcRequests implements AutoCloseable {
 			connection.close();
 			throw ex;
 		}
+	}
+
+	private void prepareTables(Connection connection, Tables tables) throws SQLException {
+		try {
+			// first, because the server ends these statements if the tables are locked
+			checkRights(tables);
+		}
+		catch (DataAccessException ex) {
+			if (Failures.causes(ex).stream().noneMatch(Schema::isUnusable)) {
+				throw ex;
+			}
+			new Schema(this.settings.tablePrefix(), this.settings.initializeSchema()).prepare(connection,
+					Schema.Script.COORDINATION);
+			checkRights(tables);
+		}
+	}
+
+	/** Otherwise a missing right may show only when an instance has crashed. */
+	private static void checkRights(Tables tables) {
+		Stream
+			.of("update SM_STORE set revision = 0", "update SM_KEY set revision = 0", "delete from SM_KEY",
+					"update SM_SESSION set renewals = 0", "delete from SM_SESSION")
+			.forEach((statement) -> tables.update(statement + " where 1 = 0"));
 	}
 
 	private synchronized StoreConnection listening(StoreConnection connection) {

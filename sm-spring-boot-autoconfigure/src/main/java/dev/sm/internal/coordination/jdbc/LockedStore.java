@@ -50,7 +50,7 @@ final class LockedStore {
 
 	private Head lock() {
 		Head read = read();
-		if (read.present().isEmpty()) {
+		if (read.present().equals("-")) {
 			// the first transaction since H2 was started
 			this.tables.update("insert into SM_START (id) values (random_uuid())");
 			return read();
@@ -67,7 +67,7 @@ final class LockedStore {
 			// revisions.
 			this.tables.update(
 					"insert into SM_STORE (id, revision, oldest, server)"
-							+ " select 1, greatest(coalesce(max(revision), 0), ?), 1, '' from SM_KEY",
+							+ " select 1, greatest(coalesce(max(revision), 0), ?), 1, '-' from SM_KEY",
 					System.currentTimeMillis() * 1_000);
 			return read();
 		}

@@ -6,7 +6,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -23,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -41,7 +48,14 @@ public final class PhysicalConnections extends AbstractDataSource {
 
 	private static final boolean DBCP = isPresent("org.apache.commons.dbcp2.BasicDataSource");
 
+	/** The wrappers that are known to select no schema. */
+	private static final Set<Class<?>> NEUTRAL = Set.of(LazyConnectionDataSourceProxy.class,
+			TransactionAwareDataSourceProxy.class);
+
 	private final DataSource application;
+
+	/** For each place of the pool, the one that the application's wrappers select. */
+	private final Map<Place, Place> selected = new ConcurrentHashMap<>();
 
 	private final int timeoutMillis;
 
@@ -102,11 +116,56 @@ public final class PhysicalConnections extends AbstractDataSource {
 			connection.setNetworkTimeout(Runnable::run, this.timeoutMillis);
 			connection.setAutoCommit(true);
 			pool.initialize(connection);
+			if (isWrapped(pool)) {
+				followWrappers(connection);
+			}
 			return connection;
 		}
 		catch (SQLException | RuntimeException ex) {
 			JdbcUtils.closeConnection(connection);
 			throw ex;
+		}
+	}
+
+	private boolean isWrapped(Pool pool) {
+		DataSource outer = this.application;
+		while (outer instanceof DelegatingDataSource wrapper && NEUTRAL.contains(wrapper.getClass())) {
+			outer = wrapper.getTargetDataSource();
+		}
+		return !pool.pool().equals(outer);
+	}
+
+	/** Asks the application only once, because its pool may be used up later. */
+	private void followWrappers(Connection connection) throws SQLException {
+		Place own = Place.of(connection);
+		Place wanted = this.selected.get(own);
+		if (wanted == null) {
+			Place found = placeOfApplication(own);
+			wanted = this.selected.computeIfAbsent(own, (key) -> found);
+		}
+		initialize(connection, Objects.equals(own.catalog(), wanted.catalog()) ? null : wanted.catalog(),
+				Objects.equals(own.schema(), wanted.schema()) ? null : wanted.schema(), List.of());
+	}
+
+	private Place placeOfApplication(Place own) throws SQLException {
+		try {
+			// on a thread without the caller's tenant
+			return CompletableFuture.supplyAsync(() -> {
+				try (Connection lent = this.application.getConnection()) {
+					return Place.of(lent);
+				}
+				catch (SQLException ex) {
+					throw new CompletionException(ex);
+				}
+			}, ConnectionPool::start).join();
+		}
+		catch (CompletionException ex) {
+			List<SQLException> causes = Failures.causes(ex);
+			if (!causes.isEmpty()) {
+				throw causes.get(0);
+			}
+			// the wrapper serves only tenants
+			return own;
 		}
 	}
 
@@ -137,6 +196,8 @@ public final class PhysicalConnections extends AbstractDataSource {
 
 	/** Connection pool of the application. */
 	interface Pool {
+
+		Object pool();
 
 		Connection connect() throws SQLException;
 

@@ -116,8 +116,9 @@ final class StoreConnection implements AutoCloseable {
 
 	private void setUpMySql(boolean mariaDb, long statement, long idle) {
 		long seconds = Math.max(1, statement / 1000);
-		Map<String, Object> variables = new TreeMap<>(Map.of("innodb_lock_wait_timeout", seconds, "lock_wait_timeout",
-				seconds, "sql_mode", "'STRICT_ALL_TABLES'", "sql_safe_updates", 0));
+		Map<String, Object> variables = new TreeMap<>(
+				Map.of("innodb_lock_wait_timeout", seconds, "lock_wait_timeout", seconds, "sql_mode",
+						"'STRICT_ALL_TABLES'", "sql_safe_updates", 0, "sql_select_limit", Integer.MAX_VALUE));
 		if (mariaDb) {
 			variables.put("max_statement_time", statement / 1000.0);
 			variables.put("idle_transaction_timeout", idle / 1000);

@@ -14,12 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
+import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Transaction;
@@ -57,7 +59,7 @@ class JdbcConnectionTests {
 
 	private static final String PREFIX = "LINK_";
 
-	private final String h2 = "jdbc:h2:mem:" + UUID.randomUUID();
+	private String h2 = "jdbc:h2:mem:" + UUID.randomUUID();
 
 	private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
@@ -110,22 +112,113 @@ class JdbcConnectionTests {
 		assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout);
 	}
 
+	// https://github.com/jobrunr/jobrunr/issues/712
 	@Test
 	void wrapperThatSelectsTheSchemaIsNotBypassed() {
-		admin().execute("create schema shop");
-		session(store(new DriverManagerDataSource(this.h2 + ";SCHEMA=SHOP", "sa", ""), LONG));
+		admin().execute("create schema canary");
 		HikariDataSource pool = closing(JdbcStoreContract.pool(this.h2, "sa", ""));
+		join(put(store(pool, LONG)));
 		DataSource wrapper = new DelegatingDataSource(pool) {
 			@Override
 			public Connection getConnection() throws SQLException {
 				Connection connection = super.getConnection();
-				connection.setSchema("SHOP");
+				connection.setSchema("CANARY");
 				return connection;
 			}
 		};
+		assertThat(join(store(wrapper, LONG).list("/k")).entries()).isEmpty();
+	}
+
+	// https://github.com/ujeenet/rustango/issues/1224
+	@Test
+	void borrowedConnectionThatATenantHasLeftInItsSchemaIsNoNewStore() {
+		JdbcTemplate admin = admin();
+		admin.execute("create user app password 'secret' admin; create schema tenant");
+		AtomicReference<String> schema = new AtomicReference<>("PUBLIC");
+		JdbcCoordinationStore store = store(new DriverManagerDataSource(this.h2, "app", "secret") {
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection connection = super.getConnection();
+				connection.setSchema(schema.get());
+				return connection;
+			}
+		}, TIMEOUT);
+		eventually(() -> put(store));
+		schema.set("TENANT");
+		admin.execute("select abort_session(session_id) from information_schema.sessions where user_name = 'APP'");
+		eventually().untilAsserted(
+				() -> assertThatException().isThrownBy(() -> join(put(store))).withMessageContaining(".TENANT"));
+		schema.set("PUBLIC");
+		eventually(() -> put(store));
+	}
+
+	// https://github.com/zalando-nakadi/nakadi-producer-spring-boot-starter/issues/101
+	@Test
+	void missingRightToDeleteIsRefusedBeforeASessionHasToEnd() {
+		JdbcTemplate admin = admin();
+		join(put(store(new DriverManagerDataSource(this.h2, "sa", ""), LONG)));
+		admin.execute("create user app password 'secret'; grant select, insert, update on schema public to app");
+		refused(store(new DriverManagerDataSource(this.h2, "app", "secret"), LONG), "Not enough rights");
+	}
+
+	// https://github.com/flyway/flyway/issues/2436
+	// https://github.com/lukas-krecan/ShedLock/pull/56
+	@Test
+	void emptyTablesAreEnoughEvenInOracleMode() {
+		this.h2 += ";MODE=Oracle";
+		JdbcTemplate admin = admin();
+		DataSource dataSource = new DriverManagerDataSource(this.h2, "sa", "");
+		try (JdbcCoordinationStore first = store(dataSource, LONG)) {
+			join(put(first));
+		}
+		admin.execute("delete from LINK_STORE; delete from LINK_KEY");
 		assertThat(session(closing(
-				new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(wrapper, PREFIX, false, LONG, null)))))
+				new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(dataSource, PREFIX, false, LONG, null)))))
 			.isNotNull();
+	}
+
+	// https://github.com/Ninja-Squad/globe42/issues/115
+	@Test
+	void firstConnectionIsBorrowedIfThePoolHasFilledTheServer() {
+		admin();
+		AtomicInteger logins = new AtomicInteger();
+		HikariDataSource pool = closing(new HikariDataSource());
+		pool.setMaximumPoolSize(2);
+		pool.setDataSource(new DriverManagerDataSource(this.h2, "sa", "") {
+			@Override
+			public Connection getConnection() throws SQLException {
+				if (logins.incrementAndGet() > 1) {
+					throw new SQLException("too many connections", "53300");
+				}
+				return super.getConnection();
+			}
+		});
+		assertThat(session(store(pool, LONG))).isNotNull();
+	}
+
+	// https://github.com/lukas-krecan/ShedLock/issues/91
+	@Tag("full")
+	@Test
+	void clientInAnotherTimeZoneSeesNoRestart() {
+		DatabaseServerFixture server = server("postgresql");
+		HikariDataSource abroad = pool(server, server.url());
+		abroad.setConnectionInitSql("set time zone 'Pacific/Chatham'");
+		long before = join(put(store(pool(server, server.url()), LONG))).revision();
+		assertThat(join(put(store(abroad, LONG))).revision()).isLessThan(before + 1_000);
+	}
+
+	@Tag("full")
+	@Test
+	void serverAlsoEndsTheStatementsOfANewConnection() throws SQLException {
+		DatabaseServerFixture server = server("postgresql");
+		try (JdbcCoordinationStore first = store(pool(server, server.url()), LONG)) {
+			join(put(first));
+		}
+		JdbcTemplate admin = new JdbcTemplate(new SingleConnectionDataSource(closing(server.connect()), true));
+		admin.execute("begin; lock table LINK_STORE");
+		JdbcCoordinationStore store = store(pool(server, server.url()), TIMEOUT);
+		eventually().untilAsserted(() -> assertThatException().isThrownBy(() -> join(put(store)))
+			.withMessageContaining("statement timeout"));
 	}
 
 	@Test
@@ -224,12 +317,14 @@ class JdbcConnectionTests {
 
 	@Tag("full")
 	@Test
-	void severalKeysAreWrittenWhileMariaDbLogsStatements() throws SQLException {
+	void severalKeysAreWrittenAndReadWhileMariaDbLogsStatementsAndLimitsRows() throws SQLException {
 		DatabaseServerFixture server = server("mariadb");
-		Connection connection = closing(
-				DriverManager.getConnection(server.url() + "?sessionVariables=binlog_format=STATEMENT", "root", ""));
+		Connection connection = closing(DriverManager
+			.getConnection(server.url() + "?sessionVariables=binlog_format=STATEMENT,sql_select_limit=1", "root", ""));
 		JdbcCoordinationStore store = store(new SingleConnectionDataSource(connection, true), LONG);
-		assertThat(join(store.commit(Transaction.builder().put("/a", "1").put("/b", "2").build())).applied()).isTrue();
+		assertThat(join(store.commit(Transaction.builder().put("/a", "1").put("/a/b", "2").build())).applied())
+			.isTrue();
+		assertThat(join(store.list("/a")).entries()).hasSize(2);
 	}
 
 	@Tag("full")
@@ -309,7 +404,7 @@ class JdbcConnectionTests {
 		return join(store.openSession(Duration.ofMinutes(1)));
 	}
 
-	private static CompletionStage<?> put(JdbcCoordinationStore store) {
+	private static CompletionStage<CommitResult> put(JdbcCoordinationStore store) {
 		return store.commit(Transaction.builder().put("/k", "v").build());
 	}
 
