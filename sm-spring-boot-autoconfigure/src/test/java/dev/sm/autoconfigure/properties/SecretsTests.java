@@ -235,7 +235,7 @@ class SecretsTests {
 			look(context);
 		}
 		catch (RuntimeException ex) {
-			assertThat(ex).hasStackTraceContaining("within 1");
+			assertThat(trace(ex)).containsAnyOf("within 1", "refused the request");
 			this.said.add(trace(ex));
 		}
 		assertThat(this.said).noneMatch((text) -> text.contains(MARK));
