@@ -70,6 +70,9 @@ final class OwnConnection implements AutoCloseable {
 		CompletableFuture<Client> used = connection();
 		Client client = await(used, wait);
 		try {
+			if (client.sentinel() != null && client.sentinel().primaryWasReplaced()) {
+				throw new CoordinationException("Sentinel has replaced the primary");
+			}
 			return request.apply(client.redis());
 		}
 		catch (RuntimeException ex) {
@@ -109,10 +112,12 @@ final class OwnConnection implements AutoCloseable {
 
 	private Client connect() {
 		RedisConnectionFactory own = copy(target(this.application));
-		Client client = new Client(new StringRedisTemplate((own != null) ? own : this.application), own);
+		Client client = new Client(new StringRedisTemplate((own != null) ? own : this.application), own, null);
 		try {
 			if (own instanceof Lifecycle lifecycle) {
 				lifecycle.start();
+				client = new Client(client.redis(), own,
+						LETTUCE ? SentinelWatch.start(own, this.timeout.dividedBy(2)) : null);
 				own.getConnection().close();
 			}
 			return client;
@@ -174,10 +179,15 @@ final class OwnConnection implements AutoCloseable {
 	 * Started client.
 	 *
 	 * @param own its factory, or {@code null} if that is the application's
+	 * @param sentinel its watch, or {@code null} if it needs none
 	 */
-	private record Client(StringRedisTemplate redis, @Nullable RedisConnectionFactory own) {
+	private record Client(StringRedisTemplate redis, @Nullable RedisConnectionFactory own,
+			@Nullable SentinelWatch sentinel) {
 
 		void close() {
+			if (this.sentinel != null) {
+				this.sentinel.close();
+			}
 			try {
 				if (this.own instanceof DisposableBean factory) {
 					factory.destroy();

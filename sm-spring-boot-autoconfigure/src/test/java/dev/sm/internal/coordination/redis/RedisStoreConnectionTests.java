@@ -162,6 +162,28 @@ class RedisStoreConnectionTests {
 		use(ofList);
 	}
 
+	// https://github.com/redis/redis/issues/1083
+	@Test
+	void storeLeavesAReplacedPrimaryThatStillAcceptsWrites() throws Exception {
+		RedisServerFixture old = redis();
+		RedisServerFixture next = redis();
+		Path file = Files.writeString(this.directory.resolve("sentinel.conf"),
+				"sentinel monitor main " + HOST + " " + old.port() + " 1\n");
+		RedisServerFixture sentinel = redis(file.toString(), "--sentinel");
+		CoordinationStore store = store(new LettuceConnectionFactory(
+				new RedisSentinelConfiguration("main", Set.of(HOST + ":" + sentinel.port()))));
+		use(store);
+		eventually().until(() -> sentinel.execute("CLIENT", "LIST").matches("(?s).*cmd=sentinel.*"));
+		// another Sentinel announces its failover; this one cannot demote the old primary
+		old.execute("ACL", "SETUSER", "default", "-slaveof", "-replicaof", "-client");
+		sentinel.execute("PUBLISH", "__sentinel__:hello",
+				String.join(",", HOST, "1", "a".repeat(40), "1", "main", HOST, "" + next.port(), "1"));
+		eventually().untilAsserted(() -> {
+			use(store);
+			assertThat(next.execute("DBSIZE")).isEqualTo(":7");
+		});
+	}
+
 	@Test
 	void storeWorksOnACluster() {
 		RedisServerFixture.assumeVersion(7);
