@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure;
 
+import java.time.Duration;
 import java.util.Map;
 
 import dev.sm.fixture.ConsulServerFixture;
@@ -25,6 +26,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.consul.ConsulProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.MapPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,6 +53,26 @@ public class ConsulCoordinationTests {
 				assertThat(context).hasSingleBean(ConsulCoordinationStore.class);
 				Awaitility.await()
 					.untilAsserted(() -> assertThat(context.getBean(ShardManager.class).held()).hasSize(4));
+			});
+	}
+
+	// https://github.com/patroni/patroni/issues/2449
+	@Test
+	@Tag("full")
+	void eachRequestHasThePresentTokenWithoutItsLineBreak() {
+		ConsulServerFixture consul = ConsulServerFixture.shared();
+		this.runner
+			.withPropertyValues("spring.cloud.consul.port=" + consul.port(), "sm.coordination.prefix=/sm/rotated",
+					"spring.cloud.consul.token=" + consul.storeToken())
+			.run((context) -> {
+				String next = consul.token("");
+				context.getEnvironment()
+					.getPropertySources()
+					.addFirst(new MapPropertySource("rotated", Map.of("spring.cloud.consul.token", next + "\n")));
+				assertThat(context.getBean(ConsulCoordinationStore.class).get("/sm/rotated/key"))
+					.failsWithin(Duration.ofSeconds(20))
+					.withThrowableThat()
+					.withMessageContaining("Permission denied");
 			});
 	}
 

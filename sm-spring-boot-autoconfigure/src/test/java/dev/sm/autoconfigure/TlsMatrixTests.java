@@ -209,7 +209,7 @@ class TlsMatrixTests {
 	private static String consul(int port, SSLContext ssl) throws Exception {
 		try (ConsulCoordinationStore store = new ConsulCoordinationStore(
 				new ConsulCoordinationStore.Settings(URI.create("https://127.0.0.1:" + port),
-						ConsulServerFixture.shared().storeToken(), ssl, "/sm", Duration.ofSeconds(1)))) {
+						ConsulServerFixture.shared()::storeToken, ssl, "/sm", Duration.ofSeconds(1)))) {
 			return outcome(() -> store.get("/sm/k").toCompletableFuture().get(20, TimeUnit.SECONDS));
 		}
 	}

@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure.routing;
 
+import java.util.Objects;
 import java.util.TreeSet;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
@@ -23,14 +24,19 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
+import org.springframework.boot.http.client.HttpClientSettings;
+import org.springframework.cloud.consul.ConsulAutoConfiguration;
 import org.springframework.cloud.consul.ConsulAutoConfiguration.ConsulClientSettings;
-import org.springframework.cloud.consul.ConsulClient;
 import org.springframework.cloud.consul.serviceregistry.ConsulRegistration;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.support.RestClientAdapter;
 
 /**
  * Auto-configuration of service discovery with Consul. It adds this instance's
@@ -63,15 +69,16 @@ public final class SmConsulAutoConfiguration {
 	 * injected.
 	 */
 	@Bean
-	@ConditionalOnBean(ConsulClient.class)
+	@ConditionalOnBean(ConsulClientSettings.class)
 	@ConditionalOnMissingBean
-	ConsulServiceWatch smConsulServiceWatch(ConsulClient consul, SmProperties properties, Environment environment,
-			ApplicationContext context) {
+	ConsulServiceWatch smConsulServiceWatch(ConsulClientSettings consul, SmProperties properties,
+			Environment environment, ApplicationContext context) {
 		TreeSet<String> services = new TreeSet<>(properties.routing().services().keySet());
 		if (properties.pushgateway().enabled()) {
 			services.add(properties.pushgateway().service());
 		}
-		return new ConsulServiceWatch(consul, ConsulToken.forDiscovery(environment), services,
+		return new ConsulServiceWatch(ConsulAutoConfiguration.createNewConsulClient(connection(consul)),
+				ConsulToken.forDiscovery(environment)::get, services,
 				context.getBeanProvider(LoadBalancerCacheManager.class).getIfAvailable(), context);
 	}
 
@@ -96,7 +103,24 @@ public final class SmConsulAutoConfiguration {
 	}
 
 	private static AgentServices agent(ConsulClientSettings consul, Environment environment) {
-		return new AgentServices(consul.adapter(), ConsulToken.forDiscovery(environment));
+		return new AgentServices(connection(consul), ConsulToken.forDiscovery(environment)::get);
+	}
+
+	/**
+	 * The client of Spring Cloud Consul has no timeout, and may have a pool of five
+	 * connections, which watches would use up.
+	 */
+	private static RestClientAdapter connection(ConsulClientSettings consul) {
+		HttpClientSettings settings = Objects
+			.requireNonNullElse(consul.httpClientSettings(), HttpClientSettings.defaults())
+			.withTimeouts(ConsulServiceWatch.READ_TIMEOUT, ConsulServiceWatch.READ_TIMEOUT);
+		return RestClientAdapter.create(RestClient.builder()
+			.baseUrl(consul.baseUrl())
+			.requestFactory(ClientHttpRequestFactoryBuilder.jdk().build(settings))
+			// the callers read the status
+			.defaultStatusHandler(HttpStatusCode::isError, (request, response) -> {
+			})
+			.build());
 	}
 
 }

@@ -213,16 +213,17 @@ class SecretsTests {
 	@Test
 	void noSecretIsShownByWhatHoldsSecrets() {
 		String url = "redis://u:" + MARK + "@h";
-		assertThat(Stream.of(new NodeConfig("n", url, MARK, MARK, Duration.ofSeconds(1), null),
-				NodeSettingsBuilder.of("n", url, 1).build(),
-				new CoordinationProperties.Etcd(List.of(url), "u", MARK, new CoordinationProperties.Ssl(null)),
-				new CoordinationProperties.Http(true, MARK),
-				new CacheProperties.Node(url, 1, null, null, MARK, MARK, new CoordinationProperties.Ssl(null), null,
-						List.of(url)),
-				new EtcdCoordinationStore.Settings(List.of(URI.create("http://h:1")), "u", MARK, null,
-						Duration.ofSeconds(1)),
-				new ConsulCoordinationStore.Settings(URI.create("http://h:1"), MARK, null, "/sm",
-						Duration.ofSeconds(1)))
+		assertThat(Stream
+			.of(new NodeConfig("n", url, MARK, MARK, Duration.ofSeconds(1), null),
+					NodeSettingsBuilder.of("n", url, 1).build(),
+					new CoordinationProperties.Etcd(List.of(url), "u", MARK, new CoordinationProperties.Ssl(null)),
+					new CoordinationProperties.Http(true, MARK),
+					new CacheProperties.Node(url, 1, null, null, MARK, MARK, new CoordinationProperties.Ssl(null), null,
+							List.of(url)),
+					new EtcdCoordinationStore.Settings(List.of(URI.create("http://h:1")), "u", MARK, null,
+							Duration.ofSeconds(1)),
+					new ConsulCoordinationStore.Settings(URI.create("http://h:1"), () -> MARK, null, "/sm",
+							Duration.ofSeconds(1)))
 			.map(Object::toString)).allSatisfy((text) -> assertThat(text).doesNotContain(MARK));
 	}
 

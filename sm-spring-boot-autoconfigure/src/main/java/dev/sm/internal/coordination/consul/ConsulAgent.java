@@ -79,8 +79,9 @@ final class ConsulAgent {
 		HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(this.settings.agent() + "/v1/txn?consistent"))
 			.PUT(HttpRequest.BodyPublishers.ofByteArray(
 					JsonMapper.shared().writeValueAsBytes(operations.stream().map(ConsulOperation::json).toList())));
-		if (this.settings.token() != null) {
-			request.header("X-Consul-Token", this.settings.token());
+		String token = this.settings.token().get();
+		if (token != null) {
+			request.header("X-Consul-Token", token);
 		}
 		while (true) {
 			CoordinationException failure;

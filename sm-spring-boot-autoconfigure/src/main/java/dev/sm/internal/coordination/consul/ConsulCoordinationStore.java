@@ -39,14 +39,14 @@ public final class ConsulCoordinationStore extends PollingCoordinationStore {
 	 *
 	 * @param agent the URL of an agent, {@code http} or {@code https} with host, port and
 	 * an optional path
-	 * @param token the token, or {@code null} for none
+	 * @param token the source of the token
 	 * @param sslContext the keys and trust for {@code https}, or {@code null} for those
 	 * of the JVM
 	 * @param prefix the prefix of all keys, below which the store also keeps its own
 	 * @param requestTimeout the timeout of one request, including the connection; should
 	 * be shorter than the interval of session renewals
 	 */
-	public record Settings(URI agent, @Nullable String token, @Nullable SSLContext sslContext, String prefix,
+	public record Settings(URI agent, ConsulToken token, @Nullable SSLContext sslContext, String prefix,
 			Duration requestTimeout) {
 
 		public Settings {
@@ -54,6 +54,10 @@ public final class ConsulCoordinationStore extends PollingCoordinationStore {
 			if (agent.getUserInfo() != null) {
 				throw new IllegalArgumentException(
 						"URL of the Consul agent at host '" + agent.getHost() + "' must not contain a user");
+			}
+			if (agent.getHost() == null && String.valueOf(agent.getAuthority()).matches("[^@]*_[^@]*")) {
+				throw new IllegalArgumentException("URL '" + agent + "' of the Consul agent has an underscore in"
+						+ " its host, which Java's HTTP client refuses; use another name or the IP address");
 			}
 			if (!http || agent.getHost() == null || agent.getPort() < 0 || agent.getQuery() != null) {
 				throw new IllegalArgumentException("URL '" + agent

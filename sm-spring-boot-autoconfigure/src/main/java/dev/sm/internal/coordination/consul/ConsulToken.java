@@ -1,29 +1,41 @@
 package dev.sm.internal.coordination.consul;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** The ACL token, from the properties in which Spring Cloud Consul looks for it. */
-public final class ConsulToken {
+/** Source of the ACL token. Each request asks it, so the token can be rotated. */
+@FunctionalInterface
+public interface ConsulToken {
 
-	private static final List<String> PROPERTIES = List.of("spring.cloud.consul.token",
-			"spring.cloud.consul.discovery.acl-token", "consul.token", "CONSUL_TOKEN");
+	/** The properties in which Spring Cloud Consul looks for the token. */
+	List<String> PROPERTIES = List.of("spring.cloud.consul.token", "spring.cloud.consul.discovery.acl-token",
+			"consul.token", "CONSUL_TOKEN");
 
-	private ConsulToken() {
+	/** Returns the present token, or {@code null} for none. */
+	@Nullable String get();
+
+	static ConsulToken of(Environment environment) {
+		return () -> first(environment, PROPERTIES.stream());
 	}
 
 	/** Returns the token for discovery, which may have one of its own. */
-	public static @Nullable String forDiscovery(Environment environment) {
-		String token = environment.getProperty("spring.cloud.consul.discovery.acl-token");
-		return StringUtils.hasText(token) ? token : of(environment);
+	static ConsulToken forDiscovery(Environment environment) {
+		return () -> first(environment,
+				Stream.concat(Stream.of("spring.cloud.consul.discovery.acl-token"), PROPERTIES.stream()));
 	}
 
-	public static @Nullable String of(Environment environment) {
-		return PROPERTIES.stream().map(environment::getProperty).filter(StringUtils::hasText).findFirst().orElse(null);
+	private static @Nullable String first(Environment environment, Stream<String> properties) {
+		// A file ends with a line break. An HTTP client refuses it, and quotes the token.
+		return properties.map(environment::getProperty)
+			.filter(StringUtils::hasText)
+			.map((token) -> token.replaceAll("\\p{Cntrl}", "").strip())
+			.findFirst()
+			.orElse(null);
 	}
 
 }

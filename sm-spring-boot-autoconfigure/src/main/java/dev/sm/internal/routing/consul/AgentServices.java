@@ -2,6 +2,7 @@ package dev.sm.internal.routing.consul;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +28,20 @@ public final class AgentServices {
 
 	private final Api api;
 
-	private final @Nullable String token;
+	private final Supplier<@Nullable String> token;
 
-	public AgentServices(HttpExchangeAdapter connection, @Nullable String token) {
+	public AgentServices(HttpExchangeAdapter connection, Supplier<@Nullable String> token) {
 		this.api = HttpServiceProxyFactory.builderFor(connection).build().createClient(Api.class);
 		this.token = token;
 	}
 
 	/** Returns the services as JSON objects, by their ids. */
 	public Map<String, Object> list() {
-		return JsonParserFactory.getJsonParser().parseMap(body(this.api.list(this.token)));
+		return JsonParserFactory.getJsonParser().parseMap(body(this.api.list(this.token.get())));
 	}
 
 	public void register(NewService service) {
-		ResponseEntity<String> response = this.api.register(service, this.token);
+		ResponseEntity<String> response = this.api.register(service, this.token.get());
 		if (response.getStatusCode().value() == 403) {
 			throw new IllegalStateException(refusal(response) + ". The token needs the rule service \""
 					+ service.getName() + "\" { policy = \"write\" }");
@@ -49,7 +50,7 @@ public final class AgentServices {
 	}
 
 	public void deregister(String id) {
-		body(this.api.deregister(id, this.token));
+		body(this.api.deregister(id, this.token.get()));
 	}
 
 	private static String body(ResponseEntity<String> response) {

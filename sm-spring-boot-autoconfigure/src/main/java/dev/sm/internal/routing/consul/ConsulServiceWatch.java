@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import dev.sm.internal.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,12 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 	private static final Duration WAIT = Duration.ofSeconds(20);
 
 	/**
+	 * The read timeout that the client needs, to notice a connection that was lost
+	 * silently. Consul adds up to a sixteenth to the wait.
+	 */
+	public static final Duration READ_TIMEOUT = WAIT.plusSeconds(5);
+
+	/**
 	 * The shorter wait after a change: a concurrent lookup may have put the old instances
 	 * into the cache after it was cleared.
 	 */
@@ -54,7 +61,7 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	private final ConsulClient consul;
 
-	private final @Nullable String token;
+	private final Supplier<@Nullable String> token;
 
 	private final Collection<String> services;
 
@@ -68,7 +75,7 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	private volatile @Nullable ExecutorService threads;
 
-	public ConsulServiceWatch(ConsulClient consul, @Nullable String token, Collection<String> services,
+	public ConsulServiceWatch(ConsulClient consul, Supplier<@Nullable String> token, Collection<String> services,
 			@Nullable CacheManager caches, ApplicationEventPublisher events) {
 		this.consul = consul;
 		this.token = token;
@@ -115,7 +122,7 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	private long await(String service, long before, Duration wait) {
 		QueryParams query = (before > 0) ? new QueryParams(wait.toSeconds(), before) : QueryParams.DEFAULT;
-		ResponseEntity<List<HealthService>> response = this.consul.getHealthServices(service, false, this.token,
+		ResponseEntity<List<HealthService>> response = this.consul.getHealthServices(service, false, this.token.get(),
 				List.of(), query);
 		String header = response.getHeaders().getFirst("X-Consul-Index");
 		if (!response.getStatusCode().is2xxSuccessful() || header == null) {

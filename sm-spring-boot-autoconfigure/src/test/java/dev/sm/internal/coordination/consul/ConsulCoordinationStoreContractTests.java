@@ -38,8 +38,8 @@ class ConsulCoordinationStoreContractTests extends CoordinationStoreContractTest
 
 	@Override
 	protected CoordinationStore open() {
-		return new ConsulCoordinationStore(
-				new ConsulCoordinationStore.Settings(server.url(), token, null, "/contract", Duration.ofSeconds(5)));
+		return new ConsulCoordinationStore(new ConsulCoordinationStore.Settings(server.url(), () -> token, null,
+				"/contract", Duration.ofSeconds(5)));
 	}
 
 }

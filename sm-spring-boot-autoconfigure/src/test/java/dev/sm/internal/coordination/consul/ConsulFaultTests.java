@@ -225,7 +225,7 @@ class ConsulFaultTests {
 
 	private CoordinationStore open(URI agent, String token, Duration timeout) {
 		CoordinationStore opened = new ConsulCoordinationStore(
-				new ConsulCoordinationStore.Settings(agent, token, null, this.root, timeout));
+				new ConsulCoordinationStore.Settings(agent, () -> token, null, this.root, timeout));
 		this.stores.add(opened);
 		return opened;
 	}

@@ -28,13 +28,19 @@ class ConsulSettingsTests {
 	}
 
 	@Test
+	void underscoreInTheHostIsNamed() {
+		assertThatIllegalArgumentException().isThrownBy(() -> settings("http://consul_server:8500", null))
+			.withMessageContaining("underscore");
+	}
+
+	@Test
 	void tokenIsNotPrinted() {
 		assertThat(settings("http://localhost:8500/consul", "s3cret").toString()).contains("8500/consul")
 			.doesNotContain("s3cret");
 	}
 
 	private static ConsulCoordinationStore.Settings settings(String agent, String token) {
-		return new ConsulCoordinationStore.Settings(URI.create(agent), token, null, "/sm", Duration.ofSeconds(1));
+		return new ConsulCoordinationStore.Settings(URI.create(agent), () -> token, null, "/sm", Duration.ofSeconds(1));
 	}
 
 }
