@@ -52,7 +52,7 @@ final class ApplicationJobs implements ApplicationListener<ContextRefreshedEvent
 			.forEach(JobMethod::checkFixedShards);
 		for (String service : methods.stream().map(JobMethod::service).distinct().toList()) {
 			if (service.equals(JobMethods.singleJobsOf(this.defaultService))) {
-				runtime.addService(this.services.forSingleJobs(this.defaultService, service));
+				runtime.addService(this.services.forSingleJobs(this.defaultService, service), this.defaultService);
 			}
 			callbacks.put(service, this.jobs.callback(service, callbacks.get(service)));
 			if (runtime.services().contains(service)) {

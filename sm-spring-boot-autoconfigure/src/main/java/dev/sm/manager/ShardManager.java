@@ -134,7 +134,8 @@ public interface ShardManager {
 
 	/**
 	 * Drains a participant: it hands off all its shards and gets none until it is
-	 * {@linkplain #resume resumed}.
+	 * {@linkplain #resume resumed}. For {@code sm.service}, that includes its single
+	 * jobs.
 	 * @param participantId the participant
 	 * @throws ShardManagerException if there is no such participant, or the store does
 	 * not accept the request

@@ -53,7 +53,13 @@ public final class JobThreads implements JobPlatform, AutoCloseable {
 
 	@Override
 	public void later(long nanos, Runnable task) {
-		this.loop.later(nanos, task);
+		if (nanos == 0) {
+			// also runs if the loop is closed next
+			this.loop.execute(task);
+		}
+		else {
+			this.loop.later(nanos, task);
+		}
 	}
 
 	@Override

@@ -48,9 +48,9 @@ public final class JobStateMachine {
 
 	private final Set<OwnedShard> saving = new LinkedHashSet<>();
 
-	private final Timers monotonicTimers = new Timers();
+	private final JobQueue monotonicTimers = new JobQueue();
 
-	private final Timers wallTimers = new Timers();
+	private final JobQueue wallTimers = new JobQueue();
 
 	private final Commands commands = new Commands();
 
@@ -83,7 +83,7 @@ public final class JobStateMachine {
 		Map<String, Job> byId = new LinkedHashMap<>();
 		for (Job job : jobs) {
 			byId.put(job.id(), job);
-			this.lanes.put(job.id(), new Lane(job, new LinkedHashSet<>(), new LinkedHashMap<>()));
+			this.lanes.put(job.id(), new Lane(job, new JobQueue(), new LinkedHashMap<>()));
 		}
 		this.log = new ProgressLog(root, author);
 		this.writer = new ProgressWriter(this.log, actions, this::written);
@@ -107,7 +107,7 @@ public final class JobStateMachine {
 		}
 		if (time.now() >= this.repeatBarrierAt) {
 			this.repeatBarrierAt = Time.NEVER;
-			this.loading.forEach(this.writer::requestBarrier);
+			this.loading.forEach((owned) -> this.writer.requestBarrier(owned, time));
 		}
 		fire(this.monotonicTimers, time.now());
 		fire(this.wallTimers, time.wall());
@@ -139,7 +139,7 @@ public final class JobStateMachine {
 		}
 		this.shards.put(shard.id(), owned);
 		this.loading.add(owned);
-		this.writer.requestBarrier(owned);
+		this.writer.requestBarrier(owned, this.time);
 	}
 
 	/** Changes the schedules of a shard. A run in progress ends first. */
@@ -185,6 +185,9 @@ public final class JobStateMachine {
 		for (Run run : runs) {
 			run.delaysHandoff = false;
 			interrupt(run, shard.held() ? Interruption.SHUTDOWN : Interruption.NOT_HELD);
+		}
+		if (!runs.isEmpty()) {
+			plan(owned);
 		}
 		return !runs.isEmpty();
 	}
@@ -353,7 +356,7 @@ public final class JobStateMachine {
 		}
 	}
 
-	private void fire(Timers timers, long until) {
+	private void fire(JobQueue timers, long until) {
 		for (ShardJob job = timers.poll(until); job != null; job = timers.poll(until)) {
 			plan(job);
 		}
@@ -396,12 +399,7 @@ public final class JobStateMachine {
 		}
 		this.monotonicTimers.set(job, wakeUpAt);
 		this.wallTimers.set(job, wakeUpByWall);
-		if (turn != null) {
-			lane(job).queue().add(job);
-		}
-		else {
-			lane(job).queue().remove(job);
-		}
+		lane(job).queue().set(job, (turn != null) ? job.rank(turn, this.time) : Time.NEVER);
 		if (job.run == null && job.await(turn)) {
 			this.writer.hurry();
 		}
@@ -430,12 +428,12 @@ public final class JobStateMachine {
 	}
 
 	private void startRuns(Lane lane) {
-		while (lane.runs().size() < lane.job().concurrency() && !lane.queue().isEmpty()) {
-			ShardJob job = lane.queue().iterator().next();
-			if (!job.mayStart()) {
+		while (lane.runs().size() < lane.job().concurrency()) {
+			ShardJob job = lane.queue().first();
+			if (job == null || !job.mayStart()) {
 				return;
 			}
-			lane.queue().remove(job);
+			lane.queue().set(job, Time.NEVER);
 			if (job.owned.shard.held()) {
 				Run run = job.start(this.time);
 				lane.runs().put(job.key.shard(), run);
@@ -479,7 +477,7 @@ public final class JobStateMachine {
 	/**
 	 * The shards of one job that wait for their turn, and its runs by shard id.
 	 */
-	private record Lane(Job job, Set<ShardJob> queue, Map<String, Run> runs) {
+	private record Lane(Job job, JobQueue queue, Map<String, Run> runs) {
 	}
 
 }

@@ -22,6 +22,9 @@ final class LogCleaner {
 
 	private static final long MAX_DELAY = Duration.ofSeconds(30).toNanos();
 
+	/** How far this instance's knowledge of the shards may be behind the log. */
+	private static final long MAX_SHARDS_LAG = Duration.ofSeconds(5).toNanos();
+
 	/** Another version of the application may have a job that this one lacks. */
 	private static final long KEEP_UNKNOWN_JOBS = Duration.ofDays(7).toMillis();
 
@@ -41,9 +44,14 @@ final class LogCleaner {
 	/** This instance knows every shard that had an owner up to this epoch. */
 	private long knownEpoch;
 
+	/** The highest epoch that the log had a while ago. */
+	private long seenEpoch;
+
+	private long seenEpochKnownAt;
+
 	private long delay = MIN_DELAY;
 
-	private long lookAt = Time.NEVER;
+	private long lookAt = MAX_SHARDS_LAG;
 
 	private long compactAt = Time.NEVER;
 
@@ -101,6 +109,12 @@ final class LogCleaner {
 			return null;
 		}
 		shards.values().forEach((epoch) -> this.knownEpoch = Math.max(this.knownEpoch, epoch));
+		if (time.now() >= this.seenEpochKnownAt) {
+			// no shard that is left may have an epoch as high as a removed one had
+			this.knownEpoch = Math.max(this.knownEpoch, this.seenEpoch);
+			this.seenEpoch = this.log.all().stream().mapToLong(Progress::epoch).max().orElse(0);
+			this.seenEpochKnownAt = time.now() + MAX_SHARDS_LAG;
+		}
 		Set<String> removed = new HashSet<>();
 		Set<JobKey> obsolete = this.log.all().stream().filter((progress) -> {
 			// the shard of a single job is gone whenever no instance with the job runs

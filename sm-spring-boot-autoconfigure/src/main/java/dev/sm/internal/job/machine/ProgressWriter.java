@@ -23,6 +23,14 @@ final class ProgressWriter {
 	/** The time between two writes that something waits for. */
 	private static final long URGENT_INTERVAL = Duration.ofMillis(20).toNanos();
 
+	/**
+	 * How long a barrier waits for the next shard. Shards that begin together can take
+	 * their turns in the right order.
+	 */
+	private static final long GATHERING = Duration.ofMillis(50).toNanos();
+
+	private static final long MAX_GATHERING = Duration.ofMillis(400).toNanos();
+
 	private static final long RETRY_DELAY = Duration.ofMillis(500).toNanos();
 
 	private final ProgressLog log;
@@ -36,6 +44,10 @@ final class ProgressWriter {
 	private final Set<OwnedShard> needBarrier = new LinkedHashSet<>();
 
 	private long writeAt = Time.NEVER;
+
+	private long barrierAt = Time.NEVER;
+
+	private long lastBarrierAt;
 
 	private long lastWriteAt = -INTERVAL;
 
@@ -64,9 +76,12 @@ final class ProgressWriter {
 	 * Sets a shard's barrier to the revision of the next write. Whoever knows the log up
 	 * to there knows all that earlier owners have written, including this instance.
 	 */
-	void requestBarrier(OwnedShard shard) {
+	void requestBarrier(OwnedShard shard, Time time) {
+		if (this.needBarrier.isEmpty()) {
+			this.lastBarrierAt = time.now() + MAX_GATHERING;
+		}
 		this.needBarrier.add(shard);
-		hurry();
+		this.barrierAt = Math.min(time.now() + GATHERING, this.lastBarrierAt);
 	}
 
 	void hurry() {
@@ -74,7 +89,7 @@ final class ProgressWriter {
 	}
 
 	long wakeUpAt() {
-		return this.writing ? Time.NEVER : Math.max(this.writeAt, this.notBeforeAt);
+		return this.writing ? Time.NEVER : Math.max(Math.min(this.writeAt, this.barrierAt), this.notBeforeAt);
 	}
 
 	void advance(Time time) {
@@ -82,6 +97,7 @@ final class ProgressWriter {
 			return;
 		}
 		this.writeAt = Time.NEVER;
+		this.barrierAt = Time.NEVER;
 		this.needBarrier.removeIf((shard) -> shard.stage != OwnedShard.Stage.LOADING);
 		Map<ShardJob, Long> sequences = new LinkedHashMap<>();
 		List<String> lines = new ArrayList<>();

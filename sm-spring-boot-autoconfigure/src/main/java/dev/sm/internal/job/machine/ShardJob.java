@@ -223,7 +223,24 @@ final class ShardJob {
 		}
 		boolean scheduled = isScheduled() && (this.begun
 				|| ((this.schedule instanceof Cron) ? this.due <= time.wall() : this.dueAt <= time.now()));
+		// during a pause, a request is the next attempt of a run that has begun
+		scheduled |= open != null && this.begun && !(this.schedule instanceof Off);
 		return (scheduled || open != null) ? new Turn(scheduled, open) : null;
+	}
+
+	/**
+	 * Returns its place among the shards that wait: a run that was cut off comes first,
+	 * and then the one that has waited longest.
+	 */
+	long rank(Turn turn, Time time) {
+		if (this.failures > 0) {
+			return time.wall();
+		}
+		Command request = turn.request();
+		if ((this.begun && turn.scheduled()) || (request != null && !request.target().isAllShards())) {
+			return Time.NONE;
+		}
+		return (turn.scheduled() || request == null) ? this.due : request.issued();
 	}
 
 	private boolean isScheduled() {

@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardManagerException;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
@@ -33,6 +35,8 @@ final class DefaultShardManager implements ShardManager {
 	private final Supplier<@Nullable ServiceDriver> driver;
 
 	private volatile boolean needsFullSnapshot;
+
+	private volatile @Nullable ShardManager child;
 
 	private final UserRequestWriter userRequests;
 
@@ -140,11 +144,29 @@ final class DefaultShardManager implements ShardManager {
 	@Override
 	public void drain(String participantId) {
 		this.userRequests.drain(participantId);
+		inChild((child) -> child.drain(participantId));
 	}
 
 	@Override
 	public void resume(String participantId) {
 		this.userRequests.resume(participantId);
+		inChild((child) -> child.resume(participantId));
+	}
+
+	void drainAlso(ShardManager child) {
+		this.child = child;
+	}
+
+	private void inChild(Consumer<ShardManager> request) {
+		try {
+			Optional.ofNullable(this.child).ifPresent(request);
+		}
+		catch (ShardManagerException ex) {
+			// the participant may be a version of the application without that service
+			if (ex.getKind() != ShardManagerException.Kind.NOT_FOUND) {
+				throw ex;
+			}
+		}
 	}
 
 	@Override

@@ -113,11 +113,19 @@ public final class ShardingRuntime implements AutoCloseable {
 		return this.witness;
 	}
 
-	/** Makes this instance participate in one more service, before the start. */
-	public synchronized void addService(ServiceSettings service) {
+	/**
+	 * Makes this instance participate in one more service, before the start.
+	 * @param parent the service whose drains also apply to it
+	 */
+	public synchronized void addService(ServiceSettings service, String parent) {
 		if (this.started) {
 			throw new IllegalStateException("services must be added before the start");
 		}
+		addService(service);
+		Objects.requireNonNull(this.managers.get(parent)).drainAlso(manager(service.service()));
+	}
+
+	private void addService(ServiceSettings service) {
 		String name = service.service();
 		if (this.services.put(name, service) != null) {
 			throw new IllegalArgumentException("service '" + name + "' must be named only once");

@@ -1,0 +1,202 @@
+package dev.sm.autoconfigure;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import dev.sm.handler.ShardScheduled;
+import dev.sm.job.JobRun;
+import dev.sm.job.JobStatus;
+import dev.sm.job.Jobs;
+import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardNotHeldException;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.MDC;
+import reactor.core.publisher.Mono;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs of jobs on real threads. */
+@Tag("full")
+@Timeout(60)
+class JobRunTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
+		.withPropertyValues("sm.service=" + UUID.randomUUID(), "sm.shards.count=1");
+
+	@Test
+	void drainWaitsForARunWhileOtherJobsGoOn() {
+		Nightly job = new Nightly();
+		ApplicationContextRunner application = this.runner.withBean(Nightly.class, () -> job)
+			.withPropertyValues("sm.shards.handler-timeout=1s");
+		application.withPropertyValues("sm.participant.id=first").run((first) -> {
+			eventually(() -> job.runs.size() == 1);
+			application.withPropertyValues("sm.participant.id=second").run((second) -> {
+				ShardManager manager = second.getBean(ShardManager.class);
+				manager.drain("first");
+				eventually(() -> manager.describe().shards().get(0).state() == ShardState.DROPPING);
+				int ticks = job.ticks.get();
+				eventually(() -> job.ticks.get() > ticks + 15);
+				assertThat(second.getBean(Jobs.class).status("long").running()).isTrue();
+				job.finish.countDown();
+				eventually(() -> manager.held("0").isPresent());
+				eventually(() -> manager.forService(manager.service() + ".jobs").held("single").isPresent());
+				eventually(() -> second.getBean(Jobs.class).status("long").lastSuccess() != null);
+				assertThat(job.runs).hasSize(1);
+			});
+		});
+	}
+
+	@Test
+	void runThatAShutdownInterruptsIsRepeatedThoughItReturnedNormally() {
+		Nightly job = new Nightly();
+		ApplicationContextRunner application = this.runner.withBean(Nightly.class, () -> job)
+			.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=2s");
+		application.withPropertyValues("sm.participant.enabled=false").run((observer) -> {
+			application.run((first) -> eventually(() -> job.runs.size() == 1));
+			application.run((second) -> {
+				eventually(() -> job.runs.size() == 2);
+				job.finish.countDown();
+				eventually(() -> observer.getBean(Jobs.class).status("long").lastSuccess() != null);
+			});
+		});
+		assertThat(job.runs.get(1).due()).isEqualTo(job.runs.get(0).due());
+		assertThat(job.runs.get(1).attempt()).isOne();
+	}
+
+	@Test
+	void runsAreBoundedAndAllShardsGetTheirTurn() {
+		this.runner.withBean(Many.class).withPropertyValues("sm.shards.count=300").run((context) -> {
+			Many job = context.getBean(Many.class);
+			Jobs jobs = context.getBean(Jobs.class);
+			eventually(() -> job.permits.getQueueLength() == 4
+					&& jobs.shards("many").stream().allMatch((shard) -> shard.nextRun() != null));
+			assertThat(jobs.shards("many")).filteredOn(JobStatus::running).hasSize(4);
+			job.permits.release(300);
+			eventually(() -> jobs.shards("many").stream().allMatch((shard) -> shard.lastSuccess() != null));
+		});
+	}
+
+	@Test
+	void runLastsUntilItsResultIsThereOrItsTimeIsOver() {
+		ObservationRegistry observations = ObservationRegistry.create();
+		observations.observationConfig().observationHandler((context) -> true);
+		this.runner.withBean(Results.class).withBean(ObservationRegistry.class, () -> observations).run((context) -> {
+			Results results = context.getBean(Results.class);
+			Jobs jobs = context.getBean(Jobs.class);
+			eventually(() -> jobs.status("Results.future").running());
+			results.future.completeExceptionally(new ArithmeticException());
+			eventually(() -> ArithmeticException.class.getName().equals(jobs.status("Results.future").error()));
+			eventually(results.cancelled::get);
+			assertThat(jobs.status("Results.publisher").error()).isEqualTo(TimeoutException.class.getName());
+			eventually(() -> jobs.status("Results.fenced").lastSuccess() != null);
+			assertThat(jobs.status("Results.fenced").lastFailure()).isNull();
+			assertThat(results.mdc).containsEntry("sm.job", "Results.fenced").containsEntry("sm.shard", "0");
+			assertThat(results.observed.getAllKeyValues()).extracting((pair) -> pair.getKey() + "=" + pair.getValue())
+				.contains("sm.job=Results.fenced", "sm.shard=0");
+		});
+	}
+
+	private static void eventually(Callable<Boolean> condition) {
+		Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(20)).until(condition);
+	}
+
+	static class Nightly {
+
+		final List<JobRun> runs = new CopyOnWriteArrayList<>();
+
+		final CountDownLatch finish = new CountDownLatch(1);
+
+		final AtomicInteger ticks = new AtomicInteger();
+
+		@ShardScheduled(name = "long", fixedDelayString = "1h")
+		void work(String id, JobRun run) {
+			this.runs.add(run);
+			try {
+				this.finish.await();
+			}
+			catch (InterruptedException ex) {
+				// swallowed, as much code does
+			}
+		}
+
+		@ShardScheduled(name = "single", cron = "-")
+		void single() {
+		}
+
+		@ShardScheduled(fixedDelay = 100)
+		void tick(String id) {
+			this.ticks.incrementAndGet();
+		}
+
+	}
+
+	static class Many {
+
+		final Semaphore permits = new Semaphore(0);
+
+		@ShardScheduled(name = "many", fixedDelayString = "1h")
+		void work(long id) throws InterruptedException {
+			this.permits.acquire();
+		}
+
+	}
+
+	static class Results {
+
+		final CompletableFuture<String> future = new CompletableFuture<>();
+
+		final AtomicBoolean cancelled = new AtomicBoolean();
+
+		private final ObservationRegistry observations;
+
+		volatile Map<String, String> mdc;
+
+		volatile Observation.ContextView observed;
+
+		Results(ObservationRegistry observations) {
+			this.observations = observations;
+		}
+
+		@ShardScheduled(fixedDelayString = "1h")
+		CompletableFuture<String> future() {
+			return this.future;
+		}
+
+		@ShardScheduled(fixedDelayString = "1h", timeout = 500)
+		Mono<Object> publisher() {
+			return Mono.never().doOnCancel(() -> this.cancelled.set(true));
+		}
+
+		@ShardScheduled(fixedDelayString = "1h")
+		void fenced(Shard shard) {
+			if (this.mdc == null) {
+				this.mdc = MDC.getCopyOfContextMap();
+				this.observed = this.observations.getCurrentObservation().getContextView();
+				throw new IllegalStateException(new ShardNotHeldException(shard.service(), shard.id(), shard.epoch()));
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,274 @@
+package dev.sm.internal.job.machine;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import dev.sm.handler.ShardScheduled.Missed;
+import dev.sm.internal.job.machine.JobSimulation.Clocks;
+import dev.sm.internal.job.machine.Run.Outcome;
+import dev.sm.internal.job.machine.Schedule.Cron;
+import dev.sm.internal.job.machine.Schedule.Periodic;
+import dev.sm.internal.job.machine.SimulatedInstance.Lease;
+
+import static dev.sm.internal.job.machine.JobSimulation.MILLI;
+import static dev.sm.internal.job.machine.JobSimulation.SECOND;
+import static dev.sm.internal.job.machine.JobSimulation.WINDOW;
+
+/**
+ * What has really happened to one job for one shard, and so what may and must happen
+ * next. It knows nothing of the store's content.
+ */
+final class JobHistory {
+
+	private final JobSimulation world;
+
+	private final Job job;
+
+	private final JobKey key;
+
+	/** Finished runs that no instance may have forgotten. */
+	private final List<Done> done = new ArrayList<>();
+
+	private final Set<String> startedOnce = new HashSet<>();
+
+	private Lease lease;
+
+	private Run run;
+
+	private Schedule schedule;
+
+	/** How often the schedule has changed. */
+	private int changes;
+
+	private int changesAtStart;
+
+	private long startedAt;
+
+	/** The last change that takes a moment to have its effect. */
+	private long changedAt;
+
+	private long releasedAt;
+
+	/** Whether the store must know the due time of the current schedule. */
+	private boolean settled;
+
+	/** When a scheduled run must have started, if it is settled. */
+	private long owedAt;
+
+	/** No cron time before this wall time may run, since the job was switched off. */
+	private long offUntil;
+
+	/** The first epoch since the shard was added. */
+	private long firstEpoch;
+
+	private long wanted;
+
+	private boolean paused;
+
+	private boolean allPaused;
+
+	/** Whether a pause for the shard alone may have outlived its removal. */
+	private boolean pauseUnknown;
+
+	JobHistory(JobSimulation world, Job job, JobKey key) {
+		this.world = world;
+		this.job = job;
+		this.key = key;
+	}
+
+	void beginAnew() {
+		this.done.clear();
+		this.startedOnce.clear();
+		this.wanted = 0;
+		this.offUntil = 0;
+		this.firstEpoch = Long.MAX_VALUE;
+		this.pauseUnknown |= this.paused != this.allPaused;
+		unsettle();
+	}
+
+	void unsettle() {
+		this.settled = false;
+		this.changedAt = now();
+	}
+
+	void owned(Lease lease) {
+		this.lease = lease;
+		this.changedAt = now();
+		this.firstEpoch = Math.min(this.firstEpoch, lease.epoch());
+		boolean missed = skips() && (now() - this.releasedAt > SECOND || this.world.clocks != Clocks.RIGHT);
+		if (missed || this.world.clocks == Clocks.WRONG) {
+			unsettle();
+		}
+		rescheduled();
+	}
+
+	void rescheduled() {
+		Schedule schedule = this.lease.schedules.get(this.job);
+		if (this.schedule == null || !schedule.text().equals(this.schedule.text())) {
+			this.changes++;
+			unsettle();
+		}
+		this.schedule = schedule;
+	}
+
+	void commanded(Command.Kind kind, long revision, boolean all) {
+		this.changedAt = now();
+		if (kind == Command.Kind.RUN) {
+			this.wanted = revision;
+			return;
+		}
+		this.paused = kind == Command.Kind.PAUSE;
+		this.allPaused = all ? this.paused : this.allPaused;
+		this.pauseUnknown = false;
+		unsettle();
+	}
+
+	void released(boolean planned) {
+		Lease lease = this.lease;
+		if (!planned) {
+			this.done.removeIf((run) -> run.epoch() == lease.epoch() && run.endedAt() > lease.owner().savedUntil);
+		}
+		if (planned && isSteady() && this.schedule == Schedule.Off.DISABLED) {
+			this.offUntil = this.world.wall();
+		}
+		if (skips() && (!planned || !isSteady())) {
+			this.wanted = planned ? this.wanted : 0;
+			unsettle();
+		}
+		this.releasedAt = now();
+		this.lease = null;
+	}
+
+	void started(Run run, Lease lease) {
+		check(lease.held(), "J1", "starts without its shard");
+		check(this.run == null || !this.run.shard().held(), "J1", "runs twice at once");
+		check(run.attempt() <= this.job.retries() + 1, "J2", "is retried too often");
+		this.run = run;
+		this.changesAtStart = this.changes;
+		this.startedAt = now();
+		long request = run.turn.requestRevision();
+		check(request == 0 || this.done.stream().allMatch((other) -> other.request() < request), "J5",
+				"runs twice for one request");
+		if (run.turn.scheduled()) {
+			checkAskedFor(run, lease);
+		}
+	}
+
+	private void checkAskedFor(Run run, Lease lease) {
+		check(!(this.schedule instanceof Schedule.Off), "J5", "runs although it is switched off");
+		check(!this.paused || this.pauseUnknown || !isSteady() || run.turn.request() != null, "J5", "runs although it is paused");
+		long due = run.due().toEpochMilli();
+		check(!(this.schedule instanceof Cron cron) || cron.next(due - 1) == due, "J5", "runs at another time");
+		Done last = this.done.stream().filter(Done::scheduled).reduce(null, (first, second) -> second);
+		boolean sameOwner = last != null && last.epoch() == lease.epoch();
+		if (last != null && this.schedule instanceof Periodic periodic
+				&& (this.world.clocks != Clocks.WRONG || sameOwner) && last.changes() == this.changes) {
+			long period = periodic.period().toNanos();
+			long earliest = (periodic.kind() == Periodic.Kind.FIXED_DELAY) ? last.endedAt() + period
+					: this.world.now(last.due()) + period;
+			boolean comparable = periodic.kind() == Periodic.Kind.FIXED_DELAY || this.world.clocks == Clocks.RIGHT;
+			check(!comparable || now() >= earliest - skew(lease), "J4", "runs before its period is over");
+		}
+		if (this.world.clocks != Clocks.WRONG && this.schedule instanceof Cron) {
+			check(due <= this.world.wall() + SimulatedInstance.MAX_SKEW / MILLI, "J5", "runs early");
+			check(this.world.clocks != Clocks.RIGHT || due <= this.world.wall(), "J5", "runs early");
+			check(due >= this.offUntil - skew(lease) / MILLI, "J5", "runs for a time when it was switched off");
+			boolean changed = last != null && last.changes() != this.changes && this.world.clocks != Clocks.RIGHT;
+			check(last == null || changed || due > last.due(), "J5", "repeats a run that is done");
+			check(!skips() || this.startedOnce.add(due + " " + run.attempt() + " " + this.changes), "J2",
+					"repeats a run that must not happen twice");
+		}
+	}
+
+	/** Each handoff may shift a period by the difference of two clocks. */
+	private long skew(Lease lease) {
+		long each = (this.world.clocks == Clocks.SKEWED) ? 4 * SimulatedInstance.MAX_SKEW : 2 * MILLI;
+		return each * (lease.epoch() - this.firstEpoch + 1);
+	}
+
+	void ended(Run run, Outcome outcome) {
+		if (!run.equals(this.run)) {
+			// one that was given up has returned, and makes room
+			this.changedAt = now();
+			return;
+		}
+		this.run = null;
+		boolean over = switch (outcome) {
+			case SUCCESS -> true;
+			case FAILURE -> run.attempt() > this.job.retries();
+			case CUT_OFF -> skips();
+		};
+		if (outcome != Outcome.SUCCESS || (skips() && this.wanted != 0)) {
+			this.changedAt = now();
+		}
+		if (over && run.turn.requestRevision() >= this.wanted) {
+			this.wanted = 0;
+		}
+		if (over && outcome != Outcome.CUT_OFF && run.shard().held()) {
+			this.done.add(new Done(run.shard().epoch(), this.changesAtStart, run.turn.scheduled(),
+					run.turn.requestRevision(), run.due().toEpochMilli(), now()));
+		}
+		if (run.turn.scheduled() && run.shard().held()) {
+			this.owedAt = over ? Math.max(following(this.startedAt), now()) : now();
+		}
+	}
+
+	/** The latest time for the run after one that ends now. */
+	private long following(long startedAt) {
+		if (this.schedule instanceof Periodic periodic) {
+			return ((periodic.kind() == Periodic.Kind.FIXED_RATE) ? startedAt : now()) + periodic.period().toNanos();
+		}
+		if (!(this.schedule instanceof Cron cron)) {
+			return Time.NEVER;
+		}
+		long wall = this.lease.owner().wall();
+		// after a step back a job waits for three intervals, 2 minutes to 3 hours
+		long wait = switch (this.world.clocks) {
+			case RIGHT -> 0;
+			case SKEWED -> 2 * SimulatedInstance.MAX_SKEW / MILLI;
+			case WRONG -> Math.max(120_000, Math.min(10_800_000, 3 * (cron.next(cron.next(wall)) - cron.next(wall))));
+		};
+		return now() + (cron.next(wall + wait) - wall) * MILLI;
+	}
+
+	/** Checks that no run is owed although nothing is in its way. */
+	void audit() {
+		if (this.lease == null || this.lease.leaving || !isSteady() || this.lease.owner().runs(this.key)) {
+			return;
+		}
+		if (!this.settled) {
+			this.settled = true;
+			this.owedAt = following(now());
+		}
+		if (this.lease.owner().running(this.job) < this.job.concurrency()) {
+			// a run that must not happen twice first waits for the store
+			long slack = skew(this.lease) + (skips() ? SECOND : 0);
+			check(this.wanted == 0, "J2", "does not run on request");
+			check(this.paused || this.pauseUnknown || now() - slack <= this.owedAt, "J2", "misses a run");
+		}
+	}
+
+	private boolean isSteady() {
+		return this.lease.owner().isWellFor(WINDOW) && now() - this.changedAt >= WINDOW;
+	}
+
+	private boolean skips() {
+		return this.job.missed() == Missed.SKIP;
+	}
+
+	private long now() {
+		return this.world.time.now();
+	}
+
+	private void check(boolean holds, String guarantee, String otherwise) {
+		if (!holds) {
+			this.world.check(false, guarantee, this.key + " " + otherwise);
+		}
+	}
+
+	private record Done(long epoch, int changes, boolean scheduled, long request, long due, long endedAt) {
+	}
+
+}

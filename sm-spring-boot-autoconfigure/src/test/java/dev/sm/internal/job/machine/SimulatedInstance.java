@@ -1,0 +1,427 @@
+package dev.sm.internal.job.machine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Operation;
+import dev.sm.coordination.Snapshot;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.job.machine.JobSimulation.Clocks;
+import dev.sm.internal.job.machine.JobSimulation.Fault;
+import dev.sm.internal.simulation.Timeline;
+import dev.sm.shard.Shard;
+
+import static dev.sm.internal.job.machine.JobSimulation.MILLI;
+import static dev.sm.internal.job.machine.JobSimulation.SECOND;
+import static dev.sm.internal.job.machine.JobSimulation.TTL;
+import static dev.sm.internal.job.machine.JobSimulation.WINDOW;
+
+/** One process of a {@link JobSimulation}: the machine, its driver and its runs. */
+final class SimulatedInstance implements JobActions {
+
+	static final long MAX_SKEW = 5 * SECOND;
+
+	final String name;
+
+	boolean stopping;
+
+	/** What ended before this must be in the store. */
+	long savedUntil = -1;
+
+	private final JobSimulation world;
+
+	private final Timeline time;
+
+	private final Map<Job, Schedule> schedules;
+
+	private final JobStateMachine machine;
+
+	private final long born;
+
+	private final List<Lease> leases = new ArrayList<>();
+
+	private final Map<Run, Boolean> runs = new LinkedHashMap<>();
+
+	/** When the runs were interrupted that are not blamed for ignoring it. */
+	private final Map<Run, Long> unblamed = new HashMap<>();
+
+	private final List<Runnable> inbox = new ArrayList<>();
+
+	private Trouble trouble = Trouble.NONE;
+
+	private long wellSince;
+
+	private long clockError;
+
+	private long tickAt = Time.NEVER;
+
+	private boolean reading;
+
+	SimulatedInstance(JobSimulation world, String name, Map<Job, Schedule> schedules) {
+		this.world = world;
+		this.time = world.time;
+		this.name = name;
+		this.schedules = schedules;
+		this.born = this.time.now();
+		this.wellSince = this.born;
+		this.machine = new JobStateMachine(JobSimulation.ROOT, name, world.jobs, Duration.ofNanos(TTL), this);
+		setClock();
+		storeChanged();
+	}
+
+	long wall() {
+		return this.world.wall() + this.clockError;
+	}
+
+	void setClock() {
+		if (this.world.clocks != Clocks.RIGHT) {
+			long most = (this.world.clocks == Clocks.SKEWED) ? MAX_SKEW / MILLI
+					: this.time.oneOf(List.of(0L, 600_000L, 86_400_000L, 40_000_000_000L));
+			this.clockError = this.time.between(-most, most);
+			this.time.note(this.name, "has a clock that is off by " + this.clockError + " ms");
+			if (this.world.clocks == Clocks.WRONG) {
+				this.leases.forEach((lease) -> lease.histories().forEach(JobHistory::unsettle));
+			}
+			step(() -> {
+			});
+		}
+	}
+
+	private void step(Runnable event) {
+		if (this.trouble == Trouble.PAUSED) {
+			this.inbox.add(event);
+		}
+		else if (this.trouble != Trouble.GONE) {
+			long wakeUp = this.machine.on(new Time(this.time.now() - this.born, wall()), event);
+			long at = (wakeUp == Time.NEVER) ? wakeUp : wakeUp + this.born;
+			if (at < this.tickAt) {
+				this.tickAt = at;
+				this.time.at(at, () -> tick(at));
+			}
+		}
+	}
+
+	private void tick(long at) {
+		if (this.tickAt == at) {
+			this.tickAt = Time.NEVER;
+			step(() -> {
+			});
+		}
+	}
+
+	private void later(long delay, Runnable event) {
+		this.time.after(delay, () -> step(event));
+	}
+
+	boolean mayOwn() {
+		return this.trouble == Trouble.NONE && !this.stopping;
+	}
+
+	boolean isWellFor(long duration) {
+		return this.trouble == Trouble.NONE && this.time.now() - this.wellSince >= duration;
+	}
+
+	long running(Job job) {
+		return this.runs.keySet().stream().filter((run) -> run.job().equals(job)).count();
+	}
+
+	boolean runs(JobKey key) {
+		return this.runs.keySet().stream().anyMatch((run) -> run.shardJob.key.equals(key));
+	}
+
+	private void suffer(Trouble trouble) {
+		this.time.note(this.name, trouble);
+		if (isWellFor(WINDOW)) {
+			this.savedUntil = this.time.now() - WINDOW;
+		}
+		this.trouble = trouble;
+	}
+
+	void trouble(Trouble trouble, long duration) {
+		if (this.trouble != Trouble.NONE) {
+			return;
+		}
+		suffer(trouble);
+		if (duration > TTL / 2) {
+			this.time.after(TTL / 2, this::loseSession);
+		}
+		this.time.after(duration, () -> {
+			if (this.trouble != Trouble.GONE) {
+				this.time.note(this.name, "is well");
+				this.trouble = Trouble.NONE;
+				this.wellSince = this.time.now();
+				List<Runnable> waiting = List.copyOf(this.inbox);
+				this.inbox.clear();
+				waiting.forEach(this::step);
+				storeChanged();
+				this.world.assign();
+			}
+		});
+	}
+
+	private void loseSession() {
+		for (Lease lease : List.copyOf(this.leases)) {
+			lease.release(false, this.time.between(500 * MILLI, TTL));
+			later(this.time.between(0, 3 * SECOND), () -> this.machine.drop(lease));
+		}
+		if (this.world.fault != Fault.NO_WATCHDOG && this.world.fault != Fault.HELD_IGNORED) {
+			later(50 * MILLI, this.machine::checkRuns);
+		}
+		List<Run> runs = (this.trouble == Trouble.CUT_OFF && this.world.fault != Fault.HELD_IGNORED)
+				? List.copyOf(this.runs.keySet()) : List.of();
+		this.time.after(51 * MILLI,
+				() -> runs.forEach(
+						(run) -> this.world.check(this.runs.getOrDefault(run, true) || this.trouble == Trouble.PAUSED,
+								"J1", "a run goes on without its shard")));
+	}
+
+	void crash() {
+		if (this.trouble != Trouble.GONE) {
+			suffer(Trouble.GONE);
+			this.runs.keySet().forEach((run) -> history(run).ended(run, Run.Outcome.CUT_OFF));
+			this.runs.clear();
+			loseSession();
+			this.world.gone(this);
+		}
+	}
+
+	/** A shutdown, which waits for runs as long as it may. */
+	void stop() {
+		if (!this.stopping) {
+			this.time.note(this.name, "stops");
+			this.stopping = true;
+			List.copyOf(this.leases).forEach(Lease::handOver);
+			later(2 * TTL, () -> this.leases.forEach(this.machine::cutOff));
+			this.time.after(this.leases.isEmpty() ? 0 : 2 * TTL + WINDOW, this::crash);
+		}
+	}
+
+	Lease own(String shard, long epoch) {
+		Lease lease = new Lease(shard, epoch);
+		this.leases.add(lease);
+		this.time.note(this.name, "owns " + lease + " " + this.world.jobs.stream().map(this.schedules::get).toList());
+		lease.histories().forEach((history) -> history.owned(lease));
+		step(() -> this.machine.add(lease, this.time.now() - this.born, lease.schedules::get));
+		return lease;
+	}
+
+	void storeChanged() {
+		if (!this.reading) {
+			this.reading = true;
+			this.time.after(this.time.between(0, this.time.chance(0.8) ? 5 * MILLI : 500 * MILLI), () -> {
+				this.reading = false;
+				if (this.trouble != Trouble.CUT_OFF) {
+					Snapshot snapshot = this.world.store.list(JobSimulation.ROOT);
+					List<Entry> entries = (this.world.fault != Fault.NO_COMMANDS) ? snapshot.entries()
+							: this.world.store.list(JobSimulation.ROOT + "/log").entries();
+					step(() -> this.machine.stored(entries,
+							snapshot.revision() + ((this.world.fault == Fault.NO_BARRIER) ? 1000 : 0)));
+				}
+			});
+		}
+	}
+
+	@Override
+	public void commit(Transaction transaction, LongConsumer done) {
+		Transaction sent = (this.world.fault != Fault.LOSSY_COMPACTION || transaction.compares().isEmpty())
+				? transaction : new Transaction(transaction.compares(),
+						transaction.operations().stream().filter(Operation.Delete.class::isInstance).toList());
+		if (this.trouble == Trouble.CUT_OFF || (this.trouble == Trouble.LOSSY && this.time.chance(0.6))) {
+			if (this.trouble == Trouble.LOSSY && this.time.chance(0.5)) {
+				this.time.after(this.time.between(0, 3 * SECOND), () -> apply(sent));
+			}
+			later(delay(), () -> done
+				.accept((this.world.fault == Fault.FAILED_WRITE_IGNORED) ? this.world.store.revision() : 0));
+			return;
+		}
+		this.time.after(delay(), () -> {
+			CommitResult result = apply(sent);
+			later(delay(), () -> done.accept(result.applied() ? result.revision() : 0));
+		});
+	}
+
+	private CommitResult apply(Transaction transaction) {
+		CommitResult result = this.world.store.commit(transaction);
+		this.time.note(this.name, result.applied() ? transaction.operations() : "is refused");
+		this.world.store.compact();
+		return result;
+	}
+
+	private long delay() {
+		return this.time.between(MILLI / 10, this.time.chance(0.8) ? 3 * MILLI : 100 * MILLI);
+	}
+
+	@Override
+	public Map<String, Long> shards() {
+		return this.world.shards;
+	}
+
+	@Override
+	public void start(Run run) {
+		this.time.note(this.name, run);
+		this.world.counted();
+		this.world.check(!runs(run.shardJob.key), "J1", "two runs at once on one instance");
+		this.runs.put(run, false);
+		this.world.check(running(run.job()) <= run.job().concurrency(), "J6", "too many runs at once");
+		history(run).started(run, (Lease) run.shard());
+		long longest = this.time.chance(0.6) ? 5 * MILLI
+				: (this.world.calm || this.time.chance(0.7)) ? this.world.unit / 2 : 6 * this.world.unit;
+		String error = this.time.chance(0.15) ? "failed" : null;
+		later(this.time.between(0, longest), () -> finish(run, error));
+	}
+
+	private void finish(Run run, String error) {
+		Boolean interrupted = this.runs.remove(run);
+		if (interrupted == null) {
+			return;
+		}
+		long ignoredFor = this.time.now() - this.unblamed.getOrDefault(run, this.time.now());
+		this.world.check(ignoredFor <= 5 * SECOND || !isWellFor(ignoredFor), "J1", "an ignored interrupt is not told");
+		boolean held = run.shard().held();
+		Run.Outcome outcome = (run.interruption() == Run.Interruption.TIMEOUT) ? Run.Outcome.FAILURE
+				: (interrupted || !held) ? Run.Outcome.CUT_OFF
+						: (error != null) ? Run.Outcome.FAILURE : Run.Outcome.SUCCESS;
+		this.time.note(this.name, outcome + " of " + run.shardJob.key);
+		history(run).ended(run, outcome);
+		this.machine.finished(run, error, held || this.world.fault == Fault.HELD_IGNORED);
+	}
+
+	@Override
+	public void interrupt(Run run) {
+		this.time.note(this.name, "interrupts " + run);
+		this.runs.put(run, true);
+		this.unblamed.put(run, this.time.now());
+		Duration timeout = run.job().timeout();
+		boolean late = timeout != null && this.time.now() - this.born - run.startedAt >= timeout.toNanos();
+		this.world.check(late || this.stopping || !run.shard().held(), "J3", "a run is interrupted");
+		if (run.interruption() == Run.Interruption.TIMEOUT) {
+			history(run).ended(run, Run.Outcome.FAILURE);
+		}
+		if (this.time.chance(0.7)) {
+			later(delay(), () -> finish(run, this.time.chance(0.5) ? "interrupted" : null));
+		}
+	}
+
+	@Override
+	public void ignoredInterrupt(Run run) {
+		this.world.check(this.unblamed.remove(run) != null, "J1", "a run is blamed twice, or without an interrupt");
+	}
+
+	private JobHistory history(Run run) {
+		return this.world.history(run.job(), run.shard().id());
+	}
+
+	enum Trouble {
+
+		NONE, PAUSED, CUT_OFF, LOSSY, GONE
+
+	}
+
+	/** A shard of this instance at one epoch. */
+	final class Lease implements Shard {
+
+		Map<Job, Schedule> schedules = SimulatedInstance.this.schedules;
+
+		boolean leaving;
+
+		boolean removed;
+
+		private final String id;
+
+		private final long epoch;
+
+		private boolean held = true;
+
+		private Lease(String id, long epoch) {
+			this.id = id;
+			this.epoch = epoch;
+		}
+
+		SimulatedInstance owner() {
+			return SimulatedInstance.this;
+		}
+
+		private List<JobHistory> histories() {
+			JobSimulation world = SimulatedInstance.this.world;
+			return world.jobs.stream().map((job) -> world.history(job, this.id)).toList();
+		}
+
+		void reschedule(Map<Job, Schedule> schedules) {
+			step(() -> {
+				if (this.held) {
+					SimulatedInstance.this.time.note(SimulatedInstance.this.name,
+							this + " gets " + SimulatedInstance.this.world.jobs.stream().map(schedules::get).toList());
+					this.schedules = schedules;
+					histories().forEach(JobHistory::rescheduled);
+					SimulatedInstance.this.machine.reschedule(this, schedules::get);
+				}
+			});
+		}
+
+		void handOver() {
+			if (this.leaving || !this.held) {
+				return;
+			}
+			this.leaving = true;
+			SimulatedInstance.this.time.note(SimulatedInstance.this.name, "hands over " + this);
+			Runnable drop = () -> later(MILLI, () -> {
+				SimulatedInstance.this.machine.drop(this);
+				if (this.held) {
+					release(true, delay());
+				}
+			});
+			step((SimulatedInstance.this.world.fault == Fault.NO_QUIESCE) ? drop
+					: () -> SimulatedInstance.this.machine.quiesce(this, drop));
+		}
+
+		private void release(boolean planned, long delay) {
+			SimulatedInstance.this.time.note(SimulatedInstance.this.name, (planned ? "drops " : "loses ") + this);
+			this.held = false;
+			SimulatedInstance.this.leases.remove(this);
+			histories().forEach((history) -> history.released(planned));
+			SimulatedInstance.this.world.released(this, delay);
+			if (SimulatedInstance.this.stopping && SimulatedInstance.this.leases.isEmpty()) {
+				SimulatedInstance.this.time.after(0, SimulatedInstance.this::crash);
+			}
+		}
+
+		@Override
+		public String id() {
+			return this.id;
+		}
+
+		@Override
+		public String service() {
+			return "test";
+		}
+
+		@Override
+		public String task() {
+			return null;
+		}
+
+		@Override
+		public long epoch() {
+			return this.epoch;
+		}
+
+		@Override
+		public boolean held() {
+			return this.held;
+		}
+
+		@Override
+		public String toString() {
+			return this.id + "@" + this.epoch;
+		}
+
+	}
+
+}

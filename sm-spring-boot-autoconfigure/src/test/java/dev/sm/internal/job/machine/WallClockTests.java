@@ -1,0 +1,105 @@
+package dev.sm.internal.job.machine;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.stream.LongStream;
+
+import dev.sm.handler.ShardScheduled.Missed;
+import dev.sm.internal.job.machine.Schedule.Cron;
+import dev.sm.internal.job.machine.Schedule.Periodic;
+import dev.sm.internal.ownership.TestShard;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Jobs when the time of day jumps, by law or by mistake. */
+class WallClockTests {
+
+	private static final Cron DAILY = new Cron("0 0 3 * * *", ZoneOffset.UTC);
+
+	private ShardJob job;
+
+	private long now;
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			0 30 2 * * *    | Europe/Berlin    | 2026-03-28T12:00:00Z | 03-29T01:00 03-30T00:30
+			0 30 2 * * *    | Europe/Berlin    | 2026-10-24T12:00:00Z | 10-25T00:30 10-26T01:30
+			0 30 2 * * *    | Europe/Berlin    | 2026-10-25T01:10:00Z | 10-26T01:30
+			0 0 2,3 * * *   | Europe/Berlin    | 2026-03-28T12:00:00Z | 03-29T01:00 03-30T00:00
+			@daily          | America/Santiago | 2026-09-05T12:00:00Z | 09-06T04:00 09-07T03:00
+			0 30 * * * *    | Europe/Berlin    | 2026-03-29T00:00:00Z | 03-29T00:30 03-29T01:30 03-29T02:30
+			@hourly         | Europe/Berlin    | 2026-10-24T23:30:00Z | 10-25T00:00 10-25T01:00 10-25T02:00
+			0 */30 1-4 * * *| Europe/Berlin    | 2026-10-25T00:10:00Z | 10-25T00:30 10-25T01:00 10-25T01:30
+			""")
+	void fixedTimesRunOnceAndFrequentJobsKeepTheirRhythm(String expression, ZoneId zone, Instant from, String times) {
+		Cron cron = new Cron(expression, zone);
+		List<String> expected = List.of(times.split(" "));
+		assertThat(LongStream.iterate(cron.next(from.toEpochMilli()), cron::next)
+			.limit(expected.size())
+			.mapToObj((time) -> Instant.ofEpochMilli(time).toString().substring(5, 16))).isEqualTo(expected);
+	}
+
+	@Test
+	void clockThatIsSetBackRepeatsNoRun() {
+		own(DAILY, "2026-01-10T02:00:00Z");
+		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
+		assertThat(runs("2026-01-10T01:00:00Z")).isFalse();
+		assertThat(runs("2026-01-10T03:00:00Z")).isFalse();
+		assertThat(runs("2026-01-11T03:00:00Z")).isTrue();
+	}
+
+	@Test
+	void clockThatWasFarBehindForAWhileCausesNoRun() {
+		own(DAILY, "2026-01-10T02:00:00Z");
+		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
+		assertThat(runs("1970-01-01T00:00:10Z")).isFalse();
+		assertThat(runs("2026-01-10T09:00:00Z")).isFalse();
+		assertThat(runs("2026-01-11T03:00:00Z")).isTrue();
+	}
+
+	@Test
+	void timesFromAClockThatWasFarAheadSilenceNoJob() {
+		own(DAILY, "2027-01-10T02:00:00Z");
+		own(DAILY, "2026-01-10T02:00:00Z");
+		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
+		Periodic hourly = new Periodic(Periodic.Kind.FIXED_DELAY, Duration.ofHours(1), Duration.ZERO);
+		own(hourly, "2027-01-10T02:00:00Z");
+		assertThat(runs("2027-01-10T02:00:00Z")).isTrue();
+		own(hourly, "2026-01-10T04:00:00Z");
+		assertThat(runs("2028-01-01T00:00:00Z")).isFalse();
+		this.now += Duration.ofHours(1).toNanos();
+		assertThat(runs("2026-01-10T05:00:00Z")).isTrue();
+	}
+
+	private void own(Schedule schedule, String wall) {
+		ShardJob next = new ShardJob(new Job("job", false, Missed.RUN_ONCE, 1, null, 0),
+				new OwnedShard(TestShard.held("7"), this.now), schedule);
+		next.adopt((this.job != null) ? this.job.toStore(time(wall)) : Progress.none(next.key), null, Duration.ZERO,
+				time(wall));
+		next.reconcile(null, time(wall));
+		this.job = next;
+	}
+
+	private boolean runs(String wall) {
+		Time time = time(wall);
+		this.job.reconcile(null, time);
+		ShardJob.Turn turn = this.job.ready(null, time);
+		if (turn != null) {
+			this.job.await(turn);
+			this.job.end(this.job.start(time), Run.Outcome.SUCCESS, "", time);
+			this.job.run = null;
+		}
+		return turn != null;
+	}
+
+	private Time time(String wall) {
+		return new Time(this.now, Instant.parse(wall).toEpochMilli());
+	}
+
+}
