@@ -158,7 +158,8 @@ final class JobHistory {
 
 	private void checkAskedFor(Run run, Lease lease) {
 		check(!(this.schedule instanceof Schedule.Off), "J5", "runs although it is switched off");
-		check(!this.paused || this.pauseUnknown || !isSteady() || run.turn.request() != null, "J5", "runs although it is paused");
+		check(!this.paused || this.pauseUnknown || !isSteady() || run.turn.request() != null, "J5",
+				"runs although it is paused");
 		long due = run.due().toEpochMilli();
 		check(!(this.schedule instanceof Cron cron) || cron.next(due - 1) == due, "J5", "runs at another time");
 		Done last = this.done.stream().filter(Done::scheduled).reduce(null, (first, second) -> second);

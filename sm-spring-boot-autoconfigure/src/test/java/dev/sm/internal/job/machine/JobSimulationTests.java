@@ -1,8 +1,7 @@
 package dev.sm.internal.job.machine;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 
 import dev.sm.internal.job.machine.JobSimulation.Fault;
