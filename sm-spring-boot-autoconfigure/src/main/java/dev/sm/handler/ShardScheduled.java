@@ -45,7 +45,8 @@ public @interface ShardScheduled {
 	 * The cron expression in Spring's format, with seconds. A time that passes during a
 	 * run is skipped. When daylight saving time begins or ends, a fixed time of day runs
 	 * once, and a job that runs every hour or more often keeps its rhythm.
-	 * @return the expression, which may have placeholders; {@code "-"} for never
+	 * @return the expression, which may have placeholders; {@code "-"} for never on this
+	 * instance
 	 */
 	String cron() default "";
 

@@ -14,7 +14,8 @@ public interface Jobs {
 
 	/**
 	 * Runs a job once for each of its shards, on their owners, even if it is paused.
-	 * Where a run is in progress, the new one follows it.
+	 * Where a run is in progress, the new one follows it. A shard that is added before
+	 * all others have done this run does it too.
 	 * @param job the name of the job
 	 */
 	void runNow(String job);

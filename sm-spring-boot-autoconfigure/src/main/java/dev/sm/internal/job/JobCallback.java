@@ -1,11 +1,11 @@
 package dev.sm.internal.job;
 
 import java.util.Collection;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param handler the service's handler, or {@link ShardCallback#NONE}
  * @param offered the single jobs; none for another service
  */
-record JobCallback(ShardCallback handler, JobDriver driver, Set<String> offered) implements ShardCallback {
+record JobCallback(ShardCallback handler, JobDriver driver, Offer offered) implements ShardCallback {
 
 	@Override
 	public void add(Shard shard, byte @Nullable [] state) throws Exception {

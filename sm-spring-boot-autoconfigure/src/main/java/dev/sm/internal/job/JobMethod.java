@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 import dev.sm.handler.ShardScheduled;
@@ -141,11 +142,11 @@ public final class JobMethod {
 	}
 
 	/** Calls the method, and waits for a future or publisher that it returns. */
-	void call(JobRun run) throws Throwable {
+	void call(JobRun run, CompletionStage<?> interrupted) throws Throwable {
 		Object[] arguments = new Object[this.arguments.size()];
 		Arrays.setAll(arguments, (index) -> this.arguments.get(index).apply(run));
 		try {
-			Results.await(this.method.invoke(this.bean, arguments));
+			Results.await(this.method.invoke(this.bean, arguments), interrupted);
 		}
 		catch (InvocationTargetException ex) {
 			throw ex.getTargetException();

@@ -13,18 +13,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.job.JobRun;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodIntrospector;
@@ -41,6 +45,8 @@ import org.springframework.util.StringUtils;
 
 /** Finds the methods with {@link ShardScheduled} on the beans of a bean factory. */
 public final class JobMethods {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
 
 	private final ConfigurableListableBeanFactory beans;
 
@@ -90,6 +96,27 @@ public final class JobMethods {
 			.stream()
 			.sorted(Comparator.comparing(Method::toString))
 			.toList();
+	}
+
+	/** Logs each class with such a method that shows only when its bean is created. */
+	void reportLaterOnes() {
+		Set<Class<?>> seen = ConcurrentHashMap.newKeySet();
+		seen.addAll(this.types.values());
+		this.beans.addBeanPostProcessor(new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+				if (seen.add(type) && !methods(type).isEmpty()) {
+					logger.error(
+							"The @ShardScheduled methods of bean '{}' do not run, because its class was unknown at the start. "
+									+ "Make it a singleton with @Lazy(false), or let its @Bean method return {}",
+							name, type.getName());
+				}
+				return bean;
+			}
+
+		});
 	}
 
 	boolean any() {

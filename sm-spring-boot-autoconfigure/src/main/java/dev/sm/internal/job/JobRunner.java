@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 
@@ -33,7 +34,7 @@ final class JobRunner {
 
 	private final ObservationRegistry observations;
 
-	private final Map<Run, Thread> threads = new ConcurrentHashMap<>();
+	private final Map<Run, Call> calls = new ConcurrentHashMap<>();
 
 	JobRunner(JobMethod method, ObservationRegistry observations) {
 		this.method = method;
@@ -99,17 +100,19 @@ final class JobRunner {
 
 	private @Nullable Throwable call(Run run) {
 		Throwable error = null;
-		this.threads.put(run, Thread.currentThread());
+		Call call = new Call(Thread.currentThread(), new CompletableFuture<>());
+		this.calls.put(run, call);
 		try {
 			if (run.interruption() == null && run.shard().held()) {
-				this.method.call(new DefaultJobRun(this.method.name(), run.shard(), run.due(), run.attempt(),
-						run.lastSuccess()));
+				this.method.call(
+						new DefaultJobRun(this.method.name(), run.shard(), run.due(), run.attempt(), run.lastSuccess()),
+						call.interrupted());
 			}
 		}
 		catch (Throwable ex) {
 			error = ex;
 		}
-		this.threads.remove(run);
+		this.calls.remove(run);
 		boolean interrupted = Thread.interrupted();
 		return (error == null && interrupted) ? new InterruptedException("the run ended with an interrupt") : error;
 	}
@@ -131,10 +134,13 @@ final class JobRunner {
 
 	void interrupt(Run run) {
 		// atomic with the removal, so that it never hits the thread's next run
-		this.threads.computeIfPresent(run, (same, thread) -> {
-			thread.interrupt();
-			return thread;
+		Call call = this.calls.computeIfPresent(run, (same, current) -> {
+			current.thread().interrupt();
+			return current;
 		});
+		if (call != null) {
+			call.interrupted().complete(true);
+		}
 		if (run.interruption() == Run.Interruption.TIMEOUT) {
 			logger.error("A run of {} for shard '{}' is interrupted, because it exceeds its timeout of {} ms",
 					this.method, run.shard().id(), (run.job().timeout() != null) ? run.job().timeout().toMillis() : 0);
@@ -142,9 +148,9 @@ final class JobRunner {
 	}
 
 	void logIgnoredInterrupt(Run run) {
-		Thread thread = this.threads.get(run);
+		Call call = this.calls.get(run);
 		Throwable position = new Throwable("the run is here");
-		position.setStackTrace((thread != null) ? thread.getStackTrace() : new StackTraceElement[0]);
+		position.setStackTrace((call != null) ? call.thread().getStackTrace() : new StackTraceElement[0]);
 		logger.warn("A run of {} for shard '{}' ignores its interrupt. {} Make it end at an interrupt", this.method,
 				run.shard().id(), run.shard().held() ? "No other run starts for the shard until it returns."
 						: "Another instance may run it too, and only a fence stops its writes.",
@@ -158,6 +164,9 @@ final class JobRunner {
 	 * @param held whether its shard was still held
 	 */
 	record Result(@Nullable String error, boolean held) {
+	}
+
+	private record Call(Thread thread, CompletableFuture<Boolean> interrupted) {
 	}
 
 	private record DefaultJobRun(String job, Shard shard, Instant due, int attempt,

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationStore;
@@ -21,6 +22,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.internal.job.machine.Command;
 import dev.sm.internal.job.machine.JobKey;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.document.ServiceKeys;
@@ -52,6 +54,8 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 
 	private volatile Clock clock = Clock.system(ZoneId.systemDefault());
 
+	private volatile boolean searched;
+
 	private volatile boolean started;
 
 	/**
@@ -73,7 +77,10 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 	 * @throws InvalidJobException if one cannot work
 	 */
 	public List<JobMethod> find(List<ConfigurableListableBeanFactory> factories, String defaultService) {
-		List<JobMethods> found = factories.stream().map(JobMethods::new).filter(JobMethods::any).toList();
+		List<JobMethods> all = factories.stream().map(JobMethods::new).toList();
+		all.forEach(JobMethods::reportLaterOnes);
+		this.searched = true;
+		List<JobMethods> found = all.stream().filter(JobMethods::any).toList();
 		if (found.isEmpty()) {
 			return List.of();
 		}
@@ -243,6 +250,10 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 
 	private JobMethod method(String job) {
 		JobMethod method = this.methods.get(job);
+		if (method == null && !this.searched) {
+			throw new ShardManagerException(Kind.UNAVAILABLE, "job '" + job
+					+ "' is not known before the application has started; use Jobs later, for example in an ApplicationRunner");
+		}
 		if (method == null) {
 			throw new ShardManagerException(Kind.NOT_FOUND,
 					"there is no job '" + job + "'; this application has " + this.methods.keySet());
@@ -268,7 +279,7 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 
 		private final String name;
 
-		private final Set<String> singleJobs;
+		private final Offer singleJobs;
 
 		private final JobDriver driver;
 
@@ -277,14 +288,18 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 		private Service(String name, List<JobMethod> jobs, ObservationRegistry observations) {
 			JobRuntime runtime = JobRuntime.this;
 			this.name = name;
-			this.singleJobs = jobs.stream()
-				.filter((method) -> method.job().single())
-				.map((method) -> method.job().id())
-				.collect(Collectors.toUnmodifiableSet());
+			List<JobMethod> single = jobs.stream().filter((method) -> method.job().single()).toList();
+			// an instance where a job is switched off must not keep it from the others
+			this.singleJobs = new Offer(ids(single.stream()),
+					ids(single.stream().filter((method) -> method.schedules().isDisabled())));
 			// beside the keys of the service, whose watchers need none of this
 			this.driver = new JobDriver(Keys.child(runtime.settings.prefix(), name + ".progress"),
 					jobs.stream().map((method) -> new JobRunner(method, observations)).toList(), runtime.store,
 					runtime.platform, runtime::wall, runtime.settings.sessionTtl(), this::shards);
+		}
+
+		private static Set<String> ids(Stream<JobMethod> methods) {
+			return methods.map((method) -> method.job().id()).collect(Collectors.toSet());
 		}
 
 		@SuppressWarnings("ReferenceEquality") // a description is replaced at each change

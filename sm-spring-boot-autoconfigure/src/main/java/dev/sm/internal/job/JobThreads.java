@@ -64,7 +64,8 @@ public final class JobThreads implements JobPlatform, AutoCloseable {
 
 	@Override
 	public void execute(Runnable task) {
-		this.workers.execute(task);
+		// a thread that the caller starts would inherit its tenant or its user
+		this.loop.execute(() -> this.workers.execute(task));
 	}
 
 	@Override

@@ -25,10 +25,12 @@ final class Results {
 	/**
 	 * Waits for a future or a publisher, and cancels it at an interrupt. Returns at once
 	 * for any other value.
+	 * @param interrupted completes at the interrupt, for a publisher that keeps this
+	 * thread busy
 	 * @throws Throwable its failure
 	 */
-	static void await(@Nullable Object result) throws Throwable {
-		Future<?> future = (result != null) ? future(result) : null;
+	static void await(@Nullable Object result, CompletionStage<?> interrupted) throws Throwable {
+		Future<?> future = (result != null) ? future(result, interrupted) : null;
 		if (future == null) {
 			return;
 		}
@@ -44,7 +46,7 @@ final class Results {
 		}
 	}
 
-	private static @Nullable Future<?> future(Object result) {
+	private static @Nullable Future<?> future(Object result, CompletionStage<?> interrupted) {
 		if (result instanceof CompletionStage<?> stage) {
 			return stage.toCompletableFuture();
 		}
@@ -57,6 +59,7 @@ final class Results {
 			return null;
 		}
 		Completion completion = new Completion();
+		interrupted.thenRun(() -> completion.done.cancel(true));
 		publisher.subscribe(completion);
 		return completion.done;
 	}

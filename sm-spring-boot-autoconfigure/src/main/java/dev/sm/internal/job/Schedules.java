@@ -83,6 +83,11 @@ final class Schedules {
 		return this.own != null;
 	}
 
+	/** Whether the job is switched off for all shards. */
+	boolean isDisabled() {
+		return this.own == null && this.common == Schedule.Off.DISABLED;
+	}
+
 	/** Returns the schedule of a shard. This may call the application's beans. */
 	Schedule of(Shard shard) {
 		if (this.own == null) {

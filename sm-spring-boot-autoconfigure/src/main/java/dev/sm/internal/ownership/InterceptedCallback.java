@@ -1,7 +1,6 @@
 package dev.sm.internal.ownership;
 
 import java.util.Collection;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.internal.ownership.ShardCallInterceptor.Event;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record InterceptedCallback(ShardCallback delegate, ShardCallInterceptor interceptor) implements ShardCallback {
 
 	@Override
-	public Set<String> offered() {
+	public Offer offered() {
 		return this.delegate.offered();
 	}
 

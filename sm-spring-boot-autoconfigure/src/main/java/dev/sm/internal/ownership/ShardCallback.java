@@ -1,7 +1,6 @@
 package dev.sm.internal.ownership;
 
 import java.util.Collection;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -38,13 +37,13 @@ public interface ShardCallback {
 	}
 
 	/**
-	 * Returns the ids of the shards that this participant offers to own. Called once, at
-	 * the start. If it returns any, the shards of the service are those that any live
-	 * participant offers, and a shard goes only to a participant that offers it.
-	 * @return the ids; none if the service gets its shards in another way
+	 * Returns the shards that this participant offers to own. Called once, at the start.
+	 * If it returns any, the shards of the service are those that any live participant
+	 * offers, and a shard goes only to a participant that offers it.
+	 * @return the offer; {@link Offer#NONE} if the service gets its shards in another way
 	 */
-	default Set<String> offered() {
-		return Set.of();
+	default Offer offered() {
+		return Offer.NONE;
 	}
 
 	/**

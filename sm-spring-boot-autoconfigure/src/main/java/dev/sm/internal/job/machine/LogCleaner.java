@@ -141,7 +141,11 @@ final class LogCleaner {
 			return command.issued() < time.wall() - KEEP_UNKNOWN_JOBS;
 		}
 		Set<String> asked = this.single ? Set.of(target.job()) : target.isAllShards() ? shards : Set.of(target.shard());
-		return !asked.isEmpty() && asked.stream().allMatch((shard) -> {
+		if (asked.isEmpty()) {
+			// the first shards may be on their way; much later ones were not meant
+			return command.issued() < time.wall() - KEEP_UNKNOWN_SHARDS;
+		}
+		return asked.stream().allMatch((shard) -> {
 			Progress progress = this.log.get(new JobKey(target.job(), shard));
 			// a run that is only claimed shows as done, but the claim may be withdrawn
 			return progress != null && progress.request() >= command.revision() && !progress.claimed();

@@ -44,9 +44,10 @@ public sealed interface Schedule {
 	/** Runs that follow each other by monotonic time. */
 	record Periodic(Kind kind, Duration period, Duration initialDelay) implements Schedule {
 
+		/** Leaves out the initial delay, which may be random on each instance. */
 		@Override
 		public String text() {
-			return this.kind + " " + this.period + " " + this.initialDelay;
+			return this.kind + " " + this.period;
 		}
 
 		public enum Kind {

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.ShardCount;
@@ -245,12 +246,14 @@ final class PlanRequestFactory {
 	 */
 	private Set<String> offering(String shard) {
 		Set<String> offering = new HashSet<>();
+		Set<String> lastResort = new HashSet<>();
 		this.state.registrations().forEach((id, registration) -> {
-			if (!registration.value().draining() && registration.value().offered().contains(shard)) {
-				offering.add(id);
+			Offer offer = registration.value().offered();
+			if (!registration.value().draining() && offer.shards().contains(shard)) {
+				(offer.lastResort().contains(shard) ? lastResort : offering).add(id);
 			}
 		});
-		return offering;
+		return offering.isEmpty() ? lastResort : offering;
 	}
 
 	/** Why shards currently get no owner, by shard. */

@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.planner.Participant;
 import dev.sm.shard.ShardSpec;
@@ -23,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record Registration(String sessionId, @Nullable String address, String zone, double weight,
 		@Nullable Integer maxShards, Set<String> tags, boolean draining, long seenEpoch, @Nullable Integer count,
-		HandoffSupport handoff, Set<String> offered) {
+		HandoffSupport handoff, Offer offered) {
 
 	private static final String OFFERS = "offers";
+
+	private static final String LAST_RESORT = "last-resort";
 
 	private static final String HANDOFF = "handoff";
 
@@ -37,7 +40,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 	public static final String UNKNOWN = "";
 
 	public static Registration of(OwnershipSettings settings, String sessionId, boolean draining, long seenEpoch,
-			int count, HandoffSupport handoff, Set<String> offered) {
+			int count, HandoffSupport handoff, Offer offered) {
 		return new Registration(sessionId, (settings.address() != null) ? settings.address().toString() : null,
 				settings.zone(), settings.weight(), settings.maxShards(), settings.tags(), draining, seenEpoch, count,
 				handoff, offered);
@@ -49,7 +52,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 	 */
 	public static Registration unreadable(String sessionId) {
 		return new Registration(sessionId, null, "", 0, null, Set.of(), true, 0, null, HandoffSupport.DEFAULT,
-				Set.of());
+				Offer.NONE);
 	}
 
 	public Participant participant(String id, boolean drained) {
@@ -71,8 +74,11 @@ public record Registration(String sessionId, @Nullable String address, String zo
 				+ (this.handoff.equals(HandoffSupport.DEFAULT) ? ""
 						: "\n" + TabSeparatedFormat.line(HANDOFF, this.handoff.prepares(),
 								TabSeparatedFormat.optional(this.handoff.stateSource())))
-				+ this.offered.stream()
-					.map((id) -> "\n" + TabSeparatedFormat.line(OFFERS, id))
+				+ this.offered.shards()
+					.stream()
+					.map((id) -> "\n" + TabSeparatedFormat.line(OFFERS, id)
+							+ (this.offered.lastResort().contains(id) ? "\n" + TabSeparatedFormat.line(LAST_RESORT, id)
+									: ""))
 					.collect(Collectors.joining());
 	}
 
@@ -85,6 +91,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		Integer count = null;
 		HandoffSupport handoff = HandoffSupport.DEFAULT;
 		Set<String> offered = new TreeSet<>();
+		Set<String> lastResort = new TreeSet<>();
 		for (List<String> line : lines.subList(1, lines.size())) {
 			switch (line.get(0)) {
 				case SEEN_EPOCH -> seenEpoch = DocumentCodec.checkEpoch(Long.parseLong(line.get(1)));
@@ -92,6 +99,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 				case HANDOFF ->
 					handoff = new HandoffSupport(!line.get(1).equals("false"), TabSeparatedFormat.present(line.get(2)));
 				case OFFERS -> offered.add(ShardSpec.of(line.get(1)).id());
+				case LAST_RESORT -> lastResort.add(line.get(1));
 				default -> {
 					// a later release may add lines
 				}
@@ -102,7 +110,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		Registration read = new Registration(fields.get(1), TabSeparatedFormat.present(fields.get(2)), fields.get(3),
 				Double.parseDouble(fields.get(4)), (maxShards != null) ? Integer.valueOf(maxShards) : null,
 				new TreeSet<>(fields.subList(7, fields.size())), Boolean.parseBoolean(fields.get(6)), seenEpoch, count,
-				handoff, offered);
+				handoff, new Offer(offered, lastResort));
 		// This checks the ranges of weight and limit, which would otherwise fail a plan.
 		read.participant("-", false);
 		return read;

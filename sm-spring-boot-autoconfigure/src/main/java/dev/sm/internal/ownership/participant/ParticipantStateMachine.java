@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
@@ -106,8 +107,8 @@ public final class ParticipantStateMachine {
 		this.registrar.announce(handoff);
 	}
 
-	public void offer(Set<String> shardIds) {
-		this.registrar.offer(shardIds);
+	public void offer(Offer offer) {
+		this.registrar.offer(offer);
 	}
 
 	public void begin(SessionValidity session) {

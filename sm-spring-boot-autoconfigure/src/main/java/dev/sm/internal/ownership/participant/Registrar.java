@@ -1,12 +1,9 @@
 package dev.sm.internal.ownership.participant;
 
-import java.util.Collections;
-import java.util.Set;
-import java.util.TreeSet;
-
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.Versioned;
@@ -42,7 +39,7 @@ final class Registrar {
 
 	private HandoffSupport handoff = HandoffSupport.DEFAULT;
 
-	private Set<String> offered = Set.of();
+	private Offer offered = Offer.NONE;
 
 	private boolean busy;
 
@@ -72,8 +69,8 @@ final class Registrar {
 		this.handoff = handoff;
 	}
 
-	void offer(Set<String> shardIds) {
-		this.offered = Collections.unmodifiableSet(new TreeSet<>(shardIds));
+	void offer(Offer offer) {
+		this.offered = offer;
 	}
 
 	boolean registered(@Nullable SessionValidity session) {

@@ -11,6 +11,7 @@ import dev.sm.coordination.Entry;
 import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.controller.ControllerStateMachine;
@@ -116,10 +117,10 @@ public final class OwnershipStateMachine {
 	 * Sets the shards that this participant offers to own. Call it before the start.
 	 * @throws IllegalArgumentException if one is not a valid id
 	 */
-	public void offer(Set<String> shardIds) {
-		shardIds.forEach(ShardSpec::of);
+	public void offer(Offer offer) {
+		offer.shards().forEach(ShardSpec::of);
 		if (this.participant != null) {
-			this.participant.offer(shardIds);
+			this.participant.offer(offer);
 		}
 	}
 

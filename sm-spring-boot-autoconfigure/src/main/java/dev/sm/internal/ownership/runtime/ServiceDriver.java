@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -24,6 +23,7 @@ import dev.sm.internal.coordination.session.EventLoop;
 import dev.sm.internal.coordination.session.MembershipListener;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
@@ -123,7 +123,7 @@ final class ServiceDriver implements MembershipListener {
 		this.published = ServiceSnapshot.empty(service);
 		this.handoff = (callback != null) ? callback.handoffSupport() : HandoffSupport.DEFAULT;
 		this.machine.announce(this.handoff);
-		this.machine.offer((callback != null) ? callback.offered() : Set.of());
+		this.machine.offer((callback != null) ? callback.offered() : Offer.NONE);
 	}
 
 	void start() {

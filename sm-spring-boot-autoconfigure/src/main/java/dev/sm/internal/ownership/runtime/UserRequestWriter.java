@@ -153,7 +153,8 @@ final class UserRequestWriter {
 
 	private boolean offers(BlockingStore store, String participantId, String shardId) {
 		Entry participant = store.get(participantKey(participantId, this.keys::participant));
-		Set<String> offered = (participant != null) ? Registration.decode(participant.value()).offered() : Set.of();
+		Set<String> offered = (participant != null) ? Registration.decode(participant.value()).offered().shards()
+				: Set.of();
 		if (!offered.isEmpty() && !offered.contains(shardId)) {
 			throw conflict("participant '" + participantId + "' does not offer " + shard(shardId));
 		}

@@ -18,7 +18,7 @@ public interface ServiceDocuments {
 	/** The shards that exist because a registered participant offers them. */
 	default Set<String> offered() {
 		Set<String> offered = new TreeSet<>();
-		registrations().values().forEach((registration) -> offered.addAll(registration.value().offered()));
+		registrations().values().forEach((registration) -> offered.addAll(registration.value().offered().shards()));
 		return offered;
 	}
 

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
@@ -47,7 +48,7 @@ class KnownOwnersTests {
 		List.of("p1", "p2").forEach((id) -> {
 			this.participants.put(id, new Participant(id, "", 1, null, Set.of(), false));
 			Registration registration = new Registration("session-" + id, null, "", 1, null, Set.of(), false, 0, null,
-					HandoffSupport.DEFAULT, Set.of());
+					HandoffSupport.DEFAULT, Offer.NONE);
 			put(this.state.keys().participant(id), registration.encode());
 		});
 	}

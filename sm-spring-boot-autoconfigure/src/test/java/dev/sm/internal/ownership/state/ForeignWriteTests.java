@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Set;
 
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.document.DocumentCodec;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.UserRequests;
@@ -137,7 +138,7 @@ class ForeignWriteTests {
 	void participantTellsTheControllerWhatTheStoreHasLost() {
 		this.cluster.wipe();
 		this.cluster.write("participants/p0",
-				new Registration("s77", null, "", 1, null, Set.of(), true, HIGH, 64, HandoffSupport.DEFAULT, Set.of())
+				new Registration("s77", null, "", 1, null, Set.of(), true, HIGH, 64, HandoffSupport.DEFAULT, Offer.NONE)
 					.encode());
 		this.p1.openSession();
 		this.cluster.pass(Duration.ofSeconds(3));

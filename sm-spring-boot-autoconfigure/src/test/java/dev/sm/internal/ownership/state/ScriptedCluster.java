@@ -23,6 +23,7 @@ import dev.sm.internal.coordination.session.SessionAction;
 import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
@@ -77,7 +78,7 @@ public final class ScriptedCluster {
 	/** Starts an instance that offers shards. */
 	Member startOffering(String id, String... shards) {
 		Member member = new Member(id, this.settings);
-		member.machine.offer(Set.of(shards));
+		member.machine.offer(new Offer(Set.of(shards), Set.of()));
 		return start(member, true);
 	}
 

@@ -1,0 +1,169 @@
+package dev.sm.autoconfigure;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import dev.sm.handler.ShardScheduled;
+import dev.sm.internal.job.JobThreads;
+import dev.sm.job.JobRun;
+import dev.sm.job.Jobs;
+import dev.sm.manager.ShardManagerException;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Jobs among the beans, threads and settings of an application. */
+@Tag("full")
+@Timeout(60)
+class JobContextTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
+		.withPropertyValues("sm.service=" + UUID.randomUUID(), "sm.shards.count=1");
+
+	// https://github.com/kagkarlsson/db-scheduler/issues/61
+	@Test
+	void instanceWhereAJobIsOffLeavesItToTheOthers() {
+		Switched off = new Switched();
+		Switched on = new Switched();
+		this.runner.withBean(Switched.class, () -> off)
+			.withPropertyValues("sm.participant.id=web", "cron=-")
+			.run((web) -> {
+				Jobs jobs = web.getBean(Jobs.class);
+				jobs.runNow("switched");
+				eventually(() -> jobs.status("switched").lastSuccess() != null);
+				this.runner.withBean(Switched.class, () -> on)
+					.withPropertyValues("sm.participant.id=worker", "cron=* * * * * *")
+					.run((worker) -> eventually(() -> !on.runs.isEmpty()));
+				assertThat(off.runs).hasSize(1);
+			});
+	}
+
+	@Test
+	void retrySurvivesARestartWithAnotherInitialDelay() {
+		Jittered job = new Jittered();
+		ApplicationContextRunner application = this.runner.withBean(Jittered.class, () -> job);
+		this.runner.withPropertyValues("sm.participant.enabled=false").run((keepsTheStore) -> {
+			application.withPropertyValues("delay=1").run((first) -> eventually(() -> !job.runs.isEmpty()));
+			int before = job.runs.size();
+			application.withPropertyValues("delay=2").run((second) -> eventually(() -> job.runs.size() > before));
+		});
+		assertThat(job.runs).extracting(JobRun::due).containsOnly(job.runs.get(0).due());
+	}
+
+	@Test
+	void timeoutCancelsAPublisherThatKeepsItsThreadBusy() {
+		this.runner.withBean(Endless.class).run((context) -> {
+			Jobs jobs = context.getBean(Jobs.class);
+			eventually(context.getBean(Endless.class).cancelled::get);
+			eventually(() -> !jobs.status("endless").running());
+			assertThat(jobs.status("endless").error()).isEqualTo(TimeoutException.class.getName());
+		});
+	}
+
+	// https://github.com/jobrunr/jobrunr/issues/1495
+	@Test
+	void runInheritsNothingFromTheThreadThatAsksForIt() throws Exception {
+		InheritableThreadLocal<String> tenant = new InheritableThreadLocal<>();
+		try (JobThreads threads = new JobThreads(false, null)) {
+			threads.later(0, () -> {
+			});
+			tenant.set("acme");
+			CompletableFuture<String> seen = new CompletableFuture<>();
+			threads.execute(() -> seen.complete(tenant.get()));
+			assertThat(seen.get()).isNull();
+		}
+		finally {
+			tenant.remove();
+		}
+	}
+
+	// https://github.com/spring-projects/spring-boot/issues/25315
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void whatComesTooLateOrTooEarlyIsExplained(CapturedOutput output) {
+		this.runner.withUserConfiguration(Untimely.class).run((context) -> {
+			assertThat(context.getBean("early", String.class)).contains("ApplicationRunner");
+			context.getBean("hidden");
+			assertThat(output).contains("methods of bean 'hidden' do not run");
+		});
+	}
+
+	private static void eventually(Callable<Boolean> condition) {
+		Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(20)).until(condition);
+	}
+
+	static class Switched {
+
+		final List<JobRun> runs = new CopyOnWriteArrayList<>();
+
+		@ShardScheduled(name = "switched", cron = "${cron}")
+		void run(JobRun run) {
+			this.runs.add(run);
+		}
+
+	}
+
+	static class Jittered {
+
+		final List<JobRun> runs = new CopyOnWriteArrayList<>();
+
+		@ShardScheduled(fixedDelayString = "1h", initialDelayString = "${delay}", retries = 10)
+		void run(JobRun run) {
+			this.runs.add(run);
+			throw new IllegalStateException("broken");
+		}
+
+	}
+
+	static class Endless {
+
+		final AtomicBoolean cancelled = new AtomicBoolean();
+
+		@ShardScheduled(name = "endless", fixedDelayString = "1h", timeout = 1000)
+		Mono<Void> run() {
+			return Flux.just(1).repeat().doOnCancel(() -> this.cancelled.set(true)).then();
+		}
+
+	}
+
+	static class Untimely {
+
+		@Bean
+		@Lazy
+		Object hidden() {
+			return new Switched();
+		}
+
+		@Bean
+		String early(Jobs jobs) {
+			try {
+				return jobs.status("switched").toString();
+			}
+			catch (ShardManagerException ex) {
+				return ex.getMessage();
+			}
+		}
+
+	}
+
+}
