@@ -192,7 +192,8 @@ public final class ShardingRuntime implements AutoCloseable {
 	 */
 	public synchronized CompletionStage<Void> start(@Nullable URI address) {
 		if (this.started || this.stopped) {
-			throw new IllegalStateException("the runtime must be started only once");
+			throw new IllegalStateException(
+					"sm starts only once; create a new application context instead of starting a stopped one");
 		}
 		this.started = true;
 		this.address = address;
