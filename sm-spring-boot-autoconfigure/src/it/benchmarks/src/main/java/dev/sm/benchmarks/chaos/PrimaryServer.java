@@ -36,8 +36,11 @@ abstract class PrimaryServer extends Etcd {
 		members().add(next);
 		promote(old, next);
 		members().remove(old);
-		try (ServerProcess replaced = old.process()) {
+		try {
 			meanwhile.run();
+		}
+		finally {
+			old.process().close();
 		}
 		FileSystemUtils.deleteRecursively(directory(old).toFile());
 	}
