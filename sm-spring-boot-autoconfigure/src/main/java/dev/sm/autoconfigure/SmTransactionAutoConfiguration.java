@@ -1,8 +1,7 @@
 package dev.sm.autoconfigure;
 
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.Set;
 
 import javax.sql.DataSource;
 
@@ -64,19 +63,14 @@ public final class SmTransactionAutoConfiguration {
 	@Bean
 	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beans) {
 		SingletonSupplier<ShardingRuntime> runtime = SingletonSupplier.of(() -> beans.getBean(ShardingRuntime.class));
-		Function<String, Optional<Stream<String>>> existing = (service) -> Optional
-			.ofNullable(runtime.obtain().managers().get(service))
-			.flatMap(ShardManager::known)
-			.map((known) -> known.shards().stream().map(ShardInfo::id));
-		return (event, shard, call) -> {
-			if (!(beans.containsSingleton(FENCE) && beans.getBean(FENCE) instanceof JdbcFencedTransactions fence)) {
-				return call.proceed();
+		return ShardCallInterceptor.beforeAdd((shard) -> {
+			if (beans.containsSingleton(FENCE) && beans.getBean(FENCE) instanceof JdbcFencedTransactions fence) {
+				Optional<ShardManager> manager = Optional.ofNullable(runtime.obtain().managers().get(shard.service()));
+				fence.sweep(shard.service(), (service) -> manager.flatMap(ShardManager::known)
+					.map((known) -> known.shards().stream().map(ShardInfo::id)));
+				fence.raise(shard, () -> manager.map(ShardManager::held).orElse(Set.of()));
 			}
-			if (event == ShardCallInterceptor.Event.ADD) {
-				fence.sweep(shard.service(), existing);
-			}
-			return fence.intercept(event, shard, call);
-		};
+		});
 	}
 
 }

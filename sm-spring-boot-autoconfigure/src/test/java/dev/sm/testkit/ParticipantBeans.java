@@ -102,7 +102,7 @@ final class ParticipantBeans implements AutoCloseable {
 		FencedTransactions transactions = this.context.getBean(FencedTransactions.class);
 		return ShardCallInterceptor.beforeAdd((shard) -> {
 			if (transactions instanceof JdbcFencedTransactions jdbc) {
-				jdbc.raise(shard);
+				jdbc.raise(shard, List::of);
 			}
 			else if (transactions instanceof SimulatedTransactions simulated) {
 				simulated.raise(shard);

@@ -2,18 +2,17 @@ package dev.sm.internal.handler.fence;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,6 +21,7 @@ import javax.sql.DataSource;
 import dev.sm.internal.handler.fence.EpochTable.Row;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +35,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Database that a data source leads to if no tenant is selected. An owner raises its
- * epoch there before it adds a shard. Shards that are added at once share one connection
- * and one commit. Thread-safe.
+ * epoch there before it adds a shard. The first add does so for all shards that wait for
+ * theirs, so that these need no connection and block no thread. Thread-safe.
  */
 final class HomeDatabase {
 
@@ -44,6 +44,8 @@ final class HomeDatabase {
 
 	/** How long one locked row may delay the others of its batch, in seconds. */
 	private static final int BATCH_TIMEOUT = 1;
+
+	private static final int MAX_BATCH_ROWS = 1000;
 
 	private static final int MIN_SWEEP_ADDS = 100;
 
@@ -58,14 +60,12 @@ final class HomeDatabase {
 
 	private final int timeout;
 
-	private final Queue<Row> waiting = new ConcurrentLinkedQueue<>();
-
-	private final Set<Row> raised = ConcurrentHashMap.newKeySet();
+	/** Whether the epoch of a shard is raised; false if its batch has failed. */
+	private final Map<Shard, Boolean> raised = new ConcurrentHashMap<>();
 
 	private final Map<String, AtomicInteger> addsUntilSweep = new ConcurrentHashMap<>();
 
-	/** Fair, or the thread that has just committed would commit its next row alone. */
-	private final Lock batch = new ReentrantLock(true);
+	private final Lock batch = new ReentrantLock();
 
 	private HomeDatabase(DataSource dataSource, EpochTable epochs, int timeout) {
 		this.jdbc = new JdbcTemplate(dataSource);
@@ -109,44 +109,48 @@ final class HomeDatabase {
 		}
 	}
 
-	/** Returns once no former owner can commit in this database. */
-	void raise(Row row) {
-		this.waiting.add(row);
-		this.batch.lock();
-		try {
-			if (this.waiting.contains(row)) {
-				raiseWaiting();
+	/**
+	 * Returns once no former owner can commit in this database.
+	 * @param held the shards that this participant has received, added or not
+	 */
+	void raise(Shard shard, Supplier<? extends Collection<Shard>> held) {
+		if (!this.raised.containsKey(shard)) {
+			this.batch.lock();
+			try {
+				if (!this.raised.containsKey(shard)) {
+					raiseTogether(shard, held.get());
+				}
+			}
+			finally {
+				this.batch.unlock();
 			}
 		}
-		finally {
-			this.batch.unlock();
-		}
-		if (!this.raised.contains(row)) {
-			write((connection) -> this.epochs.raise(connection, List.of(row), this.timeout));
-			this.raised.add(row);
+		if (!isRaised(shard)) {
+			write((connection) -> this.epochs.raise(connection, List.of(Row.of(shard)), this.timeout));
+			this.raised.put(shard, true);
 		}
 	}
 
-	private void raiseWaiting() {
-		List<Row> rows = new ArrayList<>();
-		for (Row row = this.waiting.poll(); row != null; row = this.waiting.poll()) {
-			rows.add(row);
-		}
+	private void raiseTogether(Shard first, Collection<Shard> held) {
+		this.raised.keySet().removeIf((shard) -> !shard.held());
+		// an upsert must not name a row twice
+		List<Shard> shards = Stream
+			.concat(Stream.of(first),
+					held.stream().filter((shard) -> !this.raised.containsKey(shard) && !shard.id().equals(first.id())))
+			.limit(MAX_BATCH_ROWS)
+			.toList();
 		try {
-			write((connection) -> this.epochs.raise(connection, rows, BATCH_TIMEOUT));
-			this.raised.addAll(rows);
+			write((connection) -> this.epochs.raise(connection, shards.stream().map(Row::of).toList(), BATCH_TIMEOUT));
+			shards.forEach((shard) -> this.raised.put(shard, true));
 		}
 		catch (RuntimeException ex) {
-			logger.debug("Could not raise {} epochs together, so each is raised alone", rows.size(), ex);
+			logger.debug("Could not raise {} epochs together, so each is raised alone", shards.size(), ex);
+			shards.forEach((shard) -> this.raised.put(shard, false));
 		}
 	}
 
-	boolean isRaised(Row row) {
-		return this.raised.contains(row);
-	}
-
-	void forget(Row row) {
-		this.raised.remove(row);
+	boolean isRaised(Shard shard) {
+		return this.raised.getOrDefault(shard, false);
 	}
 
 	/**
@@ -167,10 +171,16 @@ final class HomeDatabase {
 				.orElse(Set.of());
 			if (!ids.isEmpty()) {
 				next = Math.max(MIN_SWEEP_ADDS, ids.size());
+				// the ids may be older than the shards that this participant has received
+				Set<Row> own = this.raised.keySet()
+					.stream()
+					.filter(Shard::held)
+					.map(Row::of)
+					.collect(Collectors.toSet());
 				write((connection) -> this.epochs.delete(connection,
 						this.epochs.list(connection, PortableName.of(service))
 							.stream()
-							.filter((row) -> !ids.contains(row.shard()) && !isRaised(row))
+							.filter((row) -> !ids.contains(row.shard()) && !own.contains(row))
 							.limit(MAX_SWEPT_ROWS)
 							.toList(),
 						BATCH_TIMEOUT));

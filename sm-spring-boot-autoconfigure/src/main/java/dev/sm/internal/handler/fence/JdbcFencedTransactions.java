@@ -9,13 +9,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import dev.sm.internal.handler.fence.EpochTable.Row;
 import dev.sm.internal.handler.fence.OpenTransactions.Open;
-import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
@@ -117,8 +117,8 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 			}
 			return perform(shard, work);
 		}
-		boolean begins = outer.stream().noneMatch((transaction) -> transaction.dataSource() == this.dataSource);
-		if (begins && !isRaised(this.dataSource, shard)) {
+		if (!isRaised(this.dataSource, shard)
+				&& outer.stream().noneMatch((transaction) -> transaction.dataSource() == this.dataSource)) {
 			raiseBeforeWork(transactions, shard);
 		}
 		return transactions.execute((status) -> {
@@ -204,8 +204,7 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	}
 
 	private boolean isRaised(@Nullable DataSource dataSource, Shard shard) {
-		return this.staysHome && dataSource == this.dataSource && this.home != null
-				&& this.home.isRaised(Row.of(shard));
+		return this.staysHome && dataSource == this.dataSource && this.home != null && this.home.isRaised(shard);
 	}
 
 	private void raise(Open transaction, Shard shard) {
@@ -272,10 +271,11 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	/**
 	 * Prevents every earlier owner of a shard from committing in the home database.
 	 * @param shard the shard that this participant received
+	 * @param held all shards of the service that it has received, added or not
 	 */
-	public void raise(Shard shard) {
+	public void raise(Shard shard, Supplier<? extends Collection<Shard>> held) {
 		if (this.home != null) {
-			this.home.raise(Row.of(shard));
+			this.home.raise(shard, held);
 		}
 	}
 
@@ -287,25 +287,6 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	public void sweep(String service, Function<String, Optional<Stream<String>>> existing) {
 		if (this.home != null) {
 			this.home.sweep(service, existing);
-		}
-	}
-
-	/** Intercepts a call to a shard's callback, and raises the epoch before an add. */
-	public byte @Nullable [] intercept(ShardCallInterceptor.Event event, Shard shard, ShardCallInterceptor.Call call)
-			throws Exception {
-		boolean owned = false;
-		try {
-			if (event == ShardCallInterceptor.Event.ADD) {
-				raise(shard);
-			}
-			byte[] state = call.proceed();
-			owned = event == ShardCallInterceptor.Event.ADD;
-			return state;
-		}
-		finally {
-			if (!owned && this.home != null) {
-				this.home.forget(Row.of(shard));
-			}
 		}
 	}
 

@@ -51,7 +51,9 @@ final class OpenTransactions {
 	/** The transactions that this thread's statements go to: one for each data source. */
 	List<Open> current() {
 		List<Open> all = this.open.get();
-		return (all != null) ? all.stream().filter(Open::isCurrent).toList() : List.of();
+		List<Open> current = (all != null) ? new ArrayList<>(all) : new ArrayList<>();
+		current.removeIf((each) -> !each.isCurrent());
+		return current;
 	}
 
 	private @Nullable Open end(TransactionExecution transaction) {
@@ -59,7 +61,10 @@ final class OpenTransactions {
 		if (all == null) {
 			return null;
 		}
-		Open ended = all.stream().filter((each) -> each.status() == transaction).findFirst().orElse(null);
+		Open ended = null;
+		for (Open each : all) {
+			ended = (each.status() == transaction) ? each : ended;
+		}
 		all.removeIf((each) -> each.status() == transaction || each.status().isCompleted());
 		if (all.isEmpty()) {
 			this.open.remove();

@@ -9,8 +9,6 @@ import java.util.regex.Pattern;
  */
 public final class PortableName {
 
-	private static final Pattern PORTABLE = Pattern.compile("[a-z0-9._@+-]*[a-z0-9_-]");
-
 	private static final Pattern NOT_SHOWN = Pattern.compile("[^A-Za-z0-9._-]");
 
 	private static final int MAX_SHOWN = 100;
@@ -24,11 +22,23 @@ public final class PortableName {
 	 * characters, and cannot be decoded.
 	 */
 	public static String of(String name) {
-		if (PORTABLE.matcher(name).matches()) {
+		if (isPortable(name)) {
 			return name;
 		}
 		String shown = NOT_SHOWN.matcher(name).replaceAll("_");
 		return shown.substring(0, Math.min(shown.length(), MAX_SHOWN)) + "~" + DocumentCodec.sha256(name, 16);
+	}
+
+	/** Without a pattern, because each fenced transaction asks. */
+	private static boolean isPortable(String name) {
+		for (int i = 0; i < name.length(); i++) {
+			char c = name.charAt(i);
+			boolean anywhere = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
+			if (!anywhere && (i == name.length() - 1 || ".@+".indexOf(c) < 0)) {
+				return false;
+			}
+		}
+		return !name.isEmpty();
 	}
 
 }

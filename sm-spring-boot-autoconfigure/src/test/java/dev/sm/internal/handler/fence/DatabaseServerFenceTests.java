@@ -81,7 +81,7 @@ class DatabaseServerFenceTests {
 		atOnce(300, (number) -> () -> {
 			OwnedShard shard = new OwnedShard("s" + number, 1);
 			if (number % 3 == 0) {
-				fenced.raise(shard);
+				fenced.raise(shard, List::of);
 			}
 			if (number % 3 == 1) {
 				new TransactionTemplate(this.manager).executeWithoutResult((status) -> fenced.join(shard));
@@ -95,14 +95,15 @@ class DatabaseServerFenceTests {
 		for (int isolation : new int[] { Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_REPEATABLE_READ,
 				Connection.TRANSACTION_SERIALIZABLE }) {
 			OwnedShard former = new OwnedShard("s0", isolation);
-			fenced.raise(former);
+			fenced.raise(former, List::of);
 			TransactionTemplate transaction = new TransactionTemplate(this.manager);
 			transaction.setIsolationLevel(isolation);
 			assertThatThrownBy(() -> transaction.executeWithoutResult((status) -> {
 				fenced.join(former);
 				this.jdbc.queryForList("select * from first_written");
 				this.jdbc.update("insert into first_written values (1)");
-				CompletableFuture.runAsync(() -> fenced.raise(new OwnedShard("s0", isolation + 1)), this.threads)
+				CompletableFuture
+					.runAsync(() -> fenced.raise(new OwnedShard("s0", isolation + 1), List::of), this.threads)
 					.join();
 			})).isInstanceOfAny(ShardNotHeldException.class, DataAccessException.class);
 		}

@@ -17,12 +17,14 @@ import javax.sql.DataSource;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.AwkwardIds;
+import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -84,19 +86,32 @@ class FencedTransactionsTests {
 	@Test
 	void commitsForTheOwner() {
 		OwnedShard shard = new OwnedShard("7", 5);
-		this.fenced.raise(shard);
+		this.fenced.raise(shard, List::of);
 		this.fenced.run(shard, () -> write(5));
 		assertThat(this.fenced.<String>call(shard, () -> "done")).isEqualTo("done");
 		assertThat(written()).isEqualTo(1);
 	}
 
 	@Test
+	void oneAddRaisesTheEpochsOfAllShardsThatWaitForTheirs() {
+		List<Shard> held = List.of(new OwnedShard("1", 5), new OwnedShard("2", 6), new OwnedShard("3", 7));
+		this.fenced.raise(held.get(1), () -> held);
+		assertThat(this.jdbc.queryForList("select epoch from sm_shard_epoch order by shard", Long.class))
+			.containsExactly(5L, 6L, 7L);
+		this.jdbc.execute("drop table sm_shard_epoch");
+		// these need no statement, but a later epoch does
+		held.forEach((shard) -> this.fenced.raise(shard, () -> held));
+		assertThatExceptionOfType(DataAccessException.class)
+			.isThrownBy(() -> this.fenced.raise(new OwnedShard("1", 8), () -> held));
+	}
+
+	@Test
 	void rollsBackForAFormerOwnerThatDoesNotKnowIt() {
 		OwnedShard former = new OwnedShard("7", 5);
-		this.fenced.raise(former);
+		this.fenced.raise(former, List::of);
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.fenced.run(former, () -> {
 			write(5);
-			elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6)));
+			elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
 		})).withMessageContaining("not held here at epoch 5");
 		assertThat(written()).isZero();
 	}
@@ -105,14 +120,14 @@ class FencedTransactionsTests {
 	@ValueSource(ints = { 2, 4, 8 })
 	void rollsBackAtEveryIsolationLevel(int isolation) {
 		OwnedShard former = new OwnedShard("7", 5);
-		this.fenced.raise(former);
+		this.fenced.raise(former, List::of);
 		TransactionTemplate transaction = new TransactionTemplate(this.manager);
 		transaction.setIsolationLevel(isolation);
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> transaction.executeWithoutResult((status) -> {
 				this.fenced.join(former);
 				write(5);
-				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6)));
+				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
 				former.owned().set(false);
 			}));
 		assertThat(written()).isZero();
@@ -154,7 +169,7 @@ class FencedTransactionsTests {
 			.isThrownBy(() -> new TransactionTemplate(this.manager).executeWithoutResult((status) -> {
 				write(5);
 				this.fenced.run(former, () -> write(5));
-				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6)));
+				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
 			}));
 		assertThat(written()).isZero();
 	}
@@ -192,7 +207,7 @@ class FencedTransactionsTests {
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> new TransactionTemplate(other).executeWithoutResult((status) -> {
 				both.run(new OwnedShard("7", 5), () -> there.update("insert into written values (5)"));
-				elsewhere(() -> next.raise(new OwnedShard("7", 6)));
+				elsewhere(() -> next.raise(new OwnedShard("7", 6), List::of));
 			}));
 		assertThat(there.queryForList("select * from written")).isEmpty();
 	}
@@ -209,7 +224,7 @@ class FencedTransactionsTests {
 			@Override
 			public void beforeCommit(boolean readOnly) {
 				FencedTransactionsTests.this.fenced.run(former, () -> write(5));
-				elsewhere(() -> FencedTransactionsTests.this.fenced.raise(new OwnedShard("7", 6)));
+				elsewhere(() -> FencedTransactionsTests.this.fenced.raise(new OwnedShard("7", 6), List::of));
 			}
 		}));
 		assertThatExceptionOfType(IllegalTransactionStateException.class)
@@ -241,7 +256,7 @@ class FencedTransactionsTests {
 						(none) -> assertThatExceptionOfType(IllegalTransactionStateException.class)
 							.isThrownBy(() -> this.fenced.join(former)));
 				inner(TransactionDefinition.PROPAGATION_REQUIRES_NEW, (own) -> this.fenced.run(former, () -> write(2)));
-				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6)));
+				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
 				inner(TransactionDefinition.PROPAGATION_REQUIRES_NEW, (own) -> write(3));
 			}));
 		assertThat(this.jdbc.queryForList("select epoch from written", Long.class)).containsExactly(2L, 3L);

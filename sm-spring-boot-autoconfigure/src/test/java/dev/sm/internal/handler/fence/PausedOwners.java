@@ -122,7 +122,7 @@ final class PausedOwners implements AutoCloseable {
 
 	private void add(OwnedShard shard) {
 		if (this.fence) {
-			this.fenced.raise(shard);
+			this.fenced.raise(shard, List::of);
 		}
 		this.seen.put(shard.epoch(), rowsBefore(shard.epoch()));
 	}
