@@ -69,6 +69,8 @@ public final class ControllerStateMachine {
 
 	private final FirstAssignment firstAssignment;
 
+	private final SpecChanges specChanges;
+
 	private final Map<String, String> moved = new HashMap<>();
 
 	private final Map<String, String> copied = new HashMap<>();
@@ -119,6 +121,7 @@ public final class ControllerStateMachine {
 		this.orphans = new OrphanedRegistrations(state, rules);
 		this.storeLoss = new StoreLossGuard(state, rules);
 		this.firstAssignment = new FirstAssignment(state);
+		this.specChanges = new SpecChanges(state);
 		this.executor = new RebalanceExecutor(state, rules, service.handlerTimeout().toNanos(),
 				service.maxMovesInFlight());
 	}
@@ -235,7 +238,7 @@ public final class ControllerStateMachine {
 		if (transaction != null) {
 			commit(transaction);
 		}
-		else {
+		else if (this.planVersion == this.state.planVersion()) {
 			report();
 		}
 	}
@@ -248,6 +251,7 @@ public final class ControllerStateMachine {
 	private OptionalLong dueAt(long now) {
 		NextDeadline due = new NextDeadline(now);
 		this.firstAssignment.wake(due);
+		this.specChanges.wake(due);
 		this.executor.wake(due, now);
 		this.recoveryGrace.wake(due, now);
 		this.orphans.wake(due);
@@ -258,7 +262,7 @@ public final class ControllerStateMachine {
 
 	private void replan(long now) {
 		Set<String> missing = this.recoveryGrace.at(now);
-		boolean stale = this.planVersion != this.state.planVersion() || !missing.equals(this.planAwaited)
+		boolean stale = this.specChanges.needPlan(now) || !missing.equals(this.planAwaited)
 				|| now - this.plannedAt - REPLAN_INTERVAL.toNanos() >= 0;
 		if (this.plan != null && !stale) {
 			if (this.followedVersion != this.state.assignmentVersion()) {
@@ -269,6 +273,7 @@ public final class ControllerStateMachine {
 		}
 		Plan fresh = this.planning.plan(missing, now);
 		this.planVersion = this.state.planVersion();
+		this.specChanges.planned(now);
 		this.planAwaited = missing;
 		this.plannedAt = now;
 		this.moved.keySet().retainAll(fresh.targets().keySet());

@@ -113,7 +113,13 @@ final class SpecBatchWriter {
 			boolean unchanged = (entry != null) ? entry.value().equals(value)
 					: ShardCount.isFixed(spec.id(), this.fixedCount) && spec.equals(ShardSpec.of(spec.id()));
 			if (!unchanged) {
-				batches.next(value.length()).ifUnchanged(key, revision(entry)).put(key, value);
+				Transaction.Builder batch = batches.next(value.length());
+				// One compare stops a batch that is late, or that another instance has
+				// written. One for each new spec would double the transactions.
+				if (entry != null || batch.size() == 0) {
+					batch.ifUnchanged(key, revision(entry));
+				}
+				batch.put(key, value);
 			}
 		}
 		for (String id : removed) {

@@ -1,0 +1,55 @@
+package dev.sm.internal.ownership.controller;
+
+import java.time.Duration;
+
+import dev.sm.internal.ownership.state.NextDeadline;
+import dev.sm.internal.ownership.state.ServiceState;
+
+/**
+ * Pace of plans while specs change. Thousands of specs arrive in hundreds of
+ * transactions, and each plan looks at all shards. So the more specs a plan has taken in,
+ * the longer the next ones are collected. Any other change needs a plan at once.
+ */
+final class SpecChanges {
+
+	private static final Duration PAUSE_PER_SPEC = Duration.ofMillis(4);
+
+	private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+
+	private final ServiceState state;
+
+	private long planVersion;
+
+	private long specVersion;
+
+	private long collectUntil;
+
+	SpecChanges(ServiceState state) {
+		this.state = state;
+	}
+
+	void planned(long now) {
+		// the first change is no series yet
+		long further = Math.max(0, changedSpecs() - 1);
+		this.collectUntil = now + Math.min(PAUSE_PER_SPEC.toNanos() * further, MAX_PAUSE.toNanos());
+		this.planVersion = this.state.planVersion();
+		this.specVersion = this.state.specVersion();
+	}
+
+	/** Whether the changes since the last plan need a new one now. */
+	boolean needPlan(long now) {
+		long changes = this.state.planVersion() - this.planVersion;
+		return changes != changedSpecs() || (changes != 0 && now - this.collectUntil >= 0);
+	}
+
+	private long changedSpecs() {
+		return this.state.specVersion() - this.specVersion;
+	}
+
+	void wake(NextDeadline wakeUp) {
+		if (changedSpecs() != 0) {
+			wakeUp.at(this.collectUntil);
+		}
+	}
+
+}
