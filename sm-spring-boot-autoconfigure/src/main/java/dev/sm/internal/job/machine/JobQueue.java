@@ -1,6 +1,5 @@
 package dev.sm.internal.job.machine;
 
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
@@ -10,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Jobs in the order of their times by one clock, and then of their arrival. */
 final class JobQueue {
 
-	private final TreeSet<Item> queue = new TreeSet<>(
-			Comparator.comparingLong(Item::time).thenComparingLong(Item::serial));
+	private final TreeSet<Item> queue = new TreeSet<>();
 
 	private final Map<ShardJob, Item> items = new HashMap<>();
 
@@ -48,7 +46,14 @@ final class JobQueue {
 		return job;
 	}
 
-	private record Item(long time, long serial, ShardJob job) {
+	private record Item(long time, long serial, ShardJob job) implements Comparable<Item> {
+
+		@Override
+		public int compareTo(Item other) {
+			return (this.time != other.time) ? Long.compare(this.time, other.time)
+					: Long.compare(this.serial, other.serial);
+		}
+
 	}
 
 }

@@ -34,6 +34,14 @@ public final class JobStateMachine {
 	/** A watch may skip the segment of a barrier if it is compacted at once. */
 	private static final long BARRIER_TIMEOUT = Duration.ofSeconds(5).toNanos();
 
+	/**
+	 * Timers may be late by a millisecond for so many shards. Then one wake-up starts
+	 * several runs, and threads go from one to the next.
+	 */
+	private static final int SHARDS_PER_MILLI_OF_SLACK = 100;
+
+	private static final int MAX_SLACK_MILLIS = 50;
+
 	private final String root;
 
 	private final Duration handoffTime;
@@ -115,6 +123,9 @@ public final class JobStateMachine {
 		this.writer.advance(time);
 		this.cleaner.advance(time);
 		long timers = Math.min(this.monotonicTimers.next(), time.toMonotonic(this.wallTimers.next()));
+		if (timers != Time.NEVER) {
+			timers += Time.nanos(Math.min(this.shards.size() / SHARDS_PER_MILLI_OF_SLACK, MAX_SLACK_MILLIS));
+		}
 		long store = Math.min(this.repeatBarrierAt, Math.min(this.writer.wakeUpAt(), this.cleaner.wakeUpAt()));
 		return Math.min(this.checkRunsAt, Math.min(timers, store));
 	}
@@ -453,7 +464,12 @@ public final class JobStateMachine {
 	}
 
 	public boolean hasRuns() {
-		return this.lanes.values().stream().anyMatch((lane) -> !lane.runs().isEmpty());
+		for (Lane lane : this.lanes.values()) {
+			if (!lane.runs().isEmpty()) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/** Returns the latest progress that this instance knows, or {@code null}. */

@@ -17,8 +17,8 @@ final class LogCleaner {
 
 	private static final long MIN_DELAY = Duration.ofMillis(100).toNanos();
 
-	/** A look takes time in proportion to the size of the log. */
-	private static final long DELAY_PER_PROGRESS = Duration.ofNanos(50_000).toNanos();
+	/** A look takes time in proportion to the log and the shards, and delays all runs. */
+	private static final long DELAY_PER_ITEM = Duration.ofNanos(500_000).toNanos();
 
 	private static final long MAX_DELAY = Duration.ofSeconds(30).toNanos();
 
@@ -49,6 +49,8 @@ final class LogCleaner {
 
 	private long seenEpochKnownAt;
 
+	private int shardCount;
+
 	private long delay = MIN_DELAY;
 
 	private long lookAt = MAX_SHARDS_LAG;
@@ -68,7 +70,7 @@ final class LogCleaner {
 	/** Looks soon, and then less and less often. */
 	void lookSoon(long epoch, Time time) {
 		this.knownEpoch = Math.max(this.knownEpoch, epoch);
-		this.delay = MIN_DELAY + DELAY_PER_PROGRESS * this.log.size();
+		this.delay = Math.min(MIN_DELAY + DELAY_PER_ITEM * Math.max(this.log.size(), this.shardCount), MAX_DELAY);
 		this.lookAt = Math.min(this.lookAt, time.now() + this.delay);
 	}
 
@@ -108,6 +110,7 @@ final class LogCleaner {
 		if (shards == null) {
 			return null;
 		}
+		this.shardCount = shards.size();
 		shards.values().forEach((epoch) -> this.knownEpoch = Math.max(this.knownEpoch, epoch));
 		if (time.now() >= this.seenEpochKnownAt) {
 			// no shard that is left may have an epoch as high as a removed one had

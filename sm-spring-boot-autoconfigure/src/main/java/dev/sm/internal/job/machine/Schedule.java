@@ -80,6 +80,9 @@ public sealed interface Schedule {
 
 		private final boolean frequent;
 
+		/** The last result, which all shards of a job ask for. */
+		private volatile Gap known = new Gap(0, 0);
+
 		/**
 		 * Parses an expression.
 		 * @throws IllegalArgumentException if it is not in Spring's format
@@ -102,8 +105,13 @@ public sealed interface Schedule {
 			if (after == Time.NEVER) {
 				return Time.NEVER;
 			}
-			Instant instant = Instant.ofEpochMilli(after);
-			return this.frequent ? nextInRhythm(instant) : nextTimeOfDay(instant);
+			Gap gap = this.known;
+			if (after < gap.after() || after >= gap.next()) {
+				Instant instant = Instant.ofEpochMilli(after);
+				gap = new Gap(after, this.frequent ? nextInRhythm(instant) : nextTimeOfDay(instant));
+				this.known = gap;
+			}
+			return gap.next();
 		}
 
 		private long nextInRhythm(Instant after) {
@@ -158,6 +166,10 @@ public sealed interface Schedule {
 		@Override
 		public String toString() {
 			return this.text;
+		}
+
+		/** Two wall times between which nothing is due. */
+		private record Gap(long after, long next) {
 		}
 
 	}
