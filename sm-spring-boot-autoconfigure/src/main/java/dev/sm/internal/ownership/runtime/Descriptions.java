@@ -3,11 +3,11 @@ package dev.sm.internal.ownership.runtime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -38,10 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Descriptions {
 
-	private static final Comparator<String> BY_NUMBER = Comparator
-		.<String>comparingInt((id) -> isNumber(id) ? id.length() : Integer.MAX_VALUE)
-		.thenComparing(Comparator.naturalOrder());
-
 	private final ServiceSettings settings;
 
 	private final ServiceKeys keys;
@@ -55,6 +51,16 @@ final class Descriptions {
 		this.settings = settings;
 		this.keys = keys;
 		this.state = state;
+	}
+
+	/** Puts numbers first, by their value. */
+	private static Stream<String> sorted(Set<String> ids) {
+		List<String> numbers = new ArrayList<>();
+		List<String> names = new ArrayList<>();
+		ids.forEach((id) -> (isNumber(id) ? numbers : names).add(id));
+		numbers.sort(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+		names.sort(null);
+		return Stream.concat(numbers.stream(), names.stream());
 	}
 
 	private static boolean isNumber(String id) {
@@ -104,8 +110,7 @@ final class Descriptions {
 		Map<String, List<String>> standbys = standbys();
 		Map<String, ShardInfo> owned = new HashMap<>(2 * count);
 		Map<String, String> failedOwners = new HashMap<>();
-		Set<String> added = new TreeSet<>(BY_NUMBER);
-		added.addAll(this.state.specified());
+		Set<String> added = new HashSet<>(this.state.specified());
 		added.addAll(this.state.offered());
 		added.removeIf((shard) -> ShardCount.isFixed(shard, count));
 		forEachEntry((participant, alive, shard, item) -> {
@@ -119,7 +124,7 @@ final class Descriptions {
 				failedOwners.putIfAbsent(shard, participant);
 			}
 		});
-		return Stream.concat(IntStream.range(0, count).mapToObj(Integer::toString), added.stream()).map((shard) -> {
+		return Stream.concat(IntStream.range(0, count).mapToObj(Integer::toString), sorted(added)).map((shard) -> {
 			ShardInfo info = owned.get(shard);
 			return (info != null) ? info
 					: unowned(shard, failedOwners.get(shard), standbys.getOrDefault(shard, List.of()));
