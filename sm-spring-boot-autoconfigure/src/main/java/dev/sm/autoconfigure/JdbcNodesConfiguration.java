@@ -1,8 +1,11 @@
 package dev.sm.autoconfigure;
 
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
@@ -30,6 +33,9 @@ class JdbcNodesConfiguration {
 
 	/** The node of the default pool, which connects as the application does. */
 	private static final String DEFAULT_NODE = "database";
+
+	/** As in {@code jdbc:p6spy:mysql:} and {@code jdbc-secretsmanager:mysql:}. */
+	private static final Pattern WRAPPING_DRIVER = Pattern.compile("^jdbc[\\w:-]*?:(?=(postgresql|mariadb|mysql|h2):)");
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
@@ -61,16 +67,31 @@ class JdbcNodesConfiguration {
 		}
 		DataSource dataSource = dataSource(properties, context);
 		try {
-			return dataSource.isWrapperFor(HikariDataSource.class)
-					? Optional.of(dataSource.unwrap(HikariDataSource.class))
-						.filter((pool) -> pool.getJdbcUrl() != null)
-						.map((pool) -> PoolSettingsMapper.defaultPool(DEFAULT_NODE, pool.getJdbcUrl(), null, null))
-					: Optional.empty();
+			return url(dataSource).map((url) -> PoolSettingsMapper.defaultPool(DEFAULT_NODE, url, null, null));
 		}
 		catch (SQLException | RuntimeException ex) {
 			// the store reports a data source that leads nowhere
 			return Optional.empty();
 		}
+	}
+
+	/**
+	 * The URL tells the node its dialect. The application's pool makes the connections.
+	 */
+	private static Optional<String> url(DataSource dataSource) throws SQLException {
+		PhysicalConnections connections = new PhysicalConnections(dataSource, Duration.ofSeconds(5));
+		if (!connections.isAvailable()) {
+			return Optional.empty();
+		}
+		HikariDataSource hikari = dataSource.isWrapperFor(HikariDataSource.class)
+				? dataSource.unwrap(HikariDataSource.class) : null;
+		String url = (hikari != null) ? hikari.getJdbcUrl() : null;
+		if (url == null) {
+			try (Connection connection = connections.getConnection()) {
+				url = connection.getMetaData().getURL();
+			}
+		}
+		return Optional.of(WRAPPING_DRIVER.matcher(url).replaceFirst("jdbc:"));
 	}
 
 	private static DataSource dataSource(SmProperties properties, ApplicationContext context) {

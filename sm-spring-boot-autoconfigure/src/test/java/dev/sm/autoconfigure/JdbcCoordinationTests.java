@@ -23,6 +23,8 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -102,6 +104,24 @@ class JdbcCoordinationTests {
 			first.getBean(ShardedTemplate.class).set("k", "v");
 			assertThat(second.getBean(ShardedTemplate.class).get("k", String.class)).isEqualTo("v");
 		}));
+	}
+
+	// https://github.com/flyway/flyway/issues/3028
+	// https://github.com/brettwooldridge/HikariCP/issues/639
+	@Test
+	void valuesAreInTheDatabaseIfItsPoolHasAnotherKindOfUrlOrNone() {
+		for (String url : new String[] { "jdbc:p6spy:h2:mem:spied", null }) {
+			this.plain.withBean(DataSource.class, () -> {
+				HikariDataSource pool = new HikariDataSource();
+				pool.setDataSource(new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID()));
+				pool.setJdbcUrl(url);
+				return pool;
+			}).withPropertyValues("sm.coordination.type=jdbc").run((context) -> {
+				context.getBean(ShardedTemplate.class).set("k", "v");
+				assertThat(new JdbcTemplate(context.getBean(DataSource.class))
+					.queryForObject("select count(*) from sm_entry", Integer.class)).isOne();
+			});
+		}
 	}
 
 	@Test

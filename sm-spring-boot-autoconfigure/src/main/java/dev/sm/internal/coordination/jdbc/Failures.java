@@ -1,5 +1,6 @@
 package dev.sm.internal.coordination.jdbc;
 
+import java.security.cert.CertificateException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -32,9 +33,12 @@ final class Failures {
 	/** MySQL's codes of too many connections, some with the state of a missing right. */
 	private static final Set<Integer> CROWDED_CODES = Set.of(1040, 1203, 1226);
 
-	/** PgBouncer and PostgreSQL's driver give these the state of a lost connection. */
+	/** PgBouncer and the drivers give these the state of a lost connection. */
 	private static final Pattern REFUSED_TEXT = Pattern
-		.compile("authentication failed|no such (user|database)|no password was provided");
+		.compile("authentication failed|no such (user|database)|no password was provided"
+				+ "|Public Key Retrieval is not allowed|RSA public key is not available"
+				+ "|does not support SSL|not provided by server|ssl not enabled in the server|SSL required"
+				+ "|No suitable driver|claims to not accept jdbcUrl");
 
 	/** MariaDB's id of the connection, which would make each refusal look new. */
 	private static final Pattern CONNECTION_ID = Pattern.compile("\\(conn=\\d+\\) ");
@@ -59,8 +63,14 @@ final class Failures {
 				return refusal(cause, ". Use the primary; 'sm.coordination.jdbc.data-source' can name its DataSource");
 			}
 			if ((REFUSED.matcher(state(cause)).matches() && !isCrowded(cause))
-					|| REFUSED_CODES.contains(cause.getErrorCode()) || REFUSED_TEXT.matcher(quote(cause)).find()) {
+					|| REFUSED_CODES.contains(cause.getErrorCode())) {
 				return refusal(cause, "");
+			}
+		}
+		for (Throwable cause : chain(failure).toList()) {
+			if (cause instanceof CertificateException || REFUSED_TEXT.matcher(quote(cause)).find()) {
+				return new StoreAccessException("the login to the coordination database is refused: " + quote(cause),
+						failure);
 			}
 		}
 		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
@@ -89,11 +99,11 @@ final class Failures {
 	}
 
 	static List<SQLException> causes(Throwable failure) {
-		return Stream.iterate(failure, (cause) -> cause != null, Throwable::getCause)
-			.limit(10)
-			.filter(SQLException.class::isInstance)
-			.map(SQLException.class::cast)
-			.toList();
+		return chain(failure).filter(SQLException.class::isInstance).map(SQLException.class::cast).toList();
+	}
+
+	private static Stream<Throwable> chain(Throwable failure) {
+		return Stream.iterate(failure, (cause) -> cause != null, Throwable::getCause).limit(10);
 	}
 
 	private static String state(SQLException failure) {

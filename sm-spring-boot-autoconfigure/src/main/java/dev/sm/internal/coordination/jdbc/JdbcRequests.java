@@ -172,7 +172,7 @@ final class JdbcRequests implements AutoCloseable {
 						+ ", but a connection of the application leads to " + place
 						+ ". Name a DataSource with a fixed schema in 'sm.coordination.jdbc.data-source'");
 			}
-			prepareTables(opened, connection.tables());
+			prepareTables(connection.forStatements(), connection.tables());
 			this.place = place;
 			return connection;
 		}

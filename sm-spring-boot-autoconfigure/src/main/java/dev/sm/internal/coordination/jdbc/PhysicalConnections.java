@@ -80,6 +80,11 @@ public final class PhysicalConnections extends AbstractDataSource {
 		return target;
 	}
 
+	/** Whether the application's data source leads to a pool whose factory sm can use. */
+	public boolean isAvailable() {
+		return pool() != null;
+	}
+
 	/** Returns the application's pool, or {@code null} if its factory is out of reach. */
 	@Nullable Pool pool() {
 		DataSource target = target();
@@ -113,6 +118,8 @@ public final class PhysicalConnections extends AbstractDataSource {
 	Connection open(Pool pool) throws SQLException {
 		Connection connection = pool.connect();
 		try {
+			// first, because the drivers of other databases may lack what follows
+			Database.of(connection.getMetaData().getDatabaseProductName());
 			connection.setNetworkTimeout(Runnable::run, this.timeoutMillis);
 			connection.setAutoCommit(true);
 			pool.initialize(connection);

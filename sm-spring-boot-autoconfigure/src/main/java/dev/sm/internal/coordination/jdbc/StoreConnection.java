@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 import org.postgresql.PGConnection;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 
@@ -59,13 +61,39 @@ final class StoreConnection implements AutoCloseable {
 		this.connection = connection;
 		this.borrowed = borrowed;
 		this.lifetime = borrowed ? BORROWED_LIFETIME : LIFETIME;
-		this.jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+		this.jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true) {
+			@Override
+			public Connection getConnection() throws SQLException {
+				return getCloseSuppressingConnectionProxy(forStatements());
+			}
+		});
 		try {
 			this.tables = setUp(prefix, timeout.toMillis());
 		}
 		catch (SQLException | RuntimeException ex) {
 			close();
 			throw ex;
+		}
+	}
+
+	/**
+	 * Returns the connection below the pool's filters, such as Druid's SQL firewall. Do
+	 * not keep it: a pool may take back what it has lent.
+	 */
+	Connection forStatements() throws SQLException {
+		if (!this.borrowed) {
+			return this.connection;
+		}
+		Connection lent = DataSourceUtils.getTargetConnection(this.connection);
+		if (lent.isClosed()) {
+			throw new SQLException("the borrowed connection is closed", "08003");
+		}
+		try {
+			return Objects.requireNonNullElse(lent.unwrap(Connection.class), lent);
+		}
+		catch (SQLException | UnsupportedOperationException ex) {
+			// a wrapper need not tell what it wraps
+			return lent;
 		}
 	}
 

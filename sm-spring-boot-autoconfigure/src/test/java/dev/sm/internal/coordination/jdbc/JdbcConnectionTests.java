@@ -1,9 +1,11 @@
 package dev.sm.internal.coordination.jdbc;
 
+import java.security.cert.CertificateException;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -229,23 +231,63 @@ class JdbcConnectionTests {
 		refused(store(routing, LONG), "Cannot determine target DataSource", "'sm.coordination.jdbc.data-source'");
 	}
 
+	// https://github.com/brettwooldridge/HikariCP/issues/191
 	@Test
 	void unsupportedDatabaseIsRefusedWithTheStoresThatWork() {
 		DataSource oracle = new DriverManagerDataSource(this.h2) {
 			@Override
 			public Connection getConnection() throws SQLException {
 				Connection connection = super.getConnection();
-				return answering(Connection.class, connection, "getMetaData", answering(DatabaseMetaData.class,
+				Connection old = answering(Connection.class, connection, "setNetworkTimeout",
+						new SQLFeatureNotSupportedException());
+				return answering(Connection.class, old, "getMetaData", answering(DatabaseMetaData.class,
 						connection.getMetaData(), "getDatabaseProductName", "Oracle"));
 			}
 		};
 		refused(store(oracle, LONG), "Oracle", "PostgreSQL, MariaDB, MySQL", "redis, etcd");
+		HikariDataSource pool = closing(new HikariDataSource());
+		pool.setDataSource(oracle);
+		refused(store(pool, LONG), "Oracle");
+	}
+
+	// https://github.com/apache/pulsar-site/pull/649
+	@Test
+	void loginThatTheDriverCannotMakeIsRefused() {
+		HikariDataSource misspelled = closing(new HikariDataSource());
+		misspelled.setJdbcUrl("jdbc:postgres://localhost/shop");
+		refused(store(misspelled, LONG), "No suitable driver");
+		Map.of("Public Key Retrieval is not allowed", new SQLException("Public Key Retrieval is not allowed", "08001"),
+				"unknown issuer", new SQLException("link failure", "08S01", new CertificateException("unknown issuer")))
+			.forEach((text, failure) -> refused(
+					store(answering(DataSource.class, new DriverManagerDataSource(), "getConnection", failure), LONG),
+					text));
+	}
+
+	// https://github.com/alibaba/druid/issues/2281
+	@Test
+	void statementsBypassTheFirewallOfAPool() {
+		admin();
+		assertThat(session(store(new DriverManagerDataSource(this.h2, "sa", "") {
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection driver = super.getConnection();
+				Connection filter = answering(Connection.class, driver, "prepareStatement",
+						new SQLException("sql injection violation", "42000"));
+				return answering(Connection.class, filter, "unwrap", driver);
+			}
+		}, LONG))).isNotNull();
 	}
 
 	private static <T> T answering(Class<T> type, T target, String method, Object answer) {
-		ProxyFactory proxy = new ProxyFactory(type,
-				(org.aopalliance.intercept.MethodInterceptor) (call) -> call.getMethod().getName().equals(method)
-						? answer : call.proceed());
+		ProxyFactory proxy = new ProxyFactory(type, (org.aopalliance.intercept.MethodInterceptor) (call) -> {
+			if (!call.getMethod().getName().equals(method)) {
+				return call.proceed();
+			}
+			if (answer instanceof SQLException failure) {
+				throw failure;
+			}
+			return answer;
+		});
 		proxy.setTarget(target);
 		return type.cast(proxy.getProxy());
 	}
