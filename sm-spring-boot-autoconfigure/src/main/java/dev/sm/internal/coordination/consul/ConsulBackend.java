@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsulBackend implements PollingBackend {
 
+	/** What a renewal adds to the TTL in the key of a session. */
+	private static final String RENEWED = " renewed";
+
 	private final ConsulAgent agent;
 
 	private final ConsulMirror mirror;
@@ -62,7 +65,7 @@ final class ConsulBackend implements PollingBackend {
 		Duration ttl = this.ttls.get(id);
 		String key = this.sessions + id;
 		if (ttl == null || !this.agent
-			.send(Kind.RENEWAL, List.of(ConsulOperation.get(key), ConsulOperation.set(key, ttl.toString())), deadline)
+			.send(Kind.RENEWAL, List.of(ConsulOperation.get(key), ConsulOperation.set(key, ttl + RENEWED)), deadline)
 			.applied()) {
 			this.ttls.remove(id);
 			return false;
@@ -118,22 +121,25 @@ final class ConsulBackend implements PollingBackend {
 		for (ConsulItem item : tree(this.sessions.substring(0, this.sessions.length() - 1), deadline)) {
 			String id = item.key().substring(this.sessions.length());
 			Duration ttl = ttl(item);
+			// a session that was renewed, in a key that was written once
+			boolean imported = item.index() == item.created() && item.entry().value().endsWith(RENEWED);
 			// the index stands for the count of renewals: each one raises it
-			states.put(id, new SessionState(id, ttl, item.index(), ""));
+			states.put(id, new SessionState(id, ttl, item.index(), "", imported));
 			if (ttl.compareTo(this.longestTtl) > 0) {
 				this.longestTtl = ttl;
 			}
 		}
-		// Somebody may have deleted the key of a session whose holder still relies on it.
+		// Somebody may have deleted the key of a session whose holder still relies on it,
+		// or imported the keys of a service without the sessions.
 		if (!this.longestTtl.isZero()) {
-			bound.forEach((id) -> states.putIfAbsent(id, new SessionState(id, this.longestTtl, 0, "")));
+			bound.forEach((id) -> states.putIfAbsent(id, new SessionState(id, this.longestTtl, 0, "", true)));
 		}
 		return List.copyOf(states.values());
 	}
 
 	private static Duration ttl(ConsulItem session) {
 		try {
-			return Duration.parse(session.entry().value());
+			return Duration.parse(session.entry().value().replace(RENEWED, ""));
 		}
 		catch (DateTimeParseException ex) {
 			// not written by sm; a renewal repairs it
@@ -202,6 +208,11 @@ final class ConsulBackend implements PollingBackend {
 	@Override
 	public Changes changesAfter(long revision, Deadline deadline) {
 		return this.mirror.changesAfter(revision, deadline);
+	}
+
+	@Override
+	public long restores() {
+		return this.mirror.restores();
 	}
 
 	@Override

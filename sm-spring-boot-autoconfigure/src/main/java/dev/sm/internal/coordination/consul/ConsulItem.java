@@ -22,8 +22,9 @@ import tools.jackson.databind.JsonNode;
  * @param key the key, with the leading slash that Consul does not have
  * @param value the value in Base64
  * @param index the index of its last change
+ * @param created the index of its first write
  */
-record ConsulItem(String key, String value, long flags, long index) {
+record ConsulItem(String key, String value, long flags, long index, long created) {
 
 	/** The first line of the value is the id of a session. */
 	private static final long BOUND = 1;
@@ -41,12 +42,13 @@ record ConsulItem(String key, String value, long flags, long index) {
 		long flags = (ThreadLocalRandom.current().nextLong(1L << 50) << 2) | ((session != null) ? BOUND : 0)
 				| (compress ? COMPRESSED : 0);
 		byte[] stored = compress ? convert(bytes, DeflaterInputStream::new) : bytes;
-		return new ConsulItem(key, Base64.getEncoder().encodeToString(stored), flags, 0);
+		return new ConsulItem(key, Base64.getEncoder().encodeToString(stored), flags, 0, 0);
 	}
 
 	static ConsulItem of(JsonNode json) {
 		return new ConsulItem("/" + json.required("Key").asString(), json.path("Value").asString(""),
-				json.path("Flags").asLong(0), json.required("ModifyIndex").asLong());
+				json.path("Flags").asLong(0), json.required("ModifyIndex").asLong(),
+				json.required("CreateIndex").asLong());
 	}
 
 	boolean isBound() {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -53,6 +54,8 @@ final class ConsulMirror {
 	/** The revisions at which keys were found to be gone. */
 	private final Map<String, Long> deletions = new HashMap<>();
 
+	private final AtomicLong restores = new AtomicLong();
+
 	private volatile Set<String> folders = Set.of();
 
 	private volatile Map<String, ConsulItem> items = Map.of();
@@ -90,6 +93,11 @@ final class ConsulMirror {
 			.filter((id) -> id != null)
 			.distinct()
 			.toList();
+	}
+
+	/** The first commit of any application after a restore hides it in the revision. */
+	long restores() {
+		return this.restores.get();
 	}
 
 	Snapshot list(String prefix, Deadline deadline) {
@@ -187,7 +195,11 @@ final class ConsulMirror {
 		}
 		gone.forEach((key) -> this.deletions.put(key, head.index()));
 		this.deletions.keySet().removeIf(next::containsKey);
-		if (this.head == null || wasRestored(head, next) || this.deletions.size() > MAX_DELETIONS) {
+		boolean restored = this.head != null && wasRestored(head, next);
+		if (restored) {
+			this.restores.incrementAndGet();
+		}
+		if (this.head == null || restored || this.deletions.size() > MAX_DELETIONS) {
 			this.oldest = head.index();
 			this.deletions.clear();
 		}

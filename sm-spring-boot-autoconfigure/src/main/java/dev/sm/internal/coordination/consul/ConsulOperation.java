@@ -50,7 +50,7 @@ record ConsulOperation(String verb, ConsulItem item) {
 	}
 
 	private static ConsulOperation of(String verb, String key, long index) {
-		return new ConsulOperation(verb, new ConsulItem(key, "", 0, index));
+		return new ConsulOperation(verb, new ConsulItem(key, "", 0, index, 0));
 	}
 
 	Map<String, Object> json() {

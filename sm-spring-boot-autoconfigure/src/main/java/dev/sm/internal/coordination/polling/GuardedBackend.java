@@ -78,6 +78,8 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 
 	private long revision;
 
+	private long restores;
+
 	/**
 	 * Whether the store lacks renewals, and it is not known yet whether it lacks more.
 	 */
@@ -319,7 +321,10 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 			sessions(deadline);
 		}
 		synchronized (this) {
-			if (least <= this.revision && (found < least || (this.renewalsLost && found != least))) {
+			long restores = this.backend.restores();
+			if (restores != this.restores
+					|| (least <= this.revision && (found < least || (this.renewalsLost && found != least)))) {
+				this.restores = restores;
 				wentBack(found);
 			}
 			this.renewalsLost &= !doubt;

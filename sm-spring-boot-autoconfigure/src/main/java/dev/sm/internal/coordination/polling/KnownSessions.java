@@ -13,8 +13,9 @@ import dev.sm.internal.coordination.polling.PollingBackend.SessionState;
 /**
  * Sessions that this instance has seen in a polled store, and which of them are
  * {@linkplain dev.sm.internal.coordination.SessionWitness confirmed}. A session that
- * appears beside one of this instance was opened in this store. Any other is in doubt
- * until its count of renewals grows. Passive, and not thread-safe.
+ * appears beside one of this instance was opened in this store, unless it shows signs of
+ * an import. Any other is in doubt until its count of renewals grows. Passive, and not
+ * thread-safe.
  */
 final class KnownSessions {
 
@@ -41,7 +42,7 @@ final class KnownSessions {
 			ids.add(id);
 			arrival |= !this.present.contains(id) && !own.contains(id);
 			SessionState before = this.doubted.remove(id);
-			if ((before != null) ? session.renewals() > before.renewals() : joined) {
+			if (!session.imported() && ((before != null) ? session.renewals() > before.renewals() : joined)) {
 				confirmation |= this.confirmed.add(id);
 			}
 			else if (!this.confirmed.contains(id)) {

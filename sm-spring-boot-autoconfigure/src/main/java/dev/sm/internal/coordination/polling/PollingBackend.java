@@ -64,6 +64,14 @@ public interface PollingBackend extends AutoCloseable {
 	Changes changesAfter(long revision, Deadline deadline);
 
 	/**
+	 * Returns how often reads have shown that the server went back in time. Only a
+	 * backend whose revisions can hide this must count. Sends no request.
+	 */
+	default long restores() {
+		return 0;
+	}
+
+	/**
 	 * Registers a callback for changes, if the server supports notifications.
 	 * Notifications may be lost, so polling continues at a longer interval.
 	 * @param changed returns at once
@@ -81,8 +89,14 @@ public interface PollingBackend extends AutoCloseable {
 	 * @param renewals how often the session was renewed
 	 * @param server identifies the start of the server that responded: a restart or a
 	 * failover changes it at once, before any write
+	 * @param imported whether it may have been copied from another store, even if it is
+	 * new in this one
 	 */
-	record SessionState(String id, Duration ttl, long renewals, String server) {
+	record SessionState(String id, Duration ttl, long renewals, String server, boolean imported) {
+
+		public SessionState(String id, Duration ttl, long renewals, String server) {
+			this(id, ttl, renewals, server, false);
+		}
 
 	}
 

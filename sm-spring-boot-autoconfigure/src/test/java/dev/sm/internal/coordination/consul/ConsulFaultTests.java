@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -136,6 +137,45 @@ class ConsulFaultTests {
 		}
 	}
 
+	// https://github.com/hashicorp/consul/issues/5131
+	@Test
+	void restoreEndsTheSessionEvenIfLaterWritesHideIt() {
+		Session session = join(this.store.openSession(Duration.ofMinutes(1)));
+		commit(Transaction.builder().put(this.key, "old"));
+		byte[] snapshot = this.server.send("GET", "/snapshot", new byte[0]);
+		commit(Transaction.builder().put(this.key, "new"));
+		join(this.store.list(this.folder));
+		this.server.send("PUT", "/snapshot", snapshot);
+		commit(Transaction.builder().put(this.root + "/other/k", "v"));
+		assertThatFailure(this.store.list(this.folder)).hasMessageContaining("went back in time");
+		assertThatFailure(session.renew()).isInstanceOf(SessionLostException.class);
+	}
+
+	@Test
+	void importedSessionsAreNotConfirmed() {
+		Session whole = join(this.store.openSession(Duration.ofMinutes(1)));
+		Session keysOnly = join(this.store.openSession(Duration.ofMinutes(1)));
+		join(whole.renew());
+		commit(Transaction.builder().put(this.key, "v", whole.id()).put(this.key + 2, "v", keysOnly.id()));
+		JsonNode export = this.server.get("/kv" + this.root + "?recurse");
+		this.store.close();
+		this.server.delete("/kv" + this.root + "?recurse");
+		ConsulCoordinationStore copy = open(this.server.url(), this.token, Duration.ofSeconds(5));
+		join(copy.openSession(Duration.ofMinutes(1)));
+		for (JsonNode item : export) {
+			String key = item.get("Key").asString();
+			if (!key.endsWith(keysOnly.id())) {
+				this.server.send("PUT", "/kv/" + key + "?flags=" + item.get("Flags").asLong(),
+						Base64.getDecoder().decode(item.path("Value").asString("")));
+			}
+		}
+		assertThat(join(copy.list(this.folder)).entries()).hasSize(2);
+		Session later = join(
+				open(this.server.url(), this.token, Duration.ofSeconds(5)).openSession(Duration.ofMinutes(1)));
+		eventually().until(() -> copy.witness().isConfirmed(later.id()));
+		assertThat(List.of(whole.id(), keysOnly.id())).noneMatch(copy.witness()::isConfirmed);
+	}
+
 	@Test
 	void keysOfADeletedSessionStayForItsTimeToLive() {
 		long start = System.nanoTime();
@@ -223,8 +263,8 @@ class ConsulFaultTests {
 		return Thread.getAllStackTraces().keySet().stream().filter((each) -> each.getName().startsWith("sm-")).count();
 	}
 
-	private CoordinationStore open(URI agent, String token, Duration timeout) {
-		CoordinationStore opened = new ConsulCoordinationStore(
+	private ConsulCoordinationStore open(URI agent, String token, Duration timeout) {
+		ConsulCoordinationStore opened = new ConsulCoordinationStore(
 				new ConsulCoordinationStore.Settings(agent, () -> token, null, this.root, timeout));
 		this.stores.add(opened);
 		return opened;
