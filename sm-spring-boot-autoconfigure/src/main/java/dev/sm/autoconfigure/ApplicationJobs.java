@@ -20,7 +20,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
 /** Connects the jobs of an application context and its parents with their services. */
 final class ApplicationJobs implements ApplicationListener<ContextRefreshedEvent> {
 
-	static final String RUNTIME = "smJobs";
+	static final String RUNTIME = "smJobRuntime";
 
 	private final ConfigurableApplicationContext context;
 

@@ -16,6 +16,7 @@ import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.internal.state.ShardStates;
+import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 
@@ -93,10 +94,16 @@ class OwnershipConfiguration {
 	}
 
 	@Bean(ApplicationJobs.RUNTIME)
-	JobRuntime smJobs(CoordinationStore store, ObjectProvider<StoreDecorator> decorator, OwnershipSettings settings,
-			JobThreads threads, ShardingRuntime runtime) {
+	JobRuntime smJobRuntime(CoordinationStore store, ObjectProvider<StoreDecorator> decorator,
+			OwnershipSettings settings, JobThreads threads, ShardingRuntime runtime) {
 		return new JobRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store), settings, threads,
 				(service) -> runtime.manager(service).known());
+	}
+
+	/** Apart from its runtime, so that a test can replace it by a mock. */
+	@Bean
+	Jobs smJobs(JobRuntime runtime) {
+		return runtime.jobs();
 	}
 
 	@Bean

@@ -2,19 +2,33 @@ package dev.sm.autoconfigure;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.autoconfigure.operations.SmEndpointAutoConfiguration;
+import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.job.JobThreads;
+import dev.sm.internal.operations.endpoint.JobsEndpoint;
 import dev.sm.job.JobRun;
 import dev.sm.job.Jobs;
+import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
+import dev.sm.shard.ShardSpec;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.annotation.PreDestroy;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,14 +36,21 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
+import org.springframework.aop.framework.autoproxy.BeanNameAutoProxyCreator;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /** Jobs among the beans, threads and settings of an application. */
 @Tag("full")
@@ -108,6 +129,64 @@ class JobContextTests {
 		});
 	}
 
+	@Test
+	void singleJobsIgnoreMaxShardsAndFollowADrain() {
+		ApplicationContextRunner application = this.runner.withBean(Pair.class)
+			.withConfiguration(AutoConfigurations.of(SmMetricsAutoConfiguration.class))
+			.withBean(SimpleMeterRegistry.class)
+			.withPropertyValues("sm.participant.max-shards=1");
+		application.withPropertyValues("sm.participant.id=a").run((a) -> {
+			eventually(() -> a.getBean(Pair.class).ran.size() == 2);
+			String service = a.getBean(ShardManager.class).service() + ".jobs";
+			a.getBean(SimpleMeterRegistry.class).get("sm.shards.unplaced").tag("sm.service", service).gauge();
+			application.withPropertyValues("sm.participant.id=b").run((b) -> {
+				b.getBean(ShardManager.class).drain("a");
+				eventually(() -> b.getBean(Pair.class).ran.size() == 2);
+			});
+		});
+	}
+
+	@Test
+	void shardThatNoOtherMayOwnGetsAPlannedDropAtAShutdown() {
+		Tagged job = new Tagged();
+		this.runner.withBean(Tagged.class).withPropertyValues("sm.participant.id=other").run((other) -> {
+			this.runner.withBean(Tagged.class, () -> job)
+				.withPropertyValues("sm.participant.id=gpu", "sm.participant.tags=gpu",
+						"spring.lifecycle.timeout-per-shutdown-phase=1h")
+				.run((gpu) -> eventually(() -> job.started.get() > 0));
+			assertThat(job.started).hasValue(job.done.get());
+		});
+	}
+
+	@Test
+	void methodOfAHandlerOnAPlainBeanFailsTheStart() {
+		this.runner.withBean(Plain.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("must have @ShardHandler", "@ShardIds method 'ids'"));
+	}
+
+	@Test
+	void applicationMayHaveAnEndpointOfTheSameNameAndMockJobs() {
+		this.runner.withConfiguration(AutoConfigurations.of(SmEndpointAutoConfiguration.class))
+			.withPropertyValues("management.endpoints.web.exposure.include=*")
+			.withBean(OwnEndpoint.class)
+			.withInitializer((context) -> context.getBeanFactory().registerSingleton("smJobs", mock(Jobs.class)))
+			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(JobsEndpoint.class));
+	}
+
+	@Test
+	void proxiedResourceIsWiredAndEndsWithItsShard() {
+		this.runner.withUserConfiguration(Polling.class).run((context) -> {
+			Poller poller = context.getBean(Polling.class).poller;
+			ScheduledTaskHolder scheduled = context.getBean(ScheduledTaskHolder.class);
+			eventually(() -> !scheduled.getScheduledTasks().isEmpty());
+			context.getBean(OwnershipLifecycle.class).stop();
+			assertThat(scheduled.getScheduledTasks()).isEmpty();
+			assertThat(poller.jobs).isNotNull();
+			assertThat(poller.closed).hasValue(1);
+		});
+	}
+
 	private static void eventually(Callable<Boolean> condition) {
 		Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(20)).until(condition);
 	}
@@ -142,6 +221,91 @@ class JobContextTests {
 		@ShardScheduled(name = "endless", fixedDelayString = "1h", timeout = 1000)
 		Mono<Void> run() {
 			return Flux.just(1).repeat().doOnCancel(() -> this.cancelled.set(true)).then();
+		}
+
+	}
+
+	static class Pair {
+
+		final Set<String> ran = ConcurrentHashMap.newKeySet();
+
+		@ShardScheduled(fixedDelay = 50)
+		void first(JobRun run) {
+			this.ran.add(run.job());
+		}
+
+		@ShardScheduled(fixedDelay = 50)
+		void second(JobRun run) {
+			this.ran.add(run.job());
+		}
+
+	}
+
+	static class Plain {
+
+		@ShardIds
+		List<ShardSpec> ids() {
+			return List.of(ShardSpec.builder("model").tags("gpu").build());
+		}
+
+	}
+
+	@ShardHandler
+	static class Tagged extends Plain {
+
+		final AtomicInteger started = new AtomicInteger();
+
+		final AtomicInteger done = new AtomicInteger();
+
+		@ShardScheduled(fixedDelay = 1)
+		Mono<Long> train(String model) {
+			this.started.incrementAndGet();
+			return Mono.delay(Duration.ofMillis(300)).doOnNext((end) -> this.done.incrementAndGet());
+		}
+
+	}
+
+	@Endpoint(id = "jobs")
+	static class OwnEndpoint {
+
+	}
+
+	@ShardHandler
+	@EnableScheduling
+	static class Polling {
+
+		final Poller poller = new Poller();
+
+		@OnShardAdd
+		Poller add() {
+			return this.poller;
+		}
+
+		@Bean
+		static BeanNameAutoProxyCreator proxies() {
+			BeanNameAutoProxyCreator proxies = new BeanNameAutoProxyCreator();
+			proxies.setBeanNames("*-0#0");
+			proxies.setProxyTargetClass(true);
+			return proxies;
+		}
+
+	}
+
+	static class Poller implements AutoCloseable {
+
+		final AtomicInteger closed = new AtomicInteger();
+
+		@Autowired
+		@Nullable Jobs jobs;
+
+		@Scheduled(fixedDelayString = "1h")
+		void poll() {
+		}
+
+		@PreDestroy
+		@Override
+		public void close() {
+			this.closed.incrementAndGet();
 		}
 
 	}

@@ -66,7 +66,7 @@ final class ParticipantBeans implements AutoCloseable {
 						() -> this.participant.connected() && !cluster.site().network().isDown()),
 				settings, new VirtualPlatform(cluster.site().time()),
 				(name) -> Optional.ofNullable(this.participant).map((known) -> known.describe(name)));
-		this.context.registerBean("smJobs", Jobs.class, () -> this.jobs);
+		this.context.registerBean("smJobs", Jobs.class, this.jobs::jobs);
 		this.context.register(classes.toArray(Class<?>[]::new));
 		this.context.refresh();
 		VirtualScheduler scheduler = new VirtualScheduler(cluster.site().time(), cluster.clock(),

@@ -53,11 +53,15 @@ public final class SmMetricsAutoConfiguration {
 		return new OwnershipMetrics(runtime);
 	}
 
-	/** A binder bean would be bound before the jobs are found. */
+	/** A binder bean would be bound before the jobs and their service are found. */
 	@Bean
 	ApplicationListener<ContextRefreshedEvent> smJobMetrics(JobRuntime jobs, ShardingRuntime runtime,
-			ObjectProvider<MeterRegistry> registry) {
-		return (event) -> registry.ifUnique(new JobMetrics(jobs, () -> runtime.status().valid())::bindTo);
+			OwnershipMetrics ownership, ObjectProvider<MeterRegistry> registries) {
+		return (event) -> registries.ifUnique((registry) -> {
+			new JobMetrics(jobs, () -> runtime.status().valid()).bindTo(registry);
+			ownership.bindServices(registry);
+			new HandoffMetrics(runtime.services()).bindTo(registry);
+		});
 	}
 
 	@Bean

@@ -84,6 +84,11 @@ enum HandlerEvent {
 		};
 	}
 
+	/** Is cheaper than {@link #isOn}, and looks at no other annotation or method. */
+	boolean isDirectlyOn(Method method) {
+		return method.isAnnotationPresent(this.annotation);
+	}
+
 	boolean isOn(Method method) {
 		return AnnotatedElementUtils.hasAnnotation(method, this.annotation);
 	}

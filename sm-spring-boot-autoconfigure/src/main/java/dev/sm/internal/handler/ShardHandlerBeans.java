@@ -1,9 +1,11 @@
 package dev.sm.internal.handler;
 
+import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.TreeSet;
 
 import dev.sm.handler.ShardHandler;
+import dev.sm.internal.ownership.ApplicationClasses;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;
@@ -14,6 +16,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -36,6 +40,30 @@ final class ShardHandlerBeans {
 		addProxied(names);
 		names.removeIf(ScopedProxyUtils::isScopedTarget);
 		return names;
+	}
+
+	/**
+	 * Fails if a singleton that is no handler has a method of one. A job would run for
+	 * the fixed shards, in place of those that the method names.
+	 */
+	void refuseStrayMethods(Set<String> handlers) {
+		ConfigurableListableBeanFactory factory = factory();
+		for (String name : factory.getSingletonNames()) {
+			Object bean = handlers.contains(name) ? null : factory.getSingleton(name);
+			Class<?> type = (bean != null) ? ClassUtils.getUserClass(type(bean)) : Object.class;
+			if (ApplicationClasses.mayBeOne(type)) {
+				ReflectionUtils.doWithMethods(type, (method) -> refuse(type, method));
+			}
+		}
+	}
+
+	private static void refuse(Class<?> type, Method method) {
+		for (HandlerEvent event : HandlerEvent.values()) {
+			if (event.isDirectlyOn(method)) {
+				throw new InvalidShardHandlerException(type, null, "must have @ShardHandler, or sm never calls its "
+						+ event + " method '" + method.getName() + "'");
+			}
+		}
 	}
 
 	/** The factory that initializes and destroys what handlers return. */

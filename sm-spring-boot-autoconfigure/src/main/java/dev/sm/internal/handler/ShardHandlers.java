@@ -45,7 +45,9 @@ public final class ShardHandlers {
 			Supplier<TaskScheduler> scheduler, ShardStates states) {
 		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
 		Map<String, ShardCallback> callbacks = new TreeMap<>();
-		for (String name : beans.names()) {
+		Set<String> names = beans.names();
+		beans.refuseStrayMethods(names);
+		for (String name : names) {
 			Object bean = beans.bean(name);
 			Class<?> type = beans.type(bean);
 			String description = "bean '" + name + "' of class " + type.getName();

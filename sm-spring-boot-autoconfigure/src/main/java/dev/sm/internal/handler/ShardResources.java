@@ -3,6 +3,7 @@ package dev.sm.internal.handler;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -22,6 +23,9 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.AnnotationConfigUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 
 /**
  * Resources that a handler has returned when it added its shards, such as listener
@@ -38,6 +42,9 @@ final class ShardResources {
 
 	/** How many shards use each resource: a handler may return one for several. */
 	private final IdentityHashMap<Object, Integer> users = new IdentityHashMap<>();
+
+	/** What the bean factory has made of each resource: itself, or a proxy. */
+	private final Map<Object, Object> exposed = Collections.synchronizedMap(new IdentityHashMap<>());
 
 	private final Map<Class<?>, Boolean> prototypes = new ConcurrentHashMap<>();
 
@@ -103,7 +110,8 @@ final class ShardResources {
 		}
 		// Boot would point any pool that it initializes at the application's own database
 		if (!(resource instanceof DataSource) && !isSingleton(resource) && !isPrototype(resource)) {
-			this.beans.initializeBean(resource, name);
+			this.beans.autowireBean(resource);
+			this.exposed.put(resource, this.beans.initializeBean(resource, name));
 		}
 		if (resource instanceof Lifecycle lifecycle && !lifecycle.isRunning()) {
 			lifecycle.start();
@@ -133,14 +141,29 @@ final class ShardResources {
 		}
 	}
 
+	@SuppressWarnings("ReferenceEquality")
 	private void destroy(Object resource) throws Exception {
+		Object exposed = this.exposed.remove(resource);
 		if (isSingleton(resource)) {
 			return;
 		}
+		if (exposed != null && exposed != resource) {
+			// Spring keeps @Scheduled methods by the proxy, so they would outlive the
+			// shard
+			this.beans.getBeansOfType(ScheduledAnnotationBeanPostProcessor.class, false, false)
+				.forEach((name, scheduled) -> scheduled.postProcessBeforeDestruction(exposed, name));
+		}
 		this.beans.destroyBean(resource);
-		if (!(resource instanceof DisposableBean) && resource instanceof AutoCloseable closeable) {
+		if (!(resource instanceof DisposableBean) && resource instanceof AutoCloseable closeable
+				&& !closesOnDestroy(closeable)) {
 			closeable.close();
 		}
+	}
+
+	private boolean closesOnDestroy(AutoCloseable resource) throws NoSuchMethodException {
+		return this.beans.containsBean(AnnotationConfigUtils.COMMON_ANNOTATION_PROCESSOR_BEAN_NAME)
+				&& MergedAnnotations.from(resource.getClass().getMethod("close"))
+					.isPresent("jakarta.annotation.PreDestroy");
 	}
 
 	private static void attempt(Object resource, Shard shard, AutoCloseable step) {

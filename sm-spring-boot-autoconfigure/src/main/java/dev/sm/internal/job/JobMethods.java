@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardScheduled;
+import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.job.JobRun;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,9 +87,7 @@ public final class JobMethods {
 	}
 
 	private static List<Method> methods(Class<?> type) {
-		// most beans are Spring's, and a look at all their methods would slow the start
-		if (type.getName().startsWith("org.springframework.")
-				|| !AnnotationUtils.isCandidateClass(type, ShardScheduled.class)) {
+		if (!ApplicationClasses.mayBeOne(type) || !AnnotationUtils.isCandidateClass(type, ShardScheduled.class)) {
 			return List.of();
 		}
 		MethodFilter annotated = (method) -> AnnotatedElementUtils.hasAnnotation(method, ShardScheduled.class);

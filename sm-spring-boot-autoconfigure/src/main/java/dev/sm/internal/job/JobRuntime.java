@@ -38,7 +38,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** The jobs of one instance, with a driver for each service that has any. Thread-safe. */
-public final class JobRuntime implements Jobs, AutoCloseable {
+public final class JobRuntime implements AutoCloseable {
 
 	private final CoordinationStore store;
 
@@ -130,34 +130,9 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 		return this.services.values().stream().mapToLong((service) -> service.driver.ignoredInterrupts()).sum();
 	}
 
-	@Override
-	public void runNow(String job) {
-		command(Command.Kind.RUN, job, null);
-	}
-
-	@Override
-	public void runNow(String job, String shardId) {
-		command(Command.Kind.RUN, job, shardId);
-	}
-
-	@Override
-	public void pause(String job) {
-		command(Command.Kind.PAUSE, job, null);
-	}
-
-	@Override
-	public void pause(String job, String shardId) {
-		command(Command.Kind.PAUSE, job, shardId);
-	}
-
-	@Override
-	public void resume(String job) {
-		command(Command.Kind.RESUME, job, null);
-	}
-
-	@Override
-	public void resume(String job, String shardId) {
-		command(Command.Kind.RESUME, job, shardId);
+	/** Returns what applications and operators use. */
+	public Jobs jobs() {
+		return new DefaultJobs();
 	}
 
 	private void command(Command.Kind kind, String job, @Nullable String shardId) {
@@ -172,31 +147,6 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 		Transaction transaction = Transaction.builder().put(command.key(driver.root()), command.encode()).build();
 		CommitResult result = blocking(method).await(() -> this.store.commit(transaction));
 		driver.step((machine) -> machine.stored(new Command(kind, target, command.issued(), result.revision())));
-	}
-
-	@Override
-	public List<JobStatus> status() {
-		return this.methods.keySet().stream().map(this::status).sorted(JobStatuses.WORST_FIRST).toList();
-	}
-
-	@Override
-	public JobStatus status(String job) {
-		JobMethod method = method(job);
-		List<JobStatus> shards = statuses(method, shards(method));
-		return JobStatuses.of(job, shards,
-				service(method).driver.read((machine) -> machine.isPaused(JobKey.allShards(method.job().id()))));
-	}
-
-	@Override
-	public JobStatus status(String job, String shardId) {
-		JobMethod method = method(job);
-		return statuses(method, Map.of(shardId, epoch(method, shardId))).get(0);
-	}
-
-	@Override
-	public List<JobStatus> shards(String job) {
-		JobMethod method = method(job);
-		return statuses(method, shards(method)).stream().sorted(JobStatuses.WORST_FIRST).toList();
 	}
 
 	private List<JobStatus> statuses(JobMethod method, Map<String, Long> shards) {
@@ -218,7 +168,7 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 	}
 
 	/** Returns the epochs of the shards that a job runs for. */
-	private Map<String, Long> shards(JobMethod method) {
+	private Map<String, Long> epochs(JobMethod method) {
 		Map<String, Long> shards = Objects.requireNonNullElse(service(method).shards(), Map.of());
 		String id = method.job().id();
 		return method.job().single() ? Map.of(id, shards.getOrDefault(id, 0L)) : shards;
@@ -226,7 +176,7 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 
 	/** Asks the store for a shard that is not known here, as it may be new. */
 	private long epoch(JobMethod method, String shardId) {
-		Long epoch = shards(method).get(shardId);
+		Long epoch = epochs(method).get(shardId);
 		if (epoch == null && (method.job().single() || !hasSpec(method, shardId))) {
 			throw new ShardManagerException(Kind.NOT_FOUND, method + " has no shard '" + shardId + "'");
 		}
@@ -273,6 +223,65 @@ public final class JobRuntime implements Jobs, AutoCloseable {
 	@Override
 	public void close() {
 		this.services.values().forEach((service) -> service.driver.close());
+	}
+
+	private final class DefaultJobs implements Jobs {
+
+		@Override
+		public void runNow(String job) {
+			command(Command.Kind.RUN, job, null);
+		}
+
+		@Override
+		public void runNow(String job, String shardId) {
+			command(Command.Kind.RUN, job, shardId);
+		}
+
+		@Override
+		public void pause(String job) {
+			command(Command.Kind.PAUSE, job, null);
+		}
+
+		@Override
+		public void pause(String job, String shardId) {
+			command(Command.Kind.PAUSE, job, shardId);
+		}
+
+		@Override
+		public void resume(String job) {
+			command(Command.Kind.RESUME, job, null);
+		}
+
+		@Override
+		public void resume(String job, String shardId) {
+			command(Command.Kind.RESUME, job, shardId);
+		}
+
+		@Override
+		public List<JobStatus> status() {
+			return JobRuntime.this.methods.keySet().stream().map(this::status).sorted(JobStatuses.WORST_FIRST).toList();
+		}
+
+		@Override
+		public JobStatus status(String job) {
+			JobMethod method = method(job);
+			List<JobStatus> shards = statuses(method, epochs(method));
+			return JobStatuses.of(job, shards,
+					service(method).driver.read((machine) -> machine.isPaused(JobKey.allShards(method.job().id()))));
+		}
+
+		@Override
+		public JobStatus status(String job, String shardId) {
+			JobMethod method = method(job);
+			return statuses(method, Map.of(shardId, epoch(method, shardId))).get(0);
+		}
+
+		@Override
+		public List<JobStatus> shards(String job) {
+			JobMethod method = method(job);
+			return statuses(method, epochs(method)).stream().sorted(JobStatuses.WORST_FIRST).toList();
+		}
+
 	}
 
 	private final class Service {

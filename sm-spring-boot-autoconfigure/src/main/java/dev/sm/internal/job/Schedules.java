@@ -13,6 +13,8 @@ import dev.sm.internal.job.machine.Schedule.Periodic.Kind;
 import dev.sm.internal.job.machine.Time;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -30,6 +32,8 @@ import org.springframework.util.StringUtils;
  * {@link RuntimeException} with the reason for an invalid value. Thread-safe.
  */
 final class Schedules {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
 
 	private final ConfigurableBeanFactory beans;
 
@@ -71,6 +75,11 @@ final class Schedules {
 		}
 		else if (!cron.isEmpty()) {
 			this.common = cron(cron, this.zone);
+			// no error, because such an expression is a known way to switch a job off
+			if (this.common instanceof Schedule.Cron times && times.next(0) == Time.NEVER) {
+				logger.warn("The cron expression '{}' has no time, so its job is never due. "
+						+ "If that is intended, write \"-\"", cron);
+			}
 		}
 		else {
 			this.common = (this.own != null) ? Schedule.Off.DISABLED

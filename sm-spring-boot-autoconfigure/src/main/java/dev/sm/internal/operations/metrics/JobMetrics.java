@@ -53,7 +53,7 @@ public final class JobMetrics {
 			return Double.NaN;
 		}
 		try {
-			return state.test(this.jobs.status(job)) ? 1 : 0;
+			return state.test(this.jobs.jobs().status(job)) ? 1 : 0;
 		}
 		catch (ShardManagerException ex) {
 			return Double.NaN;

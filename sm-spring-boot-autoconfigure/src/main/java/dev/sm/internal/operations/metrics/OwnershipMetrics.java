@@ -38,7 +38,16 @@ public class OwnershipMetrics implements MeterBinder {
 			.description("Whether the session of this instance is valid: 1 or 0")
 			.strongReference(true)
 			.register(registry);
-		this.runtime.services().forEach((name) -> new Service(registry, name).bind());
+		bindServices(registry);
+	}
+
+	/** Registers the meters of the services that have none yet. */
+	public void bindServices(MeterRegistry registry) {
+		for (String name : this.runtime.services()) {
+			if (registry.find("sm.shards.held").tag(SERVICE, name).meter() == null) {
+				new Service(registry, name).bind();
+			}
+		}
 	}
 
 	/** Metrics of one service. */

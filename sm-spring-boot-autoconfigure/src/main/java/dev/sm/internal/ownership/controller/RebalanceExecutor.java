@@ -14,6 +14,7 @@ import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
 import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.ShardChunks;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.document.Versioned;
@@ -91,6 +92,8 @@ final class RebalanceExecutor {
 	 */
 	void follow(Plan plan, Set<String> awaited) {
 		this.targets = new LinkedHashMap<>(plan.targets());
+		// such an owner would keep its shard until no time is left for a planned drop
+		this.targets.values().removeIf(this::isShuttingDown);
 		this.standbys = new StandbyRegistry(this.state, plan.standbys());
 		this.pending.clear();
 		this.inFlight.clear();
@@ -109,6 +112,11 @@ final class RebalanceExecutor {
 		this.preparations.retain(this.pending);
 		order(this.pending);
 		order(this.planned);
+	}
+
+	private boolean isShuttingDown(String participant) {
+		Versioned<Registration> registration = this.state.registrations().get(participant);
+		return registration != null && registration.value().draining();
 	}
 
 	/** Brings entries together that are written to the same chunks. */

@@ -2,6 +2,7 @@ package dev.sm.internal.ownership.document;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -41,9 +42,12 @@ public record Registration(String sessionId, @Nullable String address, String zo
 
 	public static Registration of(OwnershipSettings settings, String sessionId, boolean draining, long seenEpoch,
 			int count, HandoffSupport handoff, Offer offered) {
+		// single jobs are no shards to the user, and one beyond the limit would never run
+		boolean unlimited = !offered.shards().isEmpty() && !Objects.equals(settings.maxShards(), 0);
+		Integer maxShards = unlimited ? null : settings.maxShards();
 		return new Registration(sessionId, (settings.address() != null) ? settings.address().toString() : null,
-				settings.zone(), settings.weight(), settings.maxShards(), settings.tags(), draining, seenEpoch, count,
-				handoff, offered);
+				settings.zone(), settings.weight(), maxShards, settings.tags(), draining, seenEpoch, count, handoff,
+				offered);
 	}
 
 	/**

@@ -36,7 +36,7 @@ final class DefaultShardManager implements ShardManager {
 
 	private volatile boolean needsFullSnapshot;
 
-	private volatile @Nullable ShardManager child;
+	private volatile @Nullable DefaultShardManager child;
 
 	private final UserRequestWriter userRequests;
 
@@ -143,29 +143,39 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public void drain(String participantId) {
-		this.userRequests.drain(participantId);
-		inChild((child) -> child.drain(participantId));
+		withChild((requests) -> requests.drain(participantId));
 	}
 
 	@Override
 	public void resume(String participantId) {
-		this.userRequests.resume(participantId);
-		inChild((child) -> child.resume(participantId));
+		withChild((requests) -> requests.resume(participantId));
 	}
 
-	void drainAlso(ShardManager child) {
+	void drainAlso(DefaultShardManager child) {
 		this.child = child;
 	}
 
-	private void inChild(Consumer<ShardManager> request) {
+	/** A participant may be in only one of the two services. */
+	private void withChild(Consumer<UserRequestWriter> request) {
+		DefaultShardManager child = this.child;
+		if (child != null && ifFound(request, child.userRequests)) {
+			ifFound(request, this.userRequests);
+		}
+		else {
+			request.accept(this.userRequests);
+		}
+	}
+
+	private static boolean ifFound(Consumer<UserRequestWriter> request, UserRequestWriter writer) {
 		try {
-			Optional.ofNullable(this.child).ifPresent(request);
+			request.accept(writer);
+			return true;
 		}
 		catch (ShardManagerException ex) {
-			// the participant may be a version of the application without that service
 			if (ex.getKind() != ShardManagerException.Kind.NOT_FOUND) {
 				throw ex;
 			}
+			return false;
 		}
 	}
 

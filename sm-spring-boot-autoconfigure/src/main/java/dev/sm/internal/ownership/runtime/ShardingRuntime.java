@@ -122,7 +122,8 @@ public final class ShardingRuntime implements AutoCloseable {
 			throw new IllegalStateException("services must be added before the start");
 		}
 		addService(service);
-		Objects.requireNonNull(this.managers.get(parent)).drainAlso(manager(service.service()));
+		Objects.requireNonNull(this.managers.get(parent))
+			.drainAlso(Objects.requireNonNull(this.managers.get(service.service())));
 	}
 
 	private void addService(ServiceSettings service) {
