@@ -92,8 +92,11 @@ final class RebalanceExecutor {
 	 */
 	void follow(Plan plan, Set<String> awaited) {
 		this.targets = new LinkedHashMap<>(plan.targets());
-		// such an owner would keep its shard until no time is left for a planned drop
-		this.targets.values().removeIf(this::isShuttingDown);
+		// An owner that shuts down would keep a shard that no other may own until no time
+		// is left for a planned drop. The last instances decide for themselves.
+		if (!this.state.registrations().keySet().stream().allMatch(this::isShuttingDown)) {
+			this.targets.values().removeIf(this::isShuttingDown);
+		}
 		this.standbys = new StandbyRegistry(this.state, plan.standbys());
 		this.pending.clear();
 		this.inFlight.clear();
