@@ -10,7 +10,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 
 /** Configuration of coordination through Consul. */
 @Configuration(proxyBeanMethods = false)
@@ -21,8 +20,8 @@ import org.springframework.core.env.Environment;
 class ConsulCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
-	ConsulCoordinationStore coordinationStore(SmProperties properties, Environment environment) {
-		return new ConsulCoordinationStore(ConsulSettings.of(environment, properties.coordination().prefix(),
+	ConsulCoordinationStore coordinationStore(SmProperties properties, ApplicationContext context) {
+		return new ConsulCoordinationStore(ConsulSettings.of(context, properties.coordination().prefix(),
 				RequestTimeout.of(properties.coordination().sessionTtl())));
 	}
 

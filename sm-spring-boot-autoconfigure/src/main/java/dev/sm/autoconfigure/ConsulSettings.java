@@ -22,6 +22,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.cloud.consul.ConsulAutoConfiguration;
 import org.springframework.cloud.consul.ConsulProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
@@ -35,10 +36,11 @@ final class ConsulSettings {
 	private ConsulSettings() {
 	}
 
-	static Settings of(Environment environment, String prefix, Duration requestTimeout) {
-		ConsulProperties consul = Binder.get(environment)
-			.bind(ConsulProperties.PREFIX, ConsulProperties.class)
-			.orElseGet(ConsulProperties::new);
+	/** Prefers the bean, which the application may define or change in code. */
+	static Settings of(ApplicationContext context, String prefix, Duration requestTimeout) {
+		Environment environment = context.getEnvironment();
+		ConsulProperties consul = context.getBeanProvider(ConsulProperties.class)
+			.getIfUnique(() -> Binder.get(environment).bindOrCreate(ConsulProperties.PREFIX, ConsulProperties.class));
 		try {
 			return new Settings(URI.create(ConsulAutoConfiguration.createConsulClientBaseUrl(consul)),
 					ConsulToken.of(environment), ssl(consul.getTls()), prefix, requestTimeout);

@@ -77,6 +77,16 @@ public class ConsulCoordinationTests {
 	}
 
 	@Test
+	void addressIsThatOfTheApplicationsBean() {
+		ConsulProperties own = new ConsulProperties();
+		own.setHost("from_the_bean");
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
+			.withPropertyValues("sm.coordination.type=consul", "sm.coordination.start-timeout=1s")
+			.withBean(ConsulProperties.class, () -> own)
+			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("from_the_bean"));
+	}
+
+	@Test
 	void missingClientIsNamed() {
 		this.runner.withClassLoader(new FilteredClassLoader(ConsulProperties.class))
 			.run((context) -> assertThat(context).getFailure()

@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure.routing;
 
+import java.net.http.HttpClient;
 import java.util.Objects;
 import java.util.TreeSet;
 
@@ -116,7 +117,10 @@ public final class SmConsulAutoConfiguration {
 			.withTimeouts(ConsulServiceWatch.READ_TIMEOUT, ConsulServiceWatch.READ_TIMEOUT);
 		return RestClientAdapter.create(RestClient.builder()
 			.baseUrl(consul.baseUrl())
-			.requestFactory(ClientHttpRequestFactoryBuilder.jdk().build(settings))
+			.requestFactory(ClientHttpRequestFactoryBuilder.jdk()
+				// after a timeout, HTTP/2 would keep a connection that was lost silently
+				.withHttpClientCustomizer((client) -> client.version(HttpClient.Version.HTTP_1_1))
+				.build(settings))
 			// the callers read the status
 			.defaultStatusHandler(HttpStatusCode::isError, (request, response) -> {
 			})

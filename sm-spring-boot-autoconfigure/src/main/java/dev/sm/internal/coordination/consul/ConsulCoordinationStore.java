@@ -50,7 +50,7 @@ public final class ConsulCoordinationStore extends PollingCoordinationStore {
 			Duration requestTimeout) {
 
 		public Settings {
-			boolean http = "http".equals(agent.getScheme()) || "https".equals(agent.getScheme());
+			boolean http = "http".equalsIgnoreCase(agent.getScheme()) || "https".equalsIgnoreCase(agent.getScheme());
 			if (agent.getUserInfo() != null) {
 				throw new IllegalArgumentException(
 						"URL of the Consul agent at host '" + agent.getHost() + "' must not contain a user");

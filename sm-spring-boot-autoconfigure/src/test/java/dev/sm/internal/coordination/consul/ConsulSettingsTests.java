@@ -27,6 +27,12 @@ class ConsulSettingsTests {
 			.withMessageNotContaining("s3cret");
 	}
 
+	// https://github.com/spring-cloud/spring-cloud-consul/issues/754
+	@Test
+	void schemeMayBeInCapitals() {
+		assertThat(settings("HTTPS://localhost:8501", null).agent()).hasPort(8501);
+	}
+
 	@Test
 	void underscoreInTheHostIsNamed() {
 		assertThatIllegalArgumentException().isThrownBy(() -> settings("http://consul_server:8500", null))
