@@ -24,7 +24,8 @@ final class RedisRefusals {
 			new Refusal("MISCONF", "Let Redis save its data again"),
 			new Refusal("READONLY", "Connect to the primary, not to a replica"),
 			new Refusal("DENIED", "Give the user a password"),
-			new Refusal("CROSSSLOT|Keys must belong to same hashslot", "Remove the braces from 'sm.coordination.prefix'"),
+			new Refusal("CROSSSLOT|Keys must belong to same hashslot",
+					"Remove the braces from 'sm.coordination.prefix'"),
 			new Refusal("^MOVED \\d", "Set 'spring.data.redis.cluster.nodes'"));
 
 	/** What Redis adds to an error in a script. It differs from request to request. */
