@@ -35,17 +35,19 @@ class SmTransactionAutoConfigurationTests {
 			.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(Orders.class));
 	}
 
+	// https://github.com/timgit/pg-boss/issues/700
+	// https://github.com/hangfire-postgres/Hangfire.PostgreSql/issues/216
 	@Test
 	void createsAllTablesAfterTheMigrationWithThePrefix() {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmTransactionAutoConfiguration.class))
 			.withUserConfiguration(Application.class, OwnershipTests.Handlers.class)
-			.withPropertyValues("sm.coordination.jdbc.table-prefix=locks.APP_", "sm.shards.count=2",
+			.withPropertyValues("sm.coordination.jdbc.table-prefix=\"My-locks\".APP_", "sm.shards.count=2",
 					"spring.main.cloud-platform=none")
 			.run((context) -> {
 				assertThat(context.getBean(Migration.class).tablesBefore()).isEmpty();
-				assertThat(tables(context.getBean(DataSource.class))).contains("LOCKS.APP_STORE", "LOCKS.APP_KEY",
-						"LOCKS.APP_SESSION", "LOCKS.APP_SHARD_EPOCH");
+				assertThat(tables(context.getBean(DataSource.class))).contains("My-locks.APP_STORE", "My-locks.APP_KEY",
+						"My-locks.APP_SESSION", "My-locks.APP_SHARD_EPOCH");
 			});
 	}
 
@@ -77,7 +79,7 @@ class SmTransactionAutoConfigurationTests {
 		@Bean
 		Migration migration(DataSource dataSource) {
 			List<String> before = tables(dataSource);
-			new JdbcTemplate(dataSource).execute("create schema locks");
+			new JdbcTemplate(dataSource).execute("create schema \"My-locks\"");
 			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/transaction/schema-h2.sql"))
 				.execute(dataSource);
 			return new Migration(before);

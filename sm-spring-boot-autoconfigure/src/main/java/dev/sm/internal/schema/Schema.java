@@ -17,13 +17,16 @@ import org.springframework.core.io.ClassPathResource;
 /**
  * Names of sm's tables, and the rule for their creation.
  *
- * @param prefix replaces {@code SM_}; may begin with a schema and a dot
+ * @param prefix replaces {@code SM_}; may begin with a schema, quoted or not, and a dot
  * @param create whether to create missing tables; {@code null}: only in a database inside
  * this JVM
  */
 public record Schema(String prefix, @Nullable Boolean create) {
 
 	private static final String PROPERTY = "'sm.coordination.jdbc.initialize-schema'";
+
+	private static final Pattern PREFIX = Pattern
+		.compile("(([A-Za-z_]\\w*|\"[\\p{L}\\w -]+\"|`[\\p{L}\\w -]+`)\\.)?[A-Za-z_]\\w{0,39}");
 
 	private static final Pattern NAME = Pattern.compile("(\\bindex (?:if not exists )?)?\\b(SM_|sm_)");
 
@@ -38,9 +41,10 @@ public record Schema(String prefix, @Nullable Boolean create) {
 	private static final Pattern TRANSIENT = Pattern.compile("(08|40|57)...");
 
 	public Schema {
-		if (!prefix.matches("([A-Za-z_][A-Za-z0-9_]*\\.)?[A-Za-z_][A-Za-z0-9_]{0,39}")) {
+		if (!PREFIX.matcher(prefix).matches()) {
 			throw new IllegalArgumentException("the table prefix must begin with a letter and have at most 40 letters,"
-					+ " digits and '_', after a schema and '.' if there is one (was '" + prefix + "')");
+					+ " digits and '_', after a schema and '.' if there is one (was '" + prefix + "');"
+					+ " quote a schema as your SQL does: \"my-schema\".SM_, or `my-schema`.SM_ on MySQL");
 		}
 	}
 
