@@ -35,6 +35,9 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipLifecycle.class);
 
+	/** A handoff needs the store, so after its failure a longer wait gains nothing. */
+	private static final Duration FAILED_START_BUDGET = Duration.ofSeconds(2);
+
 	private final SmProperties properties;
 
 	private final ConfigurableApplicationContext context;
@@ -116,12 +119,14 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 			this.runtime.awaitReady(timeout);
 		}
 		catch (StoreAccessException ex) {
+			this.runtime.stop(FAILED_START_BUDGET);
 			throw new StartFailureException(
 					"The coordination store (" + CoordinationChoice.of(this.context).reason()
 							+ ") rejected this application: " + ex.getMessage(),
 					"Correct the cause. Waiting does not help.", ex);
 		}
 		catch (ShardManagerException ex) {
+			this.runtime.stop(FAILED_START_BUDGET);
 			throw new StoreNotReachedException(CoordinationChoice.of(this.context).reason(), timeout,
 					StoreAddresses.diagnose(this.context), ex);
 		}

@@ -14,6 +14,7 @@ import dev.sm.manager.ShardManager;
 import dev.sm.transaction.FencedTransactions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -90,6 +91,18 @@ class JdbcCoordinationTests {
 		two.run((context) -> fails(context, "[orders, users]"));
 		two.withPropertyValues("sm.coordination.jdbc.data-source=users")
 			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	// https://github.com/camunda/camunda-bpm-platform/issues/2890
+	@Test
+	@Timeout(60)
+	void startThatIsRefusedAfterTheSessionHasOpenedWaitsForNoHandoff() {
+		JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url));
+		jdbc.execute("runscript from 'classpath:/dev/sm/coordination/jdbc/schema-h2.sql'");
+		jdbc.execute("alter table SM_KEY drop column entry_value");
+		this.runner.withUserConfiguration(OwnershipTests.Handlers.class)
+			.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=10m")
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("rejected this application"));
 	}
 
 	@Test
