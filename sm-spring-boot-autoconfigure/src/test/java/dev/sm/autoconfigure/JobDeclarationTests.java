@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -77,6 +78,12 @@ class JobDeclarationTests {
 		assertThat(find(context)).extracting(JobMethod::name).containsExactly("north.run", "south.run");
 	}
 
+	@Test
+	void jobOfAFactoryBeanIsFound() {
+		assertThat(find(new AnnotationConfigApplicationContext(Tokens.class))).extracting(JobMethod::name)
+			.containsExactly("Tokens.renew");
+	}
+
 	private static List<JobMethod> find(GenericApplicationContext context) {
 		try (context) {
 			return new JobRuntime(null, TestSettings.participant("/sm", "p1"), null, null)
@@ -121,6 +128,24 @@ class JobDeclarationTests {
 
 		@ShardScheduled(fixedDelay = 10)
 		private void run() {
+		}
+
+	}
+
+	static class Tokens implements FactoryBean<String> {
+
+		@Override
+		public String getObject() {
+			return "token";
+		}
+
+		@Override
+		public Class<?> getObjectType() {
+			return String.class;
+		}
+
+		@ShardScheduled(fixedDelay = 10)
+		void renew() {
 		}
 
 	}

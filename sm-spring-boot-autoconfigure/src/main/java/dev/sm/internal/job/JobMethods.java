@@ -62,6 +62,8 @@ public final class JobMethods {
 		this.beans = beans;
 		Set<String> names = new LinkedHashSet<>(List.of(beans.getBeanDefinitionNames()));
 		names.addAll(List.of(beans.getSingletonNames()));
+		// a factory is a bean too, beside its product
+		names.addAll(List.of(beans.getBeanNamesForType(FactoryBean.class, false, false)));
 		for (String name : names) {
 			Class<?> type = type(name);
 			if (type != null && !methods(type).isEmpty()) {
