@@ -53,7 +53,8 @@ final class Participant implements AutoCloseable {
 				"--sm.shards.count=" + options.shards(), "--sm.shards.ownership=" + options.ownership(),
 				"--sm.participant.stop-delay=" + options.stopDelay().toSeconds() + "s",
 				"--sm.balance.recovery-grace=" + options.recoveryGrace().toSeconds() + "s",
-				"--management.endpoint.shards.access=unrestricted",
+				// a move for load would look like one that a fault has caused
+				"--sm.balance.tolerance=1", "--management.endpoint.shards.access=unrestricted",
 				"--management.endpoint.migration.access=unrestricted", "--spring.jmx.enabled=false"));
 		this.arguments.addAll(bed.store.arguments(this.site));
 		for (int node = 0; node < bed.redis().size(); node++) {
