@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Fenced transactions, which commit only if a shard is still owned at the epoch of the
  * given {@link Shard}. Otherwise they roll back with
  * {@link dev.sm.shard.ShardNotHeldException}. So an owner that was paused or partitioned
- * can never overwrite data of the next owner.
+ * can never overwrite data of the next owner. A transaction during which its thread is
+ * interrupted, as by a job's timeout, rolls back with
+ * {@link java.util.concurrent.CancellationException}.
  * <p>
  * They work with all libraries that support Spring's transactions: JPA, JDBC, MyBatis,
  * jOOQ. The check runs on the transaction's own connection, so it follows a routing data

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -226,6 +227,12 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 		// After the lock: the next owner may not have used this database yet. If it
 		// begins later than this, it waits for the lock.
 		transaction.shards().keySet().forEach(Shard::requireHeld);
+		// a query ignores the interrupt of a run's timeout, and the retry would write
+		// again
+		if (Thread.currentThread().isInterrupted() && !transaction.beganInterrupted()) {
+			throw new CancellationException("the fenced transaction for " + transaction.shards().keySet()
+					+ " was rolled back, because its thread was interrupted");
+		}
 	}
 
 	/**

@@ -77,8 +77,10 @@ final class OpenTransactions {
 	 *
 	 * @param shards the shards that it commits for, and whether the epoch of each was
 	 * raised in its database
+	 * @param beganInterrupted whether its thread was interrupted already at its begin
 	 */
-	record Open(TransactionStatus status, DataSource dataSource, ConnectionHolder holder, Map<Shard, Boolean> shards) {
+	record Open(TransactionStatus status, DataSource dataSource, ConnectionHolder holder, Map<Shard, Boolean> shards,
+			boolean beganInterrupted) {
 
 		Connection connection() {
 			return this.holder.getConnection();
@@ -109,7 +111,8 @@ final class OpenTransactions {
 					all = new ArrayList<>(2);
 					OpenTransactions.this.open.set(all);
 				}
-				all.add(new Open(status, this.dataSource, holder, new LinkedHashMap<>()));
+				all.add(new Open(status, this.dataSource, holder, new LinkedHashMap<>(),
+						Thread.currentThread().isInterrupted()));
 			}
 		}
 

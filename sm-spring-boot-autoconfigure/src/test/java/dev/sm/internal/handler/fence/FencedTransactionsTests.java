@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -81,6 +82,22 @@ class FencedTransactionsTests {
 			this.fenced.run(new TestShard(service, "7", epoch--, true), () -> write(1));
 		}
 		assertThat(written()).isEqualTo(AwkwardIds.SERVICES.size());
+	}
+
+	@Test
+	void interruptRollsBackTheTransactionUnderWayButNoLaterOne() {
+		OwnedShard shard = new OwnedShard("7", 5);
+		try {
+			assertThatExceptionOfType(CancellationException.class).isThrownBy(() -> this.fenced.run(shard, () -> {
+				write(1);
+				Thread.currentThread().interrupt();
+			}));
+			this.fenced.run(shard, () -> write(2));
+		}
+		finally {
+			Thread.interrupted();
+		}
+		assertThat(this.jdbc.queryForList("select epoch from written", Long.class)).containsExactly(2L);
 	}
 
 	@Test
