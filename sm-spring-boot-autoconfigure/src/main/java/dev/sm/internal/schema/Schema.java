@@ -93,7 +93,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 
 	private @Nullable SchemaException check(Statement statement, Script script) throws SQLException {
 		try {
-			statement.execute(named(script.probe));
+			statement.execute(named(script.probe(statement.getConnection())));
 			return null;
 		}
 		catch (SQLException ex) {
@@ -132,7 +132,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 					statement.execute(sql);
 				}
 			}
-			statement.execute(named(script.probe));
+			statement.execute(named(script.probe(statement.getConnection())));
 		}
 		catch (SQLException ex) {
 			if (ex instanceof SQLTransientException || TRANSIENT.matcher(String.valueOf(ex.getSQLState())).matches()) {
@@ -158,40 +158,46 @@ public record Schema(String prefix, @Nullable Boolean create) {
 
 		/** The tables of the coordination store. */
 		COORDINATION("coordination/jdbc", "the tables 'SM_STORE', 'SM_KEY' and 'SM_SESSION'",
-				"select count(*) from SM_STORE, SM_KEY, SM_SESSION where 1 = 0"),
+				"SM_STORE, SM_KEY, SM_SESSION"),
 
 		/** The table of fenced transactions. */
-		FENCE("transaction", "the table 'sm_shard_epoch' for fenced transactions",
-				"select count(*) from sm_shard_epoch where 1 = 0"),
+		FENCE("transaction", "the table 'sm_shard_epoch' for fenced transactions", "sm_shard_epoch"),
 
 		/** The table of the state store. */
-		STATE("state", "the table 'sm_shard_state' for the state of shards",
-				"select count(*) from sm_shard_state where 1 = 0"),
+		STATE("state", "the table 'sm_shard_state' for the state of shards", "sm_shard_state"),
 
 		/** The tables of a cache node. */
-		NODE("storage/jdbc", "the tables 'sm_entry', ... of a cache node", "select count(*) from sm_entry, sm_staged,"
-				+ " sm_moved, sm_record, sm_fence, sm_writer_lease where 1 = 0");
+		NODE("storage/jdbc", "the tables 'sm_entry', ... of a cache node",
+				"sm_entry, sm_staged, sm_moved, sm_record, sm_fence, sm_writer_lease");
 
 		private final String directory;
 
 		private final String tables;
 
-		/** Fails if a table is missing. */
-		private final String probe;
+		private final String names;
 
-		Script(String directory, String tables, String probe) {
+		Script(String directory, String tables, String names) {
 			this.directory = directory;
 			this.tables = tables;
-			this.probe = probe;
+			this.names = names;
+		}
+
+		/** Returns a query that fails if a table is missing. */
+		private String probe(Connection connection) throws SQLException {
+			boolean start = this == COORDINATION && platform(connection).equals("h2");
+			return "select count(*) from " + this.names + (start ? ", SM_START" : "") + " where 1 = 0";
 		}
 
 		private String location(Connection connection) throws SQLException {
-			String platform = switch (connection.getMetaData().getDatabaseProductName()) {
+			return "dev/sm/" + this.directory + "/schema-" + platform(connection) + ".sql";
+		}
+
+		private static String platform(Connection connection) throws SQLException {
+			return switch (connection.getMetaData().getDatabaseProductName()) {
 				case "PostgreSQL" -> "postgresql";
 				case "MySQL", "MariaDB" -> "mysql";
 				default -> "h2";
 			};
-			return "dev/sm/" + this.directory + "/schema-" + platform + ".sql";
 		}
 
 	}

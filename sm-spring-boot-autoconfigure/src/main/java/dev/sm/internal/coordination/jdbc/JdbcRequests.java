@@ -203,6 +203,9 @@ final class JdbcRequests implements AutoCloseable {
 			.of("update SM_STORE set revision = 0", "update SM_KEY set revision = 0", "delete from SM_KEY",
 					"update SM_SESSION set renewals = 0", "delete from SM_SESSION")
 			.forEach((statement) -> tables.update(statement + " where 1 = 0"));
+		if (tables.database() == Database.H2) {
+			tables.query("select id from SM_START", (row, number) -> number);
+		}
 	}
 
 	private synchronized StoreConnection listening(StoreConnection connection) {

@@ -369,6 +369,33 @@ class JdbcConnectionTests {
 		assertThat(join(store.list("/a")).entries()).hasSize(2);
 	}
 
+	// https://github.com/spring-projects/spring-session/issues/637
+	@Tag("full")
+	@Test
+	void tablesAreCreatedWhereTheDefaultRowFormatLimitsKeysTo767Bytes() throws SQLException {
+		DatabaseServerFixture server = server("mariadb");
+		server.execute("drop table if exists LINK_KEY, LINK_SESSION, LINK_STORE");
+		JdbcTemplate root = new JdbcTemplate(
+				new SingleConnectionDataSource(closing(DriverManager.getConnection(server.url(), "root", "")), true));
+		this.resources.push(() -> root.execute("set global innodb_default_row_format = default"));
+		root.execute("set global innodb_default_row_format = compact");
+		assertThatException()
+			.isThrownBy(() -> server.execute("create table plain (k varbinary(1024) primary key) engine = InnoDB"))
+			.withStackTraceContaining("767");
+		assertThat(join(put(store(pool(server, server.url()), LONG))).applied()).isTrue();
+	}
+
+	@Test
+	void tableThatOnlyH2HasIsCreatedIfItAloneIsMissing() {
+		JdbcTemplate admin = admin();
+		HikariDataSource pool = closing(JdbcStoreContract.pool(this.h2, "sa", ""));
+		try (JdbcCoordinationStore first = store(pool, LONG)) {
+			join(put(first));
+		}
+		admin.execute("drop table link_start");
+		assertThat(join(put(store(pool, LONG))).applied()).isTrue();
+	}
+
 	@Tag("full")
 	@Test
 	void silentConnectionsAreReplaced() {
