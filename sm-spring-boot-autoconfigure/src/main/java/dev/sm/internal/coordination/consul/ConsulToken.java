@@ -12,21 +12,21 @@ import org.springframework.util.StringUtils;
 @FunctionalInterface
 public interface ConsulToken {
 
-	/** The properties in which Spring Cloud Consul looks for the token. */
-	List<String> PROPERTIES = List.of("spring.cloud.consul.token", "spring.cloud.consul.discovery.acl-token",
-			"consul.token", "CONSUL_TOKEN");
+	/** The properties that all of Spring Cloud Consul shares, in its order. */
+	List<String> PROPERTIES = List.of("consul.token", "CONSUL_TOKEN", "spring.cloud.consul.token");
+
+	String DISCOVERY_PROPERTY = "spring.cloud.consul.discovery.acl-token";
 
 	/** Returns the present token, or {@code null} for none. */
 	@Nullable String get();
 
 	static ConsulToken of(Environment environment) {
-		return () -> first(environment, PROPERTIES.stream());
+		return () -> first(environment, Stream.concat(PROPERTIES.stream(), Stream.of(DISCOVERY_PROPERTY)));
 	}
 
 	/** Returns the token for discovery, which may have one of its own. */
 	static ConsulToken forDiscovery(Environment environment) {
-		return () -> first(environment,
-				Stream.concat(Stream.of("spring.cloud.consul.discovery.acl-token"), PROPERTIES.stream()));
+		return () -> first(environment, Stream.concat(Stream.of(DISCOVERY_PROPERTY), PROPERTIES.stream()));
 	}
 
 	private static @Nullable String first(Environment environment, Stream<String> properties) {

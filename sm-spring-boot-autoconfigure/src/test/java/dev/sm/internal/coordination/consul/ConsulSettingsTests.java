@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.mock.env.MockEnvironment;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -37,6 +39,17 @@ class ConsulSettingsTests {
 	void underscoreInTheHostIsNamed() {
 		assertThatIllegalArgumentException().isThrownBy(() -> settings("http://consul_server:8500", null))
 			.withMessageContaining("underscore");
+	}
+
+	@Test
+	void tokensHaveTheOrderOfSpringCloudConsul() {
+		MockEnvironment environment = new MockEnvironment().withProperty(ConsulToken.DISCOVERY_PROPERTY, "discovery");
+		assertThat(ConsulToken.of(environment).get()).isEqualTo("discovery");
+		environment.withProperty("spring.cloud.consul.token", "file").withProperty("CONSUL_TOKEN", "variable");
+		assertThat(ConsulToken.of(environment).get()).isEqualTo("variable");
+		assertThat(ConsulToken.forDiscovery(environment).get()).isEqualTo("discovery");
+		environment.setProperty(ConsulToken.DISCOVERY_PROPERTY, "");
+		assertThat(ConsulToken.forDiscovery(environment).get()).isEqualTo("variable");
 	}
 
 	@Test
