@@ -72,6 +72,8 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	/** The sessions that keys are bound to, but that the last read did not have. */
 	private final Set<String> unlisted = new HashSet<>();
 
+	private final List<Commit> commits = new ArrayList<>();
+
 	private long readsBegun;
 
 	private long lastRead;
@@ -356,26 +358,48 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	@Override
 	public CommitResult commit(Transaction transaction, Deadline deadline) {
 		requireTold();
-		synchronized (this) {
-			for (OwnSession session : this.own.values()) {
-				if (transaction.operations().stream().anyMatch((operation) -> operation.key().equals(session.key))) {
-					session.key = null;
-				}
-			}
+		Commit commit = begin(transaction);
+		boolean applied = false;
+		try {
+			CommitResult result = read(() -> this.backend.commit(transaction, deadline),
+					(done) -> done.applied() ? done.revision() : UNKNOWN, deadline);
+			applied = result.applied();
+			return result;
 		}
-		CommitResult result = read(() -> this.backend.commit(transaction, deadline),
-				(done) -> done.applied() ? done.revision() : UNKNOWN, deadline);
-		if (result.applied()) {
-			transaction.operations().forEach(this::noteKey);
+		finally {
+			end(commit, applied);
 		}
-		return result;
 	}
 
-	private synchronized void noteKey(Operation operation) {
-		OwnSession session = (operation instanceof Operation.Put put) ? this.own.get(put.sessionId()) : null;
-		if (session != null && session.key == null) {
-			session.key = operation.key();
+	private synchronized Commit begin(Transaction transaction) {
+		Commit commit = new Commit(transaction);
+		for (OwnSession session : this.own.values()) {
+			if (touches(transaction, session.key)) {
+				session.key = null;
+			}
 		}
+		for (Commit other : this.commits) {
+			other.overlapping.add(commit.transaction);
+			commit.overlapping.add(other.transaction);
+		}
+		this.commits.add(commit);
+		return commit;
+	}
+
+	private synchronized void end(Commit commit, boolean applied) {
+		this.commits.remove(commit);
+		for (Operation operation : applied ? commit.transaction.operations() : List.<Operation>of()) {
+			OwnSession session = (operation instanceof Operation.Put put) ? this.own.get(put.sessionId()) : null;
+			// an overlapping commit may have deleted the key, as a shutdown does
+			if (session != null && session.key == null
+					&& commit.overlapping.stream().noneMatch((other) -> touches(other, operation.key()))) {
+				session.key = operation.key();
+			}
+		}
+	}
+
+	private static boolean touches(Transaction transaction, @Nullable String key) {
+		return transaction.operations().stream().anyMatch((operation) -> operation.key().equals(key));
 	}
 
 	@Override
@@ -424,6 +448,19 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 
 		/** Reports a gap to all watches. */
 		void endWatches();
+
+	}
+
+	/** Commit that is under way. */
+	private static final class Commit {
+
+		final Transaction transaction;
+
+		final List<Transaction> overlapping = new ArrayList<>();
+
+		Commit(Transaction transaction) {
+			this.transaction = transaction;
+		}
 
 	}
 
