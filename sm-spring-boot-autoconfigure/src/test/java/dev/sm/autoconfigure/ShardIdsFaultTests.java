@@ -59,7 +59,7 @@ class ShardIdsFaultTests {
 			ShardManager manager = context.getBean(ShardManager.class);
 			awaitHeld(manager, "a", "b");
 			this.rows.ids = () -> Stream
-				.<Object>of(null, " ", "x".repeat(201), "\ud800", "a", "a",
+				.<Object>of(null, " ", "x".repeat(201), "\ud800", "a", "a", new byte[1], new Object(),
 						ShardSpec.builder("b").task("\ud800").build(), "c", ShardSpec.builder("c").weight(2).build())
 				.onClose(() -> closed.set(true));
 			manager.refresh();
@@ -68,6 +68,7 @@ class ShardIdsFaultTests {
 		});
 		assertThat(closed).isTrue();
 		assertThat(output.getAll()).containsOnlyOnce("null is not an id")
+			.containsOnlyOnce("a byte[] has no text")
 			.containsOnlyOnce("(was 'xxx")
 			.containsOnlyOnce("the spec of shard 'b'")
 			.containsOnlyOnce("a second, different spec of shard 'c'");

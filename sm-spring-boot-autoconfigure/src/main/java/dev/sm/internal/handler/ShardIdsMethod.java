@@ -40,7 +40,7 @@ final class ShardIdsMethod {
 				continue;
 			}
 			try {
-				specs.add((id instanceof ShardSpec spec) ? spec : ShardSpec.of(id.toString()));
+				specs.add((id instanceof ShardSpec spec) ? spec : ShardSpec.of(text(id)));
 			}
 			catch (IllegalArgumentException ex) {
 				reasons.add(String.valueOf(ex.getMessage()).replaceAll("\\p{Cntrl}", " "));
@@ -48,6 +48,16 @@ final class ShardIdsMethod {
 		}
 		this.skipped.report(reasons);
 		return specs;
+	}
+
+	/** The text of {@link Object#toString()} would name a new shard at each call. */
+	private static String text(Object id) {
+		String text = id.toString();
+		if (text.startsWith(id.getClass().getName() + "@")) {
+			throw new IllegalArgumentException("a " + id.getClass().getTypeName()
+					+ " has no text that stays the same; return its id as a String, number or UUID");
+		}
+		return text;
 	}
 
 	private Iterable<?> results() throws Exception {
