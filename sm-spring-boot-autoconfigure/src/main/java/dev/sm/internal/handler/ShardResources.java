@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 import javax.sql.DataSource;
 
@@ -40,8 +42,8 @@ final class ShardResources {
 
 	private final Map<String, Deque<Object>> byShard = new ConcurrentHashMap<>();
 
-	/** How many shards use each resource: a handler may return one for several. */
-	private final IdentityHashMap<Object, Integer> users = new IdentityHashMap<>();
+	/** A handler may return one resource for several shards. */
+	private final IdentityHashMap<Object, Use> uses = new IdentityHashMap<>();
 
 	/** What the bean factory has made of each resource: itself, or a proxy. */
 	private final Map<Object, Object> exposed = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -72,14 +74,11 @@ final class ShardResources {
 		}
 		Collection<?> objects = (returned instanceof Collection<?> several) ? several : List.of(returned);
 		Deque<Object> all = new ArrayDeque<>();
-		Deque<Object> fresh = new ArrayDeque<>();
 		Object other = null;
 		for (Object object : objects) {
 			if (object != null && isResource(object.getClass())) {
 				all.add(object);
-				if (use(object, 1) == 1) {
-					fresh.add(object);
-				}
+				use(object, 1);
 			}
 			else if (object != null) {
 				other = object;
@@ -91,8 +90,9 @@ final class ShardResources {
 				throw new IllegalStateException("@OnShardAdd must return objects that can be stopped or closed (had a "
 						+ other.getClass().getName() + ")");
 			}
-			for (int i = 0; !fresh.isEmpty() && shard.held(); i++) {
-				start(fresh.remove(), shard.service() + "-" + shard.id() + "#" + i);
+			int index = 0;
+			for (Object resource : all) {
+				startOnce(resource, shard, shard.service() + "-" + shard.id() + "#" + index++);
 			}
 		}
 		catch (Throwable ex) {
@@ -104,12 +104,28 @@ final class ShardResources {
 		}
 	}
 
+	/** Waits for another shard's start of it, which may fail. */
+	private void startOnce(Object resource, Shard shard, String name) {
+		Use use = use(resource, 0);
+		use.lock.lock();
+		try {
+			if (!use.started && shard.held()) {
+				start(resource, name);
+				use.started = true;
+			}
+		}
+		finally {
+			use.lock.unlock();
+		}
+	}
+
 	private void start(Object resource, String name) {
 		if (resource instanceof Lifecycle lifecycle && lifecycle.isRunning()) {
 			return;
 		}
 		// Boot would point any pool that it initializes at the application's own database
-		if (!(resource instanceof DataSource) && !isSingleton(resource) && !isPrototype(resource)) {
+		if (!(resource instanceof DataSource) && !isSingleton(resource) && !isPrototype(resource)
+				&& !this.exposed.containsKey(resource)) {
 			this.beans.autowireBean(resource);
 			this.exposed.put(resource, this.beans.initializeBean(resource, name));
 		}
@@ -123,9 +139,18 @@ final class ShardResources {
 		Deque<Object> resources = this.byShard.remove(shard.id());
 		while (resources != null && !resources.isEmpty()) {
 			Object resource = resources.removeLast();
-			if (use(resource, -1) == 0) {
-				attempt(resource, shard, () -> stop(resource));
-				attempt(resource, shard, () -> destroy(resource));
+			Use use = use(resource, 0);
+			use.lock.lock();
+			try {
+				if (isUnused(use(resource, -1))) {
+					use.started = false;
+					attempt(resource, shard, () -> stop(resource));
+					attempt(resource, shard, () -> destroy(resource));
+					forgetIfUnused(resource, use);
+				}
+			}
+			finally {
+				use.lock.unlock();
 			}
 		}
 	}
@@ -178,13 +203,21 @@ final class ShardResources {
 		}
 	}
 
-	/** Changes the number of shards that use a resource, and returns it. */
-	private synchronized int use(Object resource, int change) {
-		int count = this.users.merge(resource, change, Integer::sum);
-		if (count == 0) {
-			this.users.remove(resource);
+	/** Changes the number of shards that use a resource. */
+	private synchronized Use use(Object resource, int change) {
+		Use use = this.uses.computeIfAbsent(resource, (key) -> new Use());
+		use.shards += change;
+		return use;
+	}
+
+	private synchronized boolean isUnused(Use use) {
+		return use.shards == 0;
+	}
+
+	private synchronized void forgetIfUnused(Object resource, Use use) {
+		if (isUnused(use)) {
+			this.uses.remove(resource);
 		}
-		return count;
 	}
 
 	@SuppressWarnings("ReferenceEquality")
@@ -198,6 +231,17 @@ final class ShardResources {
 		return this.prototypes.computeIfAbsent(resource.getClass(),
 				(type) -> Arrays.stream(this.beans.getBeanNamesForType(type, true, false))
 					.anyMatch(this.beans::isPrototype));
+	}
+
+	private static final class Use {
+
+		/** Held during a start or a stop, and guards {@link #started}. */
+		private final Lock lock = new ReentrantLock();
+
+		private int shards;
+
+		private boolean started;
+
 	}
 
 }

@@ -2,12 +2,14 @@ package dev.sm.internal.handler;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +76,26 @@ class ShardResourcesTests {
 	}
 
 	@Test
+	void sharedResourceIsStartedByTheNextShardIfItsStartFails() throws Exception {
+		Container shared = new Container("a");
+		FutureTask<Boolean> second = new FutureTask<>(() -> {
+			add(TestShard.held("8"), shared);
+			return true;
+		});
+		shared.beforeStart = () -> {
+			shared.beforeStart = () -> {
+			};
+			Thread thread = new Thread(second);
+			thread.start();
+			Awaitility.await().until(() -> second.isDone() || thread.getState() == Thread.State.WAITING);
+			throw new LinkageError("the broker is away");
+		};
+		assertThatExceptionOfType(LinkageError.class).isThrownBy(() -> add(SHARD, shared));
+		second.get();
+		assertThat(this.events).containsExactly("init a", "start a");
+	}
+
+	@Test
 	void prototypeIsInitializedOnce() throws Exception {
 		this.context.registerBean(Container.class, () -> new Container("a"), (bean) -> bean.setScope("prototype"));
 		add(SHARD, this.context.getBean(Container.class));
@@ -108,6 +130,9 @@ class ShardResourcesTests {
 
 		private boolean running;
 
+		private Runnable beforeStart = () -> {
+		};
+
 		Container(String name) {
 			this.name = name;
 		}
@@ -124,6 +149,7 @@ class ShardResourcesTests {
 
 		@Override
 		public void start() {
+			this.beforeStart.run();
 			note("start");
 			this.running = true;
 		}
