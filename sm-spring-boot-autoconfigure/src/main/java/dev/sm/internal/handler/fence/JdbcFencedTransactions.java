@@ -136,6 +136,10 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 			throw ex;
 		}
 		catch (Exception ex) {
+			if (ex instanceof InterruptedException) {
+				// a loop that catches the failure of each item must still see it
+				Thread.currentThread().interrupt();
+			}
 			throw new UndeclaredThrowableException(ex,
 					"work for shard '" + shard.id() + "' failed: " + ex.getMessage());
 		}

@@ -180,6 +180,15 @@ class FencedTransactionsTests {
 	}
 
 	@Test
+	void keepsTheInterruptThatEndedTheWork() {
+		assertThatExceptionOfType(UndeclaredThrowableException.class)
+			.isThrownBy(() -> this.fenced.call(new OwnedShard("7", 5), () -> {
+				throw new InterruptedException();
+			}));
+		assertThat(Thread.interrupted()).isTrue();
+	}
+
+	@Test
 	void bindsTheTransactionThatIsUnderWay() {
 		OwnedShard former = new OwnedShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class)
