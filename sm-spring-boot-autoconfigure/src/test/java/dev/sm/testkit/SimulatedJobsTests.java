@@ -106,6 +106,7 @@ class SimulatedJobsTests {
 		advance(60);
 		assertThat(this.runs.take()).containsExactlyInAnyOrder("1", "2", "3");
 		assertThatExceptionOfType(ShardManagerException.class).isThrownBy(() -> jobs("p1").runNow("report", "4"));
+		assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> jobs("p1").runNow("report", null));
 		assertThatExceptionOfType(ShardManagerException.class).isThrownBy(() -> jobs("p1").pause("other"));
 	}
 

@@ -35,6 +35,7 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /** The jobs of one instance, with a driver for each service that has any. Thread-safe. */
@@ -133,6 +134,12 @@ public final class JobRuntime implements AutoCloseable {
 	/** Returns what applications and operators use. */
 	public Jobs jobs() {
 		return new DefaultJobs();
+	}
+
+	private void commandForShard(Command.Kind kind, String job, String shardId) {
+		// null would stand for all shards
+		Assert.notNull(shardId, "'shardId' must not be null");
+		command(kind, job, shardId);
 	}
 
 	private void command(Command.Kind kind, String job, @Nullable String shardId) {
@@ -234,7 +241,7 @@ public final class JobRuntime implements AutoCloseable {
 
 		@Override
 		public void runNow(String job, String shardId) {
-			command(Command.Kind.RUN, job, shardId);
+			commandForShard(Command.Kind.RUN, job, shardId);
 		}
 
 		@Override
@@ -244,7 +251,7 @@ public final class JobRuntime implements AutoCloseable {
 
 		@Override
 		public void pause(String job, String shardId) {
-			command(Command.Kind.PAUSE, job, shardId);
+			commandForShard(Command.Kind.PAUSE, job, shardId);
 		}
 
 		@Override
@@ -254,7 +261,7 @@ public final class JobRuntime implements AutoCloseable {
 
 		@Override
 		public void resume(String job, String shardId) {
-			command(Command.Kind.RESUME, job, shardId);
+			commandForShard(Command.Kind.RESUME, job, shardId);
 		}
 
 		@Override
