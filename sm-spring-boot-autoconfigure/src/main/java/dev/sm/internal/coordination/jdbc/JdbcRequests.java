@@ -166,11 +166,14 @@ final class JdbcRequests implements AutoCloseable {
 		try {
 			Place place = Place.of(opened);
 			Place last = this.place;
-			// its last user may have left a tenant's schema selected
-			if (borrowed && last != null && last.url().equals(place.url()) && !last.equals(place)) {
-				throw new CoordinationException("the tables of coordination are in " + last
-						+ ", but a connection of the application leads to " + place
-						+ ". Name a DataSource with a fixed schema in 'sm.coordination.jdbc.data-source'");
+			// Its last user may have left a tenant's schema selected, or the search path
+			// has changed. Tables there would be a second store.
+			boolean qualified = !borrowed && this.settings.tablePrefix().contains(".");
+			if (!qualified && last != null && last.url().equals(place.url()) && !last.equals(place)) {
+				throw new CoordinationException(
+						"the tables of coordination are in " + last + ", but a connection of the application leads to "
+								+ place + ". Restore the search path, or name a DataSource with a fixed schema in"
+								+ " 'sm.coordination.jdbc.data-source'");
 			}
 			prepareTables(connection.forStatements(), connection.tables());
 			this.place = place;

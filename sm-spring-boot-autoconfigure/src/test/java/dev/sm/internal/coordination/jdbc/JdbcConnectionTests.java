@@ -154,6 +154,24 @@ class JdbcConnectionTests {
 		eventually(() -> put(store));
 	}
 
+	// https://github.com/riverqueue/river/issues/891
+	@Test
+	void ownConnectionThatLeadsToAnotherSchemaIsNoNewStore() {
+		JdbcTemplate admin = admin();
+		admin.execute("create user app password 'secret' admin; create schema shop;"
+				+ " create table path (name varchar) as select 'SHOP'");
+		HikariDataSource pool = closing(JdbcStoreContract.pool(this.h2, "app", "secret"));
+		pool.setConnectionInitSql("execute immediate 'set schema ' || (select name from public.path)");
+		JdbcCoordinationStore store = store(pool, TIMEOUT);
+		eventually(() -> put(store));
+		admin.execute("update path set name = 'PUBLIC'");
+		admin.execute("select abort_session(session_id) from information_schema.sessions where user_name = 'APP'");
+		eventually().untilAsserted(
+				() -> assertThatException().isThrownBy(() -> join(put(store))).withMessageContaining(".PUBLIC"));
+		admin.execute("update path set name = 'SHOP'");
+		eventually(() -> put(store));
+	}
+
 	// https://github.com/zalando-nakadi/nakadi-producer-spring-boot-starter/issues/101
 	@Test
 	void missingRightToDeleteIsRefusedBeforeASessionHasToEnd() {
