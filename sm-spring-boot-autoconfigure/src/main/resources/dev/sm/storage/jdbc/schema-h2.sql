@@ -2,7 +2,7 @@
 
 create table if not exists sm_entry (
 	entry_key varbinary(2304) not null primary key,
-	entry_value blob not null,
+	entry_value binary large object not null,
 	expires_at bigint
 );
 
@@ -10,7 +10,7 @@ create index if not exists sm_entry_expiry on sm_entry (expires_at);
 
 create table if not exists sm_staged (
 	token varbinary(1024) not null primary key,
-	entry_value blob not null,
+	entry_value binary large object not null,
 	expires_at bigint
 );
 

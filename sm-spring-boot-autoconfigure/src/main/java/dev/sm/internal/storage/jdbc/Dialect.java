@@ -9,12 +9,13 @@ import java.util.Map;
  */
 enum Dialect {
 
+	/** MariaDB. A MySQL behind MariaDB's driver skips the comments for MariaDB. */
 	MARIADB("jdbc:mariadb:", "org.mariadb.jdbc.Driver", "org.mariadb.jdbc:mariadb-java-client", "mysql") {
 
 		@Override
 		String session(Duration timeout) {
-			return super.session(timeout) + ", max_statement_time = " + timeout.toMillis() / 1000.0
-					+ ", idle_transaction_timeout = " + (seconds(timeout) + 1);
+			return super.session(timeout) + " /*M! , max_statement_time = " + timeout.toMillis() / 1000.0
+					+ ", idle_transaction_timeout = " + (seconds(timeout) + 1) + " */" + mySqlLimit(timeout);
 		}
 
 	},
@@ -28,7 +29,7 @@ enum Dialect {
 
 		@Override
 		String session(Duration timeout) {
-			return super.session(timeout) + " /*!50708 , max_execution_time = " + timeout.toMillis() + " */";
+			return super.session(timeout) + mySqlLimit(timeout);
 		}
 
 		@Override
@@ -223,6 +224,10 @@ enum Dialect {
 	 */
 	int loginSeconds(long limit) {
 		return (int) Math.min(Integer.MAX_VALUE, (limit + 999) / 1000);
+	}
+
+	private static String mySqlLimit(Duration timeout) {
+		return " /*!50708 , max_execution_time = " + timeout.toMillis() + " */";
 	}
 
 	private static String columns(String key, String... others) {

@@ -141,6 +141,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 			this.leases.lost(lease);
 		}
 		catch (SQLException ex) {
+			this.connections.failed(ex);
 			if (JdbcErrors.isConnectionFailure(ex)) {
 				this.leases.lost(lease);
 			}

@@ -3,10 +3,13 @@ package dev.sm.internal.storage.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +74,20 @@ final class JdbcConnections implements AutoCloseable {
 	/** Returns a connection for a command, without auto-commit. */
 	Connection command() throws SQLException {
 		return this.commands.getConnection();
+	}
+
+	/**
+	 * Replaces all connections if they lead to a server that has become read-only. They
+	 * pass the pool's validation, but only new ones reach the new primary.
+	 */
+	synchronized void failed(SQLException failure) {
+		if (JdbcErrors.isReadOnly(failure)) {
+			Stream.of(this.commands, this.nativePool)
+				.filter(Objects::nonNull)
+				.map(HikariDataSource::getHikariPoolMXBean)
+				.filter(Objects::nonNull)
+				.forEach(HikariPoolMXBean::softEvictConnections);
+		}
 	}
 
 	Schema schema() {

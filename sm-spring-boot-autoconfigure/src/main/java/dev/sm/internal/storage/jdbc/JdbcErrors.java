@@ -33,6 +33,8 @@ final class JdbcErrors {
 	/** Servers that are read-only, have no free connections, or are shutting down. */
 	private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1040, 1053, 1290, 1836, 90067, 90098, 90121);
 
+	private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1836);
+
 	/** Full disks and tables. */
 	private static final Set<Integer> FULL_CODES = Set.of(1021, 1114);
 
@@ -65,6 +67,11 @@ final class JdbcErrors {
 		return chain(error).anyMatch((cause) -> cause instanceof SQLTransientConnectionException
 				|| cause instanceof SQLRecoverableException
 				|| (cause instanceof SQLException sql && sql.getErrorCode() != PACKET_TOO_LARGE && lost(state(sql))));
+	}
+
+	/** Whether the server refuses writes, as the old primary does after a switchover. */
+	static boolean isReadOnly(SQLException error) {
+		return state(error).equals("25006") || READ_ONLY_CODES.contains(error.getErrorCode());
 	}
 
 	private static boolean lost(String state) {

@@ -74,6 +74,10 @@ final class WriterLeaseIssuer implements Reconnector.Connector<byte[]> {
 			record = leases.record(this.guard.pool());
 			session.rollback();
 		}
+		catch (SQLException ex) {
+			this.connections.failed(ex);
+			throw ex;
+		}
 		return this.guard.admit(record).thenApply((admitted) -> lease).whenComplete((admitted, failure) -> {
 			if (failure != null) {
 				this.rejected = lease;

@@ -27,8 +27,9 @@ class DialectTests {
 	void mySqlGetsNothingThatOnlyMariaDbKnows() {
 		assertThat(Dialect.MYSQL.session(TIMEOUT)).isEqualTo("set session time_zone = '+00:00',"
 				+ " innodb_lock_wait_timeout = 3 /*!50708 , max_execution_time = 2500 */");
-		assertThat(Dialect.MARIADB.session(TIMEOUT)).contains("max_statement_time = 2.5",
-				"idle_transaction_timeout = 4");
+		assertThat(Dialect.MARIADB.session(TIMEOUT))
+			.endsWith(" /*M! , max_statement_time = 2.5, idle_transaction_timeout = 4 */"
+					+ " /*!50708 , max_execution_time = 2500 */");
 		assertThat(Dialect.MYSQL.session(TIMEOUT)).doesNotContain("max_statement_time", "idle_transaction_timeout");
 	}
 

@@ -1,11 +1,16 @@
 package dev.sm.internal.storage.jdbc;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 
 import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.storage.KeyValue;
+import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Makes nodes for tests.
@@ -19,6 +24,13 @@ final class JdbcNodes {
 			new JdbcNodeFactory.Settings(true, 8, Duration.ofMinutes(1)));
 
 	private JdbcNodes() {
+	}
+
+	static void assertWritable(NodeStorage node) {
+		byte[] key = { 'k' };
+		byte[] value = { 'v' };
+		node.execute(new NodeCommand.Put(List.of(new KeyValue(key, value)), null, null)).toCompletableFuture().join();
+		assertThat(node.execute(NodeCommand.Get.of(key)).toCompletableFuture().join().get(0)).isEqualTo(value);
 	}
 
 	static NodeStorage inMemory() {

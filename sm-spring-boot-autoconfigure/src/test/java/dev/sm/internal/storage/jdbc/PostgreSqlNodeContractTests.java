@@ -3,11 +3,14 @@ package dev.sm.internal.storage.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
 import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.internal.schema.Schema;
+import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import dev.sm.testkit.NodeStorageContractTests;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +22,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.awaitility.Awaitility.await;
 
 @Tag("full")
 class PostgreSqlNodeContractTests extends NodeStorageContractTests {
@@ -34,6 +39,37 @@ class PostgreSqlNodeContractTests extends NodeStorageContractTests {
 	protected NodeStorage createNode() {
 		server.clear();
 		return JdbcNodes.on(server, server.url());
+	}
+
+	// https://github.com/laravel/framework/pull/53404
+	@Test
+	void connectionsToAnOldPrimaryAreReplaced() {
+		JdbcTemplate admin = new JdbcTemplate(
+				new DriverManagerDataSource(server.url(), server.username(), server.password()));
+		AtomicBoolean readOnly = new AtomicBoolean();
+		DataSource source = new DriverManagerDataSource(server.url(), server.username(), server.password()) {
+			@Override
+			protected Connection getConnectionFromDriver(Properties properties) throws SQLException {
+				boolean reader = readOnly.get();
+				properties.setProperty("ApplicationName", reader ? "reader" : "primary");
+				properties.setProperty("options", "-c default_transaction_read_only=" + reader);
+				return super.getConnectionFromDriver(properties);
+			}
+		};
+		try (NodeStorage node = new JdbcNodeFactory(new JdbcNodeFactory.Settings(true, 2, Duration.ofMinutes(1)),
+				() -> "SM_", (config) -> source)
+			.create(new NodeConfig("n1", server.url(), null, null, Duration.ofSeconds(20), null))) {
+			JdbcNodes.assertWritable(node);
+			readOnly.set(true);
+			await().untilAsserted(() -> {
+				admin.execute(
+						"select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'primary'");
+				assertThatException().isThrownBy(() -> JdbcNodes.assertWritable(node))
+					.withMessageContaining("read-only");
+			});
+			readOnly.set(false);
+			await().ignoreExceptions().untilAsserted(() -> JdbcNodes.assertWritable(node));
+		}
 	}
 
 	@Test
