@@ -286,7 +286,11 @@ final class ShardJob {
 			throw new IllegalStateException(this.key + " must wait for its turn before it starts");
 		}
 		Command request = turn.request();
-		this.begun |= turn.scheduled();
+		if (turn.scheduled() && !this.begun) {
+			this.begun = true;
+			// a requested run that failed must not use up the retries of this one
+			this.failures = 0;
+		}
 		this.triedRequest = turn.requestRevision();
 		this.retryAt = Time.NONE;
 		this.sequence++;

@@ -77,6 +77,30 @@ class WallClockTests {
 		assertThat(runs("2026-01-10T05:00:00Z")).isTrue();
 	}
 
+	@Test
+	void dueRunHasAllItsRetriesAfterARequestedRunHasFailed() {
+		ShardJob job = new ShardJob(new Job("job", false, Missed.RUN_ONCE, 1, null, 1),
+				new OwnedShard(TestShard.held("7"), this.now), DAILY);
+		Time before = time("2026-01-10T02:59:59Z");
+		job.adopt(Progress.none(job.key), null, Duration.ZERO, before);
+		job.reconcile(null, before);
+		Command request = new Command(Command.Kind.RUN, job.key, before.wall(), 1);
+		assertThat(failedAttempt(job, request, "2026-01-10T02:59:59Z")).isEqualTo(1);
+		assertThat(failedAttempt(job, request, "2026-01-10T03:00:00Z")).isEqualTo(1);
+		assertThat(failedAttempt(job, request, "2026-01-10T03:00:01Z")).isEqualTo(2);
+		assertThat(job.ready(request, time("2026-01-10T03:00:02Z"))).isNull();
+	}
+
+	private int failedAttempt(ShardJob job, Command request, String wall) {
+		Time time = time(wall);
+		job.await(job.ready(request, time));
+		Run run = job.start(time);
+		job.end(run, Run.Outcome.FAILURE, "error", time);
+		job.run = null;
+		this.now += Duration.ofSeconds(1).toNanos();
+		return run.attempt();
+	}
+
 	private void own(Schedule schedule, String wall) {
 		ShardJob next = new ShardJob(new Job("job", false, Missed.RUN_ONCE, 1, null, 0),
 				new OwnedShard(TestShard.held("7"), this.now), schedule);
