@@ -186,6 +186,12 @@ public final class PhysicalConnections extends AbstractDataSource {
 	public void setLoginTimeout(int seconds) {
 	}
 
+	/** A Hikari pool that closes waits this long for its thread, and warns otherwise. */
+	@Override
+	public int getLoginTimeout() {
+		return Math.max(1, this.timeoutMillis / 1000);
+	}
+
 	private static void initialize(Connection connection, @Nullable String catalog, @Nullable String schema,
 			List<String> statements) throws SQLException {
 		if (catalog != null) {
