@@ -74,7 +74,9 @@ class AccountMessagesTests {
 
 	private void handle(int broker, Consumer<String> send, Class<?> application) throws Exception {
 		this.processes = new ApplicationProcesses(application, this.directory, "--broker=" + broker,
-				"--spring.application.name=accounts", "--sm.shards.count=" + ACCOUNTS);
+				"--spring.application.name=accounts", "--sm.shards.count=" + ACCOUNTS,
+				// a session that a busy machine loses repeats messages
+				"--sm.coordination.session-ttl=10s");
 		this.jdbc = this.processes.jdbc();
 		this.jdbc.sql("""
 				create table booking (id identity, account varchar, epoch bigint, transfer int,

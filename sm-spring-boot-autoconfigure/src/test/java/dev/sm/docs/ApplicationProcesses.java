@@ -56,11 +56,12 @@ final class ApplicationProcesses implements AutoCloseable {
 
 	void start(String name, String... more) throws IOException {
 		this.jdbc.sql("create user if not exists " + name + " password '' admin").update();
-		List<String> command = new ArrayList<>(List.of(
-				Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
-				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dspring.main.web-application-type=none", "-cp",
-				classPath(), this.application.getName(), "--database=" + url(name), "--sm.participant.id=" + name,
-				"--sm.coordination.session-ttl=3s", "--sm.coordination.jdbc.initialize-schema=always"));
+		List<String> command = new ArrayList<>(
+				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
+						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dspring.main.web-application-type=none",
+						"-Dsm.coordination.session-ttl=3s", "-cp", classPath(), this.application.getName(),
+						"--database=" + url(name), "--sm.participant.id=" + name,
+						"--sm.coordination.jdbc.initialize-schema=always"));
 		command.addAll(this.arguments);
 		command.addAll(List.of(more));
 		this.running.put(name,

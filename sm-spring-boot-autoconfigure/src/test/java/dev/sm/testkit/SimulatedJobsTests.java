@@ -120,7 +120,10 @@ class SimulatedJobsTests {
 		assertThat(this.runs.take()).containsExactly("1");
 		assertThat(jobs("p1").status("report", "2").nextRun()).isEqualTo("2023-11-15T02:00:00Z");
 		assertThat(jobs("p1").shards("report")).first().returns("3", JobStatus::shardId).matches(JobStatus::failing);
+		jobs("p1").runNow("report", "3");
 		advance(120);
+		assertThat(this.runs.take()).containsExactly("3");
+		assertThat(jobs("p1").status("report", "3").failing()).isTrue();
 		this.cluster.manager().update(ShardSpec.builder("3").task("@yearly").build());
 		this.cluster.manager().update(ShardSpec.builder("4").task("0 * * * * *").build());
 		advance(60);

@@ -306,7 +306,8 @@ final class ShardJob {
 		switch (outcome) {
 			case SUCCESS -> {
 				this.lastSuccess = time.wall();
-				this.failing = false;
+				// a requested run does not repair the schedule
+				this.failing = this.schedule == Off.INVALID;
 				complete(run, time);
 			}
 			case FAILURE -> {
