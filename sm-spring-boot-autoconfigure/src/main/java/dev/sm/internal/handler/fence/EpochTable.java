@@ -82,7 +82,11 @@ final class EpochTable {
 	 */
 	long awaitFormerOwner(Connection connection, Row row, int timeout) throws SQLException {
 		long epoch = query(connection, this.read, row, timeout);
-		if (epoch < row.epoch()) {
+		if (epoch < row.epoch() && dialect(connection).equals(this.mySql)) {
+			// InnoDB keeps locks past a savepoint, and an undone insert locks the gap
+			raise(connection, List.of(row), timeout);
+		}
+		else if (epoch < row.epoch()) {
 			Savepoint before = connection.setSavepoint();
 			raise(connection, List.of(row), timeout);
 			connection.rollback(before);

@@ -138,7 +138,7 @@ class ConsolePageTests {
 			browser.find("#theme").click();
 			browser.picture("large-dark");
 			browser.find("#theme").click();
-			browser.find(".filter").sendKeys("worker-77");
+			browser.find("#lanes .filter").sendKeys("worker-77");
 			browser.find(".crowd").sendKeys(Keys.ARROW_DOWN, Keys.ENTER);
 			await().until(() -> browser.text("#dialog-title").startsWith("worker-77"));
 			assertThat(browser.errors()).isEmpty();
