@@ -31,6 +31,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -56,8 +57,12 @@ public final class SmMetricsAutoConfiguration {
 	/** A binder bean would be bound before the jobs and their service are found. */
 	@Bean
 	ApplicationListener<ContextRefreshedEvent> smJobMetrics(JobRuntime jobs, ShardingRuntime runtime,
-			OwnershipMetrics ownership, ObjectProvider<MeterRegistry> registries) {
+			OwnershipMetrics ownership, ObjectProvider<MeterRegistry> registries, ApplicationContext context) {
 		return (event) -> registries.ifUnique((registry) -> {
+			// a child context, such as that of the management port, reports here too
+			if (!event.getApplicationContext().equals(context)) {
+				return;
+			}
 			new JobMetrics(jobs, () -> runtime.status().valid()).bindTo(registry);
 			ownership.bindServices(registry);
 			new HandoffMetrics(runtime.services()).bindTo(registry);
