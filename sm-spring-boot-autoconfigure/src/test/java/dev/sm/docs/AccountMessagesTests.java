@@ -84,7 +84,7 @@ class AccountMessagesTests {
 		for (String process : List.of("P0", KILLED, "P2")) {
 			this.processes.start(process);
 		}
-		this.sender.scheduleAtFixedRate(() -> send.accept("" + this.sent++), 0, 25, TimeUnit.MILLISECONDS);
+		this.sender.scheduleAtFixedRate(() -> send.accept("" + this.sent++), 0, 100, TimeUnit.MILLISECONDS);
 		awaitOwners();
 		for (String process : this.processes.running()) {
 			this.processes.stop(process);
