@@ -1,5 +1,7 @@
 package dev.sm.internal.cache;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * Abbreviation of keys for messages.
  */
@@ -8,6 +10,11 @@ public final class KeyText {
 	private static final int SHOWN = 64;
 
 	private KeyText() {
+	}
+
+	/** Returns a binary key as text. Different keys may have the same text. */
+	public static String of(byte[] key) {
+		return new String(key, StandardCharsets.UTF_8);
 	}
 
 	/** Abbreviates a key to one line of at most 64 characters. */

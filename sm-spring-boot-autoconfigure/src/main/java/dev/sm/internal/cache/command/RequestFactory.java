@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.command;
 
+import dev.sm.internal.cache.KeyText;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,8 +146,17 @@ public final class RequestFactory {
 	}
 
 	public MultiRequest<Long, Long> multiDelete(Collection<String> keys) {
-		return multi(Operation.MULTI_DELETE, new ArrayList<>(new LinkedHashSet<>(checkedKeys(keys))),
-				(group) -> new NodeCommand.Delete(group.stored(), this.fence), (responses) -> {
+		List<String> distinct = new ArrayList<>(new LinkedHashSet<>(checkedKeys(keys)));
+		return multiDelete(distinct, distinct.stream().map(this.keys::encode).toList());
+	}
+
+	public MultiRequest<Long, Long> multiDeleteRaw(List<byte[]> keys) {
+		return multiDelete(keys.stream().map(KeyText::of).toList(), keys.stream().map(this.keys::encode).toList());
+	}
+
+	private MultiRequest<Long, Long> multiDelete(List<String> keys, List<byte[]> stored) {
+		return new MultiRequest<>(Operation.MULTI_DELETE, keys, stored,
+				(group) -> new NodeCommand.Delete(group.stored(), this.fence), this.fence, (responses) -> {
 					MultiResponses.check(Operation.MULTI_DELETE, this.pool, responses);
 					return MultiResponses.sum(responses);
 				});
@@ -200,6 +210,15 @@ public final class RequestFactory {
 	public <R, T> Request<R, T> request(Operation operation, String key, byte[] stored, NodeCommand<R> command,
 			Function<R, T> converter) {
 		return new Request<>(operation, key, stored, null, command, this.fence, converter);
+	}
+
+	/**
+	 * Creates a request for a binary key.
+	 * @param command creates the command from the key as nodes store it
+	 */
+	public <R> Request<R, R> request(Operation operation, byte[] key, Function<byte[], NodeCommand<R>> command) {
+		byte[] stored = this.keys.encode(key);
+		return request(operation, KeyText.of(key), stored, command.apply(stored), Function.identity());
 	}
 
 	private <R, T> MultiRequest<R, T> multi(Operation operation, List<String> all,

@@ -29,6 +29,10 @@ public final class DefaultShardedTemplate extends BlockingOperations implements 
 		this.pool = pool;
 	}
 
+	public Pool pool() {
+		return this.pool;
+	}
+
 	@Override
 	public String name() {
 		return this.pool.name();

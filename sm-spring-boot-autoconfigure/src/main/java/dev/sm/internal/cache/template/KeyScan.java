@@ -1,5 +1,9 @@
 package dev.sm.internal.cache.template;
 
+import java.util.Objects;
+import dev.sm.internal.cache.Glob;
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.topology.KeyEncoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -32,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Keys only move in this direction, so each is found on one of the two. If the direction
  * changes in the meantime, the scan restarts. Like streams, it is not thread-safe.
  */
-final class KeyScan implements Iterator<String> {
+public final class KeyScan implements Iterator<byte[]> {
 
 	/** The approximate number of keys that a node scans for one page. */
 	static final int PAGE = 1_000;
@@ -45,7 +49,7 @@ final class KeyScan implements Iterator<String> {
 
 	private final byte[] stored;
 
-	private final ArrayDeque<String> page = new ArrayDeque<>();
+	private final ArrayDeque<byte[]> page = new ArrayDeque<>();
 
 	private Topology topology;
 
@@ -55,14 +59,11 @@ final class KeyScan implements Iterator<String> {
 
 	private String cursor = ScanPage.START;
 
-	private KeyScan(Pool pool, RequestFactory requests, String prefix) {
-		if (prefix == null) {
-			throw new IllegalArgumentException("'prefix' must not be null");
-		}
+	private KeyScan(Pool pool, RequestFactory requests, String prefix, byte[] stored) {
 		this.pool = pool;
 		this.requests = requests;
 		this.prefix = prefix;
-		this.stored = requests.stored(prefix);
+		this.stored = stored;
 		this.topology = pool.topology();
 		this.scans = scans(pool, this.topology);
 		this.currentScan = this.scans.hasNext() ? this.scans.next() : null;
@@ -81,8 +82,23 @@ final class KeyScan implements Iterator<String> {
 		return scans.iterator();
 	}
 
+	/** Returns the keys that start with a prefix and are text. */
 	static Stream<String> stream(Pool pool, RequestFactory requests, String prefix) {
-		KeyScan scan = new KeyScan(pool, requests, prefix);
+		if (prefix == null) {
+			throw new IllegalArgumentException("'prefix' must not be null");
+		}
+		return stream(new KeyScan(pool, requests, prefix, requests.stored(prefix))).map(KeyEncoder::text)
+			.filter(Objects::nonNull);
+	}
+
+	/** Returns the keys that match a {@link Glob}. A key may appear more than once. */
+	public static Stream<byte[]> matching(Pool pool, byte[] pattern) {
+		Glob glob = new Glob(pattern);
+		return stream(new KeyScan(pool, pool.requests(), KeyText.of(pattern), pool.keys().encode(glob.prefix())))
+			.filter(glob::matches);
+	}
+
+	private static Stream<byte[]> stream(KeyScan scan) {
 		return StreamSupport
 			.stream(Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED | Spliterator.NONNULL), false)
 			.onClose(scan::close);
@@ -97,7 +113,7 @@ final class KeyScan implements Iterator<String> {
 	}
 
 	@Override
-	public String next() {
+	public byte[] next() {
 		if (!hasNext()) {
 			throw new NoSuchElementException();
 		}
@@ -125,7 +141,7 @@ final class KeyScan implements Iterator<String> {
 	}
 
 	private void add(byte[] found, NodeScan current) {
-		String key = this.pool.keys().user(found);
+		byte[] key = this.pool.keys().decode(found);
 		byte[] placed = ReservedKeys.subject(found);
 		PoolNode owner = this.topology.owner(placed);
 		PoolNode place = current.target() ? this.topology.destination(placed, owner) : owner;

@@ -18,10 +18,10 @@ public final class KeyEncoder {
 	/** The maximum length of a stored key in bytes. */
 	static final int MAX_BYTES = 64 * 1024;
 
-	private final String prefix;
+	private final byte[] prefix;
 
 	public KeyEncoder(String prefix) {
-		this.prefix = prefix;
+		this.prefix = prefix.getBytes(StandardCharsets.UTF_8);
 	}
 
 	/**
@@ -33,9 +33,18 @@ public final class KeyEncoder {
 			throw new IllegalArgumentException("'key' must not be null");
 		}
 		checkSurrogates(key);
-		byte[] stored = (this.prefix.isEmpty() ? key : this.prefix.concat(key)).getBytes(StandardCharsets.UTF_8);
+		return encode(key.getBytes(StandardCharsets.UTF_8));
+	}
+
+	/**
+	 * Returns the bytes that a node stores for a binary key, in an array of their own.
+	 * @throws IllegalArgumentException if the key is too long or reserved
+	 */
+	public byte[] encode(byte[] key) {
+		byte[] stored = Arrays.copyOf(this.prefix, this.prefix.length + key.length);
+		System.arraycopy(key, 0, stored, this.prefix.length, key.length);
 		if (stored.length > MAX_BYTES) {
-			throw new IllegalArgumentException("key '" + KeyText.abbreviate(key) + "' must have at most " + MAX_BYTES
+			throw new IllegalArgumentException("key '" + KeyText.abbreviate(KeyText.of(key)) + "' must have at most " + MAX_BYTES
 					+ " bytes with the pool's prefix (had " + stored.length + ")");
 		}
 		ReservedKeys.refuse(stored);
@@ -43,14 +52,20 @@ public final class KeyEncoder {
 	}
 
 	/**
-	 * Returns the application's key, or {@code null} if it does not belong to this pool:
-	 * it lacks the prefix or is not UTF-8.
+	 * Returns the application's key, or {@code null} if it is reserved or lacks the
+	 * pool's prefix.
 	 */
-	public @Nullable String user(byte[] stored) {
-		String key = new String(stored, StandardCharsets.UTF_8);
-		boolean lossy = key.indexOf('\uFFFD') >= 0 && !Arrays.equals(key.getBytes(StandardCharsets.UTF_8), stored);
-		boolean reserved = ReservedKeys.contains(stored);
-		return (lossy || reserved || !key.startsWith(this.prefix)) ? null : key.substring(this.prefix.length());
+	public byte @Nullable [] decode(byte[] stored) {
+		int start = this.prefix.length;
+		boolean prefixed = stored.length >= start && Arrays.equals(stored, 0, start, this.prefix, 0, start);
+		return (prefixed && !ReservedKeys.contains(stored)) ? Arrays.copyOfRange(stored, start, stored.length) : null;
+	}
+
+	/** Returns a key as text, or {@code null} if it is not UTF-8. */
+	public static @Nullable String text(byte[] key) {
+		String text = new String(key, StandardCharsets.UTF_8);
+		boolean lossy = text.indexOf('\uFFFD') >= 0 && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), key);
+		return lossy ? null : text;
 	}
 
 	private static void checkSurrogates(String key) {

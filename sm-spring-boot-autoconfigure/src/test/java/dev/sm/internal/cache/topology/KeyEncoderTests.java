@@ -19,23 +19,30 @@ class KeyEncoderTests {
 	void prefixIsPutBeforeAndTakenOff() {
 		byte[] stored = this.keys.encode("grün");
 		assertThat(new String(stored, StandardCharsets.UTF_8)).isEqualTo("app:grün");
-		assertThat(this.keys.user(stored)).isEqualTo("grün");
+		assertThat(this.keys.decode(stored)).asString(StandardCharsets.UTF_8).isEqualTo("grün");
 	}
 
 	@Test
 	void keysOfOthersAreNone() {
-		assertThat(this.keys.user("other:k".getBytes(StandardCharsets.UTF_8))).isNull();
-		assertThat(this.keys.user(new byte[] { 'a', 'p', 'p', ':', (byte) 0xff })).isNull();
+		assertThat(this.keys.decode("other:k".getBytes(StandardCharsets.UTF_8))).isNull();
+		assertThat(new KeyEncoder("").decode("sm:lease:k".getBytes(StandardCharsets.UTF_8))).isNull();
+	}
+
+	@Test
+	void binaryKeyComesBackAndIsNoText() {
+		byte[] key = { 0, (byte) 0xff };
+		assertThat(this.keys.decode(this.keys.encode(key))).isEqualTo(key);
+		assertThat(KeyEncoder.text(key)).isNull();
 	}
 
 	@Test
 	void replacementCharacterIsACharacter() {
-		assertThat(this.keys.user(this.keys.encode("\uFFFD"))).isEqualTo("\uFFFD");
+		assertThat(KeyEncoder.text("\uFFFD".getBytes(StandardCharsets.UTF_8))).isEqualTo("\uFFFD");
 	}
 
 	@Test
 	void nullIsRefused() {
-		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode(null)).withMessageContaining("null");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode((String) null)).withMessageContaining("null");
 	}
 
 	@Test
