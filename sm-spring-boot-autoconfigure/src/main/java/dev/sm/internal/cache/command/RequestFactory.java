@@ -1,6 +1,5 @@
 package dev.sm.internal.cache.command;
 
-import dev.sm.internal.cache.KeyText;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.KeyEncoder;

@@ -1,24 +1,24 @@
 package dev.sm.internal.cache.template;
 
-import java.util.Objects;
-import dev.sm.internal.cache.Glob;
-import dev.sm.internal.cache.KeyText;
-import dev.sm.internal.cache.topology.KeyEncoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import dev.sm.internal.cache.Glob;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.topology.KeyEncoder;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.storage.KeyspacePage;

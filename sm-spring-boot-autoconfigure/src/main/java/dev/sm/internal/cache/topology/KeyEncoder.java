@@ -44,8 +44,8 @@ public final class KeyEncoder {
 		byte[] stored = Arrays.copyOf(this.prefix, this.prefix.length + key.length);
 		System.arraycopy(key, 0, stored, this.prefix.length, key.length);
 		if (stored.length > MAX_BYTES) {
-			throw new IllegalArgumentException("key '" + KeyText.abbreviate(KeyText.of(key)) + "' must have at most " + MAX_BYTES
-					+ " bytes with the pool's prefix (had " + stored.length + ")");
+			throw new IllegalArgumentException("key '" + KeyText.abbreviate(KeyText.of(key)) + "' must have at most "
+					+ MAX_BYTES + " bytes with the pool's prefix (had " + stored.length + ")");
 		}
 		ReservedKeys.refuse(stored);
 		return stored;

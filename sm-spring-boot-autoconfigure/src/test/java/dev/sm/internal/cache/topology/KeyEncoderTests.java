@@ -42,7 +42,8 @@ class KeyEncoderTests {
 
 	@Test
 	void nullIsRefused() {
-		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode((String) null)).withMessageContaining("null");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode((String) null))
+			.withMessageContaining("null");
 	}
 
 	@Test
