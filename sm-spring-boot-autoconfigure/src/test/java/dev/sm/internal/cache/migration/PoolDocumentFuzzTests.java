@@ -60,10 +60,10 @@ public class PoolDocumentFuzzTests {
 				}, "7 RUN abc", "0 PREP "), FuzzTarget.text("key", REFUSED, (text) -> {
 					byte[] stored = keys.encode(text);
 					TaggedContinuum.placed(text, "{}");
-					assertThat(keys.user(stored)).isEqualTo(text);
+					assertThat(KeyEncoder.text(keys.decode(stored))).isEqualTo(text);
 				}, "a{b}c", "{}", "user:1"), FuzzTarget.bytes("key found", Set.of(), (bytes) -> {
 					ReservedKeys.subject(bytes);
-					keys.user(bytes);
+					keys.decode(bytes);
 				}, "p:a".getBytes(StandardCharsets.UTF_8), "sm:lease:p:{a}".getBytes(StandardCharsets.UTF_8)));
 	}
 
