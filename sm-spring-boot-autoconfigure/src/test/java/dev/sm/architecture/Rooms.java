@@ -50,7 +50,8 @@ final class Rooms {
 			entry("org.apache.catalina..", List.of("internal.routing.servlet")),
 			entry("jakarta.servlet..",
 					List.of("internal.routing..", "internal.state", "internal.services..", "internal.operations..")),
-			entry("reactor..", List.of("routing.client", "internal.routing..", "internal.storage.redis")));
+			entry("reactor..",
+					List.of("routing.client", "internal.routing..", "internal.storage.redis", "internal.job")));
 
 	/** Pure values and functions, which use no part of Spring. */
 	static final List<String> PURE = List.of("continuum", "shard", "internal.ownership.planner");

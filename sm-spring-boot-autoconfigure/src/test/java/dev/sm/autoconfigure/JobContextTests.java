@@ -26,6 +26,10 @@ import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.shard.ShardSpec;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
 import jakarta.annotation.PreDestroy;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +41,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 import org.springframework.aop.framework.autoproxy.BeanNameAutoProxyCreator;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -98,6 +103,48 @@ class JobContextTests {
 			eventually(context.getBean(Endless.class).cancelled::get);
 			eventually(() -> !jobs.status("endless").running());
 			assertThat(jobs.status("endless").error()).isEqualTo(TimeoutException.class.getName());
+		});
+	}
+
+	// https://github.com/illinois-cs241/broadway/issues/21
+	@Test
+	void shardThatIsRequestedDuringEachRunLeavesTurnsToTheOthers() {
+		this.runner.withBean(Greedy.class)
+			.withPropertyValues("sm.shards.count=2")
+			.run((context) -> eventually(() -> context.getBean(Greedy.class).turnsOfTheOther.get() >= 3));
+	}
+
+	// https://github.com/spring-attic/spring-cloud-sleuth/issues/1891
+	@Test
+	void publisherSeesTheObservationAndAFailingHandlerFailsNoRun() {
+		ObservationRegistry observations = ObservationRegistry.create();
+		observations.observationConfig().observationHandler(new ObservationHandler<>() {
+
+			@Override
+			public boolean supportsContext(Observation.Context context) {
+				return "sm.job.run".equals(context.getName());
+			}
+
+			@Override
+			public void onStop(Observation.Context context) {
+				throw new IllegalStateException("broken");
+			}
+
+		});
+		this.runner.withBean(Traced.class).withBean(ObservationRegistry.class, () -> observations).run((context) -> {
+			Jobs jobs = context.getBean(Jobs.class);
+			jobs.runNow("traced");
+			eventually(() -> jobs.status("traced").lastSuccess() != null);
+			assertThat(context.getBean(Traced.class).parents).containsOnly("sm.job.run");
+		});
+	}
+
+	@Test
+	void zoneMayBeWrittenAsForSpring() {
+		this.runner.withBean(Traced.class).withPropertyValues("zone=GMT+5:30").run((context) -> {
+			Jobs jobs = context.getBean(Jobs.class);
+			eventually(() -> jobs.status("traced").nextRun() != null);
+			assertThat(String.valueOf(jobs.status("traced").nextRun())).endsWith("-06-30T18:30:00Z");
 		});
 	}
 
@@ -210,6 +257,45 @@ class JobContextTests {
 		void run(JobRun run) {
 			this.runs.add(run);
 			throw new IllegalStateException("broken");
+		}
+
+	}
+
+	static class Greedy {
+
+		final AtomicInteger turnsOfTheOther = new AtomicInteger();
+
+		private final ObjectProvider<Jobs> jobs;
+
+		private volatile boolean begun;
+
+		Greedy(ObjectProvider<Jobs> jobs) {
+			this.jobs = jobs;
+		}
+
+		@ShardScheduled(name = "greedy", fixedDelay = 10, concurrency = 1)
+		void run(long shard) {
+			if (shard == 0) {
+				this.begun = true;
+				this.jobs.getObject().runNow("greedy", "0");
+			}
+			else if (this.begun) {
+				this.turnsOfTheOther.incrementAndGet();
+			}
+		}
+
+	}
+
+	static class Traced {
+
+		final List<String> parents = new CopyOnWriteArrayList<>();
+
+		@ShardScheduled(name = "traced", cron = "0 0 0 1 7 *", zone = "${zone:}")
+		Mono<Boolean> run() {
+			return Mono.deferContextual((context) -> {
+				Observation parent = context.get(ObservationThreadLocalAccessor.KEY);
+				return Mono.just(this.parents.add(parent.getContext().getName()));
+			});
 		}
 
 	}

@@ -17,6 +17,7 @@ import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.job.JobRun;
 import dev.sm.shard.Shard;
+import io.micrometer.observation.Observation;
 
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
@@ -142,11 +143,11 @@ public final class JobMethod {
 	}
 
 	/** Calls the method, and waits for a future or publisher that it returns. */
-	void call(JobRun run, CompletionStage<?> interrupted) throws Throwable {
+	void call(JobRun run, Observation observation, CompletionStage<?> interrupted) throws Throwable {
 		Object[] arguments = new Object[this.arguments.size()];
 		Arrays.setAll(arguments, (index) -> this.arguments.get(index).apply(run));
 		try {
-			Results.await(this.method.invoke(this.bean, arguments), interrupted);
+			Results.await(this.method.invoke(this.bean, arguments), observation, interrupted);
 		}
 		catch (InvocationTargetException ex) {
 			throw ex.getTargetException();

@@ -57,7 +57,7 @@ final class JobRunner {
 			return observe(run, observation.start());
 		}
 		catch (RuntimeException | Error ex) {
-			logger.error("The observation of {} failed for shard '{}'", this.method, run.shard().id(), ex);
+			logObservationFailure(run, ex);
 			return new Result(ex.getClass().getName(), run.shard().held());
 		}
 		finally {
@@ -69,7 +69,7 @@ final class JobRunner {
 	private Result observe(Run run, Observation observation) {
 		Observation.Scope scope = observation.openScope();
 		try {
-			Throwable error = call(run);
+			Throwable error = call(run, observation);
 			boolean held = run.shard().held() && !isFencedOff(run.shard(), error);
 			Run.Interruption interruption = run.interruption();
 			String outcome = "success";
@@ -85,20 +85,30 @@ final class JobRunner {
 			}
 			else if (error != null) {
 				outcome = "failure";
-				observation.error(error);
 				logger.error("A run of {} failed for shard '{}' (attempt {} of {})", this.method, run.shard().id(),
 						run.attempt(), run.job().retries() + 1L, error);
+				observation.error(error);
 			}
 			observation.lowCardinalityKeyValue("outcome", outcome);
 			return new Result((error != null) ? error.getClass().getName() : null, held);
 		}
 		finally {
-			scope.close();
-			observation.stop();
+			try {
+				scope.close();
+				observation.stop();
+			}
+			catch (RuntimeException | Error ex) {
+				// the run's result stands, or a retry would repeat work that is done
+				logObservationFailure(run, ex);
+			}
 		}
 	}
 
-	private @Nullable Throwable call(Run run) {
+	private void logObservationFailure(Run run, Throwable error) {
+		logger.error("The observation of {} failed for shard '{}'", this.method, run.shard().id(), error);
+	}
+
+	private @Nullable Throwable call(Run run, Observation observation) {
 		Throwable error = null;
 		Call call = new Call(Thread.currentThread(), new CompletableFuture<>());
 		this.calls.put(run, call);
@@ -106,7 +116,7 @@ final class JobRunner {
 			if (run.interruption() == null && run.shard().held()) {
 				this.method.call(
 						new DefaultJobRun(this.method.name(), run.shard(), run.due(), run.attempt(), run.lastSuccess()),
-						call.interrupted());
+						observation, call.interrupted());
 			}
 		}
 		catch (Throwable ex) {

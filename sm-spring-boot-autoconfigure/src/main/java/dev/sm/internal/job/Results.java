@@ -6,8 +6,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.FlowAdapters;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
 
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -19,18 +23,23 @@ final class Results {
 	private static final boolean REACTIVE_STREAMS = ClassUtils.isPresent("org.reactivestreams.FlowAdapters",
 			Results.class.getClassLoader());
 
+	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.publisher.Flux",
+			Results.class.getClassLoader());
+
 	private Results() {
 	}
 
 	/**
 	 * Waits for a future or a publisher, and cancels it at an interrupt. Returns at once
 	 * for any other value.
+	 * @param observation the parent of what a publisher of Reactor observes
 	 * @param interrupted completes at the interrupt, for a publisher that keeps this
 	 * thread busy
 	 * @throws Throwable its failure
 	 */
-	static void await(@Nullable Object result, CompletionStage<?> interrupted) throws Throwable {
-		Future<?> future = (result != null) ? future(result, interrupted) : null;
+	static void await(@Nullable Object result, Observation observation, CompletionStage<?> interrupted)
+			throws Throwable {
+		Future<?> future = (result != null) ? future(result, observation, interrupted) : null;
 		if (future == null) {
 			return;
 		}
@@ -46,7 +55,7 @@ final class Results {
 		}
 	}
 
-	private static @Nullable Future<?> future(Object result, CompletionStage<?> interrupted) {
+	private static @Nullable Future<?> future(Object result, Observation observation, CompletionStage<?> interrupted) {
 		if (result instanceof CompletionStage<?> stage) {
 			return stage.toCompletableFuture();
 		}
@@ -54,7 +63,7 @@ final class Results {
 			return future;
 		}
 		Flow.Publisher<?> publisher = (result instanceof Flow.Publisher<?> flow) ? flow
-				: REACTIVE_STREAMS ? ReactiveStreams.adapt(result) : null;
+				: REACTIVE_STREAMS ? ReactiveStreams.adapt(result, observation) : null;
 		if (publisher == null) {
 			return null;
 		}
@@ -67,9 +76,23 @@ final class Results {
 	/** Loaded only if the library is there. */
 	private static final class ReactiveStreams {
 
-		static Flow.@Nullable Publisher<?> adapt(Object result) {
+		static Flow.@Nullable Publisher<?> adapt(Object result, Observation observation) {
 			ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(null, result);
-			return (adapter != null) ? FlowAdapters.toFlowPublisher(adapter.toPublisher(result)) : null;
+			if (adapter == null) {
+				return null;
+			}
+			Publisher<?> publisher = adapter.toPublisher(result);
+			return FlowAdapters.toFlowPublisher(REACTOR ? Reactor.observed(publisher, observation) : publisher);
+		}
+
+	}
+
+	/** Loaded only if the library is there. */
+	private static final class Reactor {
+
+		static Publisher<?> observed(Publisher<?> publisher, Observation observation) {
+			return Flux.from(publisher)
+				.contextWrite((context) -> context.put(ObservationThreadLocalAccessor.KEY, observation));
 		}
 
 	}

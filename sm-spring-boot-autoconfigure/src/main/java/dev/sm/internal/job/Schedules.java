@@ -128,7 +128,8 @@ final class Schedules {
 	}
 
 	private static ZoneId zone(String id) {
-		return ZoneId.of(id, ZoneId.SHORT_IDS);
+		// Spring also takes the hour with one digit, as in GMT+8:00
+		return ZoneId.of(id.replaceFirst("(?<=^GMT[+-])(?=\\d:?\\d\\d$)", "0"), ZoneId.SHORT_IDS);
 	}
 
 	private Schedule periodic(Duration period) {

@@ -229,15 +229,18 @@ final class ShardJob {
 	}
 
 	/**
-	 * Returns its place among the shards that wait: a run that was cut off comes first,
-	 * and then the one that has waited longest.
+	 * Returns its place among the shards that wait: a run that was cut off or requested
+	 * for this shard comes first, and then the one that has waited longest.
 	 */
 	long rank(Turn turn, Time time) {
 		if (this.failures > 0) {
 			return time.wall();
 		}
 		Command request = turn.request();
-		if ((this.begun && turn.scheduled()) || (request != null && !request.target().isAllShards())) {
+		// a shard that is requested again during each run must not starve the others
+		boolean urgent = request != null && !request.target().isAllShards()
+				&& request.issued() > Math.max(this.lastSuccess, this.lastFailure);
+		if ((this.begun && turn.scheduled()) || urgent) {
 			return Time.NONE;
 		}
 		return (turn.scheduled() || request == null) ? this.due : request.issued();
