@@ -1,5 +1,13 @@
+spring:
+  cache:
+    redis:
+      time-to-live: 1h
 sm:
   cache:
+    spring:
+      enabled: true
+    caches:
+      logins: { pool: sessions }  # all other caches use the pool "default"
     pools:
       default:
         nodes:
@@ -7,10 +15,3 @@ sm:
       sessions:
         nodes:
           s1: { url: "memory:" }
-    spring:
-      ttl: 1h                   # default TTL
-      null-values: true         # cache null too
-      transaction-aware: false  # true: writes wait for the commit
-    caches:
-      books: { ttl: 10m }
-      logins: { pool: sessions, ttl: 30m, null-values: false }

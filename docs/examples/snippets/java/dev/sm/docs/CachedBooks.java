@@ -1,10 +1,14 @@
 package dev.sm.docs;
 
+import java.io.Serializable;
+import java.time.Duration;
 import java.util.List;
 
+import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.stereotype.Service;
 
@@ -14,6 +18,12 @@ class CachedBooks {
 	@Configuration
 	@EnableCaching
 	static class Caching {
+
+		@Bean // optional: settings of single caches
+		RedisCacheManagerBuilderCustomizer bookCache() {
+			return (builder) -> builder.withCacheConfiguration("books",
+					builder.cacheDefaults().entryTtl(Duration.ofMinutes(10)));
+		}
 
 	}
 
@@ -31,7 +41,7 @@ class CachedBooks {
 
 	}
 
-	record Book(String isbn, List<String> authors) {
+	record Book(String isbn, List<String> authors) implements Serializable {
 
 	}
 	// end::cached[]

@@ -13,7 +13,6 @@ import dev.sm.internal.cache.near.CaffeineNearCaching;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
@@ -70,8 +69,8 @@ class CacheConfiguration {
 		@Bean
 		@Lazy
 		@ConditionalOnMissingBean
-		CacheCodec cacheCodec(ObjectProvider<JsonMapper> mapper) {
-			return new JsonCacheCodec(mapper.getIfAvailable(() -> JsonMapper.builder().build()));
+		CacheCodec cacheCodec() {
+			return new JsonCacheCodec();
 		}
 
 	}

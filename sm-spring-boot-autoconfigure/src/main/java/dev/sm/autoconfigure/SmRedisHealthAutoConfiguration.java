@@ -29,7 +29,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Auto-configuration that replaces Boot's health check of a Redis on localhost, if the
- * application's only Redis servers are nodes of pools.
+ * application has Spring Data Redis only for pools.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class,
@@ -53,8 +53,8 @@ public final class SmRedisHealthAutoConfiguration {
 	}
 
 	/**
-	 * Condition that pools have Redis nodes, and the application has configured no other
-	 * Redis.
+	 * Condition that pools have Redis nodes or keep Spring's caches, and the application
+	 * has configured no other Redis.
 	 */
 	static final class OnRedisNodesOnlyCondition extends SpringBootCondition implements ConfigurationCondition {
 
@@ -66,7 +66,7 @@ public final class SmRedisHealthAutoConfiguration {
 		@Override
 		public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
 			Environment environment = context.getEnvironment();
-			boolean nodes = Binder.get(environment)
+			boolean pools = SmSpringCacheAutoConfiguration.isEnabled(environment) || Binder.get(environment)
 				.bind("sm.cache.pools", Bindable.mapOf(String.class, String.class))
 				.orElse(Map.of())
 				.entrySet()
@@ -74,10 +74,9 @@ public final class SmRedisHealthAutoConfiguration {
 				.anyMatch((entry) -> entry.getKey().endsWith(".url") && entry.getValue().trim().startsWith("redis"));
 			boolean other = "redis".equalsIgnoreCase(environment.getProperty("sm.coordination.type"))
 					|| ApplicationRedis.isConfigured(Objects.requireNonNull(context.getBeanFactory()), environment);
-			return new ConditionOutcome(nodes && !other,
-					ConditionMessage.forCondition("Redis nodes only")
-						.because("pools have " + (nodes ? "" : "no ") + "Redis nodes, and the application has "
-								+ (other ? "another" : "no other") + " Redis"));
+			return new ConditionOutcome(pools && !other, ConditionMessage.forCondition("Redis nodes only")
+				.because("pools " + (pools ? "" : "do not ") + "need Spring Data Redis, and the application has "
+						+ (other ? "another" : "no other") + " Redis"));
 		}
 
 	}

@@ -1,7 +1,10 @@
 package dev.sm.autoconfigure;
 
+import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
@@ -20,8 +23,8 @@ final class SmRuntimeHints implements RuntimeHintsRegistrar {
 			.registerPattern("dev/sm/internal/coordination/redis/*.lua")
 			.registerPattern("META-INF/sm/console/*");
 		hints.reflection()
-			.registerTypeIfPresent(classLoader, "org.springframework.cache.interceptor.SimpleKey",
-					MemberCategory.ACCESS_DECLARED_FIELDS);
+			.registerTypeIfPresent(classLoader, "org.springframework.data.redis.cache.RedisCacheManager",
+					(type) -> type.withMethod("getCacheWriter", List.of(), ExecutableMode.INVOKE));
 		hints.reflection()
 			.registerTypeIfPresent(classLoader,
 					"org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory",

@@ -35,7 +35,10 @@ final class UnknownPropertiesCheck {
 
 	private final Map<String, String> unknown = new TreeMap<>();
 
-	private UnknownPropertiesCheck() {
+	private final Environment environment;
+
+	private UnknownPropertiesCheck(Environment environment) {
+		this.environment = environment;
 	}
 
 	/**
@@ -43,7 +46,7 @@ final class UnknownPropertiesCheck {
 	 * key.
 	 */
 	static Collection<String> check(Environment environment) {
-		UnknownPropertiesCheck check = new UnknownPropertiesCheck();
+		UnknownPropertiesCheck check = new UnknownPropertiesCheck(environment);
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
 			check.checkSource(source);
 		}
@@ -88,6 +91,11 @@ final class UnknownPropertiesCheck {
 
 	private void add(String key, List<String> names, String origin) {
 
+		String removed = RemovedProperties.check("sm." + String.join(".", names), this.environment);
+		if (removed != null) {
+			this.unknown.putIfAbsent(key, removed);
+			return;
+		}
 		String nearest = NearestName.ofKey(names, this.known.values(names)).orElseThrow();
 		this.unknown.putIfAbsent(key,
 				"Unknown property '" + key + "' (from " + origin + "). Did you mean 'sm." + nearest + "'?");

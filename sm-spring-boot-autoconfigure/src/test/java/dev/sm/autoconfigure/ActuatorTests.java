@@ -84,6 +84,9 @@ class ActuatorTests {
 		redis.run((context) -> assertThat(
 				context.getBean("redisHealthContributor", HealthIndicator.class).health().getStatus())
 			.isEqualTo(Status.UNKNOWN));
+		redis.withPropertyValues("sm.cache.pools.p.nodes.n1.url=memory:", "sm.cache.spring.enabled=true")
+			.run((context) -> assertThat(context.getBean("redisHealthContributor"))
+				.isNotInstanceOf(DataRedisHealthIndicator.class));
 		redis.withPropertyValues("spring.data.redis.host=127.0.0.1")
 			.run((context) -> assertThat(context.getBean("redisHealthContributor"))
 				.isInstanceOf(DataRedisHealthIndicator.class));

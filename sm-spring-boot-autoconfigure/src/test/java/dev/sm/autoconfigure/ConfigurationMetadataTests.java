@@ -34,13 +34,13 @@ class ConfigurationMetadataTests {
 	/** Properties whose absence means something, so that they have no default. */
 	private static final Set<String> OPTIONAL = Set.of("sm.balance.max-moves-in-flight", "sm.cache.caches",
 			"sm.cache.jdbc.initialize-schema", "sm.cache.pools", "sm.cache.spring.enabled", "sm.cache.spring.pool",
-			"sm.cache.spring.trusted-packages", "sm.cache.spring.ttl", "sm.coordination.etcd.password",
-			"sm.coordination.etcd.ssl.bundle", "sm.coordination.etcd.username", "sm.coordination.jdbc.data-source",
-			"sm.coordination.jdbc.poll-interval", "sm.coordination.raft.data-dir", "sm.coordination.raft.http.token",
-			"sm.coordination.raft.id", "sm.coordination.raft.ssl.bundle", "sm.coordination.type",
-			"sm.participant.address", "sm.participant.id", "sm.participant.max-shards", "sm.participant.tags",
-			"sm.pushgateway.gateways", "sm.routing.forward.routes", "sm.routing.forward.ssl.bundle",
-			"sm.routing.services", "sm.shards.services", "sm.shards.program.url", "sm.shards.state-store");
+			"sm.coordination.etcd.password", "sm.coordination.etcd.ssl.bundle", "sm.coordination.etcd.username",
+			"sm.coordination.jdbc.data-source", "sm.coordination.jdbc.poll-interval", "sm.coordination.raft.data-dir",
+			"sm.coordination.raft.http.token", "sm.coordination.raft.id", "sm.coordination.raft.ssl.bundle",
+			"sm.coordination.type", "sm.participant.address", "sm.participant.id", "sm.participant.max-shards",
+			"sm.participant.tags", "sm.pushgateway.gateways", "sm.routing.forward.routes",
+			"sm.routing.forward.ssl.bundle", "sm.routing.services", "sm.shards.services", "sm.shards.program.url",
+			"sm.shards.state-store");
 
 	static List<JsonNode> properties() throws IOException {
 		try (InputStream in = ConfigurationMetadataTests.class

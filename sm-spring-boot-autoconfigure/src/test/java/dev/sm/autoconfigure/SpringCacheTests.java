@@ -1,28 +1,43 @@
 package dev.sm.autoconfigure;
 
+import java.io.Serializable;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.internal.cache.spring.ShardedCacheManager;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
 import org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.data.redis.cache.RedisCacheManager.RedisCacheManagerBuilder;
+import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,113 +45,140 @@ class SpringCacheTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmSpringCacheAutoConfiguration.class,
-				CacheAutoConfiguration.class, CacheMetricsAutoConfiguration.class));
+				DataRedisAutoConfiguration.class, CacheAutoConfiguration.class, CacheMetricsAutoConfiguration.class));
 
 	private final ApplicationContextRunner caching = this.runner.withUserConfiguration(Books.class)
 		.withPropertyValues("sm.cache.spring.enabled=true");
 
 	@Test
-	void cachesResultsInThePool() {
-		this.caching.run((context) -> {
-			Library library = context.getBean(Library.class);
-			assertThat(context.getBean(CacheManager.class)).isInstanceOf(ShardedCacheManager.class);
-			assertThat(library.book("1")).isEqualTo(library.book("1"));
-			assertThat(library.synchronously("1")).isEqualTo(library.synchronously("1"));
-			assertThat(library.later("1").join()).isEqualTo(library.later("1").join());
-			assertThat(library.missing("1")).isNull();
-			assertThat(library.missing("1")).isNull();
-			assertThat(library.calls()).isEqualTo(4);
-			assertThat(context.getBean(ShardedTemplates.class).get("default").scan("").toList())
-				.containsExactlyInAnyOrder("books::1", "synchronous::1", "later::1", "missing::1");
-			library.forget("1");
-			library.book("1");
-			assertThat(library.calls()).isEqualTo(6);
+	void cachesResultsAsBootConfiguresIt() {
+		this.caching.withBean(SimpleMeterRegistry.class)
+			// Boot prefers a Cache bean to Redis
+			.withBean(ConcurrentMapCache.class, () -> new ConcurrentMapCache("other"))
+			.withBean(RedisCacheManagerBuilderCustomizer.class, () -> RedisCacheManagerBuilder::transactionAware)
+			.withPropertyValues("spring.cache.redis.key-prefix=shop:", "spring.cache.cache-names=books",
+					"spring.cache.redis.enable-statistics=true")
+			.run((context) -> {
+				Library library = context.getBean(Library.class);
+				assertThat(library.book("1")).isEqualTo(library.book("1"));
+				assertThat(library.synchronously("1")).isEqualTo(library.synchronously("1"));
+				assertThat(library.later("1").join()).isEqualTo(library.later("1").join());
+				assertThat(library.missing("1")).isNull();
+				assertThat(library.missing("1")).isNull();
+				assertThat(library.calls()).isEqualTo(4);
+				assertThat(context.getBean(ShardedTemplate.class).scan("")).containsExactlyInAnyOrder("shop:books::1",
+						"shop:synchronous::1", "shop:later::1", "shop:missing::1");
+				library.forget("1");
+				library.book("1");
+				assertThat(library.calls()).isEqualTo(6);
+				assertThat(context.getBean(CacheManager.class).getCache("books"))
+					.isInstanceOf(TransactionAwareCacheDecorator.class);
+				assertThat(context.getBean(MeterRegistry.class).get("cache.puts").functionCounter().count())
+					.isEqualTo(2);
+			});
+	}
+
+	@Test
+	@Tag("full")
+	void eachCacheHasItsPoolOfAnyKind() {
+		this.runner.withUserConfiguration(Books.class)
+			.withPropertyValues("sm.cache.pools.database.nodes.n1.url=jdbc:h2:mem:spring-caches",
+					"sm.cache.pools.database.key-prefix=shop:", "sm.cache.pools.replicas.type=replicated",
+					"sm.cache.pools.replicas.write=all", "sm.cache.pools.replicas.nodes.n1.url=memory:",
+					"sm.cache.pools.replicas.nodes.n2.url=memory:", "sm.cache.spring.pool=database",
+					"sm.cache.caches.replicas.pool=replicas")
+			.run((context) -> {
+				String key = "k".repeat(70_000);
+				for (String name : List.of("database", "replicas")) {
+					Cache cache = context.getBean(CacheManager.class).getCache(name);
+					assertThat(cache.putIfAbsent(key + 1, "one")).isNull();
+					assertThat(cache.putIfAbsent(key + 1, "other").get()).isEqualTo("one");
+					assertThat(cache.get(key + 2, () -> "two")).isEqualTo("two");
+					assertThat(context.getBean(ShardedTemplates.class).get(name).scan("").distinct()).hasSize(2);
+					assertThat(cache.evictIfPresent(key + 1)).isTrue();
+					assertThat(cache.get(key + 2, String.class)).isEqualTo("two");
+					assertThat(cache.invalidate()).isTrue();
+					assertThat(cache.get(key + 2)).isNull();
+				}
+			});
+	}
+
+	@Test
+	void servesAManagerOfTheApplication() {
+		this.caching.withUserConfiguration(OwnManager.class).run((context) -> {
+			context.getBean(Library.class).book("1");
+			assertThat(context.getBean(ShardedTemplate.class).scan("")).containsExactly("books::1");
 		});
 	}
 
 	@Test
-	void leavesExistingCachesAlone() {
+	@Tag("full")
+	void canBeSwitchedOff() {
 		this.runner.withUserConfiguration(Books.class)
-			.run((context) -> assertThat(context).getBean(CacheManager.class)
-				.isNotInstanceOf(ShardedCacheManager.class));
-	}
-
-	@Test
-	void isThereOnceACacheIsConfigured() {
-		this.runner.withUserConfiguration(Books.class)
-			.withPropertyValues("sm.cache.caches.books.ttl=1h")
-			.run((context) -> assertThat(context).getBean(CacheManager.class).isInstanceOf(ShardedCacheManager.class));
-	}
-
-	@Test
-	void isNotThereWithoutCaching() {
-		this.runner.run((context) -> assertThat(context).doesNotHaveBean(CacheManager.class));
-	}
-
-	@Test
-	void backsOff() {
-		this.caching.withBean(ConcurrentMapCacheManager.class)
-			.run((context) -> assertThat(context).getBean(CacheManager.class)
-				.isInstanceOf(ConcurrentMapCacheManager.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(RedisCacheWriter.class));
+		this.caching.withPropertyValues("sm.enabled=false")
+			.run((context) -> assertThat(context).doesNotHaveBean(RedisCacheWriter.class));
 		this.caching.withPropertyValues("spring.cache.type=none")
 			.run((context) -> assertThat(context).getBean(CacheManager.class).isInstanceOf(NoOpCacheManager.class));
-		this.caching.withPropertyValues("sm.cache.spring.enabled=false")
-			.run((context) -> assertThat(context).getBean(CacheManager.class)
-				.isNotInstanceOf(ShardedCacheManager.class));
-		this.caching.withPropertyValues("sm.enabled=false")
-			.run((context) -> assertThat(context).getBean(CacheManager.class)
-				.isNotInstanceOf(ShardedCacheManager.class));
 	}
 
 	@Test
-	void eachCacheHasItsPool() {
-		this.caching
-			.withPropertyValues("sm.cache.pools.a.nodes.n1.url=memory:", "sm.cache.pools.b.nodes.n1.url=memory:",
-					"sm.cache.spring.pool=a", "sm.cache.caches.books.pool=b", "sm.cache.caches.books.ttl=1h",
-					"spring.cache.cache-names=later")
-			.run((context) -> {
-				ShardedTemplates pools = context.getBean(ShardedTemplates.class);
-				assertThat(context.getBean(CacheManager.class).getCacheNames()).containsExactly("books", "later");
-				context.getBean(Library.class).book("1");
-				context.getBean(Library.class).synchronously("1");
-				assertThat(pools.get("a").scan("").toList()).containsExactly("synchronous::1");
-				assertThat(pools.get("b").scan("").toList()).containsExactly("books::1");
-			});
+	@Tag("full")
+	void refusesToBeWithoutEffect() {
+		ApplicationContextRunner withoutBoot = new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmSpringCacheAutoConfiguration.class))
+			.withPropertyValues("sm.cache.spring.enabled=true");
+		refuses(withoutBoot, "@EnableCaching");
+		refuses(withoutBoot.withUserConfiguration(Books.class), "DataRedisAutoConfiguration");
+		refuses(withoutBoot.withClassLoader(new FilteredClassLoader("org.springframework.boot.cache")),
+				"spring-boot-starter-cache");
+		refuses(withoutBoot.withClassLoader(
+				new FilteredClassLoader("org.springframework.boot.data.redis", "org.springframework.data.redis")),
+				"spring-boot-starter-data-redis");
+		refuses(this.caching.withPropertyValues("spring.cache.type=caffeine"), "Remove 'spring.cache.type'");
+		refuses(this.caching.withBean(ConcurrentMapCacheManager.class), "RedisCacheManager.builder(writer)");
+		refuses(this.caching.withBean(CachingConfigurer.class, () -> new CachingConfigurer() {
+			@Override
+			public CacheManager cacheManager() {
+				return new ConcurrentMapCacheManager();
+			}
+		}), "RedisCacheManager.builder(writer)");
+		refuses(this.caching.withBean(RedisCacheManagerBuilderCustomizer.class,
+				() -> (builder) -> builder
+					.cacheWriter(RedisCacheWriter.lockingRedisCacheWriter(new LettuceConnectionFactory()))),
+				"cacheWriter");
+		refuses(this.caching.withPropertyValues("sm.cache.caches.books.pool=b"), "the name of a pool: default");
 	}
 
 	@Test
-	void namesThePoolsWhenOneIsUnknown() {
-		this.caching.withPropertyValues("sm.cache.pools.a.nodes.n1.url=memory:", "sm.cache.caches.books.pool=b")
-			.run((context) -> assertThat(context).getFailure()
-				.hasRootCauseMessage("'sm.cache.caches.books.pool' must be the name of a pool: a (was 'b')."));
-		this.caching.withPropertyValues("sm.cache.caches.books.ttl=0s")
-			.run((context) -> assertThat(context).getFailure()
-				.hasRootCauseMessage("'sm.cache.caches.books.ttl' must be 1ms or more (was '0s')."));
+	void namesTheSuccessorOfARemovedProperty() {
+		refuses(this.caching.withPropertyValues("sm.cache.spring.ttl=1h"), "spring.cache.redis.time-to-live");
+		refuses(this.caching.withPropertyValues("sm.cache.caches.books.nullValues=false"), "withCacheConfiguration");
+		assertThat(UnknownPropertiesCheck.check(new MockEnvironment().withProperty("sm.cache.spring.ttl", "1h")
+			.withProperty("spring.cache.redis.time-to-live", "1h"))).singleElement()
+			.asString()
+			.contains("no longer exists");
 	}
 
-	@Test
-	void waitsForTransactionsByChoice() {
-		this.caching.withPropertyValues("sm.cache.spring.transaction-aware=true")
-			.run((context) -> assertThat(context.getBean(CacheManager.class).getCache("books"))
-				.isInstanceOf(TransactionAwareCacheDecorator.class));
+	private static void refuses(ApplicationContextRunner runner, String advice) {
+		runner.run((context) -> {
+			assertThat(context).hasFailed();
+			assertThat(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure())).isInstanceOfSatisfying(
+					StartFailureException.class, (failure) -> assertThat(failure.getAction()).contains(advice));
+		});
 	}
 
-	@Test
-	void cachesHaveMeters() {
-		this.caching.withBean(SimpleMeterRegistry.class)
-			.withPropertyValues("sm.cache.caches.books.ttl=1h")
-			.run((context) -> {
-				context.getBean(Library.class).book("1");
-				context.getBean(Library.class).book("1");
-				MeterRegistry registry = context.getBean(MeterRegistry.class);
-				assertThat(
-						registry.get("cache.gets").tag("cache", "books").tag("result", "hit").functionCounter().count())
-					.isEqualTo(1);
-				assertThat(registry.get("cache.puts").tag("cache", "books").functionCounter().count()).isEqualTo(1);
-			});
+	@Configuration(proxyBeanMethods = false)
+	static class OwnManager {
+
+		@Bean
+		CacheManager cacheManager(RedisCacheWriter writer) {
+			return RedisCacheManager.builder(writer).build();
+		}
+
 	}
 
-	record Book(String isbn, int call) {
+	record Book(String isbn, int call) implements Serializable {
 
 	}
 
@@ -178,7 +220,6 @@ class SpringCacheTests {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableCaching(proxyTargetClass = true)
-	@AutoConfigurationPackage
 	static class Books {
 
 		@Bean

@@ -17,9 +17,9 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -105,9 +105,8 @@ class DocsConfigurationTests {
 	@Test
 	void theCachesOfTheCachePageKeepBooks() {
 		new ApplicationContextRunner().withInitializer(new ConfigDataApplicationContextInitializer())
-			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmSpringCacheAutoConfiguration.class))
-			.withInitializer((context) -> AutoConfigurationPackages.register((BeanDefinitionRegistry) context,
-					CachedBooks.class.getPackageName()))
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmSpringCacheAutoConfiguration.class,
+					DataRedisAutoConfiguration.class, CacheAutoConfiguration.class))
 			.withUserConfiguration(CachedBooks.Caching.class, CachedBooks.Books.class)
 			.withPropertyValues("spring.config.import=classpath:docs/spring-cache.yml",
 					"sm.coordination.prefix=/docs-caches")
@@ -115,7 +114,7 @@ class DocsConfigurationTests {
 				assertThat(context).hasNotFailed();
 				CachedBooks.Books books = context.getBean(CachedBooks.Books.class);
 				assertThat(books.book("1")).isEqualTo(books.book("1"));
-				assertThat(context.getBean(CacheManager.class).getCacheNames()).containsExactly("books", "logins");
+				assertThat(context.getBean(CacheManager.class).getCacheNames()).containsExactly("books");
 			});
 	}
 

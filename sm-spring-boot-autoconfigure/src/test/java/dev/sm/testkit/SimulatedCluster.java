@@ -38,7 +38,6 @@ import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A cluster in one thread and virtual time: the machines of production over a simulated
@@ -83,8 +82,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	/** One for all participants, so that none has to ask another. */
 	private final ShardStates states = new ShardStates(() -> {
 		throw new IllegalStateException("there is no network");
-	}, new StateValues(() -> new JsonCacheCodec(JsonMapper.builder().build())),
-			new StateRepository(() -> null, Duration.ZERO));
+	}, new StateValues(() -> new JsonCacheCodec()), new StateRepository(() -> null, Duration.ZERO));
 
 	private String asked;
 

@@ -18,15 +18,15 @@ import org.springframework.util.unit.DataSize;
  * @param pools Pools by name. Without any, there is one pool on the Redis that is
  * configured for Spring Boot, or in memory.
  * @param spring Support for Spring's cache abstraction (@Cacheable).
- * @param caches Caches of Spring's cache abstraction by name. They are created at
- * startup.
+ * @param caches Caches of Spring's cache abstraction that have a pool of their own, by
+ * name.
  * @param jdbc Settings of all database nodes.
  */
 public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultValue Spring spring,
 		@DefaultValue Map<String, Cache> caches, @DefaultValue Jdbc jdbc) {
 
 	public CacheProperties {
-		PoolPropertyChecks.check(pools, spring, caches, jdbc);
+		PoolPropertyChecks.check(pools, jdbc);
 	}
 
 	/**
@@ -69,24 +69,12 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	/**
 	 * Support for Spring's cache abstraction.
 	 *
-	 * @param enabled Whether to create a CacheManager if caching is enabled and there is
-	 * no CacheManager bean. By default only if another property below sm.cache.spring or
-	 * sm.cache.caches is set. Not created if spring.cache.type is set.
+	 * @param enabled Whether Spring Boot's RedisCacheManager keeps its entries in a pool.
+	 * By default only if a pool is set below sm.cache.spring or sm.cache.caches.
 	 * @param pool Name of the pool for caches that specify none. By default the pool
 	 * named default, or the only pool.
-	 * @param ttl Default TTL of cache entries, 1ms or more. The pool's default-ttl by
-	 * default.
-	 * @param nullValues Whether caches store null values by default.
-	 * @param dynamic Whether to create caches that are not configured when they are first
-	 * used.
-	 * @param transactionAware Whether writes and evictions inside a transaction take
-	 * effect only when it commits.
-	 * @param trustedPackages Additional packages whose types may be deserialized from
-	 * cached values.
 	 */
-	public record Spring(@Nullable Boolean enabled, @Nullable String pool, @Nullable Duration ttl,
-			@DefaultValue("true") boolean nullValues, @DefaultValue("true") boolean dynamic,
-			@DefaultValue("false") boolean transactionAware, @DefaultValue List<String> trustedPackages) {
+	public record Spring(@Nullable Boolean enabled, @Nullable String pool) {
 
 	}
 
@@ -94,12 +82,8 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * Cache of Spring's cache abstraction.
 	 *
 	 * @param pool Name of the cache's pool. The value of sm.cache.spring.pool by default.
-	 * @param ttl TTL of the cache's entries, 1ms or more. The value of
-	 * sm.cache.spring.ttl by default.
-	 * @param nullValues Whether the cache stores null values. The value of
-	 * sm.cache.spring.null-values by default.
 	 */
-	public record Cache(@Nullable String pool, @Nullable Duration ttl, @Nullable Boolean nullValues) {
+	public record Cache(@Nullable String pool) {
 
 	}
 

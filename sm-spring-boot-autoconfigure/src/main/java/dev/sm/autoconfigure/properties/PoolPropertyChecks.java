@@ -28,19 +28,11 @@ final class PoolPropertyChecks {
 	private PoolPropertyChecks() {
 	}
 
-	static void check(Map<String, CacheProperties.Pool> pools, CacheProperties.Spring spring,
-			Map<String, CacheProperties.Cache> caches, CacheProperties.Jdbc jdbc) {
+	static void check(Map<String, CacheProperties.Pool> pools, CacheProperties.Jdbc jdbc) {
 		PropertyChecks.between("sm.cache.jdbc.connections", jdbc.connections(), 1, 1000);
 		PropertyChecks.positive("sm.cache.jdbc.sweep-interval", jdbc.sweepInterval());
 		pools.forEach(PoolPropertyChecks::checkPool);
 		pools.forEach((name, pool) -> checkFailover(name, pool, pools));
-		PropertyChecks.positive("sm.cache.spring.ttl", spring.ttl());
-		caches.forEach((name, settings) -> {
-			String key = "sm.cache.caches." + name;
-			PropertyChecks.require(!name.isBlank() && name.length() <= 200 && !name.contains("::"), key, name,
-					"the name of a cache: 1 to 200 characters without '::'");
-			PropertyChecks.positive(key + ".ttl", settings.ttl());
-		});
 	}
 
 	private static void checkPool(String name, CacheProperties.Pool pool) {

@@ -2,6 +2,8 @@ package dev.sm.internal.cache;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+
 /**
  * Settings for the maximum size and the compression of values. Immutable.
  *
@@ -11,5 +13,17 @@ import org.jspecify.annotations.Nullable;
  * {@code null} to disable compression
  */
 public record ValueSettings(@Nullable Integer maxBytes, @Nullable Integer compressAbove) {
+
+	/**
+	 * Returns a value that is small enough.
+	 * @throws InvalidDataAccessApiUsageException if it is too large
+	 */
+	public byte[] checkSize(String key, byte[] stored) {
+		if (this.maxBytes != null && stored.length > this.maxBytes) {
+			throw new InvalidDataAccessApiUsageException("the value of key '" + KeyText.abbreviate(key) + "' has "
+					+ stored.length + " bytes as it is stored; the pool's 'values.max-size' is " + this.maxBytes);
+		}
+		return stored;
+	}
 
 }

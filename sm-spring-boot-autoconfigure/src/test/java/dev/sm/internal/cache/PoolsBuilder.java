@@ -17,7 +17,6 @@ import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Builds pools without an application context. They can have memory nodes. Unless they
@@ -41,7 +40,7 @@ public final class PoolsBuilder {
 
 	private Duration sessionTtl = Duration.ofSeconds(10);
 
-	private CacheCodec codec = new JsonCacheCodec(JsonMapper.builder().build());
+	private CacheCodec codec = new JsonCacheCodec();
 
 	private CacheListener listener = CacheListener.NONE;
 

@@ -24,7 +24,6 @@ import dev.sm.internal.state.StateValues;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.context.support.GenericApplicationContext;
 
@@ -104,8 +103,7 @@ class HandedOverStateTests {
 			context.refresh();
 			ShardStates states = new ShardStates(() -> {
 				throw new IllegalStateException("nobody else is there");
-			}, new StateValues(() -> new JsonCacheCodec(new JsonMapper())),
-					new StateRepository(() -> null, Duration.ZERO));
+			}, new StateValues(() -> new JsonCacheCodec()), new StateRepository(() -> null, Duration.ZERO));
 			return ShardHandlers.of(context, "orders", () -> {
 				throw new IllegalStateException("nothing is scheduled");
 			}, states).callbacks().get("orders");

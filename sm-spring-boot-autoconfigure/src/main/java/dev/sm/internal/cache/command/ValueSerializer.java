@@ -54,13 +54,7 @@ public final class ValueSerializer {
 	private byte[] stored(String key, byte[] plain) {
 		Integer above = this.settings.compressAbove();
 		boolean compress = (above != null && plain.length > above) || CompressedValue.marked(plain);
-		byte[] stored = compress ? CompressedValue.compress(plain) : plain;
-		Integer most = this.settings.maxBytes();
-		if (most != null && stored.length > most) {
-			throw new InvalidDataAccessApiUsageException("the value of key '" + KeyText.abbreviate(key) + "' has "
-					+ stored.length + " bytes as it is stored; the pool's 'values.max-size' is " + most);
-		}
-		return stored;
+		return this.settings.checkSize(key, compress ? CompressedValue.compress(plain) : plain);
 	}
 
 	private boolean comesBack(String key, Object value, byte[] plain, Type type) {

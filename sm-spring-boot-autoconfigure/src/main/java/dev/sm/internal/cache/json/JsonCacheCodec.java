@@ -1,34 +1,46 @@
 package dev.sm.internal.cache.json;
 
 import java.lang.reflect.Type;
-import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Codec that stores values as JSON. Whole numbers become decimal digits. Thread-safe.
+ * Codec that stores values as JSON. Whole numbers become decimal digits. It has a mapper
+ * of its own, because the JSON that an application shows to others may omit or shorten
+ * something. Thread-safe.
  */
 public final class JsonCacheCodec implements CacheCodec {
 
-	private final JsonMapper mapper;
-
-	public JsonCacheCodec(JsonMapper mapper) {
-		this.mapper = Lossless.dates(mapper).build();
-	}
-
-	/**
-	 * Returns a codec that stores type names, so that values can be decoded as {@code
-	 * Object}. It only creates objects of trusted types, because anyone who can write to
-	 * a node chooses the types: values and collections of the JDK, enums, and the types
-	 * of some packages.
-	 * @param trusted the trusted packages, including their subpackages
-	 */
-	public static CacheCodec typed(JsonMapper mapper, Collection<String> trusted) {
-		return new TypedJsonCodec(mapper, trusted);
-	}
+	private final JsonMapper mapper = JsonMapper.builder()
+		.annotationIntrospector(new Whole())
+		// such as Kotlin's; Module beans are made for the web
+		.findAndAddModules()
+		.addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+		.changeDefaultVisibility((visibility) -> visibility.withFieldVisibility(Visibility.ANY))
+		.enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+		.disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
+		.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+		.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE, DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID,
+				DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+		.build();
 
 	@Override
 	public byte[] encode(Object value) {
@@ -44,11 +56,12 @@ public final class JsonCacheCodec implements CacheCodec {
 	@Override
 	public byte[] encode(Object value, Type type) {
 		byte[] bytes = encode(value);
-		String changed = SameValue.difference(value, decode(bytes, type));
-		if (changed != null) {
-			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
-					+ " changes when it is read as " + type.getTypeName() + ": Jackson changes or omits " + changed
-					+ ((type == Object.class) ? "; request the stored type" : ""), null);
+		if (Fingerprint.of(value) != Fingerprint.of(decode(bytes, type))) {
+			throw new CacheCodecException(
+					"a value of type " + value.getClass().getTypeName() + " changes when its JSON is read as "
+							+ type.getTypeName() + ": request the stored type, declare the exact types of its parts,"
+							+ " and make fields that Jackson ignores transient; or add a CacheCodec bean",
+					null);
 		}
 		return bytes;
 	}
@@ -63,6 +76,33 @@ public final class JsonCacheCodec implements CacheCodec {
 			throw new CacheCodecException(
 					"JSON cannot be read as " + type.getTypeName() + " (" + ex.getClass().getSimpleName() + ")", null);
 		}
+	}
+
+	/** Introspector that ignores the annotations that shorten a value for the web. */
+	@SuppressWarnings("serial")
+	private static final class Whole extends JacksonAnnotationIntrospector {
+
+		@Override
+		public JsonFormat.@Nullable Value findFormat(MapperConfig<?> config, Annotated annotated) {
+			return null;
+		}
+
+		@Override
+		public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
+			return JsonInclude.Value.empty();
+		}
+
+		@Override
+		public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated annotated) {
+			JsonProperty.Access access = super.findPropertyAccess(config, annotated);
+			return (access == JsonProperty.Access.READ_ONLY) ? JsonProperty.Access.READ_WRITE : access;
+		}
+
+		@Override
+		public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
+			return Fingerprint.isGenerated(member.getMember()) || super.hasIgnoreMarker(config, member);
+		}
+
 	}
 
 }

@@ -15,6 +15,7 @@ import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeException;
+import dev.sm.storage.ReservedKeys;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.InvalidDataAccessApiUsageException;
@@ -24,9 +25,6 @@ import org.springframework.dao.InvalidDataAccessApiUsageException;
  * reads to the best. What each may have missed is recorded. Thread-safe.
  */
 public final class Replicas {
-
-	/** The prefix of sm's internal keys. */
-	private static final byte[] RESERVED = { 's', 'm', ':' };
 
 	private final ReplicaContext context;
 
@@ -80,7 +78,7 @@ public final class Replicas {
 			return refused(operation.label(), "nodes could return different results; use a sharded pool");
 		}
 		List<byte[]> keys = command.keys();
-		if (keys.isEmpty() || command instanceof NodeCommand.GetWithTtl || isReserved(keys.get(0))) {
+		if (keys.isEmpty() || command instanceof NodeCommand.GetWithTtl || ReservedKeys.contains(keys.get(0))) {
 			return send(nearest(keys, first).nodes().get(0), operation, command, fence);
 		}
 		if (command instanceof NodeCommand.Get get) {
@@ -105,10 +103,6 @@ public final class Replicas {
 	private <R> CompletableFuture<R> refused(String what, String reason) {
 		return CompletableFuture.failedFuture(new InvalidDataAccessApiUsageException(
 				what + " is not supported in pool '" + this.context.pool() + "', which is replicated: " + reason));
-	}
-
-	private static boolean isReserved(byte[] key) {
-		return key.length >= RESERVED.length && key[0] == RESERVED[0] && key[1] == RESERVED[1] && key[2] == RESERVED[2];
 	}
 
 	public List<Replica> all() {

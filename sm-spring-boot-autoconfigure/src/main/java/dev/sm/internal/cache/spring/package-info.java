@@ -1,5 +1,5 @@
 /**
- * Integration with Spring's cache abstraction: caches that store their entries in pools.
+ * Storage of Spring Data Redis' caches in pools.
  */
 @NullMarked
 package dev.sm.internal.cache.spring;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyEncoder {
 
 	/** The maximum length of a stored key in bytes. */
-	static final int MAX_BYTES = 64 * 1024;
+	public static final int MAX_BYTES = 64 * 1024;
 
 	private final byte[] prefix;
 

@@ -11,7 +11,6 @@ import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.json.JsonCacheCodec;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -21,8 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class ValueSerializerTests {
 
-	private final ValueSerializer json = new ValueSerializer(new JsonCacheCodec(JsonMapper.builder().build()),
-			PoolSettingsBuilder.VALUES);
+	private final ValueSerializer json = new ValueSerializer(new JsonCacheCodec(), PoolSettingsBuilder.VALUES);
 
 	private final ValueSerializer plain = new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES);
 

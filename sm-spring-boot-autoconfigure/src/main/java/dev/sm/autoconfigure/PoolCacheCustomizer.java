@@ -1,0 +1,124 @@
+package dev.sm.autoconfigure;
+
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.spring.PoolCacheWriter;
+import dev.sm.internal.cache.template.DefaultShardedTemplate;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.AbstractCacheResolver;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.core.Ordered;
+import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.data.redis.cache.RedisCacheManager.RedisCacheManagerBuilder;
+import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Customizer that gives Boot's cache manager the writer of the pools. It fails the start
+ * if the application's own beans leave the writer unused.
+ */
+final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
+		CacheManagerCustomizer<RedisCacheManager>, SmartInitializingSingleton, Ordered {
+
+	private final RedisCacheWriter writer;
+
+	private final ListableBeanFactory beans;
+
+	private volatile boolean injected;
+
+	private volatile @Nullable RedisCacheManager ofBoot;
+
+	PoolCacheCustomizer(CacheProperties properties, ShardedTemplates templates, ListableBeanFactory beans) {
+		Map<String, Pool> others = new HashMap<>();
+		properties.caches().forEach((name, cache) -> {
+			if (StringUtils.hasText(cache.pool())) {
+				others.put(name, pool(templates, "sm.cache.caches." + name + ".pool", cache.pool()));
+			}
+		});
+		Set<String> names = templates.names();
+		String common = StringUtils.hasText(properties.spring().pool()) ? properties.spring().pool()
+				: names.contains(DefaultPool.NAME) ? DefaultPool.NAME
+						: (names.size() == 1) ? names.iterator().next() : null;
+		this.writer = new PoolCacheWriter(pool(templates, "sm.cache.spring.pool", common), others);
+		this.beans = beans;
+	}
+
+	private static Pool pool(ShardedTemplates templates, String key, @Nullable String name) {
+		if (templates.names().isEmpty()) {
+			throw PrivateNodesException.unconfigured(DefaultPool.NAME);
+		}
+		if (name != null && templates.names().contains(name)
+				&& templates.get(name) instanceof DefaultShardedTemplate template) {
+			return template.pool();
+		}
+		throw InvalidPropertyException.of(key, name,
+				"the name of a pool: " + String.join(", ", new TreeSet<>(templates.names())));
+	}
+
+	RedisCacheWriter writerForApplication() {
+		this.injected = true;
+		return this.writer;
+	}
+
+	/** First, so that the application's customizers can wrap the writer. */
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
+	@Override
+	public void customize(RedisCacheManagerBuilder builder) {
+		builder.cacheWriter(this.writer);
+	}
+
+	@Override
+	public void customize(RedisCacheManager manager) {
+		this.ofBoot = manager;
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		// this creates lazy managers too
+		Map<String, CacheManager> managers = this.beans.getBeansOfType(CacheManager.class);
+		if (this.injected || managers.values().stream().anyMatch(NoOpCacheManager.class::isInstance)) {
+			return;
+		}
+		RedisCacheManager manager = this.ofBoot;
+		// a CachingConfigurer can bring a manager that is no bean
+		if (manager == null || this.beans.getBeanProvider(CacheAspectSupport.class)
+			.stream()
+			.anyMatch((aspect) -> aspect.getCacheResolver() instanceof AbstractCacheResolver resolver
+					&& !managers.containsValue(resolver.getCacheManager()))) {
+			throw CacheTypeRegistrar.failure("the application has a CacheManager or CacheResolver of its own",
+					"Inject the RedisCacheWriter bean and call RedisCacheManager.builder(writer), or remove your own");
+		}
+		if (!(writerOf(manager) instanceof PoolCacheWriter)) {
+			throw CacheTypeRegistrar.failure("a RedisCacheManagerBuilderCustomizer sets another writer",
+					"Remove its call of cacheWriter (a pool clears by SCAN, and needs no lock for sync = true)");
+		}
+	}
+
+	private static @Nullable Object writerOf(RedisCacheManager manager) {
+		Method getter = Objects.requireNonNull(ReflectionUtils.findMethod(RedisCacheManager.class, "getCacheWriter"));
+		ReflectionUtils.makeAccessible(getter);
+		return ReflectionUtils.invokeMethod(getter, manager);
+	}
+
+}

@@ -1,0 +1,220 @@
+package dev.sm.internal.cache.spring;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.storage.ResponseThread;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.data.redis.cache.CacheStatistics;
+import org.springframework.data.redis.cache.CacheStatisticsCollector;
+import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Writer that keeps the entries of Spring's {@code RedisCacheManager} in pools. A write
+ * waits for the node, except on an event loop. Thread-safe.
+ */
+public final class PoolCacheWriter implements RedisCacheWriter {
+
+	private static final Logger logger = LoggerFactory.getLogger(PoolCacheWriter.class);
+
+	/** Spring writes the result of a future on whatever thread completes it. */
+	private static final List<Class<?>> EVENT_LOOPS = Stream
+		.of(ResponseThread.class.getName(), "io.netty.util.concurrent.FastThreadLocalThread",
+				"reactor.core.scheduler.NonBlocking")
+		.filter((name) -> ClassUtils.isPresent(name, PoolCacheWriter.class.getClassLoader()))
+		.<Class<?>>map((name) -> ClassUtils.resolveClassName(name, PoolCacheWriter.class.getClassLoader()))
+		.toList();
+
+	private final Function<String, PoolEntries> entries;
+
+	private final CacheStatisticsCollector statistics;
+
+	private final Executor executor;
+
+	/**
+	 * @param common the pool of most caches
+	 * @param others the pools of other caches, by the name of the cache
+	 */
+	public PoolCacheWriter(Pool common, Map<String, Pool> others) {
+		PoolEntries commonEntries = new PoolEntries(common);
+		Map<String, PoolEntries> otherEntries = new HashMap<>();
+		others.forEach((name, pool) -> otherEntries.put(name, new PoolEntries(pool)));
+		CustomizableThreadFactory threads = new CustomizableThreadFactory("sm-cache-");
+		threads.setDaemon(true);
+		this.entries = (name) -> otherEntries.getOrDefault(name, commonEntries);
+		this.statistics = CacheStatisticsCollector.none();
+		// idle threads end at once, so there is nothing to close
+		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(),
+				threads);
+	}
+
+	private PoolCacheWriter(PoolCacheWriter original, CacheStatisticsCollector statistics) {
+		this.entries = original.entries;
+		this.statistics = statistics;
+		this.executor = original.executor;
+	}
+
+	@Override
+	public byte @Nullable [] get(String name, byte[] key) {
+		return get(name, key, null);
+	}
+
+	@Override
+	public byte @Nullable [] get(String name, byte[] key, @Nullable Duration ttl) {
+		return afterRead(name, key, ttl, entries(name).get(key));
+	}
+
+	@Override
+	public byte[] get(String name, byte[] key, Supplier<byte[]> valueLoader, @Nullable Duration ttl,
+			boolean timeToIdleEnabled) {
+		byte[] found = get(name, key, timeToIdleEnabled ? ttl : null);
+		return (found != null) ? found : entries(name).load(key, ttl, () -> {
+			byte[] loaded = valueLoader.get();
+			this.statistics.incPuts(name);
+			return loaded;
+		});
+	}
+
+	@Override
+	public boolean supportsAsyncRetrieve() {
+		return true;
+	}
+
+	@Override
+	public CompletableFuture<byte[]> retrieve(String name, byte[] key, @Nullable Duration ttl) {
+		return forCaller(entries(name).getAsync(key).thenApply((found) -> afterRead(name, key, ttl, found)));
+	}
+
+	private byte @Nullable [] afterRead(String name, byte[] key, @Nullable Duration idle, byte @Nullable [] found) {
+		this.statistics.incGets(name);
+		if (found == null) {
+			this.statistics.incMisses(name);
+			return null;
+		}
+		this.statistics.incHits(name);
+		entries(name).touch(key, idle);
+		return found;
+	}
+
+	@Override
+	public void put(String name, byte[] key, byte[] value, @Nullable Duration ttl) {
+		if (onEventLoop()) {
+			logFailure(name, store(name, key, value, ttl));
+			return;
+		}
+		entries(name).put(key, value, ttl);
+		this.statistics.incPuts(name);
+	}
+
+	@Override
+	public CompletableFuture<Void> store(String name, byte[] key, byte[] value, @Nullable Duration ttl) {
+		return forCaller(entries(name).putAsync(key, value, ttl).thenRun(() -> this.statistics.incPuts(name)));
+	}
+
+	@Override
+	public byte @Nullable [] putIfAbsent(String name, byte[] key, byte[] value, @Nullable Duration ttl) {
+		byte[] present = entries(name).putIfAbsent(key, value, ttl);
+		if (present == null) {
+			this.statistics.incPuts(name);
+		}
+		return present;
+	}
+
+	@Override
+	public void evict(String name, byte[] key) {
+		if (onEventLoop()) {
+			logFailure(name, entries(name).evictAsync(key).thenRun(() -> this.statistics.incDeletes(name)));
+			return;
+		}
+		evictIfPresent(name, key);
+	}
+
+	@Override
+	public boolean evictIfPresent(String name, byte[] key) {
+		boolean present = entries(name).evict(key);
+		this.statistics.incDeletes(name);
+		return present;
+	}
+
+	@Override
+	public void clear(String name, byte[] pattern) {
+		if (onEventLoop()) {
+			logFailure(name, CompletableFuture.runAsync(() -> invalidate(name, pattern), this.executor));
+			return;
+		}
+		invalidate(name, pattern);
+	}
+
+	@Override
+	public boolean invalidate(String name, byte[] pattern) {
+		long removed = entries(name).clear(withLiteralName(name, pattern));
+		this.statistics.incDeletesBy(name, (int) Math.min(removed, Integer.MAX_VALUE));
+		return removed > 0;
+	}
+
+	/**
+	 * Spring does not escape the name, so a cache {@code a[1]} would clear {@code a1}.
+	 */
+	private static byte[] withLiteralName(String name, byte[] pattern) {
+		String prefix = new String((name + "::").getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+		return new String(pattern, StandardCharsets.ISO_8859_1)
+			.replace(prefix, prefix.replaceAll("[*?\\[\\\\]", "\\\\$0"))
+			.getBytes(StandardCharsets.ISO_8859_1);
+	}
+
+	@Override
+	public CacheStatistics getCacheStatistics(String name) {
+		return this.statistics.getCacheStatistics(name);
+	}
+
+	@Override
+	public void clearStatistics(String name) {
+		this.statistics.reset(name);
+	}
+
+	@Override
+	public RedisCacheWriter withStatisticsCollector(CacheStatisticsCollector statistics) {
+		return new PoolCacheWriter(this, statistics);
+	}
+
+	private PoolEntries entries(String name) {
+		return this.entries.apply(name);
+	}
+
+	/** The cached method or its caller goes on from here, and may block. */
+	private <T> CompletableFuture<T> forCaller(CompletableFuture<T> response) {
+		return response.isDone() ? response : response.whenCompleteAsync((value, failure) -> {
+		}, this.executor);
+	}
+
+	private static boolean onEventLoop() {
+		return EVENT_LOOPS.stream().anyMatch((type) -> type.isInstance(Thread.currentThread()));
+	}
+
+	private static void logFailure(String name, CompletableFuture<?> write) {
+		write.whenComplete((done, failure) -> {
+			if (failure != null) {
+				logger.warn("Cache '{}' may have an outdated entry: {}", name, Futures.unwrap(failure).getMessage());
+			}
+		});
+	}
+
+}

@@ -1,0 +1,169 @@
+package dev.sm.internal.cache.spring;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.template.KeyScan;
+import dev.sm.internal.cache.topology.KeyEncoder;
+import dev.sm.storage.KeyValue;
+import dev.sm.storage.NodeCommand;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of Spring's caches in one pool. Values are stored as Spring's own writer
+ * stores them, so that instances with either writer share them: not compressed, and for
+ * ever unless their TTL is positive.
+ */
+final class PoolEntries {
+
+	private static final int MAX_JDBC_KEY_BYTES = 2048;
+
+	private static final int CLEAR_BATCH = 500;
+
+	private final Pool pool;
+
+	private final int maxKeyBytes;
+
+	PoolEntries(Pool pool) {
+		this.pool = pool;
+		boolean jdbc = pool.settings().nodes().stream().anyMatch((node) -> "jdbc".equals(node.scheme()));
+		this.maxKeyBytes = (jdbc ? MAX_JDBC_KEY_BYTES : KeyEncoder.MAX_BYTES) - pool.keys().encode("").length;
+	}
+
+	byte @Nullable [] get(byte[] key) {
+		return this.pool.dispatcher().await(read(Operation.GET, key)).get(0);
+	}
+
+	CompletableFuture<byte @Nullable []> getAsync(byte[] key) {
+		return this.pool.dispatcher().async(read(Operation.GET, key)).thenApply((values) -> values.get(0));
+	}
+
+	/** Renews the TTL, without waiting. If that fails, the entry only expires earlier. */
+	void touch(byte[] key, @Nullable Duration ttl) {
+		Duration expiry = expiry(ttl);
+		if (expiry != null) {
+			this.pool.dispatcher()
+				.async(request(Operation.EXPIRE, key, (stored) -> new NodeCommand.Expire(stored, expiry, null)));
+		}
+	}
+
+	/** Loads a missing value once among all instances. */
+	byte[] load(byte[] key, @Nullable Duration ttl, Supplier<byte[]> loader) {
+		byte[] value = loader.get();
+		put(key, value, ttl);
+		return value;
+	}
+
+	void put(byte[] key, byte[] value, @Nullable Duration ttl) {
+		this.pool.dispatcher().await(write(key, value, ttl));
+	}
+
+	CompletableFuture<Boolean> putAsync(byte[] key, byte[] value, @Nullable Duration ttl) {
+		return this.pool.dispatcher().async(write(key, value, ttl));
+	}
+
+	/** Returns the present value, or {@code null} if the given one was stored. */
+	byte @Nullable [] putIfAbsent(byte[] key, byte[] value, @Nullable Duration ttl) {
+		// replicas could decide differently, and Spring's contract allows two steps
+		boolean atomic = this.pool.dispatcher().replicas() == null;
+		// unlike setIfAbsent, the steps of a load are served by a failover pool
+		if (atomic && this.pool.dispatcher()
+			.await(request(Operation.GET_OR_LOAD, key,
+					(stored) -> new NodeCommand.PutIfAbsent(new KeyValue(stored, checked(key, value)), expiry(ttl),
+							null)))) {
+			return null;
+		}
+		byte[] present = this.pool.dispatcher().await(read(Operation.GET_OR_LOAD, key)).get(0);
+		if (present == null) {
+			put(key, value, ttl);
+		}
+		return present;
+	}
+
+	boolean evict(byte[] key) {
+		return this.pool.dispatcher().await(delete(key));
+	}
+
+	CompletableFuture<Boolean> evictAsync(byte[] key) {
+		return this.pool.dispatcher().async(delete(key));
+	}
+
+	/** Removes the entries that match a pattern, and returns their number. */
+	long clear(byte[] pattern) {
+		long removed = 0;
+		List<byte[]> batch = new ArrayList<>();
+		for (Iterator<byte[]> keys = KeyScan.matching(this.pool, pattern).iterator(); keys.hasNext();) {
+			batch.add(keys.next());
+			if (batch.size() == CLEAR_BATCH || !keys.hasNext()) {
+				removed += this.pool.dispatcher().multi().await(this.pool.requests().multiDeleteRaw(batch));
+				batch.clear();
+			}
+		}
+		return removed;
+	}
+
+	private Request<List<byte @Nullable []>, List<byte @Nullable []>> read(Operation operation, byte[] key) {
+		return request(operation, key, NodeCommand.Get::of);
+	}
+
+	private Request<Boolean, Boolean> write(byte[] key, byte[] value, @Nullable Duration ttl) {
+		return request(Operation.SET, key,
+				(stored) -> new NodeCommand.Put(List.of(new KeyValue(stored, checked(key, value))), expiry(ttl), null));
+	}
+
+	private Request<Long, Boolean> delete(byte[] key) {
+		byte[] stored = this.pool.keys().encode(shortened(key));
+		return this.pool.requests()
+			.request(Operation.DELETE, KeyText.of(key), stored, new NodeCommand.Delete(List.of(stored), null),
+					(existed) -> existed > 0);
+	}
+
+	private <R> Request<R, R> request(Operation operation, byte[] key, Function<byte[], NodeCommand<R>> command) {
+		return this.pool.requests().request(operation, shortened(key), command);
+	}
+
+	private byte[] checked(byte[] key, byte[] value) {
+		return this.pool.settings().values().checkSize(KeyText.of(key), value);
+	}
+
+	/**
+	 * Spring's keys have no limit. One that is too long for a node keeps its start, which
+	 * patterns match, and ends with a digest of the whole.
+	 */
+	private byte[] shortened(byte[] key) {
+		if (key.length <= this.maxKeyBytes) {
+			return key;
+		}
+		try {
+			byte[] digest = HexFormat.of()
+				.formatHex(MessageDigest.getInstance("SHA-256").digest(key))
+				.getBytes(StandardCharsets.US_ASCII);
+			return ByteBuffer.allocate(this.maxKeyBytes)
+				.put(key, 0, this.maxKeyBytes - digest.length)
+				.put(digest)
+				.array();
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	private static @Nullable Duration expiry(@Nullable Duration ttl) {
+		return (ttl == null || ttl.isZero() || ttl.isNegative()) ? null : ttl;
+	}
+
+}

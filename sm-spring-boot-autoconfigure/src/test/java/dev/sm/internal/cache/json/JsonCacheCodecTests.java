@@ -1,0 +1,109 @@
+package dev.sm.internal.cache.json;
+
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.sm.cache.CacheCodec;
+import dev.sm.cache.CacheCodecException;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.core.ParameterizedTypeReference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * A value comes back as it was, or it is refused.
+ */
+class JsonCacheCodecTests {
+
+	private final CacheCodec codec = new JsonCacheCodec();
+
+	@Test
+	void keepsWhatTheWebWouldShorten() {
+		Order order = new Order(7, new BigDecimal("0.10000000000000000000100"),
+				LocalDateTime.parse("2026-01-01T00:00:00.000000005"), OffsetDateTime.parse("2026-01-01T10:00+05:30"),
+				ZonedDateTime.parse("2026-07-01T10:00+02:00[Europe/Paris]"), new Date(1), Duration.ofNanos(1),
+				Optional.of(DayOfWeek.MONDAY), new LinkedHashSet<>(List.of("z", "a", "m")), Map.of(1L, 0.1));
+		Order copy = this.codec.decode(this.codec.encode(order, Order.class), Order.class);
+		assertThat(copy).isEqualTo(order);
+		assertThat(copy.tags()).containsExactly("z", "a", "m");
+	}
+
+	@Test
+	void keepsFieldsWithoutAccessors() {
+		Article article = new Article();
+		article.tags.addAll(List.of("red", "blue"));
+		article.views.set(3);
+		Article copy = this.codec.decode(this.codec.encode(article, Article.class), Article.class);
+		assertThat(copy.getTags()).containsExactly("blue", "red");
+		assertThat(copy.views).hasValue(3);
+	}
+
+	@Test
+	void acceptsALargeSetOfObjectsWithoutEquals() {
+		Set<Article> articles = IntStream.range(0, 5_000).mapToObj((views) -> {
+			Article article = new Article();
+			article.views.set(views);
+			return article;
+		}).collect(Collectors.toSet());
+		assertThat(this.codec.encode(articles, new ParameterizedTypeReference<Set<Article>>() {
+		}.getType())).isNotEmpty();
+	}
+
+	@Test
+	void refusesWhatWouldChange() {
+		for (Object value : List.of(new Login("secret"), new Box(1L), new Box(new BigDecimal("1.10")),
+				new Box(new ArrayList<>(List.of(new Date(1)))), new Box(Map.of(1, "a")), new Box(new Article()))) {
+			assertThatExceptionOfType(CacheCodecException.class)
+				.isThrownBy(() -> this.codec.encode(value, value.getClass()))
+				.withMessageContaining("changes")
+				.withMessageNotContaining("secret");
+		}
+	}
+
+	record Order(@JsonProperty(access = JsonProperty.Access.READ_ONLY) long id, BigDecimal price,
+			@JsonFormat(pattern = "yyyy-MM-dd HH:mm") LocalDateTime placed, OffsetDateTime paid, ZonedDateTime due,
+			Date seen, Duration took, Optional<DayOfWeek> day, Set<String> tags, Map<Long, Double> rates) {
+
+	}
+
+	record Login(@JsonIgnore String hash) {
+
+	}
+
+	record Box(Object content) {
+
+	}
+
+	static class Article {
+
+		private final Set<String> tags = new HashSet<>();
+
+		private final AtomicLong views = new AtomicLong();
+
+		public List<String> getTags() {
+			return this.tags.stream().sorted().toList();
+		}
+
+	}
+
+}

@@ -1,0 +1,165 @@
+package dev.sm.internal.cache.spring;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.RedisServers;
+import dev.sm.internal.cache.ValueSettings;
+import dev.sm.internal.cache.template.DefaultShardedTemplate;
+import dev.sm.internal.storage.ResponseThread;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import org.springframework.data.redis.cache.CacheStatistics;
+import org.springframework.data.redis.cache.CacheStatisticsCollector;
+import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Compares the writer with Spring's own.
+ */
+@Tag("full")
+class PoolCacheWriterTests {
+
+	@RegisterExtension
+	static final RedisServers servers = new RedisServers(3);
+
+	private static final Duration HOUR = Duration.ofHours(1);
+
+	private static LettuceConnectionFactory first;
+
+	private final RedisCacheWriter ofSpring = RedisCacheWriter.create(first,
+			(writer) -> writer.immediateWrites().collectStatistics());
+
+	@BeforeAll
+	static void connect() {
+		first = new LettuceConnectionFactory("127.0.0.1", servers.get(0).port());
+		first.start();
+	}
+
+	@AfterAll
+	static void disconnect() {
+		first.destroy();
+	}
+
+	@Test
+	void repliesAndCountsAsSpringsWriterDoes() {
+		ShardedTemplate pool = servers.open(servers.urls().subList(1, 3), (settings) -> settings.keyPrefix("a*:"));
+		servers.stream().skip(1).forEach((server) -> server.execute("SET", "ab:k1", "of another application"));
+		assertThat(replies(writer(pool))).isEqualTo(replies(this.ofSpring));
+		servers.stream().skip(1).forEach((server) -> assertThat(server.execute("EXISTS", "ab:k1")).isEqualTo(":1"));
+	}
+
+	private static List<String> replies(RedisCacheWriter writer) {
+		Random random = new Random(1);
+		List<Duration> ttls = Arrays.asList(null, Duration.ZERO, Duration.ofSeconds(-1), HOUR);
+		List<String> patterns = List.of("*", "k1*", "k?", "k[1-3]*", "*[^2]", "k\\**");
+		List<String> replies = new ArrayList<>();
+		for (int i = 0; i < 1_000; i++) {
+			byte[] key = bytes("k" + List.of("", "\u00ff\u0000", "*").get(random.nextInt(3)) + random.nextInt(5));
+			byte[] value = bytes((i % 10 == 0) ? "" : "v" + i);
+			Duration ttl = ttls.get(random.nextInt(ttls.size()));
+			Object reply = switch (random.nextInt(8)) {
+				case 0 -> writer.get("c", key, ttl);
+				case 1 -> writer.retrieve("c", key, ttl).join();
+				case 2 -> writer.get("c", key, () -> value, ttl, true);
+				case 3 -> writer.putIfAbsent("c", key, value, ttl);
+				case 4 -> writer.evictIfPresent("c", key);
+				case 5 -> writer.invalidate("c", bytes(patterns.get(random.nextInt(patterns.size()))));
+				default -> writer.store("c", key, value, ttl).join();
+			};
+			replies.add(i + ": " + Arrays.deepToString(new Object[] { reply }));
+		}
+		CacheStatistics counts = writer.getCacheStatistics("c");
+		replies
+			.add(List.of(counts.getGets(), counts.getHits(), counts.getMisses(), counts.getPuts(), counts.getDeletes())
+				.toString());
+		return replies;
+	}
+
+	@Test
+	void sharesEntriesWithSpringsWriter() {
+		RedisCacheWriter writer = writerOnFirst(
+				(settings) -> settings.defaultTtl(HOUR).values(new ValueSettings(null, 10)));
+		byte[] key = bytes("c::" + "k".repeat(5_000));
+		// it starts like a compressed value
+		byte[] value = bytes("\u0000\u00ffsz" + "v".repeat(1_000));
+		writer.put("c", key, value, Duration.ZERO);
+		assertThat(this.ofSpring.get("c", key)).isEqualTo(value);
+		assertThat(ttl(key)).isEqualTo(-1);
+		this.ofSpring.put("c", key, value, HOUR);
+		assertThat(writer.get("c", key, Duration.ofDays(1))).isEqualTo(value);
+		await().until(() -> ttl(key) > HOUR.toSeconds());
+	}
+
+	@Test
+	void clearsTheCacheOfThatVeryName() {
+		RedisCacheWriter writer = writerOnFirst(UnaryOperator.identity());
+		writer.put("a[1]", bytes("a[1]::k"), bytes("v"), null);
+		writer.put("a1", bytes("a1::k"), bytes("v"), null);
+		writer.clear("a[1]", bytes("a[1]::*"));
+		assertThat(writer.get("a[1]", bytes("a[1]::k"))).isNull();
+		assertThat(writer.get("a1", bytes("a1::k"))).isNotNull();
+	}
+
+	@Test
+	void neverBlocksAnEventLoopAndLeavesItForTheCaller() throws InterruptedException {
+		RedisCacheWriter writer = writerOnFirst(UnaryOperator.identity());
+		writer.put("c", bytes("evicted"), bytes("v"), null);
+		writer.put("c", bytes("cleared"), bytes("v"), null);
+		servers.get(0).pause();
+		Thread loop = new EventLoop(() -> {
+			writer.evict("c", bytes("evicted"));
+			writer.clear("c", bytes("cl*"));
+			writer.put("c", bytes("put"), bytes("v"), null);
+		});
+		loop.start();
+		loop.join();
+		CompletableFuture<byte[]> blocking = writer.retrieve("c", bytes("evicted"))
+			.thenApply((missing) -> (missing == null) ? writer.get("c", bytes("put")) : null);
+		servers.get(0).resume();
+		assertThat(blocking.join()).isEqualTo(bytes("v"));
+		await().until(() -> writer.get("c", bytes("cleared")) == null);
+	}
+
+	private long ttl(byte[] key) {
+		return this.ofSpring.execute((connection) -> connection.keyCommands().ttl(key));
+	}
+
+	private static RedisCacheWriter writerOnFirst(UnaryOperator<PoolSettingsBuilder> change) {
+		return writer(servers.open(servers.urls().subList(0, 1), change));
+	}
+
+	private static RedisCacheWriter writer(ShardedTemplate template) {
+		return new PoolCacheWriter(((DefaultShardedTemplate) template).pool(), Map.of())
+			.withStatisticsCollector(CacheStatisticsCollector.create());
+	}
+
+	private static byte[] bytes(String text) {
+		return text.getBytes(StandardCharsets.ISO_8859_1);
+	}
+
+	private static final class EventLoop extends Thread implements ResponseThread {
+
+		private EventLoop(Runnable task) {
+			super(task);
+		}
+
+	}
+
+}
