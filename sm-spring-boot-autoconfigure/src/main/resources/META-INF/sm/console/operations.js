@@ -80,7 +80,7 @@ export function changeJob(action, job, shard) {
     pause: ['Pause', `Pause ${what}?`, 'Runs in progress go on. No scheduled run starts until you resume it, even after a restart.', `${what} is paused`],
     resume: ['Resume', `Resume ${what}?`, 'It runs by its schedule again. Times of a cron that passed during the pause are skipped.', `${what} is resumed`],
   }[action];
-  confirmFirst(title, text, label, { action, job, shard }, done);
+  confirmFirst(title, text, label, { action, job, shard, all: shard === undefined }, done);
 }
 
 export function finish(pool) {

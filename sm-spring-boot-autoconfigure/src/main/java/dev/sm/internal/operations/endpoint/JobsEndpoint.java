@@ -41,10 +41,11 @@ public class JobsEndpoint {
 
 	@WriteOperation
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Nullable String action,
-			@Nullable String job, @Nullable String shard) {
+			@Nullable String job, @Nullable String shard, @Nullable String all) {
 		Map<String, @Nullable String> parameters = new HashMap<>();
 		parameters.put("job", job);
 		parameters.put("shard", shard);
+		parameters.put("all", all);
 		OperatorRequest request = new OperatorRequest(OperatorLog.name(security.getPrincipal()), Source.JOBS, action,
 				parameters);
 		return EndpointResponses.of(() -> this.operator.execute(request, ACTIONS, EndpointResponses.roles(security)));

@@ -257,6 +257,11 @@ public final class OperatorService {
 		Jobs jobs = this.jobs.get();
 		String job = request.required("job");
 		String shard = request.get("shard");
+		// Actuator drops unknown fields, so a misspelled 'shard' looks like none.
+		if ((shard == null) != Boolean.parseBoolean(request.get("all"))) {
+			throw new IllegalArgumentException("the action '" + action
+					+ "' needs either 'shard' with the id of one shard, or 'all' set to true for the whole job");
+		}
 		if (shard == null) {
 			switch (action) {
 				case "run" -> jobs.runNow(job);

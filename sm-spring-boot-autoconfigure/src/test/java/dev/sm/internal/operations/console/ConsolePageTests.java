@@ -201,7 +201,14 @@ class ConsolePageTests {
 				.until(() -> browser.text("#timeline").contains("Resume job " + DeviceJobs.JOB + " for shard d7777"));
 			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
 
-			// An empty id must not stand for all shards.
+			assertThat(application.post("/actuator/jobs", pause("\"all\":true")).statusCode()).isEqualTo(200);
+			await().until(() -> browser.text("#job-list tbody tr").contains("paused"));
+			operate("#job-list [data-action=resume]");
+			await().until(() -> application.get(job + "&shard=d1").body().contains("\"paused\":false"));
+
+			// Neither a misspelled field nor an empty id stands for all shards.
+			assertRefused(application.post("/actuator/jobs", pause("\"shardId\":\"d1\"")), 400);
+			assertRefused(application.post("/actuator/jobs", pause("\"shard\":\"d1\",\"all\":true")), 400);
 			assertRefused(application.post("/actuator/jobs", request("run", "")), 404);
 			assertRefused(application.post("/actuator/jobs", request("stop", "d1")), 400);
 			assertRefused(application.post("/actuator/jobs", "{\"action\":\"resume\"}"), 400);
@@ -214,6 +221,10 @@ class ConsolePageTests {
 
 	private static String request(String action, String shard) {
 		return "{\"action\":\"%s\",\"job\":\"%s\",\"shard\":\"%s\"}".formatted(action, DeviceJobs.JOB, shard);
+	}
+
+	private static String pause(String fields) {
+		return "{\"action\":\"pause\",\"job\":\"%s\",%s}".formatted(DeviceJobs.JOB, fields);
 	}
 
 	private static void assertRefused(HttpResponse<String> response, int status) {
