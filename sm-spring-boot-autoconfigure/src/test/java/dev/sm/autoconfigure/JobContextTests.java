@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -46,8 +45,6 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -55,6 +52,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.mockito.Mockito.mock;
 
 /** Jobs among the beans, threads and settings of an application. */
@@ -167,12 +165,13 @@ class JobContextTests {
 
 	// https://github.com/spring-projects/spring-boot/issues/25315
 	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void whatComesTooLateOrTooEarlyIsExplained(CapturedOutput output) {
+	void whatComesTooLateOrTooEarlyIsExplained() {
 		this.runner.withUserConfiguration(Untimely.class).run((context) -> {
 			assertThat(context.getBean("early", String.class)).contains("ApplicationRunner");
-			context.getBean("hidden");
-			assertThat(output).contains("methods of bean 'hidden' do not run");
+			for (int attempt = 0; attempt < 2; attempt++) {
+				assertThatException().isThrownBy(() -> context.getBean("hidden"))
+					.withMessageContaining("let its @Bean method return " + Switched.class.getName());
+			}
 		});
 	}
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.ClassUtils;
 
-/** Thrown at the start for a {@code @ShardScheduled} method that cannot work. */
+/** Thrown for a {@code @ShardScheduled} method that cannot work. */
 @SuppressWarnings("serial")
 public final class InvalidJobException extends IllegalStateException {
 

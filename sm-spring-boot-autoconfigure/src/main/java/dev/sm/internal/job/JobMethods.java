@@ -21,8 +21,6 @@ import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.job.JobRun;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -46,8 +44,6 @@ import org.springframework.util.StringUtils;
 
 /** Finds the methods with {@link ShardScheduled} on the beans of a bean factory. */
 public final class JobMethods {
-
-	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
 
 	private final ConfigurableListableBeanFactory beans;
 
@@ -99,21 +95,23 @@ public final class JobMethods {
 			.toList();
 	}
 
-	/** Logs each class with such a method that shows only when its bean is created. */
-	void reportLaterOnes() {
-		Set<Class<?>> seen = ConcurrentHashMap.newKeySet();
-		seen.addAll(this.types.values());
+	/** Fails the creation of each bean with such a method that shows only then. */
+	void refuseLaterOnes() {
+		Set<Class<?>> accepted = ConcurrentHashMap.newKeySet();
+		accepted.addAll(this.types.values());
 		this.beans.addBeanPostProcessor(new BeanPostProcessor() {
 
 			@Override
 			public Object postProcessAfterInitialization(Object bean, String name) {
 				Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
-				if (seen.add(type) && !methods(type).isEmpty()) {
-					logger.error(
-							"The @ShardScheduled methods of bean '{}' do not run, because its class was unknown at the start. "
-									+ "Make it a singleton with @Lazy(false), or let its @Bean method return {}",
-							name, type.getName());
+				List<Method> methods = accepted.contains(type) ? List.of() : methods(type);
+				if (!methods.isEmpty()) {
+					throw new InvalidJobException(methods.get(0),
+							"cannot run, because the class of bean '" + name + "' was unknown at the start; "
+									+ "make it a singleton with @Lazy(false), or let its @Bean method return "
+									+ type.getName());
 				}
+				accepted.add(type);
 				return bean;
 			}
 
