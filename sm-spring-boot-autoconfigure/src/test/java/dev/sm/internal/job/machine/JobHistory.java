@@ -243,9 +243,11 @@ final class JobHistory {
 			this.settled = true;
 			this.owedAt = following(now());
 		}
-		if (this.lease.owner().running(this.job) < this.job.concurrency()) {
-			// a run that must not happen twice first waits for the store
-			long slack = skew(this.lease) + (skips() ? SECOND : 0);
+		// a run that must not happen twice first waits for the store, and so do the
+		// shards whose turn comes after it
+		long claim = skips() ? SECOND : 0;
+		if (this.lease.owner().hasRoomFor(this.job, claim)) {
+			long slack = skew(this.lease) + claim;
 			check(this.wanted == 0, "J2", "does not run on request");
 			check(this.paused || this.pauseUnknown || now() - slack <= this.owedAt, "J2", "misses a run");
 		}

@@ -52,6 +52,9 @@ final class SimulatedInstance implements JobActions {
 	/** When the runs were interrupted that are not blamed for ignoring it. */
 	private final Map<Run, Long> unblamed = new HashMap<>();
 
+	/** When each job last had as many runs as it may. */
+	private final Map<Job, Long> fullUntil = new HashMap<>();
+
 	private final List<Runnable> inbox = new ArrayList<>();
 
 	private Trouble trouble = Trouble.NONE;
@@ -128,7 +131,13 @@ final class SimulatedInstance implements JobActions {
 		return this.trouble == Trouble.NONE && this.time.now() - this.wellSince >= duration;
 	}
 
-	long running(Job job) {
+	/** Whether a further run of a job could have started throughout a duration. */
+	boolean hasRoomFor(Job job, long duration) {
+		return running(job) < job.concurrency()
+				&& this.time.now() - this.fullUntil.getOrDefault(job, this.born) >= duration;
+	}
+
+	private long running(Job job) {
 		return this.runs.keySet().stream().filter((run) -> run.job().equals(job)).count();
 	}
 
@@ -281,6 +290,9 @@ final class SimulatedInstance implements JobActions {
 		Boolean interrupted = this.runs.remove(run);
 		if (interrupted == null) {
 			return;
+		}
+		if (running(run.job()) + 1 == run.job().concurrency()) {
+			this.fullUntil.put(run.job(), this.time.now());
 		}
 		long ignoredFor = this.time.now() - this.unblamed.getOrDefault(run, this.time.now());
 		this.world.check(ignoredFor <= 5 * SECOND || !isWellFor(ignoredFor), "J1", "an ignored interrupt is not told");
