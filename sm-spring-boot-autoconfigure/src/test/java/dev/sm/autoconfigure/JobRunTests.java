@@ -1,6 +1,10 @@
 package dev.sm.autoconfigure;
 
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.MDC;
 import reactor.core.publisher.Mono;
 
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -117,6 +122,29 @@ class JobRunTests {
 		});
 	}
 
+	@Test
+	void pauseWithinARequestedRunSkipsItsTimes() {
+		Pausing job = new Pausing();
+		this.runner.withBean(Pausing.class, () -> job)
+			.withBean(Clock.class, () -> ((InstantSource) () -> job.now).withZone(ZoneOffset.UTC))
+			.run((context) -> {
+				job.jobs.runNow("pausing");
+				eventually(() -> job.jobs.status("pausing").lastSuccess() != null
+						&& !job.jobs.status("pausing").running());
+				assertThat(job.runs).hasValue(1);
+				assertThat(job.jobs.status("pausing").nextRun()).isEqualTo("2026-01-02T03:00:00Z");
+			});
+	}
+
+	@Test
+	void runDoesNotGetTheClassLoaderThatTheLastOneHasLeft() {
+		this.runner.withBean(Untidy.class).run((context) -> {
+			List<ClassLoader> found = context.getBean(Untidy.class).found;
+			eventually(() -> found.size() > 1);
+			assertThat(found).containsOnly(context.getClassLoader());
+		});
+	}
+
 	private static void eventually(Callable<Boolean> condition) {
 		Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(20)).until(condition);
 	}
@@ -147,6 +175,44 @@ class JobRunTests {
 		@ShardScheduled(fixedDelay = 100)
 		void tick(String id) {
 			this.ticks.incrementAndGet();
+		}
+
+	}
+
+	static class Pausing {
+
+		final AtomicInteger runs = new AtomicInteger();
+
+		volatile Instant now = Instant.parse("2026-01-01T02:00:00Z");
+
+		@Autowired
+		Jobs jobs;
+
+		@ShardScheduled(name = "pausing", cron = "0 0 3 * * *")
+		void work() {
+			this.runs.incrementAndGet();
+			this.jobs.pause("pausing");
+			this.now = Instant.parse("2026-01-01T04:00:00Z");
+			this.jobs.resume("pausing");
+		}
+
+	}
+
+	static class Untidy {
+
+		final List<ClassLoader> found = new CopyOnWriteArrayList<>();
+
+		@Autowired
+		Jobs jobs;
+
+		@ShardScheduled(name = "untidy", fixedDelayString = "1h")
+		void work() {
+			this.found.add(Thread.currentThread().getContextClassLoader());
+			if (this.found.size() == 1) {
+				// the next run follows on this thread
+				this.jobs.runNow("untidy");
+			}
+			Thread.currentThread().setContextClassLoader(ClassLoader.getPlatformClassLoader());
 		}
 
 	}

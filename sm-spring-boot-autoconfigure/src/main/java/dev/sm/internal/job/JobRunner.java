@@ -47,6 +47,7 @@ final class JobRunner {
 
 	/** Executes a run on the caller's thread. */
 	Result execute(Run run) {
+		ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 		MDC.put(JOB, this.method.name());
 		MDC.put(SHARD, run.shard().id());
 		try {
@@ -63,6 +64,7 @@ final class JobRunner {
 		finally {
 			// also what the method has left, since the thread goes on with other shards
 			MDC.clear();
+			Thread.currentThread().setContextClassLoader(classLoader);
 		}
 	}
 

@@ -408,6 +408,9 @@ public final class JobStateMachine {
 				wakeUpByWall = (turn == null && wakeUpAt == Time.NEVER) ? job.readyByWall() : Time.NEVER;
 			}
 		}
+		else if (job.owned.mayRun()) {
+			job.followPause(this.commands.pause(job.key), this.time);
+		}
 		this.monotonicTimers.set(job, wakeUpAt);
 		this.wallTimers.set(job, wakeUpByWall);
 		lane(job).queue().set(job, (turn != null) ? job.rank(turn, this.time) : Time.NEVER);

@@ -59,7 +59,10 @@ final class ShardJob {
 
 	private long due;
 
-	/** What counts for a periodic schedule in place of {@link #due}. */
+	/**
+	 * {@link #due} by the monotonic clock. It counts for a periodic schedule, and shows a
+	 * cron whether the wall clock was set.
+	 */
 	private long dueAt = Time.NEVER;
 
 	private long retryAt = Time.NONE;
@@ -130,17 +133,22 @@ final class ShardJob {
 		if (!this.wanted.equals(this.schedule)) {
 			apply(this.wanted, time);
 		}
+		followPause(pause, time);
+		if (!this.begun) {
+			followClock(time);
+		}
+		if (this.due != before) {
+			this.sequence++;
+		}
+	}
+
+	/** Begins or ends a pause, also during a run, which may outlast it. */
+	void followPause(@Nullable Command pause, Time time) {
 		if ((pause != null) != (this.paused != Time.NONE)) {
 			if (pause == null && this.schedule instanceof Cron cron && !this.begun && this.due >= this.paused) {
 				this.due = Math.max(this.due, cron.next(time.wall()));
 			}
 			this.paused = (pause != null) ? Math.min(pause.issued(), time.wall()) : Time.NONE;
-			this.sequence++;
-		}
-		if (!this.begun) {
-			followClock(time);
-		}
-		if (this.due != before) {
 			this.sequence++;
 		}
 	}
@@ -200,8 +208,9 @@ final class ShardJob {
 			this.due = time.toWall(this.dueAt);
 		}
 		if (this.schedule instanceof Cron cron) {
-			if (this.abandoned != Time.NONE && this.due < time.wall() - MAX_LATENESS
-					&& cron.next(time.wall()) >= this.abandoned) {
+			// a run that is late by both clocks has only waited, and is still owed
+			boolean setForward = this.due < Math.min(time.wall(), time.toWall(this.dueAt)) - MAX_LATENESS;
+			if (this.abandoned != Time.NONE && setForward && cron.next(time.wall()) >= this.abandoned) {
 				// the clock is back where it was, so the runs before are done
 				this.due = Math.max(this.due, this.abandoned);
 			}
@@ -212,6 +221,7 @@ final class ShardJob {
 				this.abandoned = this.due;
 				this.due = cron.next(time.wall());
 			}
+			this.dueAt = time.toMonotonic(this.due);
 		}
 	}
 

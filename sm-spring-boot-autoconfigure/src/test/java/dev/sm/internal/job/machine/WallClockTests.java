@@ -64,6 +64,16 @@ class WallClockTests {
 	}
 
 	@Test
+	void runThatIsLateAfterTheClockWasCorrectedIsNotLost() {
+		own(DAILY, "2026-01-11T04:00:00Z");
+		assertThat(runs("2026-01-09T04:00:00Z")).isFalse();
+		this.now += Duration.ofHours(23).toNanos();
+		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
+		this.now += Duration.ofHours(24).plusMinutes(5).toNanos();
+		assertThat(runs("2026-01-11T03:05:00Z")).isTrue();
+	}
+
+	@Test
 	void timesFromAClockThatWasFarAheadSilenceNoJob() {
 		own(DAILY, "2027-01-10T02:00:00Z");
 		own(DAILY, "2026-01-10T02:00:00Z");
