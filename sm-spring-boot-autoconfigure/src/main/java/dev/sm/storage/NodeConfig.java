@@ -17,9 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the timeout of a command
  * @param ssl supplies the TLS context, or {@code null} for the JVM's default
  * @param guard decides whether a new connection may be used, or {@code null} to allow all
+ * @param reconnectWait for how long after the loss of a connection commands wait for a
+ * new one, each for at most its timeout; zero if they fail with the first attempt to
+ * connect, because another node can take them
  */
 public record NodeConfig(String id, String url, @Nullable String username, @Nullable String password, Duration timeout,
-		@Nullable Supplier<SSLContext> ssl, @Nullable ConnectionGuard guard) {
+		@Nullable Supplier<SSLContext> ssl, @Nullable ConnectionGuard guard, Duration reconnectWait) {
 
 	public NodeConfig {
 		if (id.isEmpty()) {
@@ -28,6 +31,22 @@ public record NodeConfig(String id, String url, @Nullable String username, @Null
 		if (timeout.isZero() || timeout.isNegative()) {
 			throw new IllegalArgumentException("'timeout' of node '" + id + "' must be positive (was " + timeout + ")");
 		}
+	}
+
+	/**
+	 * Creates the configuration of a node whose commands fail with the first attempt to
+	 * connect.
+	 * @param id the node's id in its pool, for messages
+	 * @param url the URL
+	 * @param username the user name, or {@code null}
+	 * @param password the password, or {@code null}
+	 * @param timeout the timeout of a command
+	 * @param ssl supplies the TLS context, or {@code null}
+	 * @param guard decides whether a new connection may be used, or {@code null}
+	 */
+	public NodeConfig(String id, String url, @Nullable String username, @Nullable String password, Duration timeout,
+			@Nullable Supplier<SSLContext> ssl, @Nullable ConnectionGuard guard) {
+		this(id, url, username, password, timeout, ssl, guard, Duration.ZERO);
 	}
 
 	/**

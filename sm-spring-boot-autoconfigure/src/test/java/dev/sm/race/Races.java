@@ -36,6 +36,10 @@ public final class Races {
 	public static void holds(String name, Runnable scenario) {
 		AtomicInteger tried = new AtomicInteger();
 		long begun = System.nanoTime();
+		// The checker calls a schedule hung after 30 s. In the first, it would also have
+		// to
+		// load the classes and link the lambdas, with instrumented code.
+		scenario.run();
 		Lincheck.runConcurrentTest(SCHEDULES, counted(scenario, tried));
 		logger.info("{}: holds in {} schedules, {} ms", name, tried, (System.nanoTime() - begun) / 1_000_000);
 	}

@@ -221,11 +221,12 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * @param probeInterval Delay before the first probe of a node whose circuit breaker
 	 * is open, 1ms or more. It doubles with each probe.
 	 * @param maxProbeInterval Maximum delay between two probes, probe-interval or more.
-	 * @param maxInFlight Maximum number of operations in flight per node, 1 or more. A
-	 * slow node gets a sixteenth of that. Further operations fail at once.
+	 * @param maxInFlight Maximum number of operations in flight per node, 1 or more.
+	 * Further operations fail at once. It limits the memory for a node that does not
+	 * respond.
 	 */
 	public record Health(@DefaultValue("5") int failures, @DefaultValue("200ms") Duration probeInterval,
-			@DefaultValue("5s") Duration maxProbeInterval, @DefaultValue("1024") int maxInFlight) {
+			@DefaultValue("5s") Duration maxProbeInterval, @DefaultValue("250000") int maxInFlight) {
 
 	}
 

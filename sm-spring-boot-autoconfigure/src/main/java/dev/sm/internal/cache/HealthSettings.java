@@ -10,8 +10,7 @@ import java.time.Duration;
  * @param probeInterval the delay before the first probe; it doubles with every failed
  * probe
  * @param maxProbeInterval the longest delay between two probes
- * @param maxInFlight the maximum number of operations in flight to one node, 1 or more; a
- * sixteenth of that while the node is slow
+ * @param maxInFlight the maximum number of operations in flight to one node, 1 or more
  */
 public record HealthSettings(int failures, Duration probeInterval, Duration maxProbeInterval, int maxInFlight) {
 

@@ -2,6 +2,7 @@ package dev.sm.internal.storage;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,8 +21,9 @@ import org.slf4j.LoggerFactory;
  * Holder of a node's connection: whatever its commands need, such as a socket or a writer
  * lease. The first command opens it. A lost connection is reopened at once, and then with
  * growing delays of at most a second. Commands wait while the first attempt is in
- * progress; after it has failed, they fail immediately. Waiting commands get the
- * connection in order, and before all later ones. Thread-safe.
+ * progress, and for a while after a loss. From then on they fail immediately. Waiting
+ * commands get the connection in the order in which they began, and before all later
+ * ones. Thread-safe.
  *
  * @param <T> the type of the connection, which is compared by identity
  */
@@ -39,7 +41,9 @@ public final class Reconnector<T> {
 
 	private final Executor executor;
 
-	private final List<CompletableFuture<T>> waiters = new ArrayList<>();
+	private final Duration reconnectWait;
+
+	private final List<Waiter<T>> waiters = new ArrayList<>();
 
 	private volatile @Nullable T current;
 
@@ -49,6 +53,8 @@ public final class Reconnector<T> {
 
 	private int failures;
 
+	private long waitUntil = System.nanoTime();
+
 	private boolean started;
 
 	private boolean closed;
@@ -56,8 +62,11 @@ public final class Reconnector<T> {
 	/**
 	 * Creates a reconnector without connecting.
 	 * @param executor runs the attempts, which may block, and the waiting commands
+	 * @param reconnectWait for how long after a loss commands wait through failed
+	 * attempts
 	 */
-	public Reconnector(String node, Connector<T> connector, Executor executor) {
+	public Reconnector(String node, Connector<T> connector, Executor executor, Duration reconnectWait) {
+		this.reconnectWait = reconnectWait;
 		this.node = node;
 		this.connector = connector;
 		this.executor = executor;
@@ -69,14 +78,23 @@ public final class Reconnector<T> {
 	}
 
 	/** Returns the connection, once the attempt in progress has succeeded. */
-	public synchronized CompletionStage<T> connected() {
+	public CompletionStage<T> connected() {
+		return connected(System.nanoTime());
+	}
+
+	/**
+	 * Returns the connection for a command that may have begun earlier than others that
+	 * wait, because it was sent on the lost connection.
+	 * @param began when it began, by {@link System#nanoTime()}
+	 */
+	public synchronized CompletionStage<T> connected(long began) {
 		if (this.closed) {
 			return CompletableFuture.failedFuture(NodeErrors.closed(this.node));
 		}
 		if (this.current != null) {
 			return CompletableFuture.completedFuture(this.current);
 		}
-		if (this.lastFailure != null) {
+		if (this.lastFailure != null && !waits()) {
 			return CompletableFuture.failedFuture(this.connector.notConnected(this.lastFailure));
 		}
 		if (!this.started) {
@@ -84,25 +102,31 @@ public final class Reconnector<T> {
 			connectNow();
 		}
 		CompletableFuture<T> waiter = new CompletableFuture<>();
-		this.waiters.add(waiter);
+		this.waiters.add(new Waiter<>(began, waiter));
 		return waiter;
+	}
+
+	private boolean waits() {
+		return System.nanoTime() - this.waitUntil < 0;
+	}
+
+	/** Returns why the last attempt failed, or {@code null} if it did not. */
+	public synchronized @Nullable Throwable lastFailure() {
+		return this.lastFailure;
 	}
 
 	/** Replaces a connection at once, unless it was replaced already. */
 	public void lost(T connection) {
-		if (abandon(connection)) {
-			synchronized (this) {
-				this.failures = 0;
+		synchronized (this) {
+			if (this.current != connection) {
+				return;
 			}
-			connectNow();
+			this.current = null;
+			this.failures = 0;
+			this.waitUntil = System.nanoTime() + this.reconnectWait.toNanos();
 		}
-	}
-
-	/** Abandons a connection that never worked, which counts as a failed attempt. */
-	public void failed(T connection, Throwable error) {
-		if (abandon(connection)) {
-			onFailure(error);
-		}
+		this.connector.release(connection);
+		connectNow();
 	}
 
 	/**
@@ -121,17 +145,6 @@ public final class Reconnector<T> {
 		}
 		abandoned.forEach((waiter) -> waiter.completeExceptionally(NodeErrors.closed(this.node)));
 		return last.copy();
-	}
-
-	private boolean abandon(T connection) {
-		synchronized (this) {
-			if (this.current != connection) {
-				return false;
-			}
-			this.current = null;
-		}
-		this.connector.release(connection);
-		return true;
 	}
 
 	private void connectNow() {
@@ -220,18 +233,28 @@ public final class Reconnector<T> {
 				logger.warn("{}. Retrying", this.connector.notConnected(error).getMessage());
 			}
 			this.lastFailure = error;
-			failed = takeWaiters();
-			delay = ExponentialBackoff.delay(FIRST_RETRY_DELAY.toMillis(), MAX_RETRY_DELAY.toMillis(), this.failures++);
+			boolean waits = waits();
+			failed = waits ? List.of() : takeWaiters();
+			delay = waits ? FIRST_RETRY_DELAY.toMillis() : ExponentialBackoff.delay(FIRST_RETRY_DELAY.toMillis(),
+					MAX_RETRY_DELAY.toMillis(), this.failures++);
 		}
-		failed.forEach((waiter) -> waiter.completeExceptionally(this.connector.notConnected(error)));
+		NodeUnavailableException reason = this.connector.notConnected(error);
+		failed.forEach((waiter) -> waiter.completeExceptionally(reason));
 		// The random half spreads the instances that lost the node at the same moment.
 		connectAfter(delay / 2 + ThreadLocalRandom.current().nextLong(delay / 2 + 1));
 	}
 
 	private List<CompletableFuture<T>> takeWaiters() {
-		List<CompletableFuture<T>> taken = List.copyOf(this.waiters);
+		List<CompletableFuture<T>> taken = this.waiters.stream()
+			.sorted(Comparator.comparingLong(Waiter::began))
+			.map(Waiter::connection)
+			.toList();
 		this.waiters.clear();
 		return taken;
+	}
+
+	/** Command that waits for a connection. */
+	private record Waiter<T>(long began, CompletableFuture<T> connection) {
 	}
 
 	/** What a type of node does to connect. One attempt runs at a time. */

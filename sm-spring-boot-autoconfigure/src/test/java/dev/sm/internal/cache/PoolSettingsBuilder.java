@@ -17,7 +17,7 @@ public final class PoolSettingsBuilder {
 	public static final LoadSettings LOAD = loadWithin(Duration.ofSeconds(10));
 
 	public static final HealthSettings HEALTH = new HealthSettings(5, Duration.ofMillis(200), Duration.ofSeconds(5),
-			1024);
+			250_000);
 
 	public static final ValueSettings VALUES = new ValueSettings(null, null);
 

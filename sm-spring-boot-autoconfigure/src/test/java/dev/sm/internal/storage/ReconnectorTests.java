@@ -1,5 +1,6 @@
 package dev.sm.internal.storage;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -24,7 +25,8 @@ class ReconnectorTests {
 	private Runnable onRelease = () -> {
 	};
 
-	private final Reconnector<String> reconnector = new Reconnector<>("n", new ManualConnector(), Runnable::run);
+	private final Reconnector<String> reconnector = new Reconnector<>("n", new ManualConnector(), Runnable::run,
+			Duration.ZERO);
 
 	@AfterEach
 	void close() {
@@ -52,6 +54,22 @@ class ReconnectorTests {
 		assertThat(this.reconnector.connected()).isCompletedExceptionally();
 		this.attempts.poll(20, TimeUnit.SECONDS).complete("a");
 		await().untilAsserted(() -> assertThat(this.reconnector.connected()).isCompletedWithValue("a"));
+	}
+
+	@Test
+	void commandsWaitThroughFailedAttemptsAfterALossAndKeepTheirOrder() throws InterruptedException {
+		Reconnector<String> waiting = new Reconnector<>("n", new ManualConnector(), Runnable::run, Duration.ofHours(1));
+		waiting.connected();
+		this.attempts.remove().complete("a");
+		waiting.lost("a");
+		List<String> sent = new ArrayList<>();
+		waiting.connected(2).thenRun(() -> sent.add("new"));
+		this.attempts.remove().completeExceptionally(new IllegalStateException("refused"));
+		waiting.connected(1).thenRun(() -> sent.add("sent before"));
+		CompletionStage<String> last = waiting.connected(3);
+		this.attempts.poll(20, TimeUnit.SECONDS).complete("b");
+		assertThat(last).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("b");
+		assertThat(sent).containsExactly("sent before", "new");
 	}
 
 	@Test

@@ -3,6 +3,7 @@ package dev.sm.internal.cache.bootstrap;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -169,14 +170,23 @@ public final class TopologyFactory {
 	 */
 	List<PoolNode> nodes(PoolSettings settings, List<NodeSettings> wanted, int position,
 			@Nullable ConnectionGuard guard) {
+		// a command only waits for its node to come back if no other can take it
+		boolean alone = settings.type() == PoolSettings.Type.SHARDED && settings.failover() == null;
+		return nodes(settings, wanted, position, guard, alone ? settings.timeout() : Duration.ZERO);
+	}
+
+	private List<PoolNode> nodes(PoolSettings settings, List<NodeSettings> wanted, int position,
+			@Nullable ConnectionGuard guard, Duration reconnectWait) {
 		List<PoolNode> nodes = new ArrayList<>();
 		List<PoolNode> opened = new ArrayList<>();
 		try {
 			for (NodeSettings node : wanted) {
-				List<PoolNode> readReplicas = nodes(settings, readReplicas(node), 0, null);
+				List<PoolNode> readReplicas = nodes(settings, readReplicas(node), 0, null, Duration.ZERO);
+				NodeConfig config = new NodeConfig(node.id(), node.url(), node.username(), node.password(),
+						settings.timeout(), node.ssl(), guard, reconnectWait);
 				opened.addAll(readReplicas);
 				PoolNode created = new PoolNode(node, position + nodes.size(),
-						this.near.wrap(settings, node, storage(settings, node, guard)), bulkhead(settings),
+						this.near.wrap(settings, node, storage(settings, node, config)), bulkhead(settings),
 						readReplicas);
 				opened.add(created);
 				nodes
@@ -198,11 +208,11 @@ public final class TopologyFactory {
 		return new NodeBulkhead(settings.health(), settings.timeout().toNanos(), this.clock);
 	}
 
-	private NodeStorage storage(PoolSettings settings, NodeSettings node, @Nullable ConnectionGuard guard) {
+	private NodeStorage storage(PoolSettings settings, NodeSettings node, NodeConfig config) {
 		Set<String> known = new TreeSet<>();
 		for (NodeFactory factory : this.factories) {
 			if (factory.schemes().contains(node.scheme())) {
-				return create(factory, settings, node, guard);
+				return this.decorator.decorate(settings.name(), node.id(), settings.timeout(), factory.create(config));
 			}
 			factory.schemes().stream().filter((scheme) -> !scheme.startsWith(OWN_SCHEMES)).forEach(known::add);
 		}
@@ -212,13 +222,6 @@ public final class TopologyFactory {
 				"Set 'sm.cache.pools." + settings.name() + ".nodes." + node.id() + ".url' to a URL that starts with "
 						+ String.join(": or ", known) + ":, or add a bean of type NodeFactory for '" + node.scheme()
 						+ "'.");
-	}
-
-	private NodeStorage create(NodeFactory factory, PoolSettings settings, NodeSettings node,
-			@Nullable ConnectionGuard guard) {
-		NodeStorage storage = factory.create(new NodeConfig(node.id(), node.url(), node.username(), node.password(),
-				settings.timeout(), node.ssl(), guard));
-		return this.decorator.decorate(settings.name(), node.id(), settings.timeout(), storage);
 	}
 
 }

@@ -1,38 +1,22 @@
 package dev.sm.internal.cache.node;
 
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.cache.HealthSettings;
 
 /**
- * Bulkhead of a node: it rejects operations while the circuit breaker is open, or when
- * too many are in flight. So a slow node blocks only a few threads, and the others can
- * serve the keys of other nodes. Thread-safe; costs only a counter while the node
- * responds.
+ * Bulkhead of a node: it rejects operations while the circuit breaker is open. Otherwise
+ * they wait for the node up to their timeout; the limit on their number only protects the
+ * heap. Thread-safe; costs only a counter while the node responds.
  */
 public final class NodeBulkhead {
-
-	/** The divisor of the maximum in flight for a slow node. */
-	private static final int SLOW_DIVISOR = 16;
-
-	/**
-	 * The response time that always counts as slow, whatever the timeout.
-	 */
-	private static final Duration SLOW_RESPONSE = Duration.ofMillis(500);
 
 	private final AtomicInteger inFlight = new AtomicInteger();
 
 	private final CircuitBreaker circuit;
 
-	private final LongSupplier clock;
-
 	private final long timeout;
-
-	private final long slow;
-
-	private final int maxWhileSlow;
 
 	private final int maxInFlight;
 
@@ -44,29 +28,17 @@ public final class NodeBulkhead {
 
 	private volatile long respondedAt;
 
-	private volatile long crowdedAt;
-
-	private volatile boolean crowded;
-
-	private volatile boolean lastWasSlow;
-
 	private volatile String lastError = "";
 
 	/**
-	 * @param timeout the timeout of an operation in nanoseconds; a quarter of it, or half
-	 * a second, counts as slow
+	 * @param timeout the timeout of an operation in nanoseconds
 	 * @param clock returns nanoseconds
 	 */
 	public NodeBulkhead(HealthSettings settings, long timeout, LongSupplier clock) {
 		this.circuit = new CircuitBreaker(settings);
-		this.clock = clock;
 		this.timeout = timeout;
-		this.slow = Math.min(SLOW_RESPONSE.toNanos(), timeout / 4);
 		this.maxInFlight = settings.maxInFlight();
-		this.maxWhileSlow = Math.max(1, this.maxInFlight / SLOW_DIVISOR);
-		long now = clock.getAsLong();
-		this.respondedAt = now;
-		this.crowdedAt = now;
+		this.respondedAt = clock.getAsLong();
 	}
 
 	/** Whether the circuit breaker is open. */
@@ -83,22 +55,11 @@ public final class NodeBulkhead {
 		if (this.open) {
 			return false;
 		}
-		int now = this.inFlight.incrementAndGet();
-		if (now <= this.maxWhileSlow || acceptsMore(now)) {
+		if (this.inFlight.incrementAndGet() <= this.maxInFlight) {
 			return true;
 		}
 		this.inFlight.decrementAndGet();
 		return false;
-	}
-
-	private boolean acceptsMore(int operations) {
-		long now = this.clock.getAsLong();
-		if (!this.crowded) {
-			this.crowdedAt = now;
-			this.crowded = true;
-		}
-		boolean silent = now - this.respondedAt > this.slow && now - this.crowdedAt > this.slow;
-		return operations <= this.maxInFlight && !silent && !this.lastWasSlow;
 	}
 
 	/**
@@ -106,9 +67,7 @@ public final class NodeBulkhead {
 	 * node.
 	 */
 	public void releasePermission() {
-		if (this.inFlight.decrementAndGet() < this.maxWhileSlow && this.crowded) {
-			this.crowded = false;
-		}
+		this.inFlight.decrementAndGet();
 	}
 
 	/** Returns the number of operations in flight to the node. */
@@ -118,8 +77,10 @@ public final class NodeBulkhead {
 
 	/** Returns the reason why operations are currently rejected. */
 	public String reason() {
-		return this.open ? failures() + " operations in a row failed (last error: " + this.lastError
-				+ "); probing until it recovers" : this.inFlight.get() + " operations are already in flight";
+		return this.open
+				? failures() + " operations in a row failed (last error: " + this.lastError
+						+ "); probing until it recovers"
+				: this.maxInFlight + " operations are already in flight ('health.max-in-flight')";
 	}
 
 	private synchronized int failures() {
@@ -127,18 +88,23 @@ public final class NodeBulkhead {
 	}
 
 	/** Records the success of an operation. */
-	public void onSuccess(long took, long now) {
+	public void onSuccess(long now) {
 		this.respondedAt = now;
-		boolean late = took > this.slow;
-		if (late != this.lastWasSlow) {
-			this.lastWasSlow = late;
-		}
 		if (this.failing) {
 			synchronized (this) {
 				this.circuit.onSuccess();
 				this.failing = this.circuit.failures() > 0;
 			}
 		}
+	}
+
+	/**
+	 * Whether the node has responded to any operation after a point in time. An operation
+	 * that began before and failed says nothing about the node: it was at the end of a
+	 * long queue, for example.
+	 */
+	public boolean respondedSince(long time) {
+		return this.respondedAt - time > 0;
 	}
 
 	/**

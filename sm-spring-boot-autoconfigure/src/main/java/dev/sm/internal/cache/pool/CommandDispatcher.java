@@ -204,11 +204,13 @@ public final class CommandDispatcher {
 		Outcome outcome = (failure != null) ? Failures.outcome(failure) : Outcome.SUCCESS;
 		long now = clock();
 		if (outcome == Outcome.UNAVAILABLE) {
-			recordUnavailable(node, Failures.why(Objects.requireNonNull(failure)), now);
+			if (!node.bulkhead().respondedSince(started)) {
+				recordUnavailable(node, Failures.why(Objects.requireNonNull(failure)), now);
+			}
 		}
 		else if (outcome != Outcome.REFUSED) {
 			node.up(true);
-			node.bulkhead().onSuccess(now - started, now);
+			node.bulkhead().onSuccess(now);
 		}
 		if (this.listener != CacheListener.NONE) {
 			this.listener.onCommand(this.pool, node.id(), operation.label(), outcome, now - started);

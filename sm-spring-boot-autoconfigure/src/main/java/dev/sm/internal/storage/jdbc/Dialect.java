@@ -86,11 +86,6 @@ enum Dialect {
 		}
 
 		@Override
-		int loginSeconds(long limit) {
-			return (int) Math.min(Integer.MAX_VALUE, limit);
-		}
-
-		@Override
 		Map<String, String> properties(Duration timeout) {
 			return Map.of("connectTimeout", "" + seconds(timeout), "socketTimeout", "" + (seconds(timeout) + 1),
 					"tcpKeepAlive", "true", "ApplicationName", "sm");
@@ -215,15 +210,6 @@ enum Dialect {
 	Map<String, String> properties(Duration timeout) {
 		return Map.of("connectTimeout", "" + timeout.toMillis(), "socketTimeout", "" + (timeout.toMillis() + 1000),
 				"useServerPrepStmts", "true", "cachePrepStmts", "true");
-	}
-
-	/**
-	 * Returns the timeout for opening a connection.
-	 * @param limit the value of the driver's {@code connectTimeout}
-	 * @return the timeout in seconds, or 0 for no limit
-	 */
-	int loginSeconds(long limit) {
-		return (int) Math.min(Integer.MAX_VALUE, (limit + 999) / 1000);
 	}
 
 	private static String mySqlLimit(Duration timeout) {

@@ -2,6 +2,7 @@ package dev.sm.internal.storage.jdbc;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.internal.storage.Resending;
 import dev.sm.storage.NodeCommand;
 
 /**
@@ -14,6 +15,10 @@ final class JdbcCall<R> extends CompletableFuture<R> {
 
 	private int attempts;
 
+	private int resent;
+
+	private boolean mayBeCommitted;
+
 	JdbcCall(NodeCommand<R> command) {
 		this.command = command;
 	}
@@ -25,6 +30,16 @@ final class JdbcCall<R> extends CompletableFuture<R> {
 	/** Counts a failed attempt, and returns their number. */
 	int attempt() {
 		return ++this.attempts;
+	}
+
+	/** Records that an attempt failed during or after its commit. */
+	void mayBeCommitted() {
+		this.mayBeCommitted = true;
+	}
+
+	/** Whether to execute the command on another connection, which is then counted. */
+	boolean resend() {
+		return (!this.mayBeCommitted || Resending.isIdempotent(this.command)) && this.resent++ < Resending.MAX_TIMES;
 	}
 
 	@SuppressWarnings("unchecked")

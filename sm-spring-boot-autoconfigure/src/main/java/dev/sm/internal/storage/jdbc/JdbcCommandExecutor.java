@@ -16,12 +16,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.storage.Closing;
 import dev.sm.internal.storage.NodeErrors;
 import dev.sm.internal.storage.Reconnector;
 import dev.sm.internal.storage.ResponseThread;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
-import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +29,6 @@ import org.jspecify.annotations.Nullable;
  * blocks. A command that times out in the queue is not started.
  */
 final class JdbcCommandExecutor implements AutoCloseable {
-
-	/**
-	 * The maximum number of queued commands; more could not be executed in time anyway.
-	 */
-	private static final int MAX_WAITING = 10_000;
 
 	private static final int MAX_ATTEMPTS = 50;
 
@@ -58,18 +53,18 @@ final class JdbcCommandExecutor implements AutoCloseable {
 	private volatile boolean closed;
 
 	JdbcCommandExecutor(String node, JdbcConnections connections, JdbcCommands commands, WriterLeaseIssuer issuer,
-			Duration timeout, int threads) {
+			Duration timeout, Duration reconnectWait, int threads) {
 		this.node = node;
 		this.connections = connections;
 		this.commands = commands;
 		this.timeout = timeout;
 		this.workers = new ThreadPoolExecutor(threads, threads, IDLE_THREAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(MAX_WAITING), (task) -> new Worker(task, "sm-jdbc-" + node));
+				new LinkedBlockingQueue<>(), (task) -> new Worker(task, "sm-jdbc-" + node));
 		this.workers.allowCoreThreadTimeOut(true);
 		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-jdbc-timer-" + node));
 		this.timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
 		this.timer.setRemoveOnCancelPolicy(true);
-		this.leases = new Reconnector<>(node, issuer, this.timer);
+		this.leases = new Reconnector<>(node, issuer, this.timer, reconnectWait);
 	}
 
 	/** Schedules sweeps at a fixed interval, with a random initial delay. */
@@ -123,8 +118,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 			this.workers.execute(() -> run(call, lease));
 		}
 		catch (RejectedExecutionException ex) {
-			call.completeExceptionally(this.closed ? NodeErrors.closed(this.node) : new NodeUnavailableException(
-					"node '" + this.node + "' has " + MAX_WAITING + " commands waiting already", null));
+			call.completeExceptionally(NodeErrors.closed(this.node));
 		}
 	}
 
@@ -142,10 +136,13 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		}
 		catch (SQLException ex) {
 			this.connections.failed(ex);
-			if (JdbcErrors.isConnectionFailure(ex)) {
+			boolean lost = JdbcErrors.isConnectionFailure(ex);
+			if (lost) {
 				this.leases.lost(lease);
 			}
-			if (!JdbcErrors.isConflict(ex) || call.attempt() >= MAX_ATTEMPTS) {
+			boolean again = (lost || JdbcErrors.isReadOnly(ex)) ? call.resend()
+					: JdbcErrors.isConflict(ex) && call.attempt() < MAX_ATTEMPTS;
+			if (!again) {
 				call.completeExceptionally(ex);
 				return;
 			}
@@ -168,6 +165,9 @@ final class JdbcCommandExecutor implements AutoCloseable {
 			}
 			finally {
 				if (!ended) {
+					if (session.committing()) {
+						call.mayBeCommitted();
+					}
 					rollBack(session);
 				}
 			}
@@ -191,7 +191,7 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		this.timer.shutdownNow();
 		this.workers.shutdown();
 		this.pending.forEach((call) -> call.completeExceptionally(NodeErrors.closed(this.node)));
-		this.connections.close();
+		Closing.run(this.node, this.connections::close);
 		this.workers.shutdownNow();
 	}
 

@@ -4,6 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -58,15 +60,17 @@ final class JdbcConnections implements AutoCloseable {
 	}
 
 	private HikariDataSource pool(String name, int size) {
-		HikariDataSource pool = new HikariDataSource();
+		HikariDataSource pool = new Pool(this.timeout);
 		pool.setPoolName(name);
 		pool.setDataSource(this.dataSource);
 		pool.setMaximumPoolSize(size);
 		pool.setMinimumIdle(1);
 		pool.setIdleTimeout(60_000);
+		// the shortest that Hikari accepts
+		pool.setKeepaliveTime(30_000);
 		long wait = Math.max(500, this.timeout.toMillis());
 		pool.setConnectionTimeout(wait);
-		pool.setValidationTimeout(Math.max(250, wait / 2));
+		pool.setValidationTimeout(Math.max(250, wait / 4));
 		pool.setInitializationFailTimeout(-1);
 		return pool;
 	}
@@ -77,16 +81,20 @@ final class JdbcConnections implements AutoCloseable {
 	}
 
 	/**
-	 * Replaces all connections if they lead to a server that has become read-only. They
-	 * pass the pool's validation, but only new ones reach the new primary.
+	 * Replaces all connections if one is lost, because the others probably are too. Also
+	 * if they lead to a server that has become read-only: they pass the pool's
+	 * validation, but only new ones reach the new primary.
 	 */
 	synchronized void failed(SQLException failure) {
-		if (JdbcErrors.isReadOnly(failure)) {
-			Stream.of(this.commands, this.nativePool)
-				.filter(Objects::nonNull)
-				.map(HikariDataSource::getHikariPoolMXBean)
-				.filter(Objects::nonNull)
-				.forEach(HikariPoolMXBean::softEvictConnections);
+		if (JdbcErrors.isReadOnly(failure) || JdbcErrors.isConnectionFailure(failure)) {
+			Stream.of(this.commands, this.nativePool).filter(Objects::nonNull).forEach(JdbcConnections::evictAll);
+		}
+	}
+
+	private static void evictAll(HikariDataSource pool) {
+		HikariPoolMXBean started = pool.getHikariPoolMXBean();
+		if (started != null) {
+			started.softEvictConnections();
 		}
 	}
 
@@ -115,6 +123,38 @@ final class JdbcConnections implements AutoCloseable {
 				this.nativePool.close();
 			}
 		}
+	}
+
+	/**
+	 * Pool that replaces all connections if it is slow to hand out one. A firewall
+	 * forgets all idle connections, and testing one after the other would use up the
+	 * timeout.
+	 */
+	private static final class Pool extends HikariDataSource {
+
+		private final long slowMillis;
+
+		Pool(Duration timeout) {
+			this.slowMillis = Math.max(200, timeout.toMillis() / 8);
+		}
+
+		@Override
+		public Connection getConnection() throws SQLException {
+			CompletableFuture<Boolean> inTime = new CompletableFuture<>();
+			inTime.completeOnTimeout(false, this.slowMillis, TimeUnit.MILLISECONDS).thenAccept((fast) -> {
+				// with none idle, the caller only waits for its turn
+				if (!fast && getHikariPoolMXBean() != null && getHikariPoolMXBean().getIdleConnections() > 0) {
+					evictAll(this);
+				}
+			});
+			try {
+				return super.getConnection();
+			}
+			finally {
+				inTime.complete(true);
+			}
+		}
+
 	}
 
 }

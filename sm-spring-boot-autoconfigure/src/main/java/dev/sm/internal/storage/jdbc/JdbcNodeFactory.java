@@ -69,7 +69,7 @@ public final class JdbcNodeFactory implements NodeFactory {
 				new Schema(this.tablePrefix.get(), create));
 		WriterLeaseIssuer issuer = new WriterLeaseIssuer(connections, url.dialect(), errors, config.guard(), create);
 		JdbcCommandExecutor executor = new JdbcCommandExecutor(config.id(), connections, commands, issuer,
-				config.timeout(), this.settings.connections());
+				config.timeout(), config.reconnectWait(), this.settings.connections());
 		executor.sweep(new ExpiredRowSweeper(config.id(), connections, url.dialect()), this.settings.sweepInterval());
 		return new JdbcNode(config.id(), connections, executor, errors);
 	}

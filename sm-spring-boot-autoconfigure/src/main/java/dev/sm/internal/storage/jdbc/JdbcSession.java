@@ -26,6 +26,8 @@ final class JdbcSession {
 
 	private final Schema schema;
 
+	private boolean committing;
+
 	JdbcSession(Connection connection, Dialect dialect, Schema schema) {
 		this.schema = schema;
 		this.connection = connection;
@@ -78,7 +80,13 @@ final class JdbcSession {
 		}
 	}
 
+	/** Whether a commit was sent; until then, a lost connection leaves nothing behind. */
+	boolean committing() {
+		return this.committing;
+	}
+
 	void commit() throws SQLException {
+		this.committing = true;
 		this.connection.commit();
 	}
 

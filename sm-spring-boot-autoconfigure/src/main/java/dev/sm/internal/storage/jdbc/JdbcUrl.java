@@ -3,7 +3,6 @@ package dev.sm.internal.storage.jdbc;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Properties;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -18,11 +17,6 @@ import dev.sm.storage.NodeConfig;
 record JdbcUrl(Dialect dialect, String url, Properties properties) {
 
 	private static final Pattern IN_MEMORY = Pattern.compile("(?i)jdbc:h2:mem:([^;]*)(;.*)?");
-
-	private static final String CONNECT_TIMEOUT = "connectTimeout";
-
-	private static final Pattern CONNECT_TIMEOUT_IN_URL = Pattern
-		.compile("[?&;]" + CONNECT_TIMEOUT + "=(\\d{1,18})(?![^&;])", Pattern.CASE_INSENSITIVE);
 
 	private static final String H2_CLOSE_DELAY = "DB_CLOSE_DELAY";
 
@@ -60,16 +54,6 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 	boolean embedded() {
 		String lower = this.url.toLowerCase(Locale.ROOT);
 		return this.dialect == Dialect.H2 && !lower.startsWith("jdbc:h2:tcp:") && !lower.startsWith("jdbc:h2:ssl:");
-	}
-
-	/** Returns the driver's connect timeout in seconds; 0 if it has none. */
-	int loginSeconds() {
-		String limit = this.properties.getProperty(CONNECT_TIMEOUT);
-		Matcher named = CONNECT_TIMEOUT_IN_URL.matcher(this.url);
-		if (limit == null && named.find()) {
-			limit = named.group(1);
-		}
-		return (limit != null) ? this.dialect.loginSeconds(Long.parseLong(limit)) : 0;
 	}
 
 	private static boolean hasProperty(String url, String property) {

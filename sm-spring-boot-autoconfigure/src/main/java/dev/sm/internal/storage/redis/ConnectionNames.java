@@ -73,7 +73,7 @@ final class ConnectionNames {
 				if (error == null) {
 					return CompletableFuture.completedFuture(connection);
 				}
-				connection.lettuce().closeAsync();
+				connection.close();
 				return CompletableFuture.<NodeConnection>failedFuture(Futures.unwrap(error));
 			})
 			.thenCompose((settled) -> settled);

@@ -1,9 +1,26 @@
 package dev.sm.internal.storage.redis;
 
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.IntegerOutput;
+import io.lettuce.core.protocol.AsyncCommand;
+import io.lettuce.core.protocol.Command;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.CommandKeyword;
+import io.lettuce.core.protocol.CommandType;
+import io.lettuce.core.protocol.CommandWrapper;
+import io.lettuce.core.protocol.RedisCommand;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +32,7 @@ final class NodeConnection {
 
 	private final RedisClusterAsyncCommands<byte[], byte[]> commands;
 
-	private volatile long responses;
-
-	private volatile boolean silent;
+	private final ClientId id = new ClientId();
 
 	@SuppressWarnings("unchecked")
 	NodeConnection(StatefulConnection<?, ?> connection) {
@@ -46,29 +61,63 @@ final class NodeConnection {
 		return (this.lettuce instanceof StatefulRedisClusterConnection<byte[], byte[]> cluster) ? cluster : null;
 	}
 
-	/** Whether the connection was abandoned because the server no longer responded. */
-	boolean silent() {
-		return this.silent;
+	/** Closes without waiting. Lettuce would warn if its client has done so already. */
+	void close() {
+		if (!(this.lettuce instanceof RedisChannelHandler<?, ?> handler && handler.isClosed())) {
+			this.lettuce.closeAsync();
+		}
 	}
 
-	/** Marks the connection as one whose server no longer responds. */
-	void markSilent() {
-		this.silent = true;
+	/** Asks a single server for the id of this connection, once. */
+	CompletionStage<Long> identify() {
+		this.lettuce.dispatch(this.id);
+		return this.id;
 	}
 
-	/**
-	 * Returns the approximate number of responses, which shows whether there were any
-	 * since the last check.
-	 * @return a number that changes with every response
-	 */
-	long responses() {
-		return this.responses;
+	/** Returns the response to {@link #identify()}. */
+	CompletionStage<Long> id() {
+		return this.id;
 	}
 
-	// A lost update does no harm: callers only ask whether the number has changed.
-	@SuppressWarnings("NonAtomicVolatileUpdate")
-	void countResponse() {
-		this.responses++;
+	/** Returns the channel, once the server has responded to {@link #identify()}. */
+	Channel channel() {
+		return Objects.requireNonNull(this.id.channel);
+	}
+
+	/** The command {@code CLIENT ID}, which also learns the channel that carries it. */
+	private static final class ClientId extends AsyncCommand<byte[], byte[], Long> {
+
+		private volatile @Nullable Channel channel;
+
+		ClientId() {
+			super(new Command<>(CommandType.CLIENT, new IntegerOutput<>(ByteArrayCodec.INSTANCE),
+					new CommandArgs<>(ByteArrayCodec.INSTANCE).add(CommandKeyword.ID)));
+		}
+
+	}
+
+	/** Netty handler that finds the channel of a connection, which Lettuce hides. */
+	static final class ChannelFinder extends ChannelOutboundHandlerAdapter {
+
+		@Override
+		public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+			ClientId id = (message instanceof RedisCommand<?, ?, ?> command) ? find(command) : null;
+			if (id != null) {
+				id.channel = context.channel();
+			}
+			context.write(message, promise);
+			if (id != null) {
+				context.pipeline().remove(this);
+			}
+		}
+
+		private static @Nullable ClientId find(RedisCommand<?, ?, ?> command) {
+			if (command instanceof CommandWrapper<?, ?, ?> wrapper) {
+				return find(wrapper.getDelegate());
+			}
+			return (command instanceof ClientId id) ? id : null;
+		}
+
 	}
 
 }

@@ -23,21 +23,27 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionProvid
 /**
  * Spring Data connection factory that also opens native connections without blocking.
  */
-final class NodeConnectionFactory extends LettuceConnectionFactory {
+class NodeConnectionFactory extends LettuceConnectionFactory {
 
 	private final @Nullable ConnectionNames guarded;
 
 	private final Duration timeout;
 
+	private final OpenChannels channels;
+
 	private @Nullable LettuceConnectionProvider provider;
+
+	/** The provider without the guard. */
+	private @Nullable LettuceConnectionProvider plain;
 
 	/**
 	 * Creates a factory.
 	 * @param guarded decides whether each connection may be used, or {@code null}
 	 */
 	NodeConnectionFactory(RedisConfiguration server, LettuceClientConfiguration client,
-			@Nullable ConnectionNames guarded) {
+			@Nullable ConnectionNames guarded, OpenChannels channels) {
 		super(server, client);
+		this.channels = channels;
 		this.guarded = guarded;
 		this.timeout = client.getCommandTimeout();
 	}
@@ -45,6 +51,9 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 	@Override
 	protected LettuceConnectionProvider doCreateConnectionProvider(AbstractRedisClient client, RedisCodec<?, ?> codec) {
 		LettuceConnectionProvider created = super.doCreateConnectionProvider(client, codec);
+		if (codec instanceof ByteArrayCodec) {
+			this.plain = created;
+		}
 		if (this.guarded != null) {
 			created = new GuardedProvider(created, this.guarded, this.timeout);
 		}
@@ -54,11 +63,30 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 		return created;
 	}
 
-	/** Opens a connection; the factory must have been started. */
+	/** Opens a connection that callers share; the factory must have been started. */
 	CompletionStage<NodeConnection> connect() {
-		return Objects.requireNonNull(this.provider)
-			.getConnectionAsync(connectionType())
-			.thenApply(NodeConnection::new);
+		return open(this.provider).thenCompose(this::watch);
+	}
+
+	private CompletionStage<NodeConnection> open(@Nullable LettuceConnectionProvider source) {
+		if (!isRunning()) {
+			return CompletableFuture.failedFuture(new IllegalStateException("the node is closed"));
+		}
+		return Objects.requireNonNull(source).getConnectionAsync(connectionType()).thenApply(NodeConnection::new);
+	}
+
+	private CompletionStage<NodeConnection> watch(NodeConnection connection) {
+		if (connection.cluster() != null) {
+			return CompletableFuture.completedFuture(connection);
+		}
+		return Heartbeat.start(connection, this.timeout, () -> open(this.plain)).thenApply((watched) -> {
+			this.channels.add(connection.channel());
+			return connection;
+		}).whenComplete((watched, error) -> {
+			if (error != null) {
+				connection.close();
+			}
+		});
 	}
 
 	@SuppressWarnings("unchecked")
@@ -88,7 +116,7 @@ final class NodeConnectionFactory extends LettuceConnectionFactory {
 					if (error == null) {
 						return CompletableFuture.completedFuture(connection);
 					}
-					connection.closeAsync();
+					new NodeConnection(connection).close();
 					return CompletableFuture.failedFuture(Futures.unwrap(error));
 				});
 		}

@@ -30,22 +30,15 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 
 	private final Function<T, R> mapper;
 
-	private final RedisConnectionManager connections;
-
-	private final NodeConnection connection;
-
-	private final long responsesBefore;
+	private final String node;
 
 	private final long deadline;
 
-	ReadCommand(RedisConnectionManager connections, NodeConnection connection, Command<byte[], byte[], T> command,
-			Function<T, R> mapper, long deadline) {
+	ReadCommand(String node, Command<byte[], byte[], T> command, Function<T, R> mapper, long deadline) {
 		this.deadline = deadline;
-		this.connections = connections;
-		this.connection = connection;
+		this.node = node;
 		this.command = command;
 		this.mapper = mapper;
-		this.responsesBefore = connection.responses();
 	}
 
 	@Override
@@ -69,12 +62,11 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 			completeExceptionally(new RedisCommandExecutionException(output.getError()));
 			return;
 		}
-		this.connection.countResponse();
 		try {
 			complete(this.mapper.apply(output.get()));
 		}
 		catch (RuntimeException ex) {
-			super.completeExceptionally(RedisErrors.unexpected(this.connections.node(), ex));
+			super.completeExceptionally(RedisErrors.unexpected(this.node, ex));
 		}
 	}
 
@@ -84,11 +76,7 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 		if (isDone()) {
 			return false;
 		}
-		// commands that are lost with a silent connection have timed out too
-		Throwable cause = (this.connection.silent() && !(error instanceof RedisCommandExecutionException))
-				? new TimeoutException("the connection was silent") : error;
-		this.connections.failed(this.connection, this.responsesBefore, cause);
-		return super.completeExceptionally(RedisErrors.translate(this.connections.node(), cause));
+		return super.completeExceptionally(RedisErrors.translate(this.node, error));
 	}
 
 	/** Called when the connection is closed. */

@@ -7,6 +7,7 @@ import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
 import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.SocketOptions;
+import io.lettuce.core.SocketOptions.KeepAliveOptions;
 import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
@@ -18,7 +19,13 @@ import io.lettuce.core.protocol.RedisCommand;
  */
 final class RedisClientSettings {
 
-	private static final int MAX_COMMANDS_IN_FLIGHT = 1 << 18;
+	/** For connections without a {@link Heartbeat}, such as those to a cluster. */
+	private static final KeepAliveOptions KEEP_ALIVE = KeepAliveOptions.builder()
+		.enable()
+		.idle(Duration.ofSeconds(15))
+		.interval(Duration.ofSeconds(5))
+		.count(3)
+		.build();
 
 	private RedisClientSettings() {
 	}
@@ -26,11 +33,6 @@ final class RedisClientSettings {
 	/** Returns the options of a single connection, which ends with its socket. */
 	static ClientOptions withoutReconnect(ClientOptions base, Duration timeout) {
 		return common(base.mutate(), base, timeout).autoReconnect(false).build();
-	}
-
-	/** Returns the options of connections that Lettuce reopens. */
-	static ClientOptions reconnecting(ClientOptions base, Duration timeout) {
-		return common(base.mutate(), base, timeout).autoReconnect(true).build();
 	}
 
 	static ClusterClientOptions cluster(ClientOptions base, Duration timeout) {
@@ -46,9 +48,13 @@ final class RedisClientSettings {
 		Duration connect = (sockets.getConnectTimeout().compareTo(timeout) < 0) ? sockets.getConnectTimeout() : timeout;
 		return builder.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
 			.replayFilter((command) -> true)
-			.requestQueueSize(Math.min(base.getRequestQueueSize(), MAX_COMMANDS_IN_FLIGHT))
 			.maintNotificationsConfig(MaintNotificationsConfig.disabled())
-			.socketOptions(sockets.mutate().connectTimeout(connect).keepAlive(true).tcpNoDelay(true).build())
+			.socketOptions(sockets.mutate()
+				.connectTimeout(connect)
+				.keepAlive((sockets.getKeepAlive().getIdle().compareTo(KEEP_ALIVE.getIdle()) < 0)
+						? sockets.getKeepAlive() : KEEP_ALIVE)
+				.tcpNoDelay(true)
+				.build())
 			.timeoutOptions(TimeoutOptions.builder().timeoutCommands().timeoutSource(new Limit(timeout)).build());
 	}
 

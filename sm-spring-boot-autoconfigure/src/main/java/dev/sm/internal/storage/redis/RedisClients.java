@@ -1,8 +1,10 @@
 package dev.sm.internal.storage.redis;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.resource.ClientResources;
@@ -21,6 +23,10 @@ final class RedisClients {
 
 	private static final Logger logger = LoggerFactory.getLogger(RedisClients.class);
 
+	private final String node;
+
+	private final OpenChannels channels = new OpenChannels();
+
 	private final RedisServerSettings settings;
 
 	private final Duration timeout;
@@ -31,13 +37,16 @@ final class RedisClients {
 
 	private @Nullable NodeConnectionFactory commands;
 
-	private @Nullable NodeConnectionFactory operations;
+	private List<SentinelSubscription> sentinels = List.of();
 
-	private @Nullable StringRedisTemplate template;
+	private @Nullable OperationsConnectionFactory operations;
+
+	private volatile @Nullable StringRedisTemplate template;
 
 	private boolean closed;
 
-	RedisClients(RedisServerSettings settings, Duration timeout, ConnectionNames names) {
+	RedisClients(String node, RedisServerSettings settings, Duration timeout, ConnectionNames names) {
+		this.node = node;
 		this.names = names;
 		this.settings = settings;
 		this.timeout = timeout;
@@ -49,20 +58,30 @@ final class RedisClients {
 
 	private synchronized NodeConnectionFactory commands() {
 		if (this.commands == null) {
-			ClientOptions base = this.settings.options();
-			this.commands = start(this.settings.cluster() ? RedisClientSettings.cluster(base, this.timeout)
-					: RedisClientSettings.withoutReconnect(base, this.timeout), null);
+			NodeConnectionFactory factory = new NodeConnectionFactory(this.settings.server(), client(null), null,
+					this.channels);
+			factory.afterPropertiesSet();
+			this.commands = factory;
+			this.sentinels = SentinelSubscription.start(this.node, factory, this.channels);
 		}
 		return this.commands;
 	}
 
-	synchronized StringRedisTemplate template() {
-		if (this.template == null) {
-			this.operations = operations(this.settings.options());
-			this.template = new StringRedisTemplate(this.operations);
-			connect(this.operations);
+	/**
+	 * Returns the template of native operations, which is connected if that is possible.
+	 * @param recovery completes when the node is reachable
+	 */
+	StringRedisTemplate template(Supplier<CompletionStage<?>> recovery) {
+		StringRedisTemplate known = this.template;
+		if (known == null) {
+			OperationsConnectionFactory factory = operations(recovery);
+			connect(factory);
+			synchronized (this) {
+				known = Objects.requireNonNullElseGet(this.template, () -> new StringRedisTemplate(factory));
+				this.template = known;
+			}
 		}
-		return this.template;
+		return known;
 	}
 
 	/** Connects early; an operation reports a failure. */
@@ -75,43 +94,37 @@ final class RedisClients {
 		}
 	}
 
-	/**
-	 * A guarded connection that is lost must not be reopened automatically: it is checked
-	 * before each use, and replaced by a new one.
-	 */
-	private NodeConnectionFactory operations(ClientOptions base) {
-		if (this.settings.cluster()) {
-			return start(RedisClientSettings.cluster(base, this.timeout), null);
+	private synchronized OperationsConnectionFactory operations(Supplier<CompletionStage<?>> recovery) {
+		if (this.operations == null) {
+			String name = this.settings.cluster() ? null : this.names.ofNative();
+			OperationsConnectionFactory factory = new OperationsConnectionFactory(this.settings.server(), client(name),
+					(name != null) ? this.names : null, this.channels, recovery);
+			factory.afterPropertiesSet();
+			this.operations = factory;
+			this.names.onNativeUse(() -> {
+				factory.replaceConnection();
+				connect(factory);
+			});
 		}
-		if (this.names.ofNative() == null) {
-			return start(RedisClientSettings.reconnecting(base, this.timeout), null);
-		}
-		NodeConnectionFactory factory = start(RedisClientSettings.withoutReconnect(base, this.timeout), this.names);
-		this.names.onNativeUse(() -> {
-			// a PING on the connection that was just closed may wait for the timeout
-			factory.resetConnection();
-			factory.getConnection().close();
-		});
-		return factory;
+		return this.operations;
 	}
 
-	private NodeConnectionFactory start(ClientOptions options, @Nullable ConnectionNames guarded) {
+	private LettuceClientConfiguration client(@Nullable String name) {
 		if (this.closed) {
 			throw new IllegalStateException("the node is closed");
 		}
 		if (this.resources == null) {
 			this.resources = SharedClientResources.acquire();
 		}
-		LettuceClientConfiguration client = this.settings.client(options, Objects.requireNonNull(this.resources),
-				this.timeout, (guarded != null) ? guarded.ofNative() : null);
-		NodeConnectionFactory factory = new NodeConnectionFactory(this.settings.server(), client, guarded);
-		factory.setValidateConnection(guarded != null);
-		factory.afterPropertiesSet();
-		return factory;
+		ClientOptions base = this.settings.options();
+		ClientOptions options = this.settings.cluster() ? RedisClientSettings.cluster(base, this.timeout)
+				: RedisClientSettings.withoutReconnect(base, this.timeout);
+		return this.settings.client(options, Objects.requireNonNull(this.resources), this.timeout, name);
 	}
 
 	synchronized void close() {
 		this.closed = true;
+		this.sentinels.forEach(SentinelSubscription::close);
 		if (this.commands != null) {
 			this.commands.destroy();
 		}

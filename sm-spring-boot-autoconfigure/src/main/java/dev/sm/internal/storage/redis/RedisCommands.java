@@ -54,16 +54,13 @@ final class RedisCommands {
 
 	private final Duration timeout;
 
-	private final RedisConnectionManager connections;
-
 	private final RedisMigration migration;
 
 	private final Function<Throwable, NodeException> failure = this::failure;
 
-	RedisCommands(String node, Duration timeout, RedisConnectionManager connections, ConnectionNames names) {
+	RedisCommands(String node, Duration timeout, ConnectionNames names) {
 		this.node = node;
 		this.timeout = timeout;
-		this.connections = connections;
 		this.migration = new RedisMigration(node, names, this::guarded);
 
 	}
@@ -96,7 +93,7 @@ final class RedisCommands {
 
 	private <T extends @Nullable Object, R> CompletionStage<R> guarded(NodeConnection connection,
 			CompletionStage<T> response, MigrationCommand.@Nullable Guard guard, Function<T, R> mapper) {
-		Reply<T, R> reply = new Reply<>(this.connections, connection, mapper, (error) -> {
+		Reply<T, R> reply = new Reply<>(this.node, mapper, (error) -> {
 			NodeException refused = (guard != null) ? RedisMigration.refusal(this.node, guard, error) : null;
 			return (refused != null) ? refused : failure(error);
 		});
@@ -112,33 +109,31 @@ final class RedisCommands {
 			return get(connection, get.keys());
 		}
 		if (command instanceof NodeCommand.MultiGetWithTtl get) {
-			return reply(connection, GetWithTtlPipeline.send(connection, get.keys()), Function.identity());
+			return reply(GetWithTtlPipeline.send(connection, get.keys()), Function.identity());
 		}
 		if (command instanceof NodeCommand.Put put) {
-			return reply(connection, put(connection, put.entries(), put.ttl()), (ignored) -> true);
+			return reply(put(connection, put.entries(), put.ttl()), (ignored) -> true);
 		}
 		if (command instanceof NodeCommand.PutIfAbsent put) {
-			return reply(connection,
-					connection.commands().set(put.entry().key(), put.entry().value(), arguments(put.ttl()).nx()),
+			return reply(connection.commands().set(put.entry().key(), put.entry().value(), arguments(put.ttl()).nx()),
 					"OK"::equals);
 		}
 		if (command instanceof NodeCommand.Delete delete) {
-			return reply(connection, connection.commands().unlink(delete.keys().toArray(byte[][]::new)),
-					Function.identity());
+			return reply(connection.commands().unlink(delete.keys().toArray(byte[][]::new)), Function.identity());
 		}
 		if (command instanceof NodeCommand.Increment increment) {
 			return increment(connection, increment);
 		}
 		if (command instanceof NodeCommand.Expire expire) {
-			return reply(connection, connection.commands().pexpire(expire.key(), TimeToLive.toMillis(expire.ttl())),
+			return reply(connection.commands().pexpire(expire.key(), TimeToLive.toMillis(expire.ttl())),
 					Function.identity());
 		}
 		if (command instanceof NodeCommand.Replace replace) {
-			return reply(connection, withTimeout(Script.REPLACE.<Long>run(connection, new byte[][] { replace.key() },
+			return reply(withTimeout(Script.REPLACE.<Long>run(connection, new byte[][] { replace.key() },
 					replacement(replace).toArray(byte[][]::new))), RedisCommands::one);
 		}
 		if (command instanceof NodeCommand.GetWithTtl get) {
-			return reply(connection, withTimeout(
+			return reply(withTimeout(
 					Script.GET_WITH_TTL.<List<Object>>run(connection, new byte[][] { get.key() }, new byte[0][])),
 					RedisCommands::withTtl);
 		}
@@ -146,7 +141,7 @@ final class RedisCommands {
 			return scan(connection, scan);
 		}
 		if (command instanceof NodeCommand.Ping) {
-			return reply(connection, connection.commands().ping(), (ignored) -> true);
+			return reply(connection.commands().ping(), (ignored) -> true);
 		}
 		return unsupported(command);
 	}
@@ -201,9 +196,9 @@ final class RedisCommands {
 							(found) -> all(keys.size(), found));
 		}
 		if (keys.size() == 1) {
-			return reply(connection, connection.commands().get(keys.get(0)), Collections::singletonList);
+			return reply(connection.commands().get(keys.get(0)), Collections::singletonList);
 		}
-		return reply(connection, connection.commands().mget(keys.toArray(byte[][]::new)), (found) -> {
+		return reply(connection.commands().mget(keys.toArray(byte[][]::new)), (found) -> {
 			List<byte @Nullable []> values = new ArrayList<>(found.size());
 			found.forEach((entry) -> values.add(entry.getValueOrElse(null)));
 			return values;
@@ -220,8 +215,8 @@ final class RedisCommands {
 	private <T extends @Nullable Object, R> CompletionStage<R> call(NodeConnection connection, CommandType type,
 			CommandOutput<byte[], byte[], T> output, CommandArgs<byte[], byte[]> arguments, Function<T, R> mapper) {
 		TimeoutScheduler deadlines = SharedClientResources.deadlines();
-		ReadCommand<T, R> call = new ReadCommand<>(this.connections, connection, new Command<>(type, output, arguments),
-				mapper, deadlines.now() + this.timeout.toNanos());
+		ReadCommand<T, R> call = new ReadCommand<>(this.node, new Command<>(type, output, arguments), mapper,
+				deadlines.now() + this.timeout.toNanos());
 		deadlines.add(call);
 		connection.lettuce().dispatch(call);
 		return call;
@@ -260,12 +255,10 @@ final class RedisCommands {
 
 	private CompletionStage<Long> increment(NodeConnection connection, NodeCommand.Increment increment) {
 		if (increment.ttl() == null) {
-			return reply(connection, connection.commands().incrby(increment.key(), increment.delta()),
-					Function.identity());
+			return reply(connection.commands().incrby(increment.key(), increment.delta()), Function.identity());
 		}
 		byte[][] arguments = { DecimalNumbers.encode(increment.delta()), millis(increment.ttl()) };
-		return reply(connection,
-				withTimeout(Script.INCREMENT.<byte[]>run(connection, new byte[][] { increment.key() }, arguments)),
+		return reply(withTimeout(Script.INCREMENT.<byte[]>run(connection, new byte[][] { increment.key() }, arguments)),
 				RedisCommands::number);
 	}
 
@@ -290,21 +283,21 @@ final class RedisCommands {
 		if (!RedisScan.known(connection, scan.cursor())) {
 			return CompletableFuture.failedFuture(NodeErrors.unknownCursor(this.node, scan.cursor(), null));
 		}
-		return reply(connection, RedisScan.page(connection, scan), Function.identity());
+		return reply(RedisScan.page(connection, scan), Function.identity());
 	}
 
 	private <T, R> CompletionStage<R> run(NodeConnection connection, Fence fence, FencedScript script,
 			List<byte[]> keys, List<byte[]> arguments, Function<T, R> mapper) {
-		Reply<T, R> reply = new Reply<>(this.connections, connection, mapper, (error) -> fencedFailure(fence, error));
+		Reply<T, R> reply = new Reply<>(this.node, mapper, (error) -> fencedFailure(fence, error));
 		script.<T>run(connection, fence, keys, arguments)
 			.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
 			.whenComplete(reply);
 		return reply;
 	}
 
-	private <T extends @Nullable Object, R> CompletionStage<R> reply(NodeConnection connection,
-			CompletionStage<T> response, Function<T, R> mapper) {
-		Reply<T, R> reply = new Reply<>(this.connections, connection, mapper, this.failure);
+	private <T extends @Nullable Object, R> CompletionStage<R> reply(CompletionStage<T> response,
+			Function<T, R> mapper) {
+		Reply<T, R> reply = new Reply<>(this.node, mapper, this.failure);
 		response.whenComplete(reply);
 		return reply;
 	}

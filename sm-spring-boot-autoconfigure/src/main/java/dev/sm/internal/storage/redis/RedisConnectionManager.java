@@ -1,33 +1,29 @@
 package dev.sm.internal.storage.redis;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.storage.Reconnector;
 import dev.sm.storage.NodeUnavailableException;
-import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisCommandExecutionException;
-import io.lettuce.core.RedisConnectionStateListener;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Manager of a node's shared connection, which a {@link Reconnector} opens and reopens.
  * <p>
  * Lettuce does not reconnect, because it would send unanswered commands again. Instead, a
- * lost connection fails its commands, so that none is executed twice. (To a Redis
- * Cluster, which needs many connections, Lettuce does reconnect, with all such commands
- * filtered out.) A command of a lost connection must also not be executed after those of
- * the next one: see {@link StaleConnectionKiller}.
+ * lost connection fails its commands, and {@link RedisNode} decides which to send again.
+ * (To a Redis Cluster, which needs many connections, Lettuce does reconnect, with all
+ * such commands filtered out.) A command of a lost connection must also not be executed
+ * after those of the next one: see {@link StaleConnectionKiller}.
  */
 final class RedisConnectionManager implements Reconnector.Connector<NodeConnection> {
 
 	private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(100);
 
-	private static final Duration PRIMARY_SEARCH_INTERVAL = Duration.ofSeconds(1);
-
-	private final String node;
+	private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
 
 	private final RedisClients clients;
 
@@ -41,68 +37,59 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 
 	private final Reconnector<NodeConnection> reconnector;
 
-	private long nextPrimarySearch = System.nanoTime();
+	private long nextSearch = System.nanoTime();
 
 	RedisConnectionManager(String node, RedisClients clients, ConnectionNames names, RedisTracking tracking,
-			ConnectionFailures failures) {
-		this.node = node;
+			ConnectionFailures failures, Duration reconnectWait) {
 		this.clients = clients;
 		this.names = names;
 		this.tracking = tracking;
 		this.failures = failures;
 		this.staleConnections = new StaleConnectionKiller(node);
-		this.reconnector = new Reconnector<>(node, this, SharedClientResources.connecting());
-	}
-
-	String node() {
-		return this.node;
+		this.reconnector = new Reconnector<>(node, this, SharedClientResources.connecting(), reconnectWait);
 	}
 
 	@Nullable NodeConnection current() {
 		return this.reconnector.current();
 	}
 
-	CompletionStage<NodeConnection> connected() {
-		return this.reconnector.connected();
+	/** Returns the connection for a command that began at this time. */
+	CompletionStage<NodeConnection> connected(long began) {
+		return this.reconnector.connected(began);
+	}
+
+	/** Returns the exception for a command that has waited too long for a connection. */
+	NodeUnavailableException timedOut(Throwable timeout) {
+		Throwable failure = this.reconnector.lastFailure();
+		return (failure != null) ? notConnected(failure) : this.failures.timedOutConnecting(timeout);
 	}
 
 	/**
-	 * Reports a command without a result. If nothing arrived on the connection since the
-	 * command was sent and the command has timed out, the connection may be half open and
-	 * is abandoned. So is, at intervals, a connection to a server that has become a
-	 * replica.
-	 * @param responsesBefore the number of the connection's responses when it was sent
+	 * Reports a command that found the node unavailable. A connection is replaced if it
+	 * is broken, or if its server refuses commands: a new one may lead to the new
+	 * primary, and is only used once the server has loaded its data or ended its script.
+	 * @param error the error of Lettuce
+	 * @return whether there will be another connection
 	 */
-	void failed(NodeConnection connection, long responsesBefore, Throwable error) {
-		if (Futures.unwrap(error) instanceof RedisCommandExecutionException) {
-			connection.countResponse();
+	boolean failed(NodeConnection connection, Throwable error) {
+		if (connection.cluster() != null) {
+			return false;
 		}
-		boolean silent = RedisErrors.timedOut(error) && connection.responses() == responsesBefore;
-		if (silent) {
-			connection.markSilent();
+		if (current() == connection && (error instanceof IOException || !connection.channel().isActive()
+				|| (error instanceof RedisCommandExecutionException && maySearch()))) {
+			this.reconnector.lost(connection);
 		}
-		if (connection.cluster() == null && (silent || (RedisErrors.isReadOnly(error) && maySearchPrimary()))) {
-			abandon(connection, error);
-		}
+		return current() != connection;
 	}
 
 	/** A server that remains a replica must not cost a new connection for every write. */
-	private synchronized boolean maySearchPrimary() {
+	private synchronized boolean maySearch() {
 		long now = System.nanoTime();
-		if (now - this.nextPrimarySearch < 0) {
+		if (now - this.nextSearch < 0) {
 			return false;
 		}
-		this.nextPrimarySearch = now + PRIMARY_SEARCH_INTERVAL.toNanos();
+		this.nextSearch = now + SEARCH_INTERVAL.toNanos();
 		return true;
-	}
-
-	private void abandon(NodeConnection connection, Throwable error) {
-		if (connection.responses() > 0) {
-			this.reconnector.lost(connection);
-		}
-		else {
-			this.reconnector.failed(connection, error);
-		}
 	}
 
 	/**
@@ -142,28 +129,16 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 
 	@Override
 	public void onConnected(NodeConnection connection) {
-		if (connection.cluster() != null) {
-			return;
-		}
-		Runnable onClosed = () -> abandon(connection, new NodeUnavailableException("the connection was closed", null));
-		connection.lettuce().addListener(new RedisConnectionStateListener() {
-
-			@Override
-			public void onRedisDisconnected(RedisChannelHandler<?, ?> handler) {
-				onClosed.run();
-			}
-
-		});
-		// It may have been closed before it had the listener.
-		if (!connection.lettuce().isOpen()) {
-			onClosed.run();
+		if (connection.cluster() == null) {
+			connection.channel().closeFuture().addListener((closed) -> this.reconnector.lost(connection));
 		}
 	}
 
 	@Override
 	public void release(NodeConnection connection) {
 		this.tracking.ended();
-		connection.lettuce().closeAsync();
+		// after the responses that are on their way, which tell what was not executed
+		connection.commands().ping().whenComplete((pong, error) -> connection.close());
 	}
 
 }

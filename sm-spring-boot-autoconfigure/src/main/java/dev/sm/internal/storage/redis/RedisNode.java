@@ -5,12 +5,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 
-import dev.sm.storage.ConnectionGuard;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.storage.Closing;
+import dev.sm.internal.storage.Resending;
 import dev.sm.storage.KeyTracking;
+import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
+import dev.sm.storage.NodeUnavailableException;
 import dev.sm.storage.TrackingStorage;
+import io.lettuce.core.RedisCommandExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * commands share one connection, on which Lettuce pipelines them.
  */
 final class RedisNode implements TrackingStorage {
+
+	private static final Duration MAX_MARGIN = Duration.ofMillis(50);
 
 	private final String id;
 
@@ -33,56 +41,29 @@ final class RedisNode implements TrackingStorage {
 
 	private final RedisTracking tracking;
 
-	private final ConnectionFailures failures;
-
-	RedisNode(String id, RedisServerSettings settings, Duration timeout, @Nullable ConnectionGuard guard) {
-		this.id = id;
-		this.timeout = timeout;
+	RedisNode(NodeConfig config, RedisServerSettings settings) {
+		this.id = config.id();
+		this.timeout = config.timeout();
 		this.settings = settings;
-		this.failures = new ConnectionFailures(id, settings.names(), settings.tls());
-		ConnectionNames names = new ConnectionNames(id, guard);
-		this.tracking = new RedisTracking(id);
-		this.clients = new RedisClients(settings, timeout, names);
-		this.connections = new RedisConnectionManager(id, this.clients, names, this.tracking, this.failures);
-		this.commands = new RedisCommands(id, timeout, this.connections, names);
-
+		ConnectionNames names = new ConnectionNames(this.id, config.guard());
+		this.tracking = new RedisTracking(this.id);
+		this.clients = new RedisClients(this.id, settings, this.timeout, names);
+		this.connections = new RedisConnectionManager(this.id, this.clients, names, this.tracking,
+				new ConnectionFailures(this.id, settings.names(), settings.tls()), config.reconnectWait());
+		this.commands = new RedisCommands(this.id, this.timeout, names);
 	}
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
+		Call<R> call = new Call<>(command);
 		NodeConnection connection = this.connections.current();
-		return (connection != null) ? this.commands.send(connection, command) : whenConnected(command);
-	}
-
-	/**
-	 * A command that times out before the connection is open is not sent. It does so
-	 * before the caller stops waiting, so that the caller learns the reason.
-	 */
-	private <R> CompletionStage<R> whenConnected(NodeCommand<R> command) {
-		CompletableFuture<R> pending = new CompletableFuture<>();
-		CompletableFuture<R> response = new CompletableFuture<>();
-		pending.orTimeout(this.timeout.toMillis() * 9 / 10, TimeUnit.MILLISECONDS)
-			.whenComplete((value, error) -> settle(response, value,
-					(error instanceof TimeoutException) ? this.failures.timedOutConnecting(error) : error));
-		this.connections.connected().whenComplete((connection, error) -> {
-			if (error != null) {
-				pending.completeExceptionally(error);
-			}
-			else if (!pending.isDone()) {
-				this.commands.send(connection, command)
-					.whenComplete((value, failure) -> settle(pending, value, failure));
-			}
-		});
-		return response;
-	}
-
-	private <R> void settle(CompletableFuture<R> future, R value, @Nullable Throwable error) {
-		if (error != null) {
-			future.completeExceptionally(RedisErrors.translate(this.id, error));
+		if (connection != null) {
+			call.send(connection);
 		}
 		else {
-			future.complete(value);
+			call.sendWhenConnected();
 		}
+		return call;
 	}
 
 	@Override
@@ -97,19 +78,105 @@ final class RedisNode implements TrackingStorage {
 
 	@Override
 	public Object nativeOperations() {
-		return this.clients.template();
+		return this.clients.template(() -> execute(new NodeCommand.Ping()));
 	}
 
 	@Override
 	public void close() {
 
 		this.connections.close();
-		this.clients.close();
+		Closing.run(this.id, this.clients::close);
 	}
 
 	@Override
 	public String toString() {
 		return "RedisNode[" + this.id + "]";
+	}
+
+	/**
+	 * Command in progress, with its future response. If its connection is replaced, it is
+	 * sent on the next one, provided that this can do no harm.
+	 */
+	private final class Call<R> extends CompletableFuture<R> implements BiConsumer<R, @Nullable Throwable> {
+
+		private final NodeCommand<R> command;
+
+		private final long began = System.nanoTime();
+
+		private @Nullable NodeConnection connection;
+
+		private int resent;
+
+		Call(NodeCommand<R> command) {
+			this.command = command;
+		}
+
+		void send(NodeConnection next) {
+			this.connection = next;
+			RedisNode.this.commands.send(next, this.command).whenComplete(this);
+		}
+
+		/**
+		 * A command that times out before the connection is open is not sent. It does so
+		 * just before the caller stops waiting, so that the caller learns the reason.
+		 */
+		void sendWhenConnected() {
+			long timeout = RedisNode.this.timeout.toNanos();
+			long left = this.began + timeout - Math.min(timeout / 10, MAX_MARGIN.toNanos()) - System.nanoTime();
+			if (left <= 0) {
+				expire();
+				return;
+			}
+			copy().orTimeout(left, TimeUnit.NANOSECONDS).whenComplete((value, error) -> expire());
+			RedisNode.this.connections.connected(this.began).whenComplete((next, error) -> {
+				if (error != null) {
+					fail(error);
+				}
+				else if (!isDone()) {
+					send(next);
+				}
+			});
+		}
+
+		private void expire() {
+			if (!isDone()) {
+				fail(RedisNode.this.connections.timedOut(new TimeoutException()));
+			}
+		}
+
+		@Override
+		public void accept(R response, @Nullable Throwable error) {
+			if (error == null) {
+				complete(response);
+			}
+			else if (mayResend(Futures.unwrap(error)) && this.resent++ < Resending.MAX_TIMES) {
+				sendWhenConnected();
+			}
+			else {
+				fail(error);
+			}
+		}
+
+		private boolean mayResend(Throwable error) {
+			Throwable cause = error.getCause();
+			if (!(error instanceof NodeUnavailableException) || cause == null || RedisErrors.timedOut(cause)
+					|| this.connection == null || !RedisNode.this.connections.failed(this.connection, cause)) {
+				return false;
+			}
+			return Resending.isIdempotent(this.command)
+					|| (cause instanceof RedisCommandExecutionException && isAtomic());
+		}
+
+		/** Whether a refusal proves that no part of the command was executed. */
+		private boolean isAtomic() {
+			return this.command instanceof NodeCommand.Increment || this.command instanceof NodeCommand.PutIfAbsent
+					|| this.command instanceof NodeCommand.Replace || this.command instanceof MigrationCommand.Step;
+		}
+
+		private void fail(Throwable error) {
+			completeExceptionally(RedisErrors.translate(RedisNode.this.id, error));
+		}
+
 	}
 
 }

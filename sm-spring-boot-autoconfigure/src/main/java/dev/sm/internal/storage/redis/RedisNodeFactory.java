@@ -17,10 +17,9 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * for a primary that Sentinel monitors. Creating a node neither connects nor loads the
  * client.
  * <p>
- * Spring Data Redis configures the client; Lettuce executes the commands. No command is
- * sent twice. Commands on a lost connection fail, and the connection is reopened at once
- * and then about every second. Native operations are a {@code StringRedisTemplate} with
- * connections of its own.
+ * Spring Data Redis configures the client; Lettuce executes the commands. A lost
+ * connection is reopened at once, and only idempotent commands are sent again. Native
+ * operations are a {@code StringRedisTemplate} with connections of its own.
  */
 public final class RedisNodeFactory implements NodeFactory {
 
@@ -31,7 +30,7 @@ public final class RedisNodeFactory implements NodeFactory {
 
 	@Override
 	public NodeStorage create(NodeConfig config) {
-		return new RedisNode(config.id(), RedisServerSettings.of(config), config.timeout(), config.guard());
+		return new RedisNode(config, RedisServerSettings.of(config));
 	}
 
 	/**
@@ -55,8 +54,7 @@ public final class RedisNodeFactory implements NodeFactory {
 	 */
 	public static NodeStorage ofConnectionFactory(NodeConfig config, RedisConnectionFactory factory) {
 
-		return new RedisNode(config.id(), RedisServerSettings.of(config.id(), factory), config.timeout(),
-				config.guard());
+		return new RedisNode(config, RedisServerSettings.of(config.id(), factory));
 	}
 
 }

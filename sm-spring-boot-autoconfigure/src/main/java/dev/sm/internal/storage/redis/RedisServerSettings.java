@@ -178,22 +178,15 @@ interface RedisServerSettings {
 			return this.factory.getClientConfiguration().getClientOptions().orElseGet(ClientOptions::create);
 		}
 
-		/**
-		 * Combines the application's resources with the threads of nodes, which are
-		 * marked as {@link ResponseThread}.
-		 */
-		private static ClientResources withThreads(ClientResources application, ClientResources shared) {
-			return application.mutate().eventLoopGroupProvider(shared.eventLoopGroupProvider()).build();
-		}
-
 		@Override
 		public LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout,
 				@Nullable String name) {
 			LettuceClientConfiguration application = this.factory.getClientConfiguration();
 			LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 				.clientOptions(options)
-				.clientResources(
-						application.getClientResources().map((all) -> withThreads(all, resources)).orElse(resources))
+				.clientResources(application.getClientResources()
+					.map((all) -> SharedClientResources.combine(all, resources))
+					.orElse(resources))
 				.commandTimeout(timeout)
 				.redisCredentialsProviderFactory(
 						application.getRedisCredentialsProviderFactory().orElse(ReadyCredentials.INSTANCE))

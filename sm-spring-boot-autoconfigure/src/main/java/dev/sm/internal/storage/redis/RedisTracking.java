@@ -65,7 +65,7 @@ final class RedisTracking {
 			warn(Futures.unwrap(error));
 			return CompletableFuture.completedFuture(connection);
 		}
-		connection.lettuce().closeAsync();
+		connection.close();
 		return CompletableFuture.failedFuture(Futures.unwrap(error));
 	}
 

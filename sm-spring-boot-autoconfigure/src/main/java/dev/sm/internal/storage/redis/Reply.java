@@ -21,39 +21,26 @@ final class Reply<T extends @Nullable Object, R> extends CompletableFuture<R>
 
 	private final Function<Throwable, NodeException> failure;
 
-	private final NodeConnection connection;
+	private final String node;
 
-	private final long responsesBefore;
-
-	private final RedisConnectionManager connections;
-
-	Reply(RedisConnectionManager connections, NodeConnection connection, Function<T, R> mapper,
-			Function<Throwable, NodeException> failure) {
+	Reply(String node, Function<T, R> mapper, Function<Throwable, NodeException> failure) {
 		this.mapper = mapper;
 		this.failure = failure;
-		this.connection = connection;
-		this.connections = connections;
-		this.responsesBefore = connection.responses();
+		this.node = node;
 	}
 
 	@Override
 	public void accept(T response, @Nullable Throwable error) {
 		if (error != null) {
-			fail(error);
+			completeExceptionally(this.failure.apply(error));
 			return;
 		}
-		this.connection.countResponse();
 		try {
 			complete(this.mapper.apply(response));
 		}
 		catch (RuntimeException ex) {
-			completeExceptionally(RedisErrors.unexpected(this.connections.node(), ex));
+			completeExceptionally(RedisErrors.unexpected(this.node, ex));
 		}
-	}
-
-	private void fail(Throwable error) {
-		this.connections.failed(this.connection, this.responsesBefore, error);
-		completeExceptionally(this.failure.apply(error));
 	}
 
 }

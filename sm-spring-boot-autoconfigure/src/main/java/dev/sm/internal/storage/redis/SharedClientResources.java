@@ -10,10 +10,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.TimeoutScheduler;
 import dev.sm.internal.storage.ResponseThread;
+import io.lettuce.core.event.DefaultEventPublisherOptions;
 import io.lettuce.core.metrics.CommandLatencyRecorder;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
 import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -30,7 +32,7 @@ final class SharedClientResources {
 	private static final AtomicInteger threads = new AtomicInteger();
 
 	/** Loading the client and resolving host names block, so both run here. */
-	private static final Executor connecting = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS,
+	private static final Executor connecting = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 200, TimeUnit.MILLISECONDS,
 			new SynchronousQueue<>(),
 			(task) -> DaemonThreads.create("sm-redis-connect-" + threads.incrementAndGet(), task));
 
@@ -59,7 +61,7 @@ final class SharedClientResources {
 		if (resources == null) {
 			resources = ClientResources.builder()
 				.threadFactoryProvider(ResponseThreads::new)
-				.nettyCustomizer(new BatchedWrites())
+				.nettyCustomizer(new Handlers(null))
 				.commandLatencyRecorder(CommandLatencyRecorder.disabled())
 				.reconnectDelay(
 						Delay.exponential(Duration.ofMillis(50), Duration.ofSeconds(1), 2, TimeUnit.MILLISECONDS))
@@ -67,6 +69,25 @@ final class SharedClientResources {
 		}
 		users++;
 		return resources;
+	}
+
+	/**
+	 * Combines the settings of an application's resources with the shared threads. The
+	 * application's threads may end before a node does, and are not marked as
+	 * {@link ResponseThread}.
+	 */
+	static ClientResources combine(ClientResources application, ClientResources shared) {
+		ClientResources combined = application.mutate()
+			.eventLoopGroupProvider(shared.eventLoopGroupProvider())
+			.eventExecutorGroup(shared.eventExecutorGroup())
+			.timer(shared.timer())
+			.commandLatencyRecorder(application.commandLatencyRecorder())
+			.commandLatencyPublisherOptions(DefaultEventPublisherOptions.disabled())
+			.nettyCustomizer(new Handlers(application.nettyCustomizer()))
+			.build();
+		// They own nothing, so this ends nothing. Lettuce warns if it is never called.
+		combined.shutdown();
+		return combined;
 	}
 
 	static synchronized void release() {
@@ -79,14 +100,30 @@ final class SharedClientResources {
 		}
 	}
 
-	/** Customizer that sends the commands of concurrent callers in one system call. */
-	private static final class BatchedWrites implements NettyCustomizer {
+	/**
+	 * Customizer that adds the handlers of a node's channel.
+	 *
+	 * @param application the application's own customizer, or {@code null}
+	 */
+	private record Handlers(@Nullable NettyCustomizer application) implements NettyCustomizer {
 
+		/** So many commands of concurrent callers may share one system call. */
 		private static final int MAX_COMMANDS = 64;
+
+		@Override
+		public void afterBootstrapInitialized(Bootstrap bootstrap) {
+			if (this.application != null) {
+				this.application.afterBootstrapInitialized(bootstrap);
+			}
+		}
 
 		@Override
 		public void afterChannelInitialized(Channel channel) {
 			channel.pipeline().addFirst(new FlushConsolidationHandler(MAX_COMMANDS, true));
+			channel.pipeline().addLast(new NodeConnection.ChannelFinder());
+			if (this.application != null) {
+				this.application.afterChannelInitialized(channel);
+			}
 		}
 
 	}

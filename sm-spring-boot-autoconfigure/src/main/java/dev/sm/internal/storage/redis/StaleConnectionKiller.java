@@ -76,16 +76,17 @@ final class StaleConnectionKiller {
 		if (next.cluster() != null) {
 			return CompletableFuture.completedFuture(next);
 		}
-		return CompletableFuture.completedFuture(next.commands())
+		return CompletableFuture.completedFuture(next)
 			.thenCompose(this::endPrevious)
 			.handle((ended, error) -> settle(next, error))
 			.thenCompose(Function.identity());
 	}
 
-	private CompletionStage<Long> endPrevious(RedisClusterAsyncCommands<byte[], byte[]> commands) {
-		CompletionStage<Long> number = commands.clientId();
+	private CompletionStage<Long> endPrevious(NodeConnection next) {
+		RedisClusterAsyncCommands<byte[], byte[]> commands = next.commands();
 		CompletionStage<String> server = commands.info("server");
-		return number.thenCombine(server, (id, info) -> endPrevious(commands, run(info), id))
+		return next.id()
+			.thenCombine(server, (id, info) -> endPrevious(commands, run(info), id))
 			.thenCompose(Function.identity());
 	}
 
@@ -110,7 +111,7 @@ final class StaleConnectionKiller {
 			warn(Futures.unwrap(error));
 			return CompletableFuture.completedFuture(next);
 		}
-		next.lettuce().closeAsync();
+		next.close();
 		return CompletableFuture.failedFuture(Futures.unwrap(error));
 	}
 

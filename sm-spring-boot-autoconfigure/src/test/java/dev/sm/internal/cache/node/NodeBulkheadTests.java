@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeoutException;
 
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeState;
@@ -19,6 +19,7 @@ import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeUnavailableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +34,6 @@ import static org.awaitility.Awaitility.await;
  * What pools do about nodes that do not answer.
  */
 class NodeBulkheadTests {
-
-	private static final long SECOND = 1_000_000_000;
 
 	private final ScriptedNodes nodes = new ScriptedNodes();
 
@@ -113,7 +112,7 @@ class NodeBulkheadTests {
 	}
 
 	@Test
-	void silentNodeHoldsFewThreads() throws Exception {
+	void silentNodeGetsNoMoreThanTheLimit() throws Exception {
 		List<CompletableFuture<Object>> held = new ArrayList<>();
 		this.nodes.script("n2", (command) -> {
 			CompletableFuture<Object> answer = new CompletableFuture<>();
@@ -137,38 +136,25 @@ class NodeBulkheadTests {
 	}
 
 	@Test
-	void crowdIsBorneWhileTheNodeRespondsAndTurnedAwayWhileItIsSlow() {
-		AtomicLong clock = new AtomicLong();
-		NodeBulkhead health = new NodeBulkhead(new HealthSettings(5, Duration.ofSeconds(1), Duration.ofSeconds(1), 64),
-				2 * SECOND, clock::get);
-		assertThat(enter(health, 64)).isEqualTo(64);
-		assertThat(health.tryAcquirePermission()).as("the most").isFalse();
-		leave(health, 64);
-		clock.addAndGet(10 * SECOND);
-		assertThat(enter(health, 64)).as("after a quiet time").isEqualTo(64);
-		leave(health, 64);
-		health.onSuccess(SECOND, clock.get());
-		assertThat(enter(health, 64)).as("slow").isEqualTo(4);
-		leave(health, 4);
-		clock.addAndGet(SECOND);
-		health.onSuccess(1_000, clock.get());
-		assertThat(enter(health, 10)).isEqualTo(10);
-		clock.addAndGet(SECOND);
-		assertThat(health.tryAcquirePermission()).as("silent").isFalse();
-		assertThat(health.inFlight()).isEqualTo(10);
-	}
-
-	private static int enter(NodeBulkhead health, int times) {
-		int entered = 0;
-		for (int i = 0; i < times; i++) {
-			entered += health.tryAcquirePermission() ? 1 : 0;
-		}
-		return entered;
-	}
-
-	private static void leave(NodeBulkhead health, int times) {
-		for (int i = 0; i < times; i++) {
-			health.releasePermission();
+	void operationsThatFailWhileTheNodeRespondsToOthersDoNotOpen() {
+		List<CompletableFuture<Object>> held = new ArrayList<>();
+		this.nodes.script("n2", (command) -> {
+			held.add(new CompletableFuture<>());
+			return held.get(held.size() - 1);
+		});
+		try (Pools patient = TestPools.open(
+				TestPools.settings(List.of("scripted:", "scripted:"), (pool) -> pool.timeout(Duration.ofHours(1))),
+				this.nodes)) {
+			ShardedTemplate burst = patient.get("p");
+			String mine = TestPools.keyOn(burst, "n2");
+			held.clear();
+			for (int i = 0; i < 20; i++) {
+				burst.async().delete(mine);
+			}
+			held.get(0).complete(1L);
+			held.forEach(
+					(late) -> late.completeExceptionally(new NodeUnavailableException("late", new TimeoutException())));
+			assertThat(burst.describe().nodes()).allMatch((node) -> node.state() == NodeState.SERVING && node.up());
 		}
 	}
 

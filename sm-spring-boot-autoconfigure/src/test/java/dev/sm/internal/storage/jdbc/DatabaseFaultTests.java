@@ -103,7 +103,7 @@ abstract class DatabaseFaultTests {
 				statement.execute("kill " + id);
 			}
 		}
-		await().ignoreExceptions().until(() -> "v".equals(get("k")));
+		assertThat(run(new NodeCommand.Increment(bytes("n"), 1, null))).isEqualTo(1);
 		put("k", "w");
 		assertThat(get("k")).isEqualTo("w");
 	}

@@ -72,18 +72,6 @@ class DialectTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "jdbc:mysql://h/c, 3", "jdbc:mysql://h/c?a=b&connectTimeout=1001, 2",
-			"jdbc:mysql://h/c?connectTimeout=5000&a=b, 5", "jdbc:mariadb://h/c, 3", "jdbc:postgresql://h/c, 3",
-			"jdbc:postgresql://h/c?connectTimeout=7, 7", "jdbc:mysql://h/c?connectTimeout=soon, 0",
-			"jdbc:h2:mem:c, 0" })
-	void dataSourceReturnsTheDriversLimitOfConnecting(String url, int seconds) {
-		DriverDataSource source = new DriverDataSource("n", JdbcUrl.of(config(url)));
-		assertThat(source.getLoginTimeout()).isEqualTo(seconds);
-		source.setLoginTimeout(100);
-		assertThat(source.getLoginTimeout()).as("the limit that counts").isEqualTo(seconds);
-	}
-
-	@ParameterizedTest
 	@CsvSource({ "1114, HY000", "1021, HY000", "0, 53100" })
 	void fullDatabaseRefusesWritesAndStaysAvailable(int code, String state) {
 		assertThat(new JdbcErrors(config("jdbc:mariadb://h/c"))

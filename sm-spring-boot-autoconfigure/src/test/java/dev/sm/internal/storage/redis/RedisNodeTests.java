@@ -23,6 +23,7 @@ import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
+import io.lettuce.core.resource.ClientResources;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
@@ -307,6 +309,29 @@ class RedisNodeTests {
 		put(node, "k", "v");
 		assertThat(server.execute("GET", "k")).isEqualTo("v");
 		assertThat(factory.isRunning()).isFalse();
+	}
+
+	@Test
+	void nodeOutlivesTheThreadsOfTheApplicationAndClosesWhateverHangs() {
+		ClientResources resources = ClientResources.create();
+		NodeStorage node = RedisNodes.ofConnectionFactory(
+				new LettuceConnectionFactory(new RedisStandaloneConfiguration("127.0.0.1", server.port()),
+						LettuceClientConfiguration.builder().clientResources(resources).build()),
+				Duration.ofMinutes(5));
+		put(node, "k", "v");
+		resources.shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+		put(node, "k", "w");
+		server.pause();
+		try {
+			CompletableFuture<Object> connecting = CompletableFuture.supplyAsync(node::nativeOperations);
+			Thread.currentThread().interrupt();
+			node.close();
+			assertThat(Thread.interrupted()).isTrue();
+			await().until(() -> connecting.isDone() && lettuceThreads() == 0);
+		}
+		finally {
+			server.resume();
+		}
 	}
 
 	@Test

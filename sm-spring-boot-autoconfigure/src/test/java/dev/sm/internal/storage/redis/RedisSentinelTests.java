@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.StringRedisTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -42,12 +43,16 @@ class RedisSentinelTests {
 			put(node, "before");
 			assertThat(primary.execute("GET", "k")).isEqualTo("before");
 			await().atMost(Duration.ofSeconds(20)).until(() -> "before".equals(replica.execute("GET", "k")));
+			StringRedisTemplate operations = (StringRedisTemplate) node.nativeOperations();
+			await().until(() -> sentinel.execute("CLIENT", "LIST").contains(" sub=2 "));
 			await().atMost(Duration.ofSeconds(30))
 				.until(() -> sentinel.execute("SENTINEL", "FAILOVER", "main").startsWith("+OK"));
-			await().atMost(Duration.ofSeconds(30)).ignoreExceptions().untilAsserted(() -> {
-				put(node, "after");
-				assertThat(replica.execute("GET", "k")).isEqualTo("after");
-			});
+			// the old primary still accepts writes, so only the announcement can end them
+			await().atMost(Duration.ofSeconds(30)).until(() -> !primary.execute("CLIENT", "LIST").contains("resp=3"));
+			put(node, "after");
+			operations.opsForValue().append("k", " that");
+			assertThat(replica.execute("GET", "k")).isEqualTo("after that");
+			assertThat(primary.execute("INFO", "replication")).contains("role:master");
 		}
 	}
 

@@ -1,0 +1,24 @@
+package dev.sm.internal.storage;
+
+import dev.sm.storage.NodeCommand;
+
+/** Rules for sending a command again on a new connection. */
+public final class Resending {
+
+	/**
+	 * How often at most. The command itself may be why the server closes the connection.
+	 */
+	public static final int MAX_TIMES = 2;
+
+	private Resending() {
+	}
+
+	/** Whether a command leaves the same data behind if it is executed twice. */
+	public static boolean isIdempotent(NodeCommand<?> command) {
+		boolean reads = command instanceof NodeCommand.Get || command instanceof NodeCommand.GetWithTtl
+				|| command instanceof NodeCommand.MultiGetWithTtl || command instanceof NodeCommand.Ping;
+		return reads || command instanceof NodeCommand.Put || command instanceof NodeCommand.Delete
+				|| command instanceof NodeCommand.Expire || command instanceof NodeCommand.RaiseFence;
+	}
+
+}

@@ -1,0 +1,76 @@
+package dev.sm.internal.storage.redis;
+
+import java.time.Duration;
+
+/**
+ * State machine that finds out when a connection is idle, or silent although it owes a
+ * response. Any byte counts as a sign of life, so a large value that arrives slowly is
+ * not silence. Passive, and it counts ticks instead of reading a clock, so a pause of
+ * this JVM is not silence either. Not thread-safe.
+ */
+final class SilenceDetector {
+
+	/** What to do with the connection. */
+	enum Action {
+
+		/** Nothing. */
+		NONE,
+
+		/** It is idle: send a ping, which also keeps firewalls from forgetting it. */
+		PING,
+
+		/** It is silent: ask the server on another connection whether it is busy. */
+		ASK_SERVER,
+
+		/** It has been silent for the timeout: close it. */
+		CLOSE
+
+	}
+
+	private static final long PING_AFTER_MILLIS = 1000;
+
+	/** The first tick may come at once, so two are at least one whole interval. */
+	private static final int ASK_AFTER_TICKS = 2;
+
+	private final long timeout;
+
+	private final long interval;
+
+	private boolean waiting;
+
+	private long ticks;
+
+	SilenceDetector(Duration timeout) {
+		this.timeout = timeout.toMillis();
+		this.interval = Math.max(50, Math.min(250, this.timeout / 8));
+	}
+
+	/** Returns the milliseconds between two calls of {@link #tick()}. */
+	long interval() {
+		return this.interval;
+	}
+
+	void onWrite() {
+		if (!this.waiting) {
+			this.waiting = true;
+			this.ticks = 0;
+		}
+	}
+
+	void onRead() {
+		this.waiting = false;
+		this.ticks = 0;
+	}
+
+	Action tick() {
+		this.ticks++;
+		if (!this.waiting) {
+			return (this.ticks * this.interval >= PING_AFTER_MILLIS) ? Action.PING : Action.NONE;
+		}
+		if ((this.ticks - 1) * this.interval >= this.timeout) {
+			return Action.CLOSE;
+		}
+		return (this.ticks == ASK_AFTER_TICKS) ? Action.ASK_SERVER : Action.NONE;
+	}
+
+}
