@@ -54,8 +54,11 @@ final class PoolsFactory {
 		CoordinationProperties coordination = this.properties.coordination();
 		String participantId = Identity.participantId(this.properties.participant().id(),
 				this.context.getEnvironment());
-		return new Pools(settings(), new PoolCoordination(this.store, coordination.prefix(), this.shared,
-				coordination.startTimeout(), participantId, coordination.sessionTtl()), components());
+		return new Pools(settings(),
+				new PoolCoordination(this.store, coordination.prefix(), this.shared, coordination.startTimeout(),
+						this.context.getEnvironment().getProperty("spring.application.name", "application"),
+						participantId, coordination.sessionTtl()),
+				components());
 	}
 
 	private List<PoolSettings> settings() {

@@ -1,6 +1,7 @@
 package dev.sm.storage;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -51,6 +52,13 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	 * @param pool the pool
 	 */
 	record ReadRecord(String pool) implements MigrationCommand<Optional<NodeRecord>> {
+
+	}
+
+	/**
+	 * Command that returns the records of all pools that use the node, by pool.
+	 */
+	record ListRecords() implements MigrationCommand<Map<String, NodeRecord>> {
 
 	}
 

@@ -7,8 +7,8 @@ package dev.sm.storage;
  * @param migrationId the id of the migration: 0 to 2<sup>53</sup>; it grows with every
  * migration and with every abort
  * @param stage the node's stage of the migration
- * @param placement a fingerprint of the placement that the node is filled with, without
- * spaces; empty if unknown
+ * @param placement describes the placement that the node is filled with, in printable
+ * ASCII without spaces; empty if unknown. Nodes store it as it is
  */
 public record NodeRecord(long migrationId, Stage stage, String placement) implements Comparable<NodeRecord> {
 

@@ -3,11 +3,12 @@ package dev.sm.storage;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Keys that sm stores on a node for internal use, next to those of the application. They
- * all start with one of a few prefixes. Commands with such keys are rejected, and scans
- * do not return them.
+ * start with one of a few prefixes, or are those of a coordination store on the same
+ * Redis. Commands with such keys are rejected, and scans do not return them.
  */
 public final class ReservedKeys {
 
@@ -29,8 +30,15 @@ public final class ReservedKeys {
 	/** The prefix of the metadata of a loaded value, followed by the key. */
 	public static final String LOADED = "sm:loaded:";
 
-	/** The prefix of the coordination store's keys, whose Redis may also be a node. */
-	private static final String COORDINATION = "sm:{coordination}:";
+	/** What follows the prefix of a coordination store, which any application chooses. */
+	private static final String STORE = ":{coordination}:";
+
+	private static final byte[] STORE_TAG = bytes(STORE);
+
+	private static final Set<String> STORE_NAMES = Set.of("head", "values", "bound", "sessions", "index", "changed",
+			"removed");
+
+	private static final int MAX_STORE_NAME = 8;
 
 	private static final int MAX_SHOWN_BYTES = 64;
 
@@ -38,8 +46,7 @@ public final class ReservedKeys {
 
 	private static final List<byte[]> LOAD_PREFIXES = List.of(bytes(LEASE), bytes(LOADED));
 
-	private static final List<byte[]> NODE_PREFIXES = List.of(bytes(NODE), bytes(FENCE), bytes(MOVED), bytes(STAGE),
-			bytes(COORDINATION));
+	private static final List<byte[]> NODE_PREFIXES = List.of(bytes(NODE), bytes(FENCE), bytes(MOVED), bytes(STAGE));
 
 	private ReservedKeys() {
 	}
@@ -47,11 +54,10 @@ public final class ReservedKeys {
 	/**
 	 * Returns whether a key is reserved.
 	 * @param key the key
-	 * @return whether it starts with a reserved prefix
+	 * @return whether it starts with a reserved prefix or belongs to a coordination store
 	 */
 	public static boolean contains(byte[] key) {
-		return startsWith(key, COMMON_PREFIX)
-				&& (startsWithAny(key, NODE_PREFIXES) || startsWithAny(key, LOAD_PREFIXES));
+		return isOwn(key) || (startsWith(key, COMMON_PREFIX) && startsWithAny(key, LOAD_PREFIXES));
 	}
 
 	/**
@@ -74,21 +80,36 @@ public final class ReservedKeys {
 	/**
 	 * Rejects an application's key that is reserved.
 	 * @param key the key
-	 * @throws IllegalArgumentException if it starts with a reserved prefix
+	 * @throws IllegalArgumentException if it is reserved
 	 */
 	public static void refuse(byte[] key) {
 		if (contains(key)) {
 			String shown = new String(key, 0, Math.min(key.length, MAX_SHOWN_BYTES), StandardCharsets.US_ASCII);
 			throw new IllegalArgumentException("key '" + shown.replaceAll("\\p{Cntrl}", "?") + "' must not start with "
-					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + ", " + COORDINATION + ", " + LEASE + " or "
-					+ LOADED + ", which are reserved for internal use");
+					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + ", " + LEASE + " or " + LOADED
+					+ ", or be a coordination store's key (PREFIX" + STORE
+					+ "NAME). These are reserved for internal use");
 		}
 	}
 
 	static void refuseOwn(byte[] key) {
-		if (startsWith(key, COMMON_PREFIX) && startsWithAny(key, NODE_PREFIXES)) {
+		if (isOwn(key)) {
 			refuse(key);
 		}
+	}
+
+	private static boolean isOwn(byte[] key) {
+		return (startsWith(key, COMMON_PREFIX) && startsWithAny(key, NODE_PREFIXES)) || isOfAStore(key);
+	}
+
+	private static boolean isOfAStore(byte[] key) {
+		for (int name = key.length; name >= Math.max(STORE_TAG.length, key.length - MAX_STORE_NAME); name--) {
+			if (key[name - 1] == ':') {
+				return Arrays.equals(key, name - STORE_TAG.length, name, STORE_TAG, 0, STORE_TAG.length)
+						&& STORE_NAMES.contains(new String(key, name, key.length - name, StandardCharsets.US_ASCII));
+			}
+		}
+		return false;
 	}
 
 	private static boolean startsWithAny(byte[] key, List<byte[]> prefixes) {

@@ -84,6 +84,10 @@ public abstract class NodeMigrationContractTests {
 		record(7, Stage.RUN);
 		assertThat(run(new MigrationCommand.ReadRecord("p"))).contains(new NodeRecord(7, Stage.RUN, "f"));
 		assertThat(run(new MigrationCommand.ReadRecord("q"))).isEmpty();
+		NodeRecord large = new NodeRecord(1, Stage.PREP, "f".repeat(10_000));
+		run(new MigrationCommand.RaiseRecord("q", large));
+		assertThat(run(new MigrationCommand.ListRecords())).containsEntry("p", new NodeRecord(7, Stage.RUN, "f"))
+			.containsEntry("q", large);
 	}
 
 	@Test

@@ -23,7 +23,7 @@ create table if not exists sm_moved (
 
 create table if not exists sm_record (
 	pool varbinary(1024) not null primary key,
-	record varbinary(2048) not null
+	record varbinary(60000) not null
 );
 
 create table if not exists sm_fence (

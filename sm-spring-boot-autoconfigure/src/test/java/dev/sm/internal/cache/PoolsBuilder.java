@@ -36,6 +36,8 @@ public final class PoolsBuilder {
 
 	private Duration startTimeout = Duration.ofSeconds(60);
 
+	private String application = "application";
+
 	private String participant = "unnamed";
 
 	private Duration sessionTtl = Duration.ofSeconds(10);
@@ -75,6 +77,11 @@ public final class PoolsBuilder {
 		return this;
 	}
 
+	public PoolsBuilder application(String name) {
+		this.application = name;
+		return this;
+	}
+
 	public PoolsBuilder codec(CacheCodec codec) {
 		this.codec = codec;
 		return this;
@@ -109,8 +116,8 @@ public final class PoolsBuilder {
 		List<NodeFactory> all = new ArrayList<>(this.factories);
 		all.add(new MemoryNodeFactory());
 		return new Pools(this.settings,
-				new PoolCoordination(this.store, this.prefix, true, this.startTimeout, this.participant,
-						this.sessionTtl),
+				new PoolCoordination(this.store, this.prefix, true, this.startTimeout, this.application,
+						this.participant, this.sessionTtl),
 				new PoolComponents(all, List.of(), this.codec, this.listener, this.near, NodeDecorator.NONE,
 						this.loadExecutor, this.zone, this.clock));
 	}

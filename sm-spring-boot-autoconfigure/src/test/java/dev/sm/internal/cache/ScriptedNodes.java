@@ -101,8 +101,9 @@ public final class ScriptedNodes implements NodeFactory {
 		public <R> CompletionStage<R> execute(NodeCommand<R> command) {
 			// a new pool writes its first record in the background, at any point of a
 			// test
-			if (command instanceof MigrationCommand.RaiseRecord raise && raise.record().migrationId() == 1
-					&& raise.record().stage() == NodeRecord.Stage.PREP) {
+			if (command instanceof MigrationCommand.ListRecords
+					|| (command instanceof MigrationCommand.RaiseRecord raise && raise.record().migrationId() <= 1
+							&& raise.record().stage() == NodeRecord.Stage.PREP)) {
 				return this.target.execute(command);
 			}
 			ScriptedNodes.this.commands.add(command);

@@ -77,6 +77,20 @@ public final class SimulatedCoordination {
 		publish(events);
 	}
 
+	/** Returns the keys that outlive sessions. */
+	public List<Entry> backup() {
+		return this.entries.values().stream().filter((entry) -> entry.sessionId() == null).toList();
+	}
+
+	/** Goes back to some keys, without sessions. No revision is used twice. */
+	public void restore(List<Entry> backup) {
+		this.entries.clear();
+		this.sessions.clear();
+		backup.forEach((entry) -> this.entries.put(entry.key(), entry));
+		this.revision++;
+		List.copyOf(this.feeds).forEach(Feed::gap);
+	}
+
 	public Entry get(String key) {
 		return this.entries.get(key);
 	}

@@ -2,8 +2,10 @@ package dev.sm.internal.cache.bootstrap;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -26,16 +28,19 @@ import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.Layout;
 import dev.sm.internal.cache.migration.MigrationParticipant;
 import dev.sm.internal.cache.migration.MigrationRuntime;
+import dev.sm.internal.cache.migration.NodeRecords;
 import dev.sm.internal.cache.migration.Phase;
 import dev.sm.internal.cache.migration.PhaseDocument;
 import dev.sm.internal.cache.migration.Progress;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.cache.topology.RecordContent;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommandException;
+import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +56,8 @@ final class LivePoolMigrations implements PoolMigrations {
 	private static final Duration NODE_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
 	private static final Duration PHASE_TIMEOUT = Duration.ofSeconds(10);
+
+	private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
 	private static final int ATTEMPTS = 5;
 
@@ -103,7 +110,7 @@ final class LivePoolMigrations implements PoolMigrations {
 						+ ((continuum != null) ? " and this continuum" : ""));
 			}
 			checkStore(this.planner.known(pool));
-			checkNodes(pool, source.weights(), target.weights());
+			checkNodes(this.planner.known(pool), phase, target.weights());
 			return phase.begin(source, target, mode, automatic, this.runtime.timeOfDay());
 		});
 	}
@@ -118,26 +125,45 @@ final class LivePoolMigrations implements PoolMigrations {
 	}
 
 	/**
-	 * Every node that holds keys before or after the migration must respond and support
-	 * it.
+	 * Every node that holds keys before or after the migration must respond, support it,
+	 * and be a server or database of its own.
 	 */
-	private void checkNodes(String pool, Map<String, Integer> from, Map<String, Integer> to) {
-		Pool known = this.planner.known(pool);
-		for (PoolNode node : known.topology().nodes()) {
-			if (from.getOrDefault(node.id(), 0) > 0 || to.getOrDefault(node.id(), 0) > 0) {
-				checkNode(known, node);
+	private void checkNodes(Pool pool, Phase phase, Map<String, Integer> to) {
+		String name = PoolNames.onNodes(pool.settings());
+		Map<String, PoolNode> byRecord = new HashMap<>();
+		for (PoolNode node : pool.topology().nodes()) {
+			if (phase.to().weights().getOrDefault(node.id(), 0) == 0 && to.getOrDefault(node.id(), 0) == 0) {
+				continue;
 			}
+			records(pool, phase, node).forEach((other, record) -> {
+				RecordContent content = RecordContent.of(record);
+				PoolNode same = other.equals(name) ? byRecord.put(content.node(), node) : null;
+				if (same != null) {
+					throw refused("nodes '" + same.id() + "' and '" + node.id() + "' of pool '" + pool.name()
+							+ "' are the same database, or one is a copy of the other. Correct the 'url', or empty the"
+							+ " copy");
+				}
+				if (!other.equals(name) && pool.settings().keyPrefix().equals(content.keyPrefix())) {
+					throw refused("pool '" + other + "' also uses node '" + node.id() + "' of pool '" + pool.name()
+							+ "', with the same 'key-prefix', and would lose keys. Give each pool its own 'key-prefix',"
+							+ " and delete the record of the former one: see docs/migration.md#share-nodes");
+				}
+			});
 		}
 	}
 
-	private void checkNode(Pool pool, PoolNode node) {
+	/** Returns the records of a node that can take part, with that of this pool. */
+	private Map<String, NodeRecord> records(Pool pool, Phase phase, PoolNode node) {
+		PoolSettings settings = Objects.requireNonNull(pool.configured()).settings();
 		try {
-			CompletableFuture<?> read = node.send(new MigrationCommand.ReadRecord(PoolNames.encode(pool.name())), null);
+			CompletableFuture<?> raised = node.send(new MigrationCommand.RaiseRecord(PoolNames.onNodes(settings),
+					NodeRecords.of(settings, node.id(), phase)), null);
 			// no connection has a line break in its name, so this only tests the
 			// permission
-			CompletableFuture<?> checked = pool.topologies().scripted() ? read : read
+			CompletableFuture<?> checked = pool.topologies().scripted() ? raised : raised
 				.thenCompose((record) -> node.send(new MigrationCommand.CloseConnections("\n", Set.of()), null));
-			checked.get(NODE_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+			return checked.thenCompose((permitted) -> node.send(new MigrationCommand.ListRecords(), null))
+				.get(NODE_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException ex) {
 			Throwable cause = Futures.unwrap(ex);
@@ -191,7 +217,7 @@ final class LivePoolMigrations implements PoolMigrations {
 			case RUN, SETTLE -> phase.turn();
 			case CLOSED -> {
 				if (!phase.copying()) {
-					throw refused("the passive migration of pool '" + pool
+					throw refused("the migration of pool '" + pool
 							+ "' is ending and can no longer be aborted. Migrate back instead");
 				}
 				yield phase.turn();
@@ -226,13 +252,17 @@ final class LivePoolMigrations implements PoolMigrations {
 	}
 
 	private Progress progress(String pool) {
-		Entry entry = blocking().get(PoolNames.of(this.coordination.prefix(), pool).progress());
+		Entry entry = blocking().get(names(pool).progress());
 		return (entry != null) ? Progress.parse(entry.value()) : Progress.none(0);
 	}
 
 	/** Changes the phase, unless the function returns {@code null}. */
 	private void change(String pool, Function<Phase, @Nullable Phase> change) {
-		String key = PoolNames.of(this.coordination.prefix(), this.planner.known(pool).name()).phase();
+		String key = names(pool).phase();
+		MigrationParticipant participant = this.runtime.participant(pool);
+		if (participant != null) {
+			Futures.await(participant.catchUp(), CATCH_UP_TIMEOUT);
+		}
 		for (int i = 0; i < ATTEMPTS; i++) {
 			Entry entry = blocking().get(key);
 			if (entry == null) {
@@ -258,6 +288,10 @@ final class LivePoolMigrations implements PoolMigrations {
 		if (participant != null) {
 			Futures.await(participant.seen(condition), PHASE_TIMEOUT);
 		}
+	}
+
+	private PoolNames names(String pool) {
+		return PoolNames.of(this.coordination.prefix(), this.planner.known(pool).settings());
 	}
 
 	private BlockingStore blocking() {

@@ -12,8 +12,9 @@ import dev.sm.coordination.CoordinationStore;
  * @param shared whether other processes use the store. If not, pools on servers refuse
  * migrations
  * @param startTimeout how long the start waits for the store
+ * @param application the name of this application
  */
 public record PoolCoordination(CoordinationStore store, String prefix, boolean shared, Duration startTimeout,
-		String participantId, Duration sessionTtl) {
+		String application, String participantId, Duration sessionTtl) {
 
 }

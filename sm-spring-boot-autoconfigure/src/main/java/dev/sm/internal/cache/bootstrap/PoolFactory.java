@@ -26,9 +26,12 @@ import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.replication.ReplicaFactory;
 import dev.sm.internal.cache.topology.MigratingRequest;
 import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.cache.topology.RecordContent;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.cache.topology.TopologyHistory;
 import dev.sm.storage.ConnectionGuard;
+import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +65,8 @@ final class PoolFactory {
 		this.near = new NearPools(components.nearCaches(), components.clock());
 		this.factory = new TopologyFactory(new ContinuumAlgorithms(components.algorithms()), components.nodeFactories(),
 				components.clock(), this.near, components.decorator());
-		this.phases = new InitialPhaseLoader(coordination.store(), coordination.prefix(), coordination.startTimeout());
+		this.phases = new InitialPhaseLoader(coordination.store(), coordination.prefix(), coordination.startTimeout(),
+				coordination.shared() ? coordination.application() : null);
 	}
 
 	TopologyFactory topologies() {
@@ -81,6 +85,11 @@ final class PoolFactory {
 		Pool pool = pool(settings, new TopologyHistory(topology, false),
 				new ReplicaFactory(settings, topology.nodes(), this.components.zone()));
 		Objects.requireNonNull(pool.dispatcher().replicas()).start();
+		// it tells other pools on these nodes which keys are not theirs
+		NodeRecord record = new NodeRecord(0, NodeRecord.Stage.PREP,
+				new RecordContent("", settings.keyPrefix(), "").format());
+		topology.nodes()
+			.forEach((node) -> node.send(new MigrationCommand.RaiseRecord(PoolNames.onNodes(settings), record), null));
 		return pool;
 	}
 
@@ -88,10 +97,20 @@ final class PoolFactory {
 	private Pool sharded(PoolSettings settings) {
 		// the configured weights must be valid even if the store has other ones
 		this.factory.continuum(settings, InitialWeights.configured(settings));
-		InitialPhaseLoader.Start start = this.phases.phase(settings);
-		PoolNames names = PoolNames.of(this.coordination.prefix(), settings.name());
+		PoolNames names = PoolNames.of(this.coordination.prefix(), settings);
 		MigrationRuntime.Guard guard = this.runtime.guard(names);
 		List<PoolNode> nodes = this.factory.nodes(settings, guard);
+		try {
+			return sharded(settings, names, guard, nodes);
+		}
+		catch (RuntimeException ex) {
+			nodes.forEach(PoolNode::close);
+			throw ex;
+		}
+	}
+
+	private Pool sharded(PoolSettings settings, PoolNames names, MigrationRuntime.Guard guard, List<PoolNode> nodes) {
+		InitialPhaseLoader.Start start = this.phases.phase(settings, nodes, guard);
 		// memory nodes have no connections to close, so a migration must wait for every
 		// instance
 		boolean memory = settings.nodes().stream().anyMatch((node) -> "memory".equals(node.scheme()));
@@ -101,10 +120,11 @@ final class PoolFactory {
 				new TopologyHistory(topology(configured.state(), start.phase().view()),
 						settings.migrationFence() == MigrationFence.SCRIPT),
 				(view) -> topology(configured.state(), view), configured,
-				(node, layout) -> TopologyFactory.fingerprint(configured.settings(), node.id(), layout),
-				memory ? Long.MAX_VALUE / 4 : settings.timeout().toNanos() + CONFIRMATION_GRACE.toNanos());
+				memory ? Long.MAX_VALUE / 4 : settings.timeout().toNanos() + CONFIRMATION_GRACE.toNanos(),
+				this.coordination.sessionTtl().toNanos() / 2);
 		Pool pool = pool(settings, context.topologies(), null);
 		pool.configured(configured);
+		pool.keys().exclude(start.nested());
 		MigrationSupport support = this.runtime.support(names, settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
 				settings.migrationRate());
 		this.runtime.add(settings.name(),
@@ -128,7 +148,7 @@ final class PoolFactory {
 	}
 
 	private Pool pool(PoolSettings settings, TopologyHistory topologies, @Nullable ReplicaFactory replicas) {
-		MigratingRequest.Context moving = new MigratingRequest.Context(PoolNames.encode(settings.name()), topologies,
+		MigratingRequest.Context moving = new MigratingRequest.Context(PoolNames.onNodes(settings), topologies,
 				this.deadlines::later, this.deadlines.clock());
 		CommandDispatcher dispatcher = new CommandDispatcher(settings.name(), settings.timeout(), this.deadlines,
 				this.components.listener(), moving, replicas);

@@ -47,7 +47,8 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	private final CompletableFuture<Void> warmUp;
 
 	/**
-	 * Creates the pools. Waits for the store, but not for the nodes.
+	 * Creates the pools. Waits for the store, and briefly for the nodes if the store is
+	 * shared.
 	 * @throws InvalidPoolException if a pool cannot start with its settings
 	 * @throws dev.sm.coordination.CoordinationException if the store did not respond in
 	 * time

@@ -1,13 +1,9 @@
 package dev.sm.internal.cache.bootstrap;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +21,8 @@ import dev.sm.internal.cache.NodeDecorator;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.Layout;
-import dev.sm.internal.cache.migration.Phase;
-import dev.sm.internal.cache.migration.PlacementDocument;
 import dev.sm.internal.cache.node.NodeBulkhead;
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.TaggedContinuum;
 import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.NodeConfig;
@@ -138,25 +131,6 @@ public final class TopologyFactory {
 		}
 		nodes.sort(Comparator.comparing(NodeSettings::index));
 		return nodes;
-	}
-
-	/** Returns the fingerprint of the placement of a node's keys. */
-	static String fingerprint(PoolSettings settings, String node, Layout layout) {
-		StringBuilder text = new StringBuilder(
-				PlacementDocument.format(layout.apply(settings), Phase.holding(layout.weights())));
-		layout.weights().forEach((id, weight) -> {
-			if (weight > 0) {
-				text.append(id).append('=').append(weight).append('\n');
-			}
-		});
-		byte[] bytes = text.append('@').append(node).toString().getBytes(StandardCharsets.UTF_8);
-		try {
-			byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-			return PoolNames.encode(node) + ":" + HexFormat.of().formatHex(digest, 0, 8);
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException(ex);
-		}
 	}
 
 	/** Creates the nodes of a pool. If one fails, all of them are closed. */

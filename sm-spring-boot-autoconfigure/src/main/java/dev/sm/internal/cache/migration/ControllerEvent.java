@@ -48,16 +48,6 @@ sealed interface ControllerEvent {
 
 	}
 
-	/**
-	 * Discovery that a node of a stable pool has the record of a later migration to the
-	 * same placement, which the store has lost.
-	 *
-	 * @param phase the phase in which this was discovered
-	 */
-	record Behind(Phase phase, long migrationId) implements ControllerEvent {
-
-	}
-
 	/** Passage of time. */
 	record Tick() implements ControllerEvent {
 

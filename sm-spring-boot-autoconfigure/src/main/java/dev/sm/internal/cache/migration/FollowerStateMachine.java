@@ -83,11 +83,9 @@ final class FollowerStateMachine {
 	}
 
 	private void seen(FollowerEvent.Seen seen) {
-		if (seen.revision() <= this.revision) {
-			return;
-		}
+		// a lower revision counts too: the store may have lost its data
+		this.waiting &= seen.revision() == this.revision;
 		this.revision = seen.revision();
-		this.waiting = false;
 		Phase.View view = seen.phase().view();
 		if (this.adopted.before(view)) {
 			this.adopted = view;

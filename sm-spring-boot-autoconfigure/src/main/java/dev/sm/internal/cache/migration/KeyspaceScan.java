@@ -5,6 +5,7 @@ import java.util.function.Function;
 
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.Scheduler;
+import dev.sm.internal.cache.topology.NestedPools;
 import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.ScanPage;
@@ -49,9 +50,17 @@ record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler la
 	private CompletableFuture<Void> from(PoolNode node, String cursor,
 			Function<KeyspacePage, CompletableFuture<?>> each) {
 		return node.send(new MigrationCommand.ScanKeys(this.pool, cursor, this.prefix, this.page), null)
+			.thenCompose((page) -> own(node, page))
 			.thenCompose((page) -> each.apply(page)
 				.thenCompose((done) -> page.more() ? pause().thenCompose((paused) -> from(node, page.cursor(), each))
 						: CompletableFuture.completedFuture(null)));
+	}
+
+	private CompletableFuture<KeyspacePage> own(PoolNode node, KeyspacePage page) {
+		return page.keys().isEmpty() ? CompletableFuture.completedFuture(page)
+				: node.send(new MigrationCommand.ListRecords(), null)
+					.thenApply((records) -> new KeyspacePage(page.cursor(),
+							new NestedPools(records, this.prefix).without(page.keys()), page.moved(), page.staged()));
 	}
 
 	private CompletableFuture<Boolean> pause() {

@@ -1,11 +1,9 @@
 package dev.sm.internal.cache.migration;
 
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.cache.node.ConfiguredNodes;
-import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.cache.topology.TopologyHistory;
@@ -16,12 +14,13 @@ import dev.sm.internal.cache.topology.TopologyHistory;
  * @param names the keys of the pool's documents
  * @param connections the name of this instance's connections
  * @param topology creates the topology of a view
- * @param placement returns the fingerprint of a node's placement for given weights
  * @param confirmationTimeout the time that a participant has to confirm a phase, in
  * nanoseconds
+ * @param rejoinTime the time in which all instances notice that their sessions are lost,
+ * in nanoseconds
  */
 public record MigrationContext(String pool, PoolNames names, String connections, CoordinationStore store,
 		TopologyHistory topologies, Function<Phase.View, Topology> topology, ConfiguredNodes nodes,
-		BiFunction<PoolNode, Layout, String> placement, long confirmationTimeout) {
+		long confirmationTimeout, long rejoinTime) {
 
 }

@@ -8,14 +8,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
+import dev.sm.cache.MigrationPhase;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.RecordContent;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeRecord;
-import dev.sm.storage.NodeRecord.Stage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +36,8 @@ final class MigrationExecutor {
 
 	private final MigrationJobs jobs;
 
+	private final NodeRecords records;
+
 	private final MigrationStateMachine machine;
 
 	private final Map<String, String> mismatches = new ConcurrentHashMap<>();
@@ -55,11 +57,13 @@ final class MigrationExecutor {
 
 	private String lastFailure = "";
 
-	MigrationExecutor(MigrationContext context, MigrationSupport support, MigrationJobs jobs) {
+	MigrationExecutor(MigrationContext context, MigrationSupport support, MigrationJobs jobs, NodeRecords records) {
+		this.records = records;
 		this.context = context;
 		this.support = support;
 		this.jobs = jobs;
-		this.machine = new MigrationStateMachine(context.names(), context.connections(), context.confirmationTimeout());
+		this.machine = new MigrationStateMachine(context.names(), context.connections(), context.confirmationTimeout(),
+				context.rejoinTime());
 	}
 
 	void on(ControllerEvent event) {
@@ -147,24 +151,38 @@ final class MigrationExecutor {
 		long migrationId = phase.migrationId();
 		Topology topology = this.context.topology().apply(new Phase.View(migrationId, true, phase.from(), phase.to()));
 		List<PoolNode> holding = MigrationJobs.holding(topology);
+		if (job.kind() == ControllerAction.Kind.RECORDS) {
+			return run(job, topology, holding);
+		}
+		// the phase may come from a backup
+		return this.records.verify(holding, phase)
+			.thenCompose((verified) -> this.support.onLoop(() -> !this.stopped && this.machine.isRunning(job)
+					? run(job, topology, holding) : CompletableFuture.completedFuture(null)));
+	}
+
+	private CompletableFuture<?> run(ControllerAction.Job job, Topology topology, List<PoolNode> holding) {
+		Phase phase = job.phase();
+		long migrationId = phase.migrationId();
 		return switch (job.kind()) {
 			case RECORDS -> records(phase);
-			case SWEEP -> raise(holding, migrationId, Stage.PREP, phase.to())
-				.thenCompose((raised) -> this.jobs.sweep(topology, migrationId));
-			case PURGE -> raise(holding, migrationId - 1, Stage.PREP, phase.from())
+			case SWEEP ->
+				this.records.raise(holding, phase).thenCompose((raised) -> this.jobs.sweep(topology, migrationId));
+			case PURGE -> this.records.raise(holding, Phase.stable(migrationId - 1, phase.from()))
 				.thenCompose((raised) -> this.jobs.purge(topology, migrationId - 1))
-				.thenCompose((purged) -> raise(holding, migrationId, Stage.PREP, phase.from()));
-			case OPEN -> closeConnections(holding, job).thenCompose((closed) -> this.jobs.fences(topology));
+				.thenCompose((purged) -> this.records.raise(holding, phase.at(MigrationPhase.AWARE)));
+			case OPEN -> this.records.raise(holding, phase)
+				.thenCompose((raised) -> closeConnections(holding, job))
+				.thenCompose((closed) -> this.jobs.fences(topology));
 			case RUN -> {
 				reportAgain(migrationId);
-				yield raise(holding, migrationId, Stage.RUN, phase.from());
+				yield this.records.raise(holding, phase);
 			}
 			case COPY -> copy(topology);
-			case CLOSE -> raise(holding.stream().filter((node) -> topology.weight(node) > 0).toList(), migrationId,
-					Stage.CLOSED, phase.to());
-			case FINISH -> raise(holding, migrationId + 1, Stage.PREP, phase.to());
-			case CANCEL -> raise(holding, migrationId, Stage.PREP, phase.to());
-			case SETTLE -> raise(holding, migrationId, Stage.SETTLE, phase.from())
+			case CLOSE ->
+				this.records.raise(holding.stream().filter((node) -> topology.weight(node) > 0).toList(), phase);
+			case FINISH -> this.records.raise(holding, phase.finished());
+			case CANCEL -> this.records.raise(holding, phase.cancelled());
+			case SETTLE -> this.records.raise(holding, phase)
 				.thenCompose((raised) -> this.jobs.settle(topology))
 				.thenCompose((settled) -> this.jobs.fences(topology));
 		};
@@ -173,11 +191,6 @@ final class MigrationExecutor {
 	private CompletableFuture<?> closeConnections(List<PoolNode> nodes, ControllerAction.Job job) {
 		return this.context.topologies().scripted() ? CompletableFuture.completedFuture(null)
 				: this.jobs.closeConnections(nodes, this.context.names().connections(), job.keep());
-	}
-
-	private CompletableFuture<Void> raise(List<PoolNode> nodes, long migrationId, Stage stage, Layout layout) {
-		return this.jobs.raise(nodes,
-				(node) -> new NodeRecord(migrationId, stage, this.context.placement().apply(node, layout)));
 	}
 
 	private CompletableFuture<?> copy(Topology topology) {
@@ -191,31 +204,26 @@ final class MigrationExecutor {
 	 * is down does not block the others.
 	 */
 	private CompletableFuture<?> records(Phase phase) {
-		this.context.nodes().nodes().forEach((node) -> {
-			NodeRecord record = new NodeRecord(phase.migrationId(), Stage.PREP,
-					this.context.placement().apply(node, phase.to()));
-			node.send(new MigrationCommand.RaiseRecord(this.support.pool(), record), null)
-				.thenAccept((found) -> this.support.loop().execute(() -> check(node, record, found, phase)));
-		});
+		this.context.nodes()
+			.nodes()
+			.forEach((node) -> this.records.raise(node, phase)
+				.thenAccept((found) -> this.support.loop().execute(() -> check(node, found, phase))));
 		return CompletableFuture.completedFuture(null);
 	}
 
-	private void check(PoolNode node, NodeRecord expected, NodeRecord found, Phase phase) {
+	private void check(PoolNode node, NodeRecord found, Phase phase) {
+		String expected = RecordContent.of(NodeRecords.of(this.context.nodes().settings(), node.id(), phase))
+			.fingerprint();
+		String fingerprint = RecordContent.of(found).fingerprint();
 		boolean holds = phase.to().weights().getOrDefault(node.id(), 0) > 0;
-		boolean same = found.migrationId() == expected.migrationId()
-				&& (!holds || found.placement().equals(expected.placement()));
-		if (same) {
+		if (found.migrationId() == phase.migrationId() && (!holds || fingerprint.equals(expected))) {
 			this.mismatches.remove(node.id());
 			return;
 		}
-		if (found.migrationId() > expected.migrationId() && found.placement().equals(expected.placement())
-				&& found.stage() == Stage.PREP) {
-			on(new ControllerEvent.Behind(phase, found.migrationId()));
-			return;
-		}
 		String text = "node '" + node.id() + "' of pool '" + this.context.pool()
-				+ "' was used with other placement settings: its record is '" + found.format()
-				+ "', and this pool's would be '" + expected.format() + "'";
+				+ "' was used with other placement settings: its record '" + this.support.pool() + "' has '"
+				+ found.migrationId() + " " + fingerprint + "', and this pool's would have '" + phase.migrationId()
+				+ " " + expected + "'";
 		if (this.mismatches.put(node.id(), text) == null) {
 			logger.error("{}. Keys may not be found. See docs/migration.md#keys-may-not-be-found", text);
 		}

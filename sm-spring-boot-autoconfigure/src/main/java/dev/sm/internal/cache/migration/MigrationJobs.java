@@ -16,7 +16,6 @@ import dev.sm.storage.Fence;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.MigrationCommand.Guard;
-import dev.sm.storage.NodeRecord;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
 
@@ -35,12 +34,6 @@ final class MigrationJobs {
 
 	MigrationJobs(MigrationSupport support) {
 		this.support = support;
-	}
-
-	/** Raises the record of nodes; fails if one does not respond. */
-	CompletableFuture<Void> raise(Collection<PoolNode> nodes, Function<PoolNode, NodeRecord> record) {
-		return each(nodes,
-				(node) -> node.send(new MigrationCommand.RaiseRecord(this.support.pool(), record.apply(node)), null));
 	}
 
 	/**
@@ -151,8 +144,7 @@ final class MigrationJobs {
 		return topology.nodes().stream().filter(topology::holds).toList();
 	}
 
-	private static CompletableFuture<Void> each(Collection<PoolNode> nodes,
-			Function<PoolNode, CompletableFuture<?>> job) {
+	static CompletableFuture<Void> each(Collection<PoolNode> nodes, Function<PoolNode, CompletableFuture<?>> job) {
 		return CompletableFuture.allOf(nodes.stream().map(job).toArray(CompletableFuture<?>[]::new));
 	}
 

@@ -6,8 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
@@ -51,6 +55,8 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private final MigrationJobs jobs;
 
+	private final NodeRecords records;
+
 	private final PhaseReader phases;
 
 	private final FollowerStateMachine follower;
@@ -69,9 +75,14 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private volatile Known known;
 
+	/** The latest phase that the store had, in case it loses it. */
+	private Phase latest;
+
 	private long wakeUpAt = Long.MAX_VALUE;
 
 	private boolean refreshing;
+
+	private boolean restoring;
 
 	private boolean stopped;
 
@@ -89,7 +100,9 @@ public final class MigrationParticipant implements MigrationHooks {
 		this.follower = new FollowerStateMachine(first.view(), revision);
 		this.storeCache = new StoreCache(context.store(), context.names().root(), support.loop(),
 				(task) -> support.later().run(STORE_RETRY_DELAY.toNanos(), task), this::changed);
-		this.controller = new MigrationExecutor(context, support, this.jobs);
+		this.records = new NodeRecords(context.nodes(), (recorded) -> support.loop().execute(() -> read(recorded)));
+		this.latest = first;
+		this.controller = new MigrationExecutor(context, support, this.jobs, this.records);
 		this.moves = new MoveQueue(support);
 		this.key = context.names().participants() + "/"
 				+ PoolNames.encode(context.connections().substring(context.names().connections().length()));
@@ -155,13 +168,17 @@ public final class MigrationParticipant implements MigrationHooks {
 	private void changed(StoreCache storeCache) {
 		Entry entry = storeCache.get(this.context.names().phase());
 		Phase read = (entry != null) ? this.phases.read(entry) : null;
-		Phase phase = (read != null && this.phases.obstacle(read) == null) ? read : null;
+		if (entry == null || (read != null && read.precedes(this.latest))) {
+			restore();
+		}
+		Phase phase = (read != null && !read.precedes(this.known.phase()) && this.phases.obstacle(read) == null) ? read
+				: null;
 		if (entry != null && phase != null) {
 			Entry progress = storeCache.get(this.context.names().progress());
 			Phase before = this.known.phase();
 			this.known = new Known(phase,
 					(progress != null) ? Progress.parse(progress.value()) : Progress.none(phase.migrationId()));
-			dispatch(new FollowerEvent.Seen(phase, entry.revision()));
+			follow(phase, entry);
 			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
 				this.listener.onStep(this.context.pool(), phase.migrationId(), phase.step(), phase.to().weights());
 			}
@@ -176,6 +193,13 @@ public final class MigrationParticipant implements MigrationHooks {
 		this.controller
 			.on(new ControllerEvent.Seen(storeCache.revision(), phase, (entry != null) ? entry.revision() : 0,
 					storeCache.get(this.context.names().controller()), confirmations));
+	}
+
+	private void follow(Phase phase, Entry entry) {
+		if (!phase.precedes(this.latest)) {
+			this.latest = phase;
+		}
+		dispatch(new FollowerEvent.Seen(phase, entry.revision()));
 	}
 
 	private void dispatch(FollowerEvent event) {
@@ -247,34 +271,124 @@ public final class MigrationParticipant implements MigrationHooks {
 			}));
 	}
 
-	/** Reads the phase from the store, unless a read is in progress. */
+	/**
+	 * Reads the phase from the store, unless a read is in progress. If this instance was
+	 * not behind, a node may have lost its record.
+	 */
 	private void refresh() {
 		if (this.refreshing || this.stopped) {
 			return;
 		}
 		this.refreshing = true;
-		read().whenComplete((phase, failure) -> this.support.loop().execute(() -> this.refreshing = false));
+		Phase before = this.latest;
+		read().whenComplete((phase, failure) -> this.support.loop().execute(() -> {
+			this.refreshing = false;
+			if (before.equals(phase)) {
+				raiseRecords(before);
+			}
+		}));
+	}
+
+	/** The other phases are short, and the controller writes their records. */
+	private void raiseRecords(Phase phase) {
+		if (phase.step() == MigrationPhase.STABLE || phase.step() == MigrationPhase.AWARE
+				|| phase.step() == MigrationPhase.RUN) {
+			this.records.raise(holding(phase), phase);
+		}
+	}
+
+	private List<PoolNode> holding(Phase phase) {
+		Set<String> ids = phase.nodes();
+		return this.context.nodes().nodes().stream().filter((node) -> ids.contains(node.id())).toList();
+	}
+
+	/**
+	 * Restores the phase in the store if it is behind this instance or a node.
+	 * @return a future that completes when all nodes have responded or failed
+	 */
+	public CompletableFuture<?> catchUp() {
+		return this.support.onLoop(() -> read().thenCompose((phase) -> this.records.verify(holding(phase), phase))
+			.exceptionallyCompose((failure) -> this.support.onLoop(this::read).thenApply((phase) -> null)));
+	}
+
+	/** Reads the phase until that has succeeded, which restores it. */
+	private void restore() {
+		if (this.restoring || this.stopped) {
+			return;
+		}
+		this.restoring = true;
+		read().whenComplete((phase, failure) -> this.support.later().run(STORE_RETRY_DELAY.toNanos(), () -> {
+			this.restoring = false;
+			changed(this.storeCache);
+		}));
 	}
 
 	private CompletableFuture<Phase> read() {
+		return read(null);
+	}
+
+	/**
+	 * Reads the phase and follows it. If the store has lost it, writes it first.
+	 * @param recorded the phase in a node's record, or {@code null}
+	 * @return a future that completes on the event loop
+	 */
+	private CompletableFuture<Phase> read(@Nullable Phase recorded) {
 		CompletableFuture<Phase> read = new CompletableFuture<>();
-		Futures.send(() -> this.context.store().get(this.context.names().phase()))
-			.whenComplete((entry, failure) -> this.support.loop().execute(() -> {
-				Phase phase = (entry != null) ? this.phases.read(entry) : null;
-				PhaseReader.CannotFollowException obstacle = (phase != null) ? this.phases.obstacle(phase) : null;
-				if (obstacle != null) {
-					read.completeExceptionally(obstacle);
-					return;
-				}
-				if (entry == null || phase == null) {
-					read.completeExceptionally((failure != null) ? Futures.unwrap(failure) : new IllegalStateException(
-							"the coordination store has no migration phase of pool '" + this.context.pool() + "'"));
-					return;
-				}
-				dispatch(new FollowerEvent.Seen(phase, entry.revision()));
-				read.complete(phase);
-			}));
+		read(recorded, read);
 		return read;
+	}
+
+	private void read(@Nullable Phase recorded, CompletableFuture<Phase> read) {
+		ask(() -> this.context.store().get(this.context.names().phase()), read, (entry) -> {
+			Phase stored = (entry != null) ? this.phases.read(entry) : null;
+			if (entry != null && stored == null) {
+				throw new IllegalStateException("the phase of pool '" + this.context.pool() + "' cannot be read");
+			}
+			Phase remembered = (stored == null || stored.precedes(this.latest)) ? this.latest : stored;
+			Phase phase = (recorded != null && remembered.isBehind(recorded)) ? recorded : remembered;
+			if (entry == null || !phase.equals(stored)) {
+				write(phase, (entry != null) ? entry.revision() : 0, read, () -> read(recorded, read));
+				return;
+			}
+			PhaseReader.CannotFollowException obstacle = this.phases.obstacle(phase);
+			if (obstacle != null) {
+				throw obstacle;
+			}
+			follow(phase, entry);
+			read.complete(phase);
+		});
+	}
+
+	private void write(Phase phase, long revision, CompletableFuture<Phase> read, Runnable next) {
+		String key = this.context.names().phase();
+		Transaction transaction = Transaction.builder()
+			.ifUnchanged(key, revision)
+			.put(key, PhaseDocument.format(phase))
+			.build();
+		ask(() -> this.context.store().commit(transaction), read, (result) -> {
+			if (result.applied()) {
+				logger.warn("The coordination store was behind pool '{}'. Restored {} of migration {}",
+						this.context.pool(), phase.step(), phase.migrationId());
+			}
+			next.run();
+		});
+	}
+
+	/** Handles a response of the store on the event loop; any failure ends the read. */
+	private <T extends @Nullable Object> void ask(Supplier<? extends CompletionStage<T>> request,
+			CompletableFuture<Phase> read, Consumer<T> handler) {
+		Futures.<T>send(request).whenComplete((response, failure) -> this.support.loop().execute(() -> {
+			if (failure != null) {
+				read.completeExceptionally(Futures.unwrap(failure));
+				return;
+			}
+			try {
+				handler.accept(response);
+			}
+			catch (IllegalStateException ex) {
+				read.completeExceptionally(ex);
+			}
+		}));
 	}
 
 	@Override
@@ -319,7 +433,7 @@ public final class MigrationParticipant implements MigrationHooks {
 			admitted.complete(null);
 			return;
 		}
-		read().whenComplete((phase, failure) -> {
+		read(NodeRecords.phase(record)).whenComplete((phase, failure) -> {
 			if (phase == null) {
 				admitted.completeExceptionally(behind(record, failure));
 			}
@@ -371,6 +485,9 @@ public final class MigrationParticipant implements MigrationHooks {
 					&& view.migrationId() <= Phase.FIRST;
 			if (same || never) {
 				admitted.complete(null);
+				if (phase != null) {
+					raiseRecords(phase);
+				}
 			}
 			else {
 				admitted.completeExceptionally(new IllegalStateException("the node has no record of pool '"

@@ -1,7 +1,9 @@
 package dev.sm.internal.cache.migration;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -51,8 +53,7 @@ public final class MigrationRuntime implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a connection guard, which rejects connections until its pool has a
-	 * participant.
+	 * Returns a connection guard for a pool that has no participant yet.
 	 */
 	public Guard guard(PoolNames names) {
 		return new Guard(names.encoded(), connections(names));
@@ -67,7 +68,7 @@ public final class MigrationRuntime implements AutoCloseable {
 	public void add(String pool, MigrationParticipant participant, Guard guard) {
 		this.participants.put(pool, participant);
 		this.guards.put(pool, guard);
-		guard.participant = participant;
+		guard.participant.complete(participant);
 	}
 
 	public void start() {
@@ -118,7 +119,10 @@ public final class MigrationRuntime implements AutoCloseable {
 
 		private final String name;
 
-		private volatile @Nullable MigrationParticipant participant;
+		private final CompletableFuture<MigrationParticipant> participant = new CompletableFuture<>();
+
+		/** The records of the connections so far; {@code null} once the pool starts. */
+		private @Nullable List<NodeRecord> early = new ArrayList<>();
 
 		private Guard(String pool, String name) {
 			this.pool = pool;
@@ -136,10 +140,22 @@ public final class MigrationRuntime implements AutoCloseable {
 		}
 
 		@Override
-		public CompletionStage<Void> admit(Optional<NodeRecord> record) {
-			MigrationParticipant current = this.participant;
-			return (current != null) ? current.admit(record)
-					: CompletableFuture.failedFuture(new IllegalStateException("the pool has not started"));
+		public synchronized CompletionStage<Void> admit(Optional<NodeRecord> record) {
+			if (this.early == null) {
+				return this.participant.thenCompose((started) -> started.admit(record));
+			}
+			record.ifPresent(this.early::add);
+			return CompletableFuture.completedFuture(null);
+		}
+
+		/**
+		 * Leaves further connections to the participant. Earlier ones are safe if the
+		 * pool reads its phase after this call, and considers their records.
+		 */
+		synchronized List<NodeRecord> starting() {
+			List<NodeRecord> records = (this.early != null) ? this.early : List.of();
+			this.early = null;
+			return records;
 		}
 
 	}

@@ -33,6 +33,8 @@ final class MigrationStateMachine {
 
 	private final long confirmationTimeout;
 
+	private final long rejoinTime;
+
 	private final Election election;
 
 	private final List<ControllerAction> actions = new ArrayList<>();
@@ -53,6 +55,9 @@ final class MigrationStateMachine {
 
 	private long retryAt;
 
+	/** Until when confirmations may be missing, or {@code null} in the first session. */
+	private @Nullable Long rejoinedAt;
+
 	private boolean waiting;
 
 	/**
@@ -60,8 +65,11 @@ final class MigrationStateMachine {
 	 * @param name the name of this instance in the key of the election
 	 * @param confirmationTimeout the time that a live participant has to confirm before
 	 * its connections are closed, in nanoseconds
+	 * @param rejoinTime the time in which all instances notice that their sessions are
+	 * lost, in nanoseconds
 	 */
-	MigrationStateMachine(PoolNames names, String name, long confirmationTimeout) {
+	MigrationStateMachine(PoolNames names, String name, long confirmationTimeout, long rejoinTime) {
+		this.rejoinTime = rejoinTime;
 		this.names = names;
 		this.name = name;
 		this.confirmationTimeout = confirmationTimeout;
@@ -74,12 +82,16 @@ final class MigrationStateMachine {
 		this.actions.clear();
 		if (event instanceof ControllerEvent.Began began) {
 			this.election.begin(began.session());
+			if (this.rejoinedAt != null) {
+				this.rejoinedAt = now + this.rejoinTime;
+			}
 			if (this.seen != null) {
 				this.election.see(this.seen.controller());
 			}
 		}
 		else if (event instanceof ControllerEvent.Ended) {
 			this.election.end();
+			this.rejoinedAt = now;
 			drop();
 		}
 		else if (event instanceof ControllerEvent.Seen seen) {
@@ -95,11 +107,9 @@ final class MigrationStateMachine {
 		}
 		else if (event instanceof ControllerEvent.Failed failed && failed.job() == this.running) {
 			this.running = null;
+			// a node may have lost its record
+			this.opened = false;
 			pause(now, RETRY_DELAY.toNanos());
-		}
-		else if (event instanceof ControllerEvent.Behind behind && this.seen != null && !this.committing
-				&& behind.phase().equals(this.seen.phase())) {
-			advance(Phase.stable(behind.migrationId(), behind.phase().to()));
 		}
 		proceed(now);
 		return List.copyOf(this.actions);
@@ -163,7 +173,12 @@ final class MigrationStateMachine {
 	private void barrier(ControllerEvent.Seen seen, Phase phase, Kind next, long now) {
 		Phase.View view = phase.view();
 		boolean all = seen.confirmations().values().stream().allMatch((confirmation) -> confirmation.reached(view));
-		if (all || now - this.since >= this.confirmationTimeout) {
+		if (next == Kind.OPEN && this.rejoinedAt != null && now - this.rejoinedAt < 0) {
+			// the others may have lost their sessions too, and would lose their
+			// connections
+			pause(now, this.rejoinedAt - now);
+		}
+		else if (all || now - this.since >= this.confirmationTimeout) {
 			job(next, phase);
 		}
 		else {
@@ -236,6 +251,12 @@ final class MigrationStateMachine {
 	private void commit(Transaction transaction) {
 		this.committing = true;
 		this.actions.add(new ControllerAction.Commit(transaction));
+	}
+
+	/** Whether the result of a job still counts. */
+	@SuppressWarnings("ReferenceEquality")
+	boolean isRunning(Job job) {
+		return job == this.running;
 	}
 
 	OptionalLong wakeUpAt() {

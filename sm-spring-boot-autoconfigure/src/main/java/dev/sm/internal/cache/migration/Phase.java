@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.migration;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +26,9 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 
 	/** The id that a pool starts with, so that 0 precedes every migration. */
 	static final long FIRST = 1;
+
+	private static final Comparator<Phase> ORDER = Comparator.comparingLong(Phase::migrationId)
+		.thenComparingInt(Phase::rank);
 
 	static Phase stable(long migrationId, Layout layout) {
 		return new Phase(migrationId, MigrationPhase.STABLE, null, layout, layout, false, false, false, 0);
@@ -82,6 +86,38 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 			case PURGE -> new View(this.migrationId - 1, false, this.from, this.from);
 			case CANCEL -> new View(Math.max(0, this.migrationId - 2), false, this.from, this.from);
 			case AWARE, SETTLE, RUN, CLOSED -> new View(this.migrationId, true, this.from, this.to);
+		};
+	}
+
+	/**
+	 * Whether the store has gone back in time if it has this phase, and had another one.
+	 * A request to abort is dropped if the migration may have gone too far meanwhile.
+	 */
+	boolean precedes(Phase seen) {
+		boolean ending = this.step == MigrationPhase.NEW || (this.step == MigrationPhase.CLOSED && !this.copying);
+		boolean request = seen.step == MigrationPhase.CANCEL
+				|| (seen.step == MigrationPhase.SETTLE && ending && seen.migrationId == this.migrationId + 1);
+		return !request && ORDER.compare(this, seen) < 0;
+	}
+
+	/**
+	 * Whether a node's record proves that the pool has left this phase. Records become
+	 * stable before the store does, which is left to the controller.
+	 */
+	boolean isBehind(Phase recorded) {
+		return (recorded.step == MigrationPhase.STABLE)
+				? recorded.migrationId > this.migrationId + ((this.step == MigrationPhase.NEW) ? 1 : 0)
+				: ORDER.compare(this, recorded) < 0;
+	}
+
+	private int rank() {
+		return switch (this.step) {
+			case PURGE, CANCEL -> 0;
+			case AWARE, SETTLE -> 1;
+			case RUN -> 2;
+			case CLOSED -> 3;
+			case NEW -> 4;
+			case STABLE -> this.sweep ? 5 : 6;
 		};
 	}
 

@@ -6,6 +6,9 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.topology.NestedPools;
+import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.ScanPage;
 import org.slf4j.Logger;
@@ -78,7 +81,9 @@ public record MissedWriteRepair(ReplicaContext context) {
 			if (page.keys().isEmpty()) {
 				return CompletableFuture.completedFuture(page);
 			}
-			return send(replica, new NodeCommand.Delete(page.keys(), null)).thenApply((removed) -> page);
+			return own(replica, page.keys()).thenCompose((keys) -> keys.isEmpty()
+					? CompletableFuture.completedFuture(0L) : send(replica, new NodeCommand.Delete(keys, null)))
+				.thenApply((removed) -> page);
 		}).whenComplete((page, failure) -> {
 			if (failure != null) {
 				again(replica);
@@ -93,6 +98,14 @@ public record MissedWriteRepair(ReplicaContext context) {
 				step(replica);
 			}
 		});
+	}
+
+	/** A node that rejects the request cannot have records, as a Redis Cluster. */
+	private CompletableFuture<List<byte[]>> own(Replica replica, List<byte[]> keys) {
+		return send(replica, new MigrationCommand.ListRecords())
+			.thenApply((records) -> new NestedPools(records, this.context.prefix()).without(keys))
+			.exceptionallyCompose((failure) -> Failures.responded(failure) ? CompletableFuture.completedFuture(keys)
+					: CompletableFuture.failedFuture(failure));
 	}
 
 	private <R> CompletableFuture<R> send(Replica replica, NodeCommand<R> command) {

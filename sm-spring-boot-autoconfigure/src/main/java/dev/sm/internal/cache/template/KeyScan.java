@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.template;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -19,14 +20,18 @@ import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.topology.KeyEncoder;
+import dev.sm.internal.cache.topology.NestedPools;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.DataAccessException;
 
 /**
  * Lazy iterator over the keys of a pool, which reads one page of one node at a time. It
@@ -131,12 +136,27 @@ public final class KeyScan implements Iterator<byte[]> {
 			this.cursor = ScanPage.START;
 			return;
 		}
-		response.keys().forEach((key) -> add(key, current));
+		own(response.keys(), current.node()).forEach((key) -> add(key, current));
 		response.moved().forEach((mark) -> add(mark.key(), current));
 		this.cursor = response.cursor();
 		if (!response.more()) {
 			this.currentScan = this.scans.hasNext() ? this.scans.next() : null;
 			this.cursor = ScanPage.START;
+		}
+	}
+
+	private List<byte[]> own(List<byte[]> keys, PoolNode node) {
+		byte[] prefix = this.pool.settings().keyPrefix().getBytes(StandardCharsets.UTF_8);
+		try {
+			return keys.isEmpty() ? keys
+					: new NestedPools(send(node, new MigrationCommand.ListRecords()), prefix).without(keys);
+		}
+		catch (DataAccessException ex) {
+			if (ex.getCause() instanceof NodeCommandException) {
+				// it cannot have records, as a Redis Cluster
+				return keys;
+			}
+			throw ex;
 		}
 	}
 
@@ -152,7 +172,7 @@ public final class KeyScan implements Iterator<byte[]> {
 
 	private KeyspacePage pageWithMarks(PoolNode node) {
 		return send(node,
-				new MigrationCommand.ScanKeys(PoolNames.encode(this.pool.name()), this.cursor, this.stored, PAGE));
+				new MigrationCommand.ScanKeys(PoolNames.onNodes(this.pool.settings()), this.cursor, this.stored, PAGE));
 	}
 
 	private KeyspacePage page(PoolNode node) {

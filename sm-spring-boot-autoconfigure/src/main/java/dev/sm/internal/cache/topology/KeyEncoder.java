@@ -18,10 +18,20 @@ public final class KeyEncoder {
 	/** The maximum length of a stored key in bytes. */
 	public static final int MAX_BYTES = 64 * 1024;
 
+	/** The start of the keys with states of shards. They move, but scans hide them. */
+	private static final byte[] STATE = "sm:state:".getBytes(StandardCharsets.UTF_8);
+
 	private final byte[] prefix;
+
+	private volatile NestedPools nested = NestedPools.NONE;
 
 	public KeyEncoder(String prefix) {
 		this.prefix = prefix.getBytes(StandardCharsets.UTF_8);
+	}
+
+	/** Rejects the keys of other pools from now on, because no migration moves them. */
+	public void exclude(NestedPools nested) {
+		this.nested = nested;
 	}
 
 	/**
@@ -48,17 +58,26 @@ public final class KeyEncoder {
 					+ MAX_BYTES + " bytes with the pool's prefix (had " + stored.length + ")");
 		}
 		ReservedKeys.refuse(stored);
+		String other = this.nested.owner(stored);
+		if (other != null) {
+			throw new IllegalArgumentException("key '" + KeyText.abbreviate(KeyText.of(key))
+					+ "' begins with the 'key-prefix' of pool '" + other + "', which uses the same nodes. "
+					+ "Use another key, or delete that pool's records: see docs/migration.md#share-nodes");
+		}
 		return stored;
 	}
 
 	/**
-	 * Returns the application's key, or {@code null} if it is reserved or lacks the
+	 * Returns the application's key, or {@code null} if it is one of sm's or lacks the
 	 * pool's prefix.
 	 */
 	public byte @Nullable [] decode(byte[] stored) {
 		int start = this.prefix.length;
 		boolean prefixed = stored.length >= start && Arrays.equals(stored, 0, start, this.prefix, 0, start);
-		return (prefixed && !ReservedKeys.contains(stored)) ? Arrays.copyOfRange(stored, start, stored.length) : null;
+		boolean state = Arrays.equals(stored, Math.min(start, stored.length),
+				Math.min(start + STATE.length, stored.length), STATE, 0, STATE.length);
+		return (prefixed && !state && !ReservedKeys.contains(stored)) ? Arrays.copyOfRange(stored, start, stored.length)
+				: null;
 	}
 
 	/** Returns a key as text, or {@code null} if it is not UTF-8. */

@@ -1,20 +1,57 @@
 package dev.sm.internal.cache.topology;
 
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
 import dev.sm.coordination.Keys;
+import dev.sm.internal.cache.PoolSettings;
 
 /**
- * Names of a pool in the coordination store and on its nodes. On nodes and in the names
- * of connections, the pool's name is percent-encoded, so that a colon ends it.
+ * Names of a pool in the coordination store and on its nodes. A pool's name and its key
+ * prefix identify it, so applications with different prefixes have different pools. On
+ * nodes and in the names of connections, the name is percent-encoded, so that a colon
+ * ends it.
  *
  * @param root the key prefix of the pool's documents
  * @param encoded the encoded name of the pool
  */
 public record PoolNames(String root, String encoded) {
 
+	/** Returns the names of a pool without a key prefix. */
 	public static PoolNames of(String prefix, String pool) {
 		return new PoolNames(Keys.child(Keys.child(prefix, "pools"), pool), encode(pool));
+	}
+
+	public static PoolNames of(String prefix, PoolSettings pool) {
+		return new PoolNames(of(prefix, pool.name() + suffix(pool)).root(), onNodes(pool));
+	}
+
+	/** Returns the {@linkplain #encoded() encoded name} of a pool. */
+	public static String onNodes(PoolSettings pool) {
+		return encode(pool.name()) + suffix(pool);
+	}
+
+	/** A digest, because a key prefix can be longer than a key of the store. */
+	private static String suffix(PoolSettings pool) {
+		return pool.keyPrefix().isEmpty() ? "" : "@" + digest(pool.keyPrefix());
+	}
+
+	/** Returns 16 hexadecimal digits that stand for a text. */
+	public static String digest(String text) {
+		try {
+			byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+			return HexFormat.of().formatHex(digest, 0, 8);
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/** Returns the key of the name of the application that created the pool. */
+	public String application() {
+		return Keys.child(this.root, "application");
 	}
 
 	/** Returns the key of the migration's phase. */

@@ -65,7 +65,8 @@ final class JdbcCommands {
 	private static boolean reads(NodeCommand<?> command) {
 		return command instanceof NodeCommand.Scan || command instanceof NodeCommand.Ping
 				|| command instanceof MigrationCommand.ScanKeys || command instanceof MigrationCommand.ListFences
-				|| command instanceof MigrationCommand.ReadRecord || command instanceof MigrationCommand.Measure;
+				|| command instanceof MigrationCommand.ReadRecord || command instanceof MigrationCommand.ListRecords
+				|| command instanceof MigrationCommand.Measure;
 	}
 
 	private Object read(JdbcSession session, NodeCommand<?> command) throws SQLException {
@@ -81,6 +82,9 @@ final class JdbcCommands {
 		}
 		if (command instanceof MigrationCommand.Measure measure) {
 			return new Entries(session, this.node).size(measure.prefix());
+		}
+		if (command instanceof MigrationCommand.ListRecords) {
+			return scans.records();
 		}
 		if (command instanceof MigrationCommand.ReadRecord read) {
 			return new WriterLeases(session).record(read.pool());

@@ -3,6 +3,8 @@ package dev.sm.internal.storage.jdbc;
 import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 import dev.sm.internal.storage.ByteArrays;
 import dev.sm.internal.storage.NodeErrors;
@@ -12,6 +14,7 @@ import dev.sm.storage.KeyMove;
 import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeRecord;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.ScanPage;
 
@@ -102,6 +105,15 @@ final class Scans {
 				(row) -> row.getBytes(1), after);
 		return new KeyspacePage(next(COPIES, tokens, scan.count(), ScanPage.END), List.of(), List.of(),
 				tokens.stream().map(JdbcSession::text).filter((token) -> token.startsWith(scan.pool() + ":")).toList());
+	}
+
+	Map<String, NodeRecord> records() throws SQLException {
+		return this.session
+			.query("select pool, record from sm_record",
+					(row) -> Map.entry(JdbcSession.text(row.getBytes(1)),
+							NodeRecord.parse(JdbcSession.text(row.getBytes(2)))))
+			.stream()
+			.collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 	}
 
 	FencePage fences(String cursor) throws SQLException {

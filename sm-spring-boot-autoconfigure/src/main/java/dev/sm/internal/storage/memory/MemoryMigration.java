@@ -71,6 +71,9 @@ final class MemoryMigration {
 		if (command instanceof MigrationCommand.ReadRecord read) {
 			return Optional.ofNullable(this.records.get(read.pool()));
 		}
+		if (command instanceof MigrationCommand.ListRecords) {
+			return Map.copyOf(this.records);
+		}
 		if (command instanceof MigrationCommand.RaiseRecord raise) {
 			return this.records.merge(raise.pool(), raise.record(),
 					(stored, raised) -> (stored.compareTo(raised) >= 0) ? stored : raised);

@@ -145,10 +145,11 @@ final class ConnectionNames {
 			Predicate<String> condition) {
 		// Fails without the permission even if no connection matches.
 		return commands.clientKill(KillArgs.Builder.id(UNUSED_CLIENT_ID))
-			.thenCompose((permitted) -> commands.clientList())
-			.thenCompose((list) -> {
+			.thenCompose((permitted) -> commands.clientId())
+			.thenCompose((own) -> commands.clientList().thenApply((list) -> sameDatabase(list, own)))
+			.thenCompose((lines) -> {
 				List<CompletableFuture<Long>> kills = new ArrayList<>();
-				for (String line : list.lines().toList()) {
+				for (String line : lines) {
 					if (condition.test(field(line, "name="))) {
 						long id = Long.parseLong(field(line, "id="));
 						kills.add(commands.clientKill(KillArgs.Builder.id(id)).toCompletableFuture());
@@ -157,6 +158,16 @@ final class ConnectionNames {
 				return CompletableFuture.allOf(kills.toArray(CompletableFuture<?>[]::new))
 					.thenApply((all) -> (long) kills.size());
 			});
+	}
+
+	/** Another database of the server is another node, perhaps of another application. */
+	private static List<String> sameDatabase(String clients, long own) {
+		String database = clients.lines()
+			.filter((line) -> field(line, "id=").equals(Long.toString(own)))
+			.map((line) -> field(line, "db="))
+			.findAny()
+			.orElseThrow();
+		return clients.lines().filter((line) -> field(line, "db=").equals(database)).toList();
 	}
 
 	private static String field(String line, String name) {

@@ -2,7 +2,9 @@ package dev.sm.internal.storage.redis;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +52,9 @@ final class RedisMigration {
 		if (command instanceof MigrationCommand.ReadRecord read) {
 			return this.sender.reply(connection, connection.commands().hget(NODE, StepCodec.bytes(read.pool())), null,
 					RedisMigration::record);
+		}
+		if (command instanceof MigrationCommand.ListRecords) {
+			return this.sender.reply(connection, connection.commands().hgetall(NODE), null, RedisMigration::records);
 		}
 		if (command instanceof MigrationCommand.RaiseRecord raise) {
 			NodeRecord record = raise.record();
@@ -190,6 +195,12 @@ final class RedisMigration {
 
 	static Optional<NodeRecord> record(byte @Nullable [] text) {
 		return Optional.ofNullable(text).map((bytes) -> NodeRecord.parse(new String(bytes, StandardCharsets.UTF_8)));
+	}
+
+	private static Map<String, NodeRecord> records(Map<byte[], byte[]> fields) {
+		Map<String, NodeRecord> records = new HashMap<>();
+		fields.forEach((pool, text) -> records.put(StepCodec.text(pool), NodeRecord.parse(StepCodec.text(text))));
+		return records;
 	}
 
 	private static SourceKeyState peeked(List<?> response) {

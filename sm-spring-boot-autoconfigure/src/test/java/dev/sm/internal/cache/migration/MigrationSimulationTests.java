@@ -67,6 +67,15 @@ class MigrationSimulationTests {
 		assertThat(migrations).isGreaterThan(SEEDS);
 	}
 
+	@Test
+	@Tag("full")
+	void everyHistoryIsLinearizableThoughTheStoreLosesItsData() {
+		for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+			assertThat(new MigrationWorld(seed, Fault.NONE, Sort.FORGETFUL, false).run(MILLIS)).as("seed %d", seed)
+				.isNull();
+		}
+	}
+
 	/** One that begins before the last one's leftovers are removed, and is taken back. */
 	@Test
 	void leftoversAreRemovedThoughTheNextMigrationIsTakenBack() {

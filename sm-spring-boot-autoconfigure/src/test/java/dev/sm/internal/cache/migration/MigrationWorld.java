@@ -99,6 +99,10 @@ final class MigrationWorld {
 
 	private final boolean scripted;
 
+	private final boolean forgetful;
+
+	private final List<List<Entry>> backups = new ArrayList<>(List.of(List.of()));
+
 	/** Whether migrations change the algorithm too. */
 	private final boolean changing;
 
@@ -115,6 +119,7 @@ final class MigrationWorld {
 	MigrationWorld(long seed, Fault fault, Sort sort, boolean traced) {
 		this.hard = sort == Sort.SLEEPY;
 		this.scripted = sort == Sort.SCRIPTED;
+		this.forgetful = sort == Sort.FORGETFUL;
 		this.changing = fault == Fault.NONE && seed % 5 == 3;
 		this.time = new SimulatedTime(seed, traced);
 		this.store = new SimulatedCoordination(this.time);
@@ -133,6 +138,8 @@ final class MigrationWorld {
 		this.store.commit(Transaction.builder()
 			.put(NAMES.phase(), PhaseDocument.format(Phase.stable(Phase.FIRST, first)))
 			.build());
+		this.nodes.forEach((node) -> node.now(new MigrationCommand.RaiseRecord("p",
+				NodeRecords.of(this.settings, node.toString(), Phase.stable(Phase.FIRST, first)))));
 		for (int i = 0; i < 3; i++) {
 			startInstance();
 		}
@@ -194,6 +201,7 @@ final class MigrationWorld {
 		this.faulty = false;
 		this.store.away(false);
 		this.time.runUntil(this.instances.stream().mapToLong((instance) -> instance.pausedUntil).max().orElse(0));
+		this.time.runUntil(this.time.now() + (this.forgetful ? 3 * TTL : 0));
 		for (int i = 0; i < 100 && phase().step() != MigrationPhase.STABLE; i++) {
 			finish();
 			this.time.runUntil(this.time.now() + 1_000 * MS);
@@ -209,7 +217,8 @@ final class MigrationWorld {
 		});
 		this.time.runUntil(this.time.now() + 3_000 * MS);
 		String violation = this.history.violation();
-		return (violation != null) ? violation : leftovers();
+		// that leftovers must be removed is only in the store
+		return (violation != null || this.forgetful) ? violation : leftovers();
 	}
 
 	private String leftovers() {
@@ -249,7 +258,7 @@ final class MigrationWorld {
 	 * leave.
 	 */
 	private void closed() {
-		if (!phase().copying()) {
+		if (!phase().copying() && (phase().mode() == MigrationMode.PASSIVE || !this.forgetful)) {
 			this.history.closed(this.time.now());
 		}
 		if (this.hard && this.faulty && this.time.chance(0.35)) {
@@ -264,7 +273,35 @@ final class MigrationWorld {
 	}
 
 	private Phase phase() {
-		return PhaseDocument.parse(this.store.get(NAMES.phase()).value());
+		Entry entry = this.store.get(NAMES.phase());
+		return (entry != null) ? PhaseDocument.parse(entry.value()) : recorded();
+	}
+
+	/** The latest phase that the nodes know. */
+	private Phase recorded() {
+		return NodeRecords.phase(this.nodes.stream()
+			.map((node) -> node.now(new MigrationCommand.ReadRecord("p")).orElseThrow())
+			.max(NodeRecord::compareTo)
+			.orElseThrow());
+	}
+
+	private boolean storeIsBehind() {
+		return this.store.get(NAMES.phase()) == null || phase().isBehind(recorded());
+	}
+
+	private void forget() {
+		if (this.time.chance(0.05)) {
+			this.backups.add(this.store.backup());
+		}
+		if (this.time.chance(0.01)) {
+			this.time.note("store", "loses its data");
+			this.store.restore(this.backups.get(this.time.chance(0.5) ? 0 : this.time.below(this.backups.size())));
+			this.instances.forEach((instance) -> this.time.after(this.time.between(MS, TTL / 3), instance::rejoin));
+			if (this.time.chance(0.3)) {
+				this.instances.stream().filter((instance) -> this.time.chance(0.7)).forEach(Instance::die);
+				startInstance();
+			}
+		}
 	}
 
 	private Progress progress() {
@@ -273,6 +310,9 @@ final class MigrationWorld {
 	}
 
 	private void change(Phase next) {
+		if (this.forgetful && storeIsBehind()) {
+			return;
+		}
 		this.time.note("operator", next.step() + " " + next.migrationId());
 		this.store.commit(Transaction.builder().put(NAMES.phase(), PhaseDocument.format(next)).build());
 	}
@@ -283,6 +323,9 @@ final class MigrationWorld {
 		}
 		migrate();
 		disturb();
+		if (this.forgetful) {
+			forget();
+		}
 		for (Instance instance : List.copyOf(this.instances)) {
 			if (!instance.dead && this.time.chance(0.7)) {
 				instance.operate();
@@ -391,7 +434,10 @@ final class MigrationWorld {
 		SLEEPY,
 
 		/** No connection is ever ended; all commands carry the migration's number. */
-		SCRIPTED
+		SCRIPTED,
+
+		/** The store comes back empty or from a backup, at times with a new instance. */
+		FORGETFUL
 
 	}
 
@@ -430,6 +476,10 @@ final class MigrationWorld {
 		}
 
 		private void start() {
+			if (this.world.forgetful && storeIsBehind()) {
+				this.world.store
+					.commit(Transaction.builder().put(NAMES.phase(), PhaseDocument.format(recorded())).build());
+			}
 			Entry entry = this.world.store.get(NAMES.phase());
 			Phase phase = PhaseDocument.parse(entry.value());
 			for (int i = 0; i < NODES; i++) {
@@ -448,7 +498,7 @@ final class MigrationWorld {
 			};
 			long timeout = this.world.faults.is(Fault.NO_BARRIER) ? 0 : 6_000 * MS;
 			MigrationContext parts = new MigrationContext("p", NAMES, name(), client, topologies, this::topology,
-					new ConfiguredNodes(this.world.settings, this.poolNodes), (node, places) -> "f", timeout);
+					new ConfiguredNodes(this.world.settings, this.poolNodes), timeout, TTL / 2);
 			PoolTimer deadlines = new PoolTimer(this.world.time::now);
 			CommandDispatcher dispatcher = new CommandDispatcher("p", Duration.ofSeconds(2), deadlines,
 					CacheListener.NONE,
@@ -493,6 +543,14 @@ final class MigrationWorld {
 					});
 				}
 				beat();
+			});
+		}
+
+		private void rejoin() {
+			gated(() -> {
+				closeSession();
+				this.member.ended();
+				beginSession();
 			});
 		}
 

@@ -181,6 +181,9 @@ class RedisRefusalsTests {
 
 	@Test
 	void poolOfManyNodesWithOneFullServesAllOtherKeys() {
+		// the first node would restore the weights of the pool that has only that node
+		servers.closePools();
+		servers.get(0).execute("FLUSHALL");
 		this.template = open(servers.urls());
 		for (String node : List.of("n1", "n2", "n3")) {
 			set(TestPools.keyOn(this.template, node), node);

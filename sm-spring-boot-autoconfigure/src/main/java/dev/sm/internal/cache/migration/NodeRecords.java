@@ -1,0 +1,110 @@
+package dev.sm.internal.cache.migration;
+
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import dev.sm.cache.MigrationPhase;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.node.ConfiguredNodes;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.cache.topology.RecordContent;
+import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.NodeRecord;
+import dev.sm.storage.NodeRecord.Stage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of a pool on its nodes. Each holds the phase that it stands for, and is
+ * written before keys depend on that phase. So the latest record restores a store that
+ * has lost its data, and the store restores the record of a node.
+ */
+public final class NodeRecords {
+
+	private final ConfiguredNodes nodes;
+
+	private final String pool;
+
+	private final Consumer<Phase> ahead;
+
+	/**
+	 * @param ahead receives the phase of a record that the given phase is behind, on any
+	 * thread
+	 */
+	NodeRecords(ConfiguredNodes nodes, Consumer<Phase> ahead) {
+		this.nodes = nodes;
+		this.pool = PoolNames.onNodes(nodes.settings());
+		this.ahead = ahead;
+	}
+
+	/** Returns a node's record of a phase that has one. */
+	public static NodeRecord of(PoolSettings settings, String node, Phase phase) {
+		long id = phase.migrationId();
+		return switch (phase.step()) {
+			case STABLE -> of(settings, node, phase.swept(), Stage.PREP, phase.to());
+			case AWARE -> of(settings, node, phase, Stage.PREP, phase.from());
+			case SETTLE -> of(settings, node, phase, Stage.SETTLE, phase.from());
+			case RUN -> of(settings, node, phase, Stage.RUN, phase.from());
+			// no record tells whether NEW has followed, so this one permits no abort
+			case CLOSED -> of(settings, node, new Phase(id, MigrationPhase.CLOSED, phase.mode(), phase.from(),
+					phase.to(), false, phase.automatic(), phase.sweep(), phase.startedAt()), Stage.CLOSED, phase.to());
+			case PURGE, NEW, CANCEL -> throw new IllegalArgumentException(phase.step() + " has no record");
+		};
+	}
+
+	private static NodeRecord of(PoolSettings settings, String node, Phase phase, Stage stage, Layout layout) {
+		return new NodeRecord(phase.migrationId(), stage, new RecordContent(fingerprint(settings, node, layout),
+				settings.keyPrefix(), PhaseDocument.format(phase))
+			.format());
+	}
+
+	private static String fingerprint(PoolSettings settings, String node, Layout layout) {
+		StringBuilder text = new StringBuilder(
+				PlacementDocument.format(layout.apply(settings), Phase.holding(layout.weights())));
+		layout.weights().forEach((id, weight) -> {
+			if (weight > 0) {
+				text.append(id).append('=').append(weight).append('\n');
+			}
+		});
+		return PoolNames.encode(node) + ":" + PoolNames.digest(text + "@" + node);
+	}
+
+	/** Returns the phase of a record, or {@code null} if it has none that is valid. */
+	static @Nullable Phase phase(NodeRecord record) {
+		try {
+			return PhaseDocument.parse(RecordContent.of(record).phase());
+		}
+		catch (IllegalArgumentException ex) {
+			return null;
+		}
+	}
+
+	/** Raises the records of nodes; fails if one does not respond or is ahead. */
+	CompletableFuture<Void> raise(Collection<PoolNode> nodes, Phase phase) {
+		return MigrationJobs.each(nodes, (node) -> raise(node, phase));
+	}
+
+	/** Raises the record of a node and returns it; fails if it is ahead. */
+	CompletableFuture<NodeRecord> raise(PoolNode node, Phase phase) {
+		return node.send(new MigrationCommand.RaiseRecord(this.pool, of(this.nodes.settings(), node.id(), phase)), null)
+			.thenApply((found) -> check(node, found, phase));
+	}
+
+	/** Reads the records of nodes; fails if one does not respond or is ahead. */
+	CompletableFuture<Void> verify(Collection<PoolNode> nodes, Phase phase) {
+		return MigrationJobs.each(nodes, (node) -> node.send(new MigrationCommand.ReadRecord(this.pool), null)
+			.thenApply((found) -> found.map((record) -> check(node, record, phase))));
+	}
+
+	private NodeRecord check(PoolNode node, NodeRecord found, Phase phase) {
+		Phase recorded = phase(found);
+		if (recorded != null && phase.isBehind(recorded)) {
+			this.ahead.accept(recorded);
+			throw new IllegalStateException("node '" + node.id() + "' is already at " + recorded.step()
+					+ " of migration " + recorded.migrationId());
+		}
+		return found;
+	}
+
+}

@@ -1,0 +1,63 @@
+package dev.sm.internal.cache.topology;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+import dev.sm.storage.NodeRecord;
+import dev.sm.storage.ReservedKeys;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The other pools on a node whose key prefixes begin with that of a pool. A key belongs
+ * to the pool with the longest prefix that it has. Immutable.
+ */
+public final class NestedPools {
+
+	static final NestedPools NONE = new NestedPools(Map.of(), new byte[0]);
+
+	private final List<Nested> pools = new ArrayList<>();
+
+	/**
+	 * @param records the records of a node, by pool
+	 * @param prefix the key prefix of the outer pool
+	 */
+	public NestedPools(Map<String, NodeRecord> records, byte[] prefix) {
+		records.forEach((pool, record) -> {
+			String text = RecordContent.of(record).keyPrefix();
+			byte[] other = (text != null) ? text.getBytes(StandardCharsets.UTF_8) : prefix;
+			if (other.length > prefix.length && startsWith(other, prefix)) {
+				this.pools.add(new Nested(pool, other));
+			}
+		});
+	}
+
+	/**
+	 * Returns the keys that a scan has found, without those of nested pools. Read the
+	 * records after the scan: a pool writes its record before its keys.
+	 */
+	public List<byte[]> without(List<byte[]> keys) {
+		return keys.stream().filter((key) -> owner(ReservedKeys.subject(key)) == null).toList();
+	}
+
+	/** Returns the encoded name of the nested pool that a key belongs to, if any. */
+	@Nullable String owner(byte[] key) {
+		for (Nested nested : this.pools) {
+			if (startsWith(key, nested.prefix())) {
+				return nested.pool();
+			}
+		}
+		return null;
+	}
+
+	private static boolean startsWith(byte[] key, byte[] prefix) {
+		return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+	}
+
+	private record Nested(String pool, byte[] prefix) {
+
+	}
+
+}
