@@ -257,6 +257,11 @@
       <artifactId>embedded-redis</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.session</groupId>
+      <artifactId>spring-session-data-redis</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- consumers that follow their shards -->
     <dependency>
       <groupId>org.springframework.amqp</groupId>

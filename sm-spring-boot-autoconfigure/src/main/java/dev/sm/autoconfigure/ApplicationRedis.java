@@ -29,14 +29,21 @@ final class ApplicationRedis {
 
 	/** Looks at properties and bean definitions, and creates no bean. */
 	static boolean isConfigured(ConfigurableListableBeanFactory beans, Environment environment) {
+		return hasDetails(beans, environment) || defines(beans, RedisConnectionFactory.class);
+	}
+
+	/** Whether the application says where Boot's own factory would connect. */
+	static boolean hasDetails(ConfigurableListableBeanFactory beans, Environment environment) {
 		Map<String, String> properties = Binder.get(environment)
 			.bind("spring.data.redis", Bindable.mapOf(String.class, String.class))
 			.orElse(Map.of());
 		return properties.keySet().stream().anyMatch((key) -> CONNECTION_PROPERTIES.contains(key.split("\\.", 2)[0]))
-				|| Stream.of(RedisConnectionFactory.class, DataRedisConnectionDetails.class)
-					.flatMap((type) -> Stream
-						.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false)))
-					.anyMatch((name) -> !isDefinedByBoot(beans, name));
+				|| defines(beans, DataRedisConnectionDetails.class);
+	}
+
+	private static boolean defines(ConfigurableListableBeanFactory beans, Class<?> type) {
+		return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false))
+			.anyMatch((name) -> !isDefinedByBoot(beans, name));
 	}
 
 	private static boolean isDefinedByBoot(ConfigurableListableBeanFactory beans, String name) {

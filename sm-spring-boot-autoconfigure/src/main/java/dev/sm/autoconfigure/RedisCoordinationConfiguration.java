@@ -6,11 +6,12 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.redis.RedisCoordinationStore;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /** Configuration of coordination through a Redis primary. */
@@ -21,12 +22,14 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 class RedisCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
-	RedisCoordinationStore coordinationStore(SmProperties properties, ObjectProvider<RedisConnectionFactory> factory) {
-		RedisConnectionFactory redis = factory.getIfUnique();
+	RedisCoordinationStore coordinationStore(SmProperties properties, ConfigurableListableBeanFactory beans,
+			Environment environment) {
+		RedisConnectionFactory redis = ServerConnectionFactory.find(beans, environment);
 		if (redis == null) {
 			throw new InvalidPropertyException("sm.coordination.type",
 					"Coordination is 'redis', and the application has no single or primary RedisConnectionFactory.",
-					"Add org.springframework.boot:spring-boot-starter-data-redis, or mark one connection factory as @Primary.");
+					"Add org.springframework.boot:spring-boot-starter-data-redis, or mark one connection factory as @Primary."
+							+ " A ShardedRedisConnectionFactory does not count: beside one, set 'spring.data.redis.host'.");
 		}
 		return new RedisCoordinationStore(redis, properties.coordination().prefix(),
 				RequestTimeout.of(properties.coordination().sessionTtl()));

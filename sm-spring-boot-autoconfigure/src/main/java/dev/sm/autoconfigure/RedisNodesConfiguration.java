@@ -1,15 +1,17 @@
 package dev.sm.autoconfigure;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
+import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
@@ -35,8 +37,8 @@ class RedisNodesConfiguration {
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
-	ApplicationRedisFactory applicationRedisFactory(ObjectProvider<RedisConnectionFactory> factory) {
-		return new ApplicationRedisFactory(factory);
+	ApplicationRedisFactory applicationRedisFactory(ConfigurableListableBeanFactory beans, Environment environment) {
+		return new ApplicationRedisFactory(() -> ServerConnectionFactory.find(beans, environment));
 	}
 
 	@Bean
@@ -51,9 +53,9 @@ class RedisNodesConfiguration {
 
 		private static final String SCHEME = "sm-connection-factory";
 
-		private final ObjectProvider<RedisConnectionFactory> factory;
+		private final Supplier<@Nullable RedisConnectionFactory> factory;
 
-		ApplicationRedisFactory(ObjectProvider<RedisConnectionFactory> factory) {
+		ApplicationRedisFactory(Supplier<@Nullable RedisConnectionFactory> factory) {
 			this.factory = factory;
 		}
 
@@ -61,7 +63,7 @@ class RedisNodesConfiguration {
 		 * Empty if it is not clear which Redis to use, or sm does not support its client.
 		 */
 		Optional<PoolSettings> settings() {
-			RedisConnectionFactory redis = this.factory.getIfUnique();
+			RedisConnectionFactory redis = this.factory.get();
 			return (redis != null && RedisNodeFactory.supports(redis))
 					? Optional.of(PoolSettingsMapper.defaultPool("redis", SCHEME + ":", null, null)) : Optional.empty();
 		}
@@ -73,7 +75,7 @@ class RedisNodesConfiguration {
 
 		@Override
 		public NodeStorage create(NodeConfig config) {
-			return RedisNodeFactory.ofConnectionFactory(config, this.factory.getObject());
+			return RedisNodeFactory.ofConnectionFactory(config, Objects.requireNonNull(this.factory.get()));
 		}
 
 	}

@@ -2,6 +2,7 @@ package dev.sm.cache;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Template for the operations of one pool, which also describes the pool's state. Each
@@ -40,5 +41,13 @@ public interface ShardedTemplate extends ShardedOperations {
 	 * @return the statistics; empty if the pool has no near cache
 	 */
 	Optional<NearCacheStatistics> near();
+
+	/**
+	 * Returns what {@link ShardedRedisConnectionFactory} needs of the pool. Applications
+	 * use that class instead.
+	 * @return a supplier of Spring Data's {@code RedisConnection}
+	 * @throws IllegalArgumentException unless the pool is sharded and its nodes are Redis
+	 */
+	Supplier<?> redisConnections();
 
 }

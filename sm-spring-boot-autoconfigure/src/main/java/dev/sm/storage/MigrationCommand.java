@@ -76,6 +76,11 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	/**
 	 * Command that executes operations on single keys, independently of each other, on
 	 * their old or new node. The results are in the same order.
+	 * <p>
+	 * A {@link NodeCommand.Resp} is the only operation of its step, and may have several
+	 * keys. It is never redirected: the old node rejects it unless nothing has moved yet
+	 * (stage {@link NodeRecord.Stage#PREP}), and its keys must have moved before the new
+	 * node gets it.
 	 *
 	 * @param guard the expected record; rejected in stage {@link NodeRecord.Stage#SETTLE}
 	 * @param place whether this node is the old or the new one

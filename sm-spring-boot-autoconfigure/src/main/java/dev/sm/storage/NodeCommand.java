@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the type of the response
  */
-public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.MultiGetWithTtl, NodeCommand.Put,
-		NodeCommand.PutIfAbsent, NodeCommand.Delete, NodeCommand.Increment, NodeCommand.Expire, NodeCommand.Replace,
-		NodeCommand.GetWithTtl, NodeCommand.RaiseFence, NodeCommand.Scan, NodeCommand.Ping, MigrationCommand {
+public sealed interface NodeCommand<R>
+		permits NodeCommand.Get, NodeCommand.MultiGetWithTtl, NodeCommand.Put, NodeCommand.PutIfAbsent,
+		NodeCommand.Delete, NodeCommand.Increment, NodeCommand.Expire, NodeCommand.Replace, NodeCommand.GetWithTtl,
+		NodeCommand.RaiseFence, NodeCommand.Scan, NodeCommand.Ping, NodeCommand.Resp, MigrationCommand {
 
 	/**
 	 * Returns the keys of the command.
@@ -324,6 +325,31 @@ public sealed interface NodeCommand<R> permits NodeCommand.Get, NodeCommand.Mult
 	 * Command that tests whether the node responds; returns {@code true}.
 	 */
 	record Ping() implements NodeCommand<Boolean> {
+
+	}
+
+	/**
+	 * Command that carries commands of Redis, which other types of node do not support.
+	 * They are executed in order. The error of a single command fails it; those of
+	 * several are among the replies.
+	 *
+	 * @param commands the commands, at least one, each with its name and its arguments
+	 * @param atomic whether they form a transaction
+	 * @param keys the keys that they use
+	 * @param writes whether they may change something
+	 */
+	record Resp(List<List<byte[]>> commands, boolean atomic, List<byte[]> keys,
+			boolean writes) implements NodeCommand<Resp.Replies> {
+
+		/**
+		 * Replies of a node.
+		 *
+		 * @param node the id of the node that executed the commands
+		 * @param values the reply to each command
+		 */
+		public record Replies(String node, List<RespValue> values) {
+
+		}
 
 	}
 

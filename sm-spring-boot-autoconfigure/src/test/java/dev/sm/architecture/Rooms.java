@@ -36,7 +36,7 @@ final class Rooms {
 			entry("org.postgresql..", List.of("internal.coordination.jdbc")),
 			entry("redis.clients..", List.of("internal.coordination.redis")),
 			entry("io.lettuce..", List.of("internal.*.redis")),
-			entry("org.springframework.data.redis..", List.of("internal.*.redis", "internal.cache.spring")),
+			entry("org.springframework.data.redis..", List.of("cache", "internal.*.redis", "internal.cache.spring")),
 			entry("org.apache.tomcat.jdbc..", List.of("internal.coordination.jdbc")),
 			entry("org.apache.commons.dbcp2..", List.of("internal.coordination.jdbc")),
 			entry("com.zaxxer..", List.of("internal.*.jdbc")),

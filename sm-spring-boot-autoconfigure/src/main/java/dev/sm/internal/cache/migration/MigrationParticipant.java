@@ -497,8 +497,9 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	@Override
-	public CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long migrationId) {
-		return this.support.mover().move(migrationId, source, target, List.of(key));
+	public CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target,
+			long migrationId) {
+		return this.support.mover().move(migrationId, source, target, keys);
 	}
 
 	/**

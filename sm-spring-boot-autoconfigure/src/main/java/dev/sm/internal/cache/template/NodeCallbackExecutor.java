@@ -1,6 +1,7 @@
 package dev.sm.internal.cache.template;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -109,7 +110,8 @@ final class NodeCallbackExecutor {
 	private boolean moved(Topology topology, PoolNode source, PoolNode target) {
 		try {
 			KeyMover.Result result = get(
-					this.pool.topologies().hooks().move(this.stored, source, target, topology.migrationId()), source);
+					this.pool.topologies().hooks().move(List.of(this.stored), source, target, topology.migrationId()),
+					source);
 			if (result.reason() != null) {
 				throw new InvalidDataAccessApiUsageException(result.reason());
 			}

@@ -1,9 +1,13 @@
 package dev.sm.internal.cache.topology;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.cache.node.PoolNode;
@@ -16,6 +20,7 @@ import dev.sm.storage.MigrationCommand.Operation;
 import dev.sm.storage.MigrationCommand.Place;
 import dev.sm.storage.MigrationCommand.Step;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeUnavailableException;
 import dev.sm.storage.PhaseMismatchException;
@@ -90,6 +95,9 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 						? announceEpoch(source).thenCompose((announced) -> last(topology, source, null))
 						: source.send(this.command, this.fence);
 			}
+			if (this.command instanceof NodeCommand.Resp) {
+				return afterMove(topology, source, target);
+			}
 			return announceEpoch(source).thenCompose((announced) -> announceEpoch(target))
 				.thenCompose((announced) -> step(topology, source, Place.SOURCE, null))
 				.thenCompose((response) -> followed(topology, source, target, response));
@@ -97,6 +105,33 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 		catch (RuntimeException ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
+	}
+
+	/**
+	 * The old node cannot tell whether a command of Redis would create a key. So the keys
+	 * move first; until they may, the old node executes it.
+	 */
+	private CompletableFuture<R> afterMove(Topology topology, PoolNode source, PoolNode target) {
+		Set<byte[]> keys = new TreeSet<>(Arrays::compare);
+		keys.addAll(this.command.keys());
+		return this.context.topologies()
+			.hooks()
+			.move(List.copyOf(keys), source, target, topology.migrationId())
+			.handle((moved, failure) -> {
+				if (late()) {
+					return CompletableFuture.<R>failedFuture(timedOut(failure));
+				}
+				if (failure != null) {
+					return (Futures.unwrap(failure) instanceof PhaseMismatchException)
+							? step(topology, source, Place.SOURCE, null).thenCompose(this::result)
+							: CompletableFuture.<R>failedFuture(failure);
+				}
+				if (moved.reason() != null) {
+					return CompletableFuture.<R>failedFuture(new NodeCommandException(moved.reason(), null));
+				}
+				return (moved.changed() > 0) ? afterMove(topology, source, target) : last(topology, target, null);
+			})
+			.thenCompose(Function.identity());
 	}
 
 	private CompletableFuture<R> followed(Topology topology, PoolNode source, PoolNode target, StepResult response) {

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.topology;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.internal.cache.node.PoolNode;
@@ -21,7 +22,8 @@ public interface MigrationHooks {
 		}
 
 		@Override
-		public CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long migrationId) {
+		public CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target,
+				long migrationId) {
 			return CompletableFuture.failedFuture(new IllegalStateException("nothing moves"));
 		}
 
@@ -36,7 +38,7 @@ public interface MigrationHooks {
 	/** Called when a key was used on its old node. */
 	void used(byte[] key, PoolNode source, PoolNode target, long migrationId);
 
-	/** Moves a key now. */
-	CompletableFuture<KeyMover.Result> move(byte[] key, PoolNode source, PoolNode target, long migrationId);
+	/** Moves keys now. */
+	CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target, long migrationId);
 
 }

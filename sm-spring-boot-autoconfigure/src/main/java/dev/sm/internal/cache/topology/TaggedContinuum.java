@@ -50,7 +50,7 @@ public record TaggedContinuum(Continuum continuum, String hashTag) implements Co
 	 * Returns the part between the first opening character and the next closing one if
 	 * that is not empty, otherwise the whole key.
 	 */
-	private static byte[] placed(byte[] key, @Nullable String hashTag) {
+	public static byte[] placed(byte[] key, @Nullable String hashTag) {
 		int start = (hashTag != null) ? indexOf(key, hashTag.charAt(0), 0) : -1;
 		int end = (hashTag != null && start >= 0) ? indexOf(key, hashTag.charAt(1), start + 1) : -1;
 		return (end > start + 1) ? Arrays.copyOfRange(key, start + 1, end) : key;

@@ -25,6 +25,9 @@ final class CommandNames {
 		if (command instanceof MigrationCommand.Step step) {
 			return step.operations().isEmpty() ? null : of(step.operations().get(0).command());
 		}
+		if (command instanceof NodeCommand.Resp) {
+			return "execute";
+		}
 		return (command instanceof NodeCommand.Scan) ? "scan" : NAMES.get(command.getClass());
 	}
 

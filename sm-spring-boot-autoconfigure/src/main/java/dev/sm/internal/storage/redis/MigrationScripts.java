@@ -154,6 +154,18 @@ final class MigrationScripts {
 			end
 			return results""");
 
+	/**
+	 * Aborts the transaction that watches the records, unless the old node
+	 * ({@code ARGV[3]} is S) or the new one (T) may execute it. A script that has deleted
+	 * may write even if the server is full.
+	 */
+	static final byte[] ADMIT = StepCodec.bytes(RECORD + """
+			if id == ARGV[2] and (stage == 'PREP' or (ARGV[3] == 'T' and stage ~= 'SETTLE')) then return 1 end
+			redis.call('HDEL', KEYS[1], '')
+			redis.call('HSET', KEYS[1], '', '')
+			redis.call('HDEL', KEYS[1], '')
+			return redis.error_reply('SMPHASE ' .. (record or 'none'))""");
+
 	/** Stages copies; each has three arguments: kind, value, TTL. */
 	static final Script STAGE = new Script(ScriptOutputType.INTEGER, UNSETTLED + """
 			for i = 2, #KEYS do

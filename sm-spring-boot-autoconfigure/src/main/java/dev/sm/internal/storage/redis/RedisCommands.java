@@ -108,6 +108,9 @@ final class RedisCommands {
 		if (command instanceof NodeCommand.Get get) {
 			return get(connection, get.keys());
 		}
+		if (command instanceof NodeCommand.Resp resp) {
+			return reply(connection, RespCommands.send(this.node, connection, resp), Function.identity());
+		}
 		if (command instanceof NodeCommand.MultiGetWithTtl get) {
 			return reply(GetWithTtlPipeline.send(connection, get.keys()), Function.identity());
 		}

@@ -18,10 +18,12 @@ import dev.sm.storage.KeyCopy.Kind;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.MigrationCommand.Guard;
+import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.PhaseMismatchException;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.SourceKeyState;
+import dev.sm.storage.StepResult;
 import io.lettuce.core.RedisCommandExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,10 @@ final class RedisMigration {
 					(text) -> NodeRecord.parse(StepCodec.text(text)));
 		}
 		if (command instanceof MigrationCommand.Step step) {
+			if (step.operations().size() == 1 && step.operations().get(0).command() instanceof NodeCommand.Resp resp) {
+				return this.sender.reply(connection, RespCommands.send(this.node, connection, step, resp), step.guard(),
+						(replies) -> List.of(StepResult.done(replies)));
+			}
 			List<byte[]> keys = new ArrayList<>();
 			List<byte[]> arguments = new ArrayList<>();
 			StepCodec.encode(step, keys, arguments);

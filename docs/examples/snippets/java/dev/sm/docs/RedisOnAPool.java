@@ -1,0 +1,17 @@
+package dev.sm.docs;
+
+import dev.sm.cache.ShardedRedisConnectionFactory;
+import dev.sm.cache.ShardedTemplate;
+
+import org.springframework.context.annotation.Bean;
+
+class RedisOnAPool {
+
+	// tag::factory[]
+	@Bean
+	ShardedRedisConnectionFactory redisConnectionFactory(ShardedTemplate pool) {
+		return new ShardedRedisConnectionFactory(pool);
+	}
+	// end::factory[]
+
+}

@@ -1,0 +1,213 @@
+package dev.sm.internal.cache.redis;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import dev.sm.internal.cache.redis.Plan.Part;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.RespValue;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.TransactionResult;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.MultiOutput;
+import io.lettuce.core.protocol.RedisCommand;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+import org.springframework.data.redis.RedisConnectionFailureException;
+
+/**
+ * The commands of one connection, with its pipeline and its transaction. The caller's
+ * thread executes them: at once, or in batches while a pipeline is open. Like Spring's
+ * connections, it is not thread-safe.
+ */
+final class CommandQueue {
+
+	private final Planner planner;
+
+	private final Sender sender;
+
+	private final List<Queued> pipeline = new ArrayList<>();
+
+	private boolean pipelined;
+
+	private @Nullable Transaction transaction;
+
+	CommandQueue(Planner planner, Sender sender) {
+		this.planner = planner;
+		this.sender = sender;
+	}
+
+	boolean inTransaction() {
+		return this.transaction != null;
+	}
+
+	void pipelined(boolean pipelined) {
+		this.pipelined = pipelined;
+	}
+
+	/**
+	 * Adds a command.
+	 * @throws InvalidDataAccessApiUsageException if a pool cannot execute it
+	 */
+	void add(RedisCommand<byte[], byte[], ?> command) {
+		List<byte[]> words = Words.of(command);
+		String name = Words.keyword(words, 0);
+		Transaction open = this.transaction;
+		switch (name) {
+			case "MULTI" -> {
+				this.transaction = (open != null) ? open : new Transaction();
+				complete(command, () -> Words.OK);
+			}
+			case "EXEC", "DISCARD" -> {
+				this.transaction = null;
+				run(command, (open != null) ? open.end(command, name.equals("EXEC"))
+						: Plan.alone(() -> Words.error("ERR " + name + " without MULTI")));
+			}
+			default -> {
+				if (open != null) {
+					open.add(command, name, words);
+				}
+				else {
+					run(command, this.planner.plan(name, words));
+				}
+			}
+		}
+	}
+
+	private void run(RedisCommand<byte[], byte[], ?> command, Plan plan) {
+		if (plan.parts().isEmpty()) {
+			flush();
+			complete(command, () -> plan.merge(List.of()));
+		}
+		else if (plan.parts().size() == 1 && !this.pipelined && this.pipeline.isEmpty()) {
+			complete(command, () -> plan.merge(List.of(this.sender.send(plan.parts().get(0)))));
+		}
+		else {
+			this.pipeline.add(new Queued(command, plan));
+			if (!this.pipelined || this.pipeline.size() >= Sender.BATCH) {
+				flush();
+			}
+		}
+	}
+
+	void flush() {
+		if (this.pipeline.isEmpty()) {
+			return;
+		}
+		List<Queued> batch = List.copyOf(this.pipeline);
+		this.pipeline.clear();
+		try {
+			List<CompletableFuture<RespValue>> replies = this.sender.sendAll(parts(batch));
+			int start = 0;
+			for (Queued queued : batch) {
+				List<CompletableFuture<RespValue>> own = replies.subList(start, start + queued.plan().parts().size());
+				start += own.size();
+				complete(queued.command(),
+						() -> queued.plan().merge(own.stream().map(CompletableFuture::join).toList()));
+			}
+		}
+		catch (RuntimeException ex) {
+			batch.forEach((queued) -> queued.command().completeExceptionally(ex));
+		}
+	}
+
+	private static List<Part> parts(List<Queued> commands) {
+		return commands.stream().flatMap((queued) -> queued.plan().parts().stream()).toList();
+	}
+
+	private static void complete(RedisCommand<byte[], byte[], ?> command, Supplier<RespValue> reply) {
+		try {
+			Words.write(reply.get(), command.getOutput(), 0);
+			command.complete();
+		}
+		catch (RuntimeException ex) {
+			fail(command, Futures.unwrap(ex));
+		}
+	}
+
+	/** Fails with the exception that the caller would get from one Redis. */
+	private static void fail(RedisCommand<byte[], byte[], ?> command, Throwable failure) {
+		if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof RedisCommandExecutionException error) {
+			command.getOutput().setError(error.getMessage());
+			command.complete();
+		}
+		else {
+			command.completeExceptionally((failure instanceof DataAccessResourceFailureException)
+					? new RedisConnectionFailureException(String.valueOf(failure.getMessage()), failure) : failure);
+		}
+	}
+
+	private record Queued(RedisCommand<byte[], byte[], ?> command, Plan plan) {
+
+	}
+
+	/** Transaction, of which no node learns before EXEC. */
+	private final class Transaction {
+
+		private final List<Queued> commands = new ArrayList<>();
+
+		private final MultiOutput<byte[], byte[]> output = new MultiOutput<>(ByteArrayCodec.INSTANCE);
+
+		private @Nullable RuntimeException refusal;
+
+		/** Refuses now, so that a surrounding database transaction still rolls back. */
+		void add(RedisCommand<byte[], byte[], ?> command, String name, List<byte[]> words) {
+			try {
+				Plan plan = CommandQueue.this.planner.plan(name, words);
+				if (plan.parts().isEmpty()) {
+					throw CommandTable.refused(name + " after MULTI", "a transaction has keys of one hash tag only");
+				}
+				Plan first = this.commands.isEmpty() ? plan : this.commands.get(0).plan();
+				plan.parts()
+					.forEach((part) -> CommandQueue.this.planner.requireTogether("MULTI",
+							first.parts().get(0).keys().get(0), part.keys().get(0)));
+				this.commands.add(new Queued(command, plan));
+				this.output.add(command);
+			}
+			catch (InvalidDataAccessApiUsageException ex) {
+				this.refusal = ex;
+				throw ex;
+			}
+		}
+
+		@SuppressWarnings("unchecked")
+		Plan end(RedisCommand<byte[], byte[], ?> command, boolean execute) {
+			if (!execute) {
+				this.output.cancel();
+				return Plan.alone(() -> Words.OK);
+			}
+			((RedisCommand<byte[], byte[], TransactionResult>) command).setOutput(this.output);
+			return Plan.alone(() -> {
+				try {
+					return execute();
+				}
+				catch (RuntimeException ex) {
+					// a pipeline waits for them
+					this.commands.forEach((queued) -> fail(queued.command(), ex));
+					throw ex;
+				}
+			});
+		}
+
+		private RespValue execute() {
+			if (this.refusal != null) {
+				throw this.refusal;
+			}
+			List<RespValue> replies = new ArrayList<>();
+			if (!this.commands.isEmpty()) {
+				List<RespValue> values = CommandQueue.this.sender.send(parts(this.commands), true).values();
+				for (int i = 0; i < values.size(); i++) {
+					replies.add(this.commands.get(i).plan().merge(List.of(values.get(i))));
+				}
+			}
+			return Words.array(replies);
+		}
+
+	}
+
+}

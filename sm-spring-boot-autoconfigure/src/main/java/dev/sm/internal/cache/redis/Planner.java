@@ -1,0 +1,262 @@
+package dev.sm.internal.cache.redis;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.redis.CommandTable.Kind;
+import dev.sm.internal.cache.redis.Plan.Part;
+import dev.sm.storage.RespValue;
+
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+
+/**
+ * Planner that turns a command of the application into commands for nodes. Whether it
+ * accepts a command never depends on the nodes that hold the keys. Thread-safe.
+ */
+final class Planner {
+
+	private static final int MAX_SCRIPTS = 1_000;
+
+	private static final Pattern CALLS_REDIS = Pattern
+		.compile("\\b(redis|server)\\s*\\.\\s*p?call(?!\\s*\\(\\s*['\"](?i:time)['\"])");
+
+	/** The scripts of SCRIPT LOAD by their digests: a new node does not have them. */
+	private final Map<String, byte[]> scripts = new ConcurrentHashMap<>();
+
+	private final Pool pool;
+
+	private final Sender sender;
+
+	private final Scans scans;
+
+	Planner(Pool pool, Sender sender) {
+		this.pool = pool;
+		this.sender = sender;
+		this.scans = new Scans(pool, sender);
+	}
+
+	/**
+	 * Plans a command, and sends nothing yet.
+	 * @param name its first word, in upper case
+	 * @param words its words, in which this method replaces the keys
+	 * @throws InvalidDataAccessApiUsageException if a pool cannot execute it
+	 */
+	Plan plan(String name, List<byte[]> words) {
+		CommandTable.Entry entry = CommandTable.get(name);
+		List<byte[]> keys = storeKeys(name, words, entry.keys().in(words));
+		if (name.startsWith("EVALSHA")) {
+			inlineScript(name, words);
+		}
+		if (keys.isEmpty()) {
+			return withoutKeys(name, words);
+		}
+		if (entry.kind() == Kind.ANY_KEYS && !keys.stream().allMatch((key) -> together(keys.get(0), key))) {
+			return split(name, words, keys);
+		}
+		for (int i = 1; i < keys.size(); i++) {
+			requireTogether(name, keys.get(0), keys.get(i));
+		}
+		Part part = new Part(words, keys);
+		return switch (name) {
+			case "HSCAN", "SSCAN", "ZSCAN" -> Plan.alone(() -> this.scans.elements(part));
+			case "LMPOP", "ZMPOP" -> new Plan(List.of(part), (replies) -> withoutPrefixes(replies.get(0)));
+			case "XREAD", "XREADGROUP" -> new Plan(List.of(part), (replies) -> streams(replies.get(0)));
+			default -> new Plan(List.of(part), (replies) -> replies.get(0));
+		};
+	}
+
+	private List<byte[]> storeKeys(String name, List<byte[]> words, int[] positions) {
+		List<byte[]> keys = new ArrayList<>(positions.length);
+		for (int position : positions) {
+			if (position >= words.size()) {
+				throw CommandTable.refused(name + " without its keys", "they decide on the node");
+			}
+			try {
+				words.set(position, this.pool.keys().encode(words.get(position)));
+			}
+			catch (IllegalArgumentException ex) {
+				throw new InvalidDataAccessApiUsageException(ex.getMessage(), ex);
+			}
+			keys.add(words.get(position));
+		}
+		return keys;
+	}
+
+	private boolean together(byte[] key, byte[] other) {
+		return Arrays.equals(key, other) || this.sender.together(key, other);
+	}
+
+	void requireTogether(String what, byte[] key, byte[] other) {
+		if (!together(key, other)) {
+			throw CommandTable.refused(what + " with the keys '" + shown(key) + "' and '" + shown(other) + "'",
+					"they may be on different nodes. Give them the same hash tag, as in '{42}:a' and '{42}:b'"
+							+ " (see 'sm.cache.pools." + this.pool.name() + ".hash-tag')");
+		}
+	}
+
+	private String shown(byte[] stored) {
+		return KeyText.abbreviate(KeyText.of(key(stored)));
+	}
+
+	private byte[] key(byte[] stored) {
+		return Objects.requireNonNull(this.pool.keys().decode(stored));
+	}
+
+	private void inlineScript(String name, List<byte[]> words) {
+		byte[] script = this.scripts.get(Words.keyword(words, 1));
+		if (script != null) {
+			words.set(0, Words.bytes(name.replace("SHA", "")));
+			words.set(1, script);
+		}
+	}
+
+	/** RESP3 has a map of streams, and RESP2 an array of pairs. */
+	private RespValue streams(RespValue reply) {
+		return (reply.type() == RespValue.Type.ARRAY && reply.value() != null)
+				? Words.array(reply.elements().stream().map(this::withoutPrefixes).toList()) : withoutPrefixes(reply);
+	}
+
+	/** Converts a reply in which keys and their contents alternate. */
+	private RespValue withoutPrefixes(RespValue reply) {
+		if (reply.value() == null) {
+			return reply;
+		}
+		List<RespValue> elements = new ArrayList<>(reply.elements());
+		for (int i = 0; i < elements.size(); i += 2) {
+			elements.set(i, Words.string(key(elements.get(i).bytes())));
+		}
+		return new RespValue(reply.type(), elements);
+	}
+
+	private Plan split(String name, List<byte[]> words, List<byte[]> keys) {
+		return switch (name) {
+			case "RENAME" -> Plan.alone(() -> rename(keys.get(0), keys.get(1)));
+			case "MSET" -> (words.size() % 2 == 0)
+					? Plan.alone(() -> Words.error("ERR wrong number of arguments for 'mset' command"))
+					: new Plan(IntStream.range(0, keys.size())
+						.mapToObj((i) -> new Part(List.of(words.get(0), keys.get(i), words.get(2 * i + 2)),
+								List.of(keys.get(i))))
+						.toList(), (replies) -> Words.OK);
+			case "MGET" -> each(name, keys,
+					(replies) -> Words.array(replies.stream().map((reply) -> reply.elements().get(0)).toList()));
+			case "SDIFF" -> each("SMEMBERS", keys, (sets) -> combine(sets, Set::removeAll));
+			case "SINTER" -> each("SMEMBERS", keys, (sets) -> combine(sets, Set::retainAll));
+			case "SUNION" -> each("SMEMBERS", keys, (sets) -> combine(sets, Set::addAll));
+			default -> each(name, keys, (counts) -> Words.integer(counts.stream().mapToLong(RespValue::number).sum()));
+		};
+	}
+
+	private static Plan each(String name, List<byte[]> keys, Function<List<RespValue>, RespValue> reply) {
+		return new Plan(keys.stream().map((key) -> Part.of(name, key)).toList(), reply);
+	}
+
+	private static RespValue combine(List<RespValue> sets, BiConsumer<Set<ByteBuffer>, Set<ByteBuffer>> operation) {
+		Set<ByteBuffer> result = members(sets.get(0));
+		sets.subList(1, sets.size()).forEach((set) -> operation.accept(result, members(set)));
+		return new RespValue(RespValue.Type.SET, result.stream().map(Words::string).toList());
+	}
+
+	private static Set<ByteBuffer> members(RespValue set) {
+		Set<ByteBuffer> members = new LinkedHashSet<>();
+		set.elements().forEach((member) -> members.add(ByteBuffer.wrap(member.bytes())));
+		return members;
+	}
+
+	/**
+	 * Copies before it deletes, so that a failure loses nothing. What was written to the
+	 * old key in between is copied again.
+	 */
+	private RespValue rename(byte[] from, byte[] to) {
+		Part ttl = Part.of("PTTL", from);
+		Part dump = Part.of("DUMP", from);
+		List<RespValue> seen = this.sender.send(List.of(ttl, dump), true).values();
+		if (seen.get(1).value() == null) {
+			return Words.error("ERR no such key");
+		}
+		restore(to, seen);
+		List<RespValue> last = this.sender.send(List.of(ttl, dump, Part.of("UNLINK", from)), true).values();
+		if (last.get(1).value() != null && !Arrays.equals(seen.get(1).bytes(), last.get(1).bytes())) {
+			restore(to, last);
+		}
+		return Words.OK;
+	}
+
+	private void restore(byte[] key, List<RespValue> ttlAndDump) {
+		long ttl = ttlAndDump.get(0).number();
+		this.sender.send(new Part(List.of(Words.bytes("RESTORE"), key, Words.bytes((ttl < 0) ? 0 : Math.max(1, ttl)),
+				ttlAndDump.get(1).bytes(), Words.bytes("REPLACE")), List.of(key)));
+	}
+
+	private Plan withoutKeys(String name, List<byte[]> words) {
+		return switch (Words.keyword(words, 0)) {
+			case "SCAN" -> Plan.alone(() -> this.scans.scan(words));
+			case "KEYS" -> Plan.alone(() -> (words.size() == 2) ? Words.array(this.scans.keys(words.get(1)))
+					: Words.error("ERR wrong number of arguments for 'keys' command"));
+			case "DBSIZE" -> Plan.alone(() -> Words.integer(this.scans.keys(Words.bytes("*")).size()));
+			case "INFO", "PING" -> Plan.alone(() -> onAllNodes(words).get(0));
+			case "ECHO", "TIME" -> Plan.alone(() -> onAnyNode(words));
+			case "SCRIPT" -> script(words);
+			// makes the client send the text, which the next case checks
+			case "EVALSHA", "EVALSHA_RO" ->
+				Plan.alone(() -> Words.error("NOSCRIPT No matching script. Please use EVAL."));
+			case "EVAL", "EVAL_RO" -> {
+				if (CALLS_REDIS.matcher(Words.text(words.get(1))).find()) {
+					throw CommandTable.refused("A script that calls Redis and declares no keys",
+							"they decide on the node. Pass each key that it uses in KEYS");
+				}
+				yield Plan.alone(() -> onAnyNode(words));
+			}
+			default -> throw CommandTable.refused(name + " without its keys", "they decide on the node");
+		};
+	}
+
+	private Plan script(List<byte[]> words) {
+		return switch (Words.keyword(words, 1)) {
+			case "LOAD" -> Plan.alone(() -> {
+				RespValue digest = onAllNodes(words).get(0);
+				if (this.scripts.size() < MAX_SCRIPTS) {
+					this.scripts.put(Words.keyword(List.of(digest.bytes()), 0), words.get(2));
+				}
+				return digest;
+			});
+			case "FLUSH" -> Plan.alone(() -> {
+				this.scripts.clear();
+				return onAllNodes(words).get(0);
+			});
+			case "EXISTS" -> Plan.alone(() -> {
+				List<RespValue> nodes = onAllNodes(words);
+				return Words.array(IntStream.range(2, words.size())
+					.mapToObj((i) -> this.scripts.containsKey(Words.keyword(words, i))
+							|| nodes.stream().allMatch((node) -> node.elements().get(i - 2).number() == 1))
+					.map((exists) -> Words.integer(exists ? 1 : 0))
+					.toList());
+			});
+			default -> throw CommandTable.refused("SCRIPT " + Words.keyword(words, 1),
+					"it concerns one server. Send it with ShardedTemplate.execute");
+		};
+	}
+
+	private List<RespValue> onAllNodes(List<byte[]> words) {
+		return Sender.nodes(this.pool.topology()).stream().map((node) -> this.sender.send(node, words)).toList();
+	}
+
+	private RespValue onAnyNode(List<byte[]> words) {
+		List<PoolNode> nodes = Sender.nodes(this.pool.topology());
+		return this.sender.send(nodes.stream().filter(PoolNode::up).findFirst().orElse(nodes.get(0)), words);
+	}
+
+}

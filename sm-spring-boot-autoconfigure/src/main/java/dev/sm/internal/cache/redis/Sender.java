@@ -1,0 +1,170 @@
+package dev.sm.internal.cache.redis;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.redis.Plan.Part;
+import dev.sm.internal.cache.topology.TaggedContinuum;
+import dev.sm.internal.cache.topology.Topology;
+import dev.sm.storage.NodeCommand.Resp;
+import dev.sm.storage.RespValue;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataAccessResourceFailureException;
+
+/**
+ * Sender of commands through the dispatcher of a pool. All methods block, and fail with a
+ * {@link DataAccessException}. Thread-safe.
+ */
+final class Sender {
+
+	/** The maximum number of commands that one caller has in flight. */
+	static final int BATCH = 500;
+
+	private final Pool pool;
+
+	Sender(Pool pool) {
+		this.pool = pool;
+	}
+
+	/** Whether one command may have both keys, wherever they are at the moment. */
+	boolean together(byte[] key, byte[] other) {
+		Topology topology = this.pool.topology();
+		return Place.of(topology, key).equals(Place.of(topology, other));
+	}
+
+	/** Returns the nodes that hold keys, in the same order in all instances. */
+	static List<PoolNode> nodes(Topology topology) {
+		return topology.nodes().stream().filter(topology::holds).sorted(Comparator.comparing(PoolNode::id)).toList();
+	}
+
+	RespValue send(Part part) {
+		return await(
+				request(null, new Resp(List.of(part.words()), false, part.keys(), CommandTable.writes(part.words()))))
+			.values()
+			.get(0);
+	}
+
+	/** Sends commands that are {@linkplain #together together}. */
+	Resp.Replies send(List<Part> parts, boolean atomic) {
+		return await(request(null, resp(parts, atomic)));
+	}
+
+	/** Sends a command without keys. */
+	RespValue send(PoolNode node, List<byte[]> words) {
+		Resp resp = new Resp(List.of(words), false, List.of(), CommandTable.writes(words));
+		return await(Request.to(Operation.EXECUTE, Words.keyword(words, 0), node, resp, null, Function.identity()))
+			.values()
+			.get(0);
+	}
+
+	private Resp.Replies await(Request<Resp.Replies, Resp.Replies> request) {
+		return this.pool.dispatcher().await(request);
+	}
+
+	/**
+	 * Sends commands with any keys. Those with the same hash tag keep their order.
+	 * @return for each command a future that is complete
+	 */
+	List<CompletableFuture<RespValue>> sendAll(List<Part> parts) {
+		Failures.checkMayWait(() -> "a Redis command");
+		List<CompletableFuture<RespValue>> replies = new ArrayList<>(parts.size());
+		for (int start = 0; start < parts.size(); start += BATCH) {
+			List<CompletableFuture<RespValue>> batch = batch(
+					parts.subList(start, Math.min(parts.size(), start + BATCH)));
+			try {
+				CompletableFuture.allOf(batch.toArray(CompletableFuture<?>[]::new)).exceptionally((ex) -> null).get();
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				throw new DataAccessResourceFailureException("Redis commands in pool '" + this.pool.name()
+						+ "' were interrupted; they may have been executed", ex);
+			}
+			catch (ExecutionException ex) {
+				throw new IllegalStateException(ex);
+			}
+			replies.addAll(batch);
+		}
+		return replies;
+	}
+
+	/** Sends one request to each node, and one for each hash tag that may move. */
+	private List<CompletableFuture<RespValue>> batch(List<Part> parts) {
+		List<CompletableFuture<RespValue>> replies = new ArrayList<>(Collections.nCopies(parts.size(), null));
+		List<CompletableFuture<?>> placedHere = new ArrayList<>();
+		Topology topology = this.pool.topologies().acquire();
+		try {
+			groups(topology, parts).forEach((group, members) -> {
+				PoolNode node = (group instanceof PoolNode fixed) ? fixed : null;
+				CompletableFuture<Resp.Replies> sent = this.pool.dispatcher()
+					.async(request(node, resp(members.stream().map(parts::get).toList(), false)));
+				for (int i = 0; i < members.size(); i++) {
+					int index = i;
+					replies.set(members.get(i), sent.thenApply((all) -> all.values().get(index)));
+				}
+				if (node != null) {
+					placedHere.add(sent);
+				}
+			});
+		}
+		finally {
+			CompletableFuture.allOf(placedHere.toArray(CompletableFuture<?>[]::new))
+				.whenComplete((done, failure) -> topology.inFlight().end());
+		}
+		return replies;
+	}
+
+	private Map<Object, List<Integer>> groups(Topology topology, List<Part> parts) {
+		Map<Object, List<Integer>> groups = new LinkedHashMap<>();
+		for (int i = 0; i < parts.size(); i++) {
+			byte[] key = parts.get(i).keys().get(0);
+			PoolNode owner = topology.owner(key);
+			Object group = this.pool.topologies().needsMigrationCheck(topology, key, owner) ? Place.of(topology, key)
+					: owner;
+			groups.computeIfAbsent(group, (first) -> new ArrayList<>()).add(i);
+		}
+		return groups;
+	}
+
+	private static Resp resp(List<Part> parts, boolean atomic) {
+		return new Resp(parts.stream().map(Part::words).toList(), atomic,
+				parts.stream().flatMap((part) -> part.keys().stream()).toList(),
+				parts.stream().anyMatch((part) -> CommandTable.writes(part.words())));
+	}
+
+	private Request<Resp.Replies, Resp.Replies> request(@Nullable PoolNode node, Resp resp) {
+		byte[] key = resp.keys().get(0);
+		return new Request<>(Operation.EXECUTE, KeyText.of(key), (node != null) ? null : key, node, resp, null,
+				Function.identity());
+	}
+
+	/**
+	 * Hash tag of a key, or the key if it has none. The nodes only differ for equal tags
+	 * while a migration changes the characters that enclose them.
+	 */
+	private record Place(ByteBuffer tag, PoolNode owner, @Nullable PoolNode destination) {
+
+		static Place of(Topology topology, byte[] key) {
+			PoolNode owner = topology.owner(key);
+			return new Place(ByteBuffer.wrap(TaggedContinuum.placed(key, topology.continuum().spec().hashTag())), owner,
+					topology.destination(key, owner));
+		}
+
+	}
+
+}

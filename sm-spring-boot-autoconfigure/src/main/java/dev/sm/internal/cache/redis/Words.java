@@ -1,0 +1,125 @@
+package dev.sm.internal.cache.redis;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+import dev.sm.storage.RespValue;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.CommandOutput;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.RedisCommand;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+/**
+ * Conversions between Lettuce's commands and lists of words, of which the first is the
+ * command's name.
+ */
+final class Words {
+
+	static final RespValue OK = string(bytes("OK"));
+
+	private Words() {
+	}
+
+	/** Lettuce only shows the arguments of a command in their encoded form. */
+	static List<byte[]> of(RedisCommand<byte[], byte[], ?> command) {
+		List<byte[]> words = new ArrayList<>();
+		words.add(command.getType().getBytes());
+		CommandArgs<byte[], byte[]> arguments = command.getArgs();
+		if (arguments == null) {
+			return words;
+		}
+		ByteBuf encoded = Unpooled.buffer();
+		try {
+			arguments.encode(encoded);
+			while (encoded.isReadable()) {
+				words.add(read(encoded));
+			}
+			return words;
+		}
+		finally {
+			encoded.release();
+		}
+	}
+
+	/** Reads a dollar sign, a length, a line break, the word and another line break. */
+	private static byte[] read(ByteBuf encoded) {
+		int length = 0;
+		for (byte digit = encoded.skipBytes(1).readByte(); digit != '\r'; digit = encoded.readByte()) {
+			length = 10 * length + digit - '0';
+		}
+		byte[] word = new byte[length];
+		encoded.skipBytes(1).readBytes(word).skipBytes(2);
+		return word;
+	}
+
+	/** Gives an output a reply in the steps in which Lettuce would read it. */
+	static void write(RespValue reply, CommandOutput<?, ?, ?> output, int depth) {
+		Object value = reply.value();
+		if (value instanceof List<?> elements) {
+			switch (reply.type()) {
+				case MAP -> output.multiMap(elements.size() / 2);
+				case SET -> output.multiSet(elements.size());
+				default -> output.multiArray(elements.size());
+			}
+			reply.elements().forEach((element) -> write(element, output, depth + 1));
+		}
+		else if (value instanceof Long integer) {
+			output.set(integer.longValue());
+		}
+		else if (value instanceof Double number) {
+			output.set(number.doubleValue());
+		}
+		else if (value instanceof Boolean flag) {
+			output.set(flag.booleanValue());
+		}
+		else if (value instanceof String error) {
+			output.setError(ByteBuffer.wrap(bytes(error)));
+		}
+		else if (reply.type() == RespValue.Type.ARRAY) {
+			output.multiArray(-1);
+		}
+		else {
+			output.set((value != null) ? ByteBuffer.wrap(reply.bytes()) : null);
+		}
+		output.complete(depth);
+	}
+
+	/** Returns a word in upper case, or nothing if the command is too short. */
+	static String keyword(List<byte[]> words, int index) {
+		return (index < words.size()) ? text(words.get(index)).toUpperCase(Locale.ROOT) : "";
+	}
+
+	static String text(byte[] word) {
+		return new String(word, StandardCharsets.UTF_8);
+	}
+
+	static byte[] bytes(Object word) {
+		return word.toString().getBytes(StandardCharsets.UTF_8);
+	}
+
+	static RespValue string(byte[] bytes) {
+		return new RespValue(RespValue.Type.STRING, bytes);
+	}
+
+	static RespValue string(ByteBuffer bytes) {
+		return string(ByteArrayCodec.INSTANCE.decodeValue(bytes.duplicate()));
+	}
+
+	static RespValue integer(long number) {
+		return new RespValue(RespValue.Type.INTEGER, number);
+	}
+
+	static RespValue array(List<RespValue> elements) {
+		return new RespValue(RespValue.Type.ARRAY, elements);
+	}
+
+	static RespValue error(String message) {
+		return new RespValue(RespValue.Type.ERROR, message);
+	}
+
+}

@@ -1,0 +1,232 @@
+package dev.sm.internal.storage.redis;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import dev.sm.internal.storage.DecimalNumbers;
+import dev.sm.storage.MigrationCommand.Place;
+import dev.sm.storage.MigrationCommand.Step;
+import dev.sm.storage.NodeCommand.Resp;
+import dev.sm.storage.NodeCommandException;
+import dev.sm.storage.ReservedKeys;
+import dev.sm.storage.RespValue;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.CommandOutput;
+import io.lettuce.core.protocol.AsyncCommand;
+import io.lettuce.core.protocol.Command;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.ProtocolKeyword;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sender of the application's own Redis commands, on the connection that all commands
+ * share.
+ */
+final class RespCommands {
+
+	private static final byte[] RECORDS = StepCodec.bytes(ReservedKeys.NODE);
+
+	// In lower case, or Lettuce would add the commands of other threads to the
+	// transaction.
+	private static final List<byte[]> MULTI = List.of(StepCodec.bytes("multi"));
+
+	private static final List<byte[]> EXEC = List.of(StepCodec.bytes("exec"));
+
+	private RespCommands() {
+	}
+
+	static CompletableFuture<Resp.Replies> send(String node, NodeConnection connection, Resp resp) {
+		if (connection.cluster() != null) {
+			return CompletableFuture.failedFuture(new NodeCommandException(
+					"node '" + node
+							+ "' is a Redis Cluster: use its own connection factory, or configure its servers as nodes",
+					null));
+		}
+		if (resp.atomic()) {
+			return transaction(node, connection, List.of(), resp);
+		}
+		if (resp.commands().size() == 1) {
+			Call call = new Call(resp.commands().get(0), false);
+			connection.lettuce().dispatch(call);
+			return call.thenApply((reply) -> replies(node, List.of(reply)));
+		}
+		List<Call> calls = resp.commands().stream().map((words) -> new Call(words, false)).toList();
+		return dispatch(connection, calls).thenApply((all) -> replies(node, all));
+	}
+
+	/**
+	 * Sends commands that the server only executes if its record matches. A script cannot
+	 * run them: it would change their replies, and they may be scripts themselves. So
+	 * they form a transaction that watches the record, and a script that precedes it
+	 * aborts it by touching the record.
+	 */
+	static CompletableFuture<Resp.Replies> send(String node, NodeConnection connection, Step step, Resp resp) {
+		List<byte[]> check = List.of(StepCodec.bytes("EVAL"), MigrationScripts.ADMIT, DecimalNumbers.encode(1), RECORDS,
+				StepCodec.bytes(step.guard().pool()), DecimalNumbers.encode(step.guard().migrationId()),
+				StepCodec.bytes((step.place() == Place.SOURCE) ? "S" : "T"));
+		return transaction(node, connection, List.of(List.of(StepCodec.bytes("watch"), RECORDS), check), resp);
+	}
+
+	private static CompletableFuture<Resp.Replies> transaction(String node, NodeConnection connection,
+			List<List<byte[]>> before, Resp resp) {
+		List<List<byte[]>> commands = new ArrayList<>(before);
+		commands.add(MULTI);
+		commands.addAll(resp.commands());
+		commands.add(EXEC);
+		List<Call> calls = commands.stream().map((words) -> new Call(words, true)).toList();
+		// Only the connection's own thread writes several commands with no others in
+		// between. That thread completes the PING.
+		Call ping = new Call(List.of(StepCodec.bytes("PING")), false);
+		CompletableFuture<List<RespValue>> sent = ping.thenCompose((pong) -> dispatch(connection, calls));
+		connection.lettuce().dispatch(ping);
+		return sent.thenApply((all) -> {
+			all.stream().filter((reply) -> reply.type() == RespValue.Type.ERROR).findFirst().ifPresent((error) -> {
+				throw exception(error);
+			});
+			RespValue executed = all.get(all.size() - 1);
+			if (executed.value() == null) {
+				throw new RedisCommandExecutionException(MigrationScripts.REFUSED + " changed");
+			}
+			return replies(node, executed.elements());
+		});
+	}
+
+	private static CompletableFuture<List<RespValue>> dispatch(NodeConnection connection, List<Call> calls) {
+		connection.lettuce().dispatch(calls);
+		return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+			.thenApply((done) -> calls.stream().map(CompletableFuture::join).toList());
+	}
+
+	/**
+	 * The pool must see a server that cannot serve, and counts the errors of commands.
+	 */
+	private static Resp.Replies replies(String node, List<RespValue> replies) {
+		RespValue first = replies.get(0);
+		if (first.type() == RespValue.Type.ERROR
+				&& (replies.size() == 1 || RedisErrors.isTemporary(exception(first)))) {
+			throw exception(first);
+		}
+		return new Resp.Replies(node, replies);
+	}
+
+	private static RedisCommandExecutionException exception(RespValue error) {
+		return new RedisCommandExecutionException(String.valueOf(error.value()));
+	}
+
+	/** Command as the application has worded it. */
+	private static final class Call extends AsyncCommand<byte[], byte[], RespValue> {
+
+		private final boolean inTransaction;
+
+		Call(List<byte[]> words, boolean inTransaction) {
+			super(new Command<>(new Name(words.get(0)), new Output(), arguments(words)));
+			this.inTransaction = inTransaction;
+		}
+
+		private static CommandArgs<byte[], byte[]> arguments(List<byte[]> words) {
+			CommandArgs<byte[], byte[]> arguments = new CommandArgs<>(ByteArrayCodec.INSTANCE);
+			for (int i = 1; i < words.size(); i++) {
+				arguments.add(words.get(i));
+			}
+			return arguments;
+		}
+
+		/** Lettuce omits a command that has timed out, and must not omit an EXEC. */
+		@Override
+		public boolean isDone() {
+			return !this.inTransaction && super.isDone();
+		}
+
+	}
+
+	private record Name(byte[] getBytes) implements ProtocolKeyword {
+
+		@Override
+		public String toString() {
+			return StepCodec.text(this.getBytes);
+		}
+
+	}
+
+	/** Output that keeps a reply as it is. */
+	private static final class Output extends CommandOutput<byte[], byte[], RespValue> {
+
+		private static final RespValue ABSENT = new RespValue(RespValue.Type.STRING, null);
+
+		private final ArrayDeque<List<RespValue>> open = new ArrayDeque<>(2);
+
+		Output() {
+			super(ByteArrayCodec.INSTANCE, ABSENT);
+		}
+
+		@Override
+		public void set(@Nullable ByteBuffer bytes) {
+			add(RespValue.Type.STRING, (bytes != null) ? this.codec.decodeValue(bytes) : null);
+		}
+
+		@Override
+		public void set(long integer) {
+			add(RespValue.Type.INTEGER, integer);
+		}
+
+		@Override
+		public void set(double number) {
+			add(RespValue.Type.DOUBLE, number);
+		}
+
+		@Override
+		public void set(boolean value) {
+			add(RespValue.Type.BOOLEAN, value);
+		}
+
+		@Override
+		public void setError(ByteBuffer error) {
+			add(RespValue.Type.ERROR, StandardCharsets.UTF_8.decode(error).toString());
+		}
+
+		@Override
+		public void multiArray(int count) {
+			begin(RespValue.Type.ARRAY, count);
+		}
+
+		@Override
+		public void multiSet(int count) {
+			begin(RespValue.Type.SET, count);
+		}
+
+		@Override
+		public void multiMap(int count) {
+			begin(RespValue.Type.MAP, 2 * count);
+		}
+
+		private void begin(RespValue.Type type, int count) {
+			List<RespValue> elements = new ArrayList<>(Math.max(0, count));
+			add(type, (count >= 0) ? elements : null);
+			this.open.push(elements);
+		}
+
+		private void add(RespValue.Type type, @Nullable Object value) {
+			RespValue reply = new RespValue(type, value);
+			if (this.open.isEmpty()) {
+				this.output = reply;
+			}
+			else {
+				this.open.element().add(reply);
+			}
+		}
+
+		@Override
+		public void complete(int depth) {
+			while (this.open.size() > depth) {
+				this.open.pop();
+			}
+		}
+
+	}
+
+}
