@@ -65,8 +65,9 @@ final class CommandQueue {
 			}
 			case "EXEC", "DISCARD" -> {
 				this.transaction = null;
-				run(command, (open != null) ? open.end(command, name.equals("EXEC"))
-						: Plan.alone(() -> Words.error("ERR " + name + " without MULTI")));
+				run(command, (open != null) ? open.end(command, name.equals("EXEC")) : Plan.alone(() -> {
+					throw new RedisCommandExecutionException("ERR " + name + " without MULTI");
+				}));
 			}
 			default -> {
 				if (open != null) {
@@ -133,8 +134,7 @@ final class CommandQueue {
 	/** Fails with the exception that the caller would get from one Redis. */
 	private static void fail(RedisCommand<byte[], byte[], ?> command, Throwable failure) {
 		if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof RedisCommandExecutionException error) {
-			command.getOutput().setError(error.getMessage());
-			command.complete();
+			command.completeExceptionally(error);
 		}
 		else {
 			command.completeExceptionally((failure instanceof DataAccessResourceFailureException)

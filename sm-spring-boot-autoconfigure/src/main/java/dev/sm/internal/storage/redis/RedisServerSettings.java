@@ -151,7 +151,8 @@ interface RedisServerSettings {
 			if (this.factory.getSocketConfiguration() != null) {
 				return this.factory.getSocketConfiguration();
 			}
-			return this.factory.getStandaloneConfiguration();
+			return (StaticReplicas.configuration(this.factory) instanceof RedisStandaloneConfiguration given) ? given
+					: this.factory.getStandaloneConfiguration();
 		}
 
 		@Override

@@ -1,5 +1,6 @@
 package dev.sm.internal.storage.redis;
 
+import io.lettuce.core.internal.ExceptionFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -115,7 +116,7 @@ final class RespCommands {
 	}
 
 	private static RedisCommandExecutionException exception(RespValue error) {
-		return new RedisCommandExecutionException(String.valueOf(error.value()));
+		return ExceptionFactory.createExecutionException(String.valueOf(error.value()));
 	}
 
 	/** Command as the application has worded it. */

@@ -1,5 +1,6 @@
 package dev.sm.internal.storage.redis;
 
+import org.jspecify.annotations.Nullable;
 import java.lang.reflect.Field;
 
 import org.slf4j.Logger;
@@ -21,14 +22,19 @@ final class StaticReplicas {
 	}
 
 	static boolean configured(LettuceConnectionFactory factory) {
+		return configuration(factory) instanceof RedisStaticMasterReplicaConfiguration;
+	}
+
+	/** Returns what the factory was created with, which its getters may not show. */
+	static @Nullable Object configuration(LettuceConnectionFactory factory) {
 		try {
 			Field configuration = LettuceConnectionFactory.class.getDeclaredField("configuration");
 			configuration.setAccessible(true);
-			return configuration.get(factory) instanceof RedisStaticMasterReplicaConfiguration;
+			return configuration.get(factory);
 		}
 		catch (ReflectiveOperationException | RuntimeException ex) {
 			logger.debug("Cannot determine whether a connection factory has fixed replicas", ex);
-			return false;
+			return null;
 		}
 	}
 

@@ -123,7 +123,8 @@ class ConnectionFactoryMigrationTests {
 		}
 		this.stop.set(true);
 
-		assertThat(instances.redis(0).keys("*")).hasSize(browsers.stream().mapToInt(CompletableFuture::join).sum());
+		int users = browsers.stream().mapToInt(CompletableFuture::join).sum();
+		assertThat(instances.redis(0).keys("*")).hasSize(users);
 	}
 
 	private static SessionRepositoryFilter<?> filter(Instances instances, int instance) {

@@ -120,7 +120,9 @@ final class RandomCommands {
 			return this.last + " -> " + reply;
 		}
 		catch (DataAccessException ex) {
-			return this.last + " -> " + ex.getClass() + " " + NestedExceptionUtils.getMostSpecificCause(ex);
+			// a message of Redis shows a key as it is stored
+			return this.last + " -> " + ex.getClass() + " "
+					+ NestedExceptionUtils.getMostSpecificCause(ex).toString().replace(Instances.PREFIX, "");
 		}
 	}
 
@@ -138,7 +140,7 @@ final class RandomCommands {
 				() -> all(this.redis.opsForHash().scan(key('h'), ScanOptions.NONE)),
 				() -> all(this.redis.opsForSet().scan(key('t'), ScanOptions.scanOptions().count(2).build())),
 				() -> all(this.redis.opsForZSet().scan(key('z'), ScanOptions.NONE)),
-				() -> this.redis.executePipelined(session(this::pipeline)),
+				this.redis::exec, () -> this.redis.executePipelined(session(this::pipeline)),
 				() -> this.redis.executePipelined(session(this::transaction)),
 				() -> this.redis.execute(session(this::transaction)));
 	}
