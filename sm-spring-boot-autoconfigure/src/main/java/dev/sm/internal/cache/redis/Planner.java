@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -113,7 +112,7 @@ final class Planner {
 	}
 
 	private byte[] key(byte[] stored) {
-		return Objects.requireNonNull(this.pool.keys().decode(stored));
+		return Arrays.copyOfRange(stored, Words.bytes(this.pool.settings().keyPrefix()).length, stored.length);
 	}
 
 	private void inlineScript(String name, List<byte[]> words) {

@@ -119,9 +119,11 @@ final class Scans {
 	/** Omits keys that commands would not find on this node. */
 	private List<RespValue> keys(Topology topology, Leg leg, List<RespValue> found) {
 		List<RespValue> keys = new ArrayList<>();
-		for (RespValue name : found) {
-			byte[] stored = (leg.pass() != Pass.MARKS) ? name.bytes()
-					: Arrays.copyOfRange(name.bytes(), ReservedKeys.MOVED.length(), name.bytes().length);
+		int start = (leg.pass() == Pass.MARKS) ? ReservedKeys.MOVED.length() : 0;
+		List<byte[]> names = found.stream()
+			.map((name) -> Arrays.copyOfRange(name.bytes(), start, name.bytes().length))
+			.toList();
+		for (byte[] stored : this.sender.withoutNested(leg.node(), names)) {
 			byte[] key = this.pool.keys().decode(stored);
 			PoolNode owner = topology.owner(stored);
 			PoolNode place = (leg.pass() == Pass.NEW_PLACES) ? topology.destination(stored, owner) : owner;

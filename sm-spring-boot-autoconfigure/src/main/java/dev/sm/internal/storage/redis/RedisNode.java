@@ -170,7 +170,9 @@ final class RedisNode implements TrackingStorage {
 		/** Whether a refusal proves that no part of the command was executed. */
 		private boolean isAtomic() {
 			return this.command instanceof NodeCommand.Increment || this.command instanceof NodeCommand.PutIfAbsent
-					|| this.command instanceof NodeCommand.Replace || this.command instanceof MigrationCommand.Step;
+					|| this.command instanceof NodeCommand.Replace || this.command instanceof MigrationCommand.Step
+					|| (this.command instanceof NodeCommand.Resp resp
+							&& (resp.atomic() || resp.commands().size() == 1));
 		}
 
 		private void fail(Throwable error) {

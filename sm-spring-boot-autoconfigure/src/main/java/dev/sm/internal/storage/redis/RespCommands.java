@@ -1,6 +1,5 @@
 package dev.sm.internal.storage.redis;
 
-import io.lettuce.core.internal.ExceptionFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -17,6 +16,7 @@ import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.RespValue;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.internal.ExceptionFactory;
 import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.protocol.AsyncCommand;
 import io.lettuce.core.protocol.Command;

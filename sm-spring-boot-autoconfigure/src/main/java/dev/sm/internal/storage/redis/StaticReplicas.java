@@ -1,8 +1,8 @@
 package dev.sm.internal.storage.redis;
 
-import org.jspecify.annotations.Nullable;
 import java.lang.reflect.Field;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

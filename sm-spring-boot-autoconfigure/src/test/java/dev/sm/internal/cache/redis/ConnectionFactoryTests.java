@@ -118,6 +118,12 @@ class ConnectionFactoryTests {
 			.open((settings) -> settings.keyPrefix("a*:").near(new NearSettings(100, Duration.ofMinutes(1))));
 		StringRedisTemplate redis = redis(pool);
 		servers.stream().forEach((server) -> server.execute("MSET", "ab:other", "1", "sm:fence:x", "1"));
+		servers
+			.keep(RedisServers.builder()
+				.pools(List.of(TestPools.settings(servers.urls(), (settings) -> settings.keyPrefix("a*:nested:"))))
+				.build())
+			.get("p")
+			.set("k", "v");
 		List<String> keys = IntStream.range(0, 1_200).mapToObj((i) -> "k" + i).toList();
 
 		redis.executePipelined((RedisCallback<?>) (connection) -> {

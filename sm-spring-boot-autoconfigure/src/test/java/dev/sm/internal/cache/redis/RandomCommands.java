@@ -139,8 +139,8 @@ final class RandomCommands {
 				() -> all(this.redis.scan(ScanOptions.scanOptions().match("*}[sh]*").type("hash").count(200).build())),
 				() -> all(this.redis.opsForHash().scan(key('h'), ScanOptions.NONE)),
 				() -> all(this.redis.opsForSet().scan(key('t'), ScanOptions.scanOptions().count(2).build())),
-				() -> all(this.redis.opsForZSet().scan(key('z'), ScanOptions.NONE)),
-				this.redis::exec, () -> this.redis.executePipelined(session(this::pipeline)),
+				() -> all(this.redis.opsForZSet().scan(key('z'), ScanOptions.NONE)), this.redis::exec,
+				() -> this.redis.executePipelined(session(this::pipeline)),
 				() -> this.redis.executePipelined(session(this::transaction)),
 				() -> this.redis.execute(session(this::transaction)));
 	}
