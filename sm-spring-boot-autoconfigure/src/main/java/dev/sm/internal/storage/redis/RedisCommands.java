@@ -109,7 +109,7 @@ final class RedisCommands {
 			return get(connection, get.keys());
 		}
 		if (command instanceof NodeCommand.Resp resp) {
-			return reply(connection, RespCommands.send(this.node, connection, resp), Function.identity());
+			return reply(RespCommands.send(this.node, connection, resp), Function.identity());
 		}
 		if (command instanceof NodeCommand.MultiGetWithTtl get) {
 			return reply(GetWithTtlPipeline.send(connection, get.keys()), Function.identity());
