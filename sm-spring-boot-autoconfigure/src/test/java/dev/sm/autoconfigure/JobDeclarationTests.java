@@ -6,6 +6,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 import dev.sm.handler.ShardScheduled;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.framework.ProxyFactoryBean;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -84,6 +86,35 @@ class JobDeclarationTests {
 			.containsExactly("Tokens.renew");
 	}
 
+	// https://github.com/spring-attic/spring-batch-admin-samples/issues/2
+	@Test
+	void jobThatTheInterfaceOfAProductHidesIsRefused() {
+		GenericApplicationContext context = proxied(new Worker(), false);
+		context.refresh();
+		assertThatExceptionOfType(InvalidJobException.class).isThrownBy(() -> find(context))
+			.withMessageContaining("must be on an interface");
+	}
+
+	@Test
+	void proxyAndItsTargetAreOneJob() {
+		Worker target = new Worker();
+		GenericApplicationContext context = proxied(target, true);
+		context.registerBean("target", Worker.class, () -> target);
+		context.refresh();
+		assertThat(find(context)).extracting(JobMethod::name).containsExactly("Worker.run");
+	}
+
+	private static GenericApplicationContext proxied(Worker target, boolean subclass) {
+		ProxyFactoryBean factory = new ProxyFactoryBean();
+		factory.setTarget(target);
+		factory.setProxyTargetClass(subclass);
+		factory.setInterfaces(IntSupplier.class);
+		GenericApplicationContext context = new GenericApplicationContext();
+		context.registerBean("proxy", ProxyFactoryBean.class, () -> factory);
+		context.registerBean("user", Object.class, (definition) -> definition.setDependsOn("proxy"));
+		return context;
+	}
+
 	private static List<JobMethod> find(GenericApplicationContext context) {
 		try (context) {
 			return new JobRuntime(null, TestSettings.participant("/sm", "p1"), null, null)
@@ -128,6 +159,19 @@ class JobDeclarationTests {
 
 		@ShardScheduled(fixedDelay = 10)
 		private void run() {
+		}
+
+	}
+
+	static class Worker implements IntSupplier {
+
+		@Override
+		public int getAsInt() {
+			return 0;
+		}
+
+		@ShardScheduled(fixedDelay = 10)
+		void run() {
 		}
 
 	}

@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -66,6 +67,30 @@ public final class JobMethods {
 				this.types.put(name, type);
 			}
 		}
+		names.forEach(this::addProduct);
+	}
+
+	/**
+	 * The type that a factory declares may hide the jobs of its product. A product that
+	 * another bean depends on exists already.
+	 */
+	private void addProduct(String name) {
+		if (this.beans.getSingleton(name) instanceof FactoryBean<?> factory && factory.isSingleton()
+				&& !standsForAnother(name) && this.beans.getDependentBeans(name).length > 0) {
+			Class<?> type = targetClass(this.beans.getBean(name));
+			if (!methods(type).isEmpty()) {
+				this.types.putIfAbsent(name, type);
+			}
+		}
+	}
+
+	private static Class<?> targetClass(Object bean) {
+		return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+	}
+
+	private boolean standsForAnother(String name) {
+		return this.beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name))
+				|| (this.beans.containsBeanDefinition(name) && this.beans.getBeanDefinition(name).isAbstract());
 	}
 
 	/** Returns the name of the service whose shards are the single jobs of another. */
@@ -76,11 +101,9 @@ public final class JobMethods {
 	private @Nullable Class<?> type(String name) {
 		Object singleton = this.beans.getSingleton(name);
 		if (singleton != null && !(singleton instanceof FactoryBean)) {
-			return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(singleton));
+			return targetClass(singleton);
 		}
-		boolean standsForAnother = this.beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name))
-				|| (this.beans.containsBeanDefinition(name) && this.beans.getBeanDefinition(name).isAbstract());
-		Class<?> type = standsForAnother ? null : this.beans.getType(name, false);
+		Class<?> type = standsForAnother(name) ? null : this.beans.getType(name, false);
 		return (type != null) ? ClassUtils.getUserClass(type) : null;
 	}
 
@@ -103,7 +126,7 @@ public final class JobMethods {
 
 			@Override
 			public Object postProcessAfterInitialization(Object bean, String name) {
-				Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+				Class<?> type = targetClass(bean);
 				List<Method> methods = accepted.contains(type) ? List.of() : methods(type);
 				if (!methods.isEmpty()) {
 					throw new InvalidJobException(methods.get(0),
@@ -139,21 +162,25 @@ public final class JobMethods {
 	 * @throws InvalidJobException if one cannot work
 	 */
 	List<JobMethod> create(String defaultService, ZoneId zone) {
-		// two bean methods may return one object
-		IdentityHashMap<Object, String> names = new IdentityHashMap<>();
 		Map<String, Object> beans = new LinkedHashMap<>();
-		Map<String, Integer> namesakes = new HashMap<>();
+		// two bean methods may return one object, and a proxy stands for its target
+		Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 		this.types.forEach((name, type) -> {
 			Object bean = bean(name, type);
-			if (names.putIfAbsent(bean, name) == null) {
-				beans.put(name, bean);
-				namesakes.merge(type.getName(), 1, Integer::sum);
+			beans.put(name, bean);
+			Object target = AopProxyUtils.getSingletonTarget(bean);
+			while (target != null && seen.add(target)) {
+				target = AopProxyUtils.getSingletonTarget(target);
 			}
 		});
+		beans.values().removeIf((bean) -> !seen.add(bean));
+		Map<Class<?>, Integer> namesakes = new HashMap<>();
+		beans.keySet()
+			.forEach((name) -> namesakes.merge(Objects.requireNonNull(this.types.get(name)), 1, Integer::sum));
 		List<JobMethod> jobs = new ArrayList<>();
 		beans.forEach((name, bean) -> {
 			Class<?> type = Objects.requireNonNull(this.types.get(name));
-			boolean named = !type.isAnonymousClass() && namesakes.getOrDefault(type.getName(), 0) == 1;
+			boolean named = !type.isAnonymousClass() && namesakes.getOrDefault(type, 0) == 1;
 			for (Method method : methods(type)) {
 				boolean single = Stream.of(method.getParameterTypes()).allMatch(JobRun.class::equals);
 				jobs.add(new JobMethod(bean, invocable(bean, type, method), annotation(method),
