@@ -65,7 +65,9 @@ class RedisConditionsTests {
 	@EnumSource
 	void shardedPoolReportsWhatTheServerSaysUntilItIsOver(RedisCondition condition) {
 		RedisServerFixture server = victim(condition);
-		ShardedTemplate template = servers.open(List.of(server.url()), RedisConditionsTests::patient);
+		// operations wait for a server that serves nothing, until they time out
+		ShardedTemplate template = servers.open(List.of(server.url()),
+				(pool) -> condition.read ? patient(pool) : patient(pool).timeout(Duration.ofSeconds(1)));
 		set(template, "v");
 		condition.begin(server);
 		try {
