@@ -5,7 +5,7 @@ sm:
         key-prefix: "session:"
         default-ttl: 30m
         timeout: 500ms
-        load: { deadline: 5s, stale-ttl: 1m, early-refresh: 1, negative-ttl: 10s }
+        load: { deadline: 5s, negative-ttl: 10s }
         nodes:
           a: { url: "redis://10.0.0.1:6379/0", weight: 1 }
           b: { url: "redis://10.0.0.2:6379/0", weight: 1 }

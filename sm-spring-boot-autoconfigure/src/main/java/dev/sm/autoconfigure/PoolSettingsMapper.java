@@ -108,7 +108,7 @@ final class PoolSettingsMapper {
 	}
 
 	private static LoadSettings load(CacheProperties.Load load) {
-		return new LoadSettings(load.deadline(), load.staleTtl(), load.earlyRefresh(), load.negativeTtl());
+		return new LoadSettings(load.deadline(), load.negativeTtl());
 	}
 
 	private static HealthSettings health(CacheProperties.Health health) {

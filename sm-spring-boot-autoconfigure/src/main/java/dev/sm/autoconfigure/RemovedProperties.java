@@ -24,6 +24,8 @@ final class RemovedProperties {
 					"Set 'spring.cache.cache-names' and call disableCreateOnMissingCache()" + CUSTOMIZER),
 			Removed.replaced("sm.cache.spring.transaction-?aware", "Call transactionAware()" + CUSTOMIZER),
 			Removed.replaced("sm.cache.caches\\..+\\.(ttl|null-?values)", "Call withCacheConfiguration" + CUSTOMIZER),
+			new Removed("sm.cache.pools\\..+\\.load\\.(stale-?ttl|early-?refresh)",
+					"To renew a value before it expires, write it from a scheduled method", null, true),
 			new Removed("sm.cache.spring.trusted-?packages.*",
 					"Choose the serializer of values in a RedisCacheConfiguration bean", null, true));
 

@@ -14,8 +14,7 @@ import org.springframework.core.ParameterizedTypeReference;
  * Asynchronous variant of {@link ShardedOperations}. Arguments are checked at once; any
  * other failure completes the future with the exception that the blocking method throws.
  * Futures may complete on a thread of a client library: switch to your own executor
- * before you block. Loaders run on the executor that the pools are configured with.
- * Implementations are thread-safe.
+ * before you block. Implementations are thread-safe.
  */
 public interface AsyncShardedOperations {
 
@@ -43,8 +42,30 @@ public interface AsyncShardedOperations {
 
 	CompletableFuture<Boolean> expire(String key, Duration ttl);
 
+	/**
+	 * Like {@link ShardedOperations#getOrLoad(String, Class, Duration, Callable)}, but
+	 * <b>the loader runs on another thread</b>. It does not see the caller's transaction,
+	 * security context, tenant or other thread-local state. Cancelling the future ends
+	 * the wait, but not a loader that has started.
+	 * @param key the key
+	 * @param type the type of the value
+	 * @param ttl the TTL of a loaded value
+	 * @param loader returns the value to cache; may block
+	 * @param <T> the type of the value
+	 * @return the value, or {@code null} if the loader returned none
+	 */
 	<T> CompletableFuture<@Nullable T> getOrLoad(String key, Class<T> type, Duration ttl, Callable<@Nullable T> loader);
 
+	/**
+	 * Like {@link #getOrLoad(String, Class, Duration, Callable)}, for a generic type.
+	 * <b>The loader runs on another thread.</b>
+	 * @param key the key
+	 * @param type the type of the value
+	 * @param ttl the TTL of a loaded value
+	 * @param loader returns the value to cache; may block
+	 * @param <T> the type of the value
+	 * @return the value, or {@code null} if the loader returned none
+	 */
 	<T> CompletableFuture<@Nullable T> getOrLoad(String key, ParameterizedTypeReference<T> type, Duration ttl,
 			Callable<@Nullable T> loader);
 

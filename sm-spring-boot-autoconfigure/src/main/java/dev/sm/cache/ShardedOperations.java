@@ -96,14 +96,14 @@ public interface ShardedOperations {
 	boolean setIfAbsent(String key, Object value, @Nullable Duration ttl);
 
 	/**
-	 * Removes a key.
+	 * Removes a key, and cancels a load of it that is under way on any instance.
 	 * @param key the key
 	 * @return whether it existed
 	 */
 	boolean delete(String key);
 
 	/**
-	 * Removes keys in parallel, with one request per node.
+	 * Removes keys on all nodes in parallel, and cancels their loads that are under way.
 	 * @param keys the keys
 	 * @return the number of keys that existed
 	 * @throws PartialResultException if some nodes failed
@@ -127,16 +127,18 @@ public interface ShardedOperations {
 	boolean expire(String key, Duration ttl);
 
 	/**
-	 * Reads a value, or loads and writes it if the key is absent. Only one instance
-	 * loads, under a lease on the key's node; all others wait for its value. If a load
-	 * takes longer than the pool's load deadline, or its instance dies, another instance
-	 * takes over, and a late value is discarded. So a call may wait for that deadline and
-	 * a tenth of it, and then load itself. If a load fails or times out, the waiting
-	 * calls of its instance fail with a {@link DataAccessException}, and the next call
-	 * loads again. A loaded value never replaces one that was written in the meantime.
-	 * The loader runs on the calling thread. Only if the pool reloads values in the
-	 * background ({@code load.stale-ttl}, {@code load.early-refresh}) does it run on the
-	 * executor that the pools are configured with.
+	 * Reads a value, or loads and writes it if the key is absent. Only one caller among
+	 * all instances loads, and the others wait for its value, however long that takes.
+	 * The loader always runs on the calling thread.
+	 * <p>
+	 * If a loader fails, only its own caller gets the exception, as a
+	 * {@link CacheLoadException} unless it is a {@link DataAccessException}. A waiting
+	 * caller then runs its own loader. It also does so after the pool's
+	 * {@code load.deadline} if the loading instance dies. An interrupt ends the wait with
+	 * a {@link DataAccessException}.
+	 * <p>
+	 * If the key is deleted or written during a load, only the loading caller gets the
+	 * loaded value, and it is not stored. A loader may call this method itself.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value
@@ -147,16 +149,18 @@ public interface ShardedOperations {
 	<T> @Nullable T getOrLoad(String key, Class<T> type, Duration ttl, Callable<@Nullable T> loader);
 
 	/**
-	 * Reads a value, or loads and writes it if the key is absent. Only one instance
-	 * loads, under a lease on the key's node; all others wait for its value. If a load
-	 * takes longer than the pool's load deadline, or its instance dies, another instance
-	 * takes over, and a late value is discarded. So a call may wait for that deadline and
-	 * a tenth of it, and then load itself. If a load fails or times out, the waiting
-	 * calls of its instance fail with a {@link DataAccessException}, and the next call
-	 * loads again. A loaded value never replaces one that was written in the meantime.
-	 * The loader runs on the calling thread. Only if the pool reloads values in the
-	 * background ({@code load.stale-ttl}, {@code load.early-refresh}) does it run on the
-	 * executor that the pools are configured with.
+	 * Reads a value, or loads and writes it if the key is absent. Only one caller among
+	 * all instances loads, and the others wait for its value, however long that takes.
+	 * The loader always runs on the calling thread.
+	 * <p>
+	 * If a loader fails, only its own caller gets the exception, as a
+	 * {@link CacheLoadException} unless it is a {@link DataAccessException}. A waiting
+	 * caller then runs its own loader. It also does so after the pool's
+	 * {@code load.deadline} if the loading instance dies. An interrupt ends the wait with
+	 * a {@link DataAccessException}.
+	 * <p>
+	 * If the key is deleted or written during a load, only the loading caller gets the
+	 * loaded value, and it is not stored. A loader may call this method itself.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * copied and must not be changed afterwards. A command with several keys is one request,
  * and is atomic for each key, but not for all of them. Invalid commands are rejected when
  * they are created, with an {@link IllegalArgumentException}: no keys, a TTL that is not
- * positive, or a {@linkplain ReservedKeys reserved} key other than that of a lease or of
- * load metadata.
+ * positive, or a {@linkplain ReservedKeys reserved} key other than that of a lease.
  * <p>
  * Later versions may add commands. A node that does not support a command fails it with a
  * {@link NodeCommandException}.

@@ -27,9 +27,6 @@ public final class ReservedKeys {
 	/** The prefix of the lease of a load, followed by the key. */
 	public static final String LEASE = "sm:lease:";
 
-	/** The prefix of the metadata of a loaded value, followed by the key. */
-	public static final String LOADED = "sm:loaded:";
-
 	/** What follows the prefix of a coordination store, which any application chooses. */
 	private static final String STORE = ":{coordination}:";
 
@@ -44,7 +41,7 @@ public final class ReservedKeys {
 
 	private static final byte[] COMMON_PREFIX = bytes("sm:");
 
-	private static final List<byte[]> LOAD_PREFIXES = List.of(bytes(LEASE), bytes(LOADED));
+	private static final byte[] LEASE_PREFIX = bytes(LEASE);
 
 	private static final List<byte[]> NODE_PREFIXES = List.of(bytes(NODE), bytes(FENCE), bytes(MOVED), bytes(STAGE));
 
@@ -57,24 +54,17 @@ public final class ReservedKeys {
 	 * @return whether it starts with a reserved prefix or belongs to a coordination store
 	 */
 	public static boolean contains(byte[] key) {
-		return isOwn(key) || (startsWith(key, COMMON_PREFIX) && startsWithAny(key, LOAD_PREFIXES));
+		return isOwn(key) || startsWith(key, LEASE_PREFIX);
 	}
 
 	/**
-	 * Returns the application's key that a lease or load metadata belongs to. These move
-	 * with their key, and commands may contain them.
+	 * Returns the application's key that a lease belongs to. A lease moves with its key,
+	 * and commands may contain it.
 	 * @param key a key
-	 * @return the key without the prefix of leases and metadata; otherwise the key itself
+	 * @return the key without the prefix of leases; otherwise the key itself
 	 */
 	public static byte[] subject(byte[] key) {
-		if (startsWith(key, COMMON_PREFIX)) {
-			for (byte[] prefix : LOAD_PREFIXES) {
-				if (startsWith(key, prefix)) {
-					return Arrays.copyOfRange(key, prefix.length, key.length);
-				}
-			}
-		}
-		return key;
+		return startsWith(key, LEASE_PREFIX) ? Arrays.copyOfRange(key, LEASE_PREFIX.length, key.length) : key;
 	}
 
 	/**
@@ -86,7 +76,7 @@ public final class ReservedKeys {
 		if (contains(key)) {
 			String shown = new String(key, 0, Math.min(key.length, MAX_SHOWN_BYTES), StandardCharsets.US_ASCII);
 			throw new IllegalArgumentException("key '" + shown.replaceAll("\\p{Cntrl}", "?") + "' must not start with "
-					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + ", " + LEASE + " or " + LOADED
+					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + " or " + LEASE
 					+ ", or be a coordination store's key (PREFIX" + STORE
 					+ "NAME). These are reserved for internal use");
 		}

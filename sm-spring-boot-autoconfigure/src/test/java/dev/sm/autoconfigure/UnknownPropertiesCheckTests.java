@@ -102,6 +102,12 @@ class UnknownPropertiesCheckTests {
 				"Did you mean '" + nearest + "'?");
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "sm.cache.pools.a.load.stale-ttl", "sm.cache.pools.a.load.early-refresh" })
+	void saysThatBackgroundReloadsWereRemoved(String key) {
+		assertUnknown(map(key), key, "write it from a scheduled method");
+	}
+
 	private static PropertySource<?> map(String key) {
 		return new MapPropertySource("test", Map.of(key, "1"));
 	}

@@ -369,17 +369,15 @@ public abstract class NodeMigrationContractTests {
 	}
 
 	@Test
-	void leasesAndLoadMetadataAreScannedWithTheirKeys() {
+	void leasesAreScannedWithTheirKeys() {
 		record(7, Stage.RUN);
 		put("a1", "v");
 		put("sm:lease:a1", "v");
-		put("sm:loaded:a1", "v");
 		put("sm:lease:a2", "v");
 		put("sm:lease:b", "v");
 		mark("sm:lease:a2", peek("sm:lease:a2").copy(), "p:7:1");
 		KeyspacePage found = scanKeys("a", 50);
-		assertThat(found.keys().stream().map(NodeMigrationContractTests::text))
-			.contains("a1", "sm:lease:a1", "sm:loaded:a1")
+		assertThat(found.keys().stream().map(NodeMigrationContractTests::text)).contains("a1", "sm:lease:a1")
 			.doesNotContain("sm:lease:b", "sm:lease:a2");
 		assertThat(found.moved()).singleElement()
 			.satisfies((mark) -> assertThat(text(mark.key())).isEqualTo("sm:lease:a2"));

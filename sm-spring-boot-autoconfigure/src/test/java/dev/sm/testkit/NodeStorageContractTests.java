@@ -570,8 +570,8 @@ public abstract class NodeStorageContractTests {
 	}
 
 	@Test
-	void scansOmitLeasesAndLoadMetadata() {
-		for (String key : List.of("sm:lease:k", "sm:loaded:k")) {
+	void scansOmitLeases() {
+		for (String key : List.of("sm:lease:k", "sm:lease:l")) {
 			assertThat(putIfAbsent(key, "v")).isTrue();
 			assertThat(get(key)).isEqualTo("v");
 		}

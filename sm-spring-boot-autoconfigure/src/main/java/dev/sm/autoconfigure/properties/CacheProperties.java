@@ -117,7 +117,7 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * @param nearCache Near cache inside the instance.
 	 * @param health Circuit breaker of each node.
 	 * @param migration Limits of migrations.
-	 * @param load Loading of missing values with getOrLoad.
+	 * @param load Loading of missing values with getOrLoad or sync = true.
 	 */
 	public record Pool(@DefaultValue("sharded") PoolType type, @DefaultValue("weighted") String continuum,
 			@Nullable String hash, @Nullable String hashTag, @DefaultValue("") String keyPrefix,
@@ -243,19 +243,14 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	}
 
 	/**
-	 * Loading of missing values with getOrLoad.
+	 * Loading of missing values with getOrLoad or sync = true.
 	 *
-	 * @param deadline Maximum time of a load, 1ms or more. After that, another instance
-	 * may load the value.
-	 * @param staleTtl Time after its expiry during which a value is still returned while
-	 * it is reloaded in the background. 0s disables this.
-	 * @param earlyRefresh Probability factor for reloading a value before it expires
-	 * (XFetch), from 0 (never) to 100. 1 is usual.
-	 * @param negativeTtl Time to remember that a loader returned no value, 1ms or more.
-	 * Disabled by default.
+	 * @param deadline Time after which another instance takes over the load of one that
+	 * has died, 1ms or more. It does not limit how long a load may take.
+	 * @param negativeTtl Time to remember that a loader of getOrLoad returned no value,
+	 * 1ms or more. Disabled by default.
 	 */
-	public record Load(@DefaultValue("10s") Duration deadline, @DefaultValue("0s") Duration staleTtl,
-			@DefaultValue("0") double earlyRefresh, @Nullable Duration negativeTtl) {
+	public record Load(@DefaultValue("10s") Duration deadline, @Nullable Duration negativeTtl) {
 
 	}
 

@@ -104,8 +104,6 @@ final class PoolPropertyChecks {
 
 	private static void checkLoad(String prefix, CacheProperties.Load load) {
 		PropertyChecks.positive(prefix + "deadline", load.deadline());
-		PropertyChecks.notNegative(prefix + "stale-ttl", load.staleTtl());
-		PropertyChecks.between(prefix + "early-refresh", load.earlyRefresh(), 0, 100);
 		PropertyChecks.positive(prefix + "negative-ttl", load.negativeTtl());
 	}
 

@@ -8,7 +8,7 @@ public enum Operation {
 
 	GET("get"), MULTI_GET("multiGet"), SET("set"), MULTI_SET("multiSet"), SET_IF_ABSENT("setIfAbsent"),
 	DELETE("delete"), MULTI_DELETE("multiDelete"), INCREMENT("increment"), EXPIRE("expire"), GET_OR_LOAD("getOrLoad"),
-	SCAN("scan"), EXECUTE("execute"), PING("ping"), REPAIR("repair");
+	READ_LEASE("readLease"), SCAN("scan"), EXECUTE("execute"), PING("ping"), REPAIR("repair");
 
 	private final String label;
 

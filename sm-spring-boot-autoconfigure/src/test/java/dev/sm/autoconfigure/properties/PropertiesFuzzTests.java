@@ -41,11 +41,10 @@ public class PropertiesFuzzTests {
 			POOL + "continuum", POOL + "hash", POOL + "hash-tag", POOL + "key-prefix", POOL + "default-ttl",
 			POOL + "timeout", POOL + "on-change", POOL + "write", POOL + "read.hedge-budget",
 			POOL + "near-cache.max-entries", POOL + "near-cache.max-staleness", POOL + "migration.rate",
-			POOL + "load.deadline", POOL + "load.stale-ttl", POOL + "load.early-refresh", POOL + "load.negative-ttl",
-			POOL + "health.failures", POOL + "repair.ttl", POOL + "nodes.n1.url", POOL + "nodes.n1.weight",
-			POOL + "nodes.n1.index", POOL + "nodes.n1.label", "sm.routing.services.s.key",
-			"sm.routing.services.s.max-load", "sm.routing.services.s.retries", "sm.routing.services.s.keep-instances",
-			"sm.console.path", "sm.console.operator-role");
+			POOL + "load.deadline", POOL + "load.negative-ttl", POOL + "health.failures", POOL + "repair.ttl",
+			POOL + "nodes.n1.url", POOL + "nodes.n1.weight", POOL + "nodes.n1.index", POOL + "nodes.n1.label",
+			"sm.routing.services.s.key", "sm.routing.services.s.max-load", "sm.routing.services.s.retries",
+			"sm.routing.services.s.keep-instances", "sm.console.path", "sm.console.operator-role");
 
 	/** One input in so many is bound as a whole. */
 	private static final int WHOLE = 64;

@@ -66,7 +66,7 @@ public final class PoolSettingsBuilder {
 	}
 
 	public static LoadSettings loadWithin(Duration deadline) {
-		return new LoadSettings(deadline, Duration.ZERO, 0, null);
+		return new LoadSettings(deadline, null);
 	}
 
 	public static ReplicaSettings replicasThatWrite(ReplicaSettings.Write write) {

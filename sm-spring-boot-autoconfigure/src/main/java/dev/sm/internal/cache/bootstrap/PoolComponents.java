@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodeFactories the first one that supports a URL's scheme creates the node
  * @param algorithms in addition to the built-in ones
  * @param nearCaches {@code null} without Caffeine
- * @param loadExecutor runs the loaders of asynchronous and background loads
+ * @param loadExecutor runs the loaders of asynchronous loads
  * @param zone the zone of this instance, which replicated pools prefer for reads
  * @param clock returns nanoseconds and never goes back
  */

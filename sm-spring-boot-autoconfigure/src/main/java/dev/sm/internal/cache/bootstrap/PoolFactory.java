@@ -21,7 +21,6 @@ import dev.sm.internal.cache.node.ConfiguredNodes;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.pool.CommandDispatcher;
-import dev.sm.internal.cache.pool.InFlightLoads;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.replication.ReplicaFactory;
 import dev.sm.internal.cache.topology.MigratingRequest;
@@ -152,8 +151,7 @@ final class PoolFactory {
 				this.deadlines::later, this.deadlines.clock());
 		CommandDispatcher dispatcher = new CommandDispatcher(settings.name(), settings.timeout(), this.deadlines,
 				this.components.listener(), moving, replicas);
-		return new Pool(settings, topologies, this.components.codec(), dispatcher,
-				new InFlightLoads(settings.name(), settings.load(), this.deadlines), this.components.loadExecutor(),
+		return new Pool(settings, topologies, this.components.codec(), dispatcher, this.components.loadExecutor(),
 				this.near.of(settings.name()));
 	}
 

@@ -147,16 +147,17 @@ public final class RequestFactory {
 
 	public MultiRequest<Long, Long> multiDelete(Collection<String> keys) {
 		List<String> distinct = new ArrayList<>(new LinkedHashSet<>(checkedKeys(keys)));
-		return multiDelete(distinct, distinct.stream().map(this.keys::encode).toList());
+		return multiDelete(distinct, distinct.stream().map(this.keys::encode).toList(), this.fence);
 	}
 
 	public MultiRequest<Long, Long> multiDeleteRaw(List<byte[]> keys) {
-		return multiDelete(keys.stream().map(KeyText::of).toList(), keys.stream().map(this.keys::encode).toList());
+		return multiDelete(keys.stream().map(KeyText::of).toList(), keys.stream().map(this.keys::encode).toList(),
+				this.fence);
 	}
 
-	private MultiRequest<Long, Long> multiDelete(List<String> keys, List<byte[]> stored) {
+	public MultiRequest<Long, Long> multiDelete(List<String> keys, List<byte[]> stored, @Nullable Fence fence) {
 		return new MultiRequest<>(Operation.MULTI_DELETE, keys, stored,
-				(group) -> new NodeCommand.Delete(group.stored(), this.fence), this.fence, (responses) -> {
+				(group) -> new NodeCommand.Delete(group.stored(), fence), fence, (responses) -> {
 					MultiResponses.check(Operation.MULTI_DELETE, this.pool, responses);
 					return MultiResponses.sum(responses);
 				});

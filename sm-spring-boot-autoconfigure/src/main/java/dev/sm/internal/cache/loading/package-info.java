@@ -1,5 +1,5 @@
 /**
- * Read-through loading with a single loader for all instances, and refresh-ahead.
+ * One load of a missing value among all instances, and evictions that cancel it.
  */
 @NullMarked
 package dev.sm.internal.cache.loading;

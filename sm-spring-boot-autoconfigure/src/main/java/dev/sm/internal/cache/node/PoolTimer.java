@@ -2,7 +2,6 @@ package dev.sm.internal.cache.node;
 
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -43,11 +42,6 @@ public final class PoolTimer implements AutoCloseable {
 	/** Returns a globally unique name without spaces. */
 	public String unique() {
 		return this.name + ":" + this.names.incrementAndGet();
-	}
-
-	/** Returns a uniform random number, above 0 and at most 1. */
-	public double random() {
-		return 1 - ThreadLocalRandom.current().nextDouble();
 	}
 
 	public void add(TimeoutQueue.Expiring expiring) {

@@ -184,6 +184,11 @@ public final class CommandDispatcher {
 		return this.deadlines.clock().getAsLong();
 	}
 
+	/** Returns a globally unique name without spaces. */
+	public String unique() {
+		return this.deadlines.unique();
+	}
+
 	/** Runs a task after a delay, on a thread that must not be blocked. */
 	public void later(long nanos, Runnable task) {
 		this.deadlines.later(nanos, task);

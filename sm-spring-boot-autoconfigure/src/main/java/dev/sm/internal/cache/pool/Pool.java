@@ -38,8 +38,6 @@ public final class Pool {
 
 	private final RequestFactory requests;
 
-	private final InFlightLoads loads;
-
 	private final Executor loadExecutor;
 
 	private final TopologyHistory topologies;
@@ -49,11 +47,10 @@ public final class Pool {
 	private final @Nullable NearCache near;
 
 	public Pool(PoolSettings settings, TopologyHistory topologies, CacheCodec codec, CommandDispatcher dispatcher,
-			InFlightLoads loads, Executor loadExecutor, @Nullable NearCache near) {
+			Executor loadExecutor, @Nullable NearCache near) {
 		this.settings = settings;
 		this.topologies = topologies;
 		this.dispatcher = dispatcher;
-		this.loads = loads;
 		this.loadExecutor = loadExecutor;
 		this.near = near;
 		this.keys = new KeyEncoder(settings.keyPrefix());
@@ -105,10 +102,6 @@ public final class Pool {
 	/** Returns the factory of requests without an epoch. */
 	public RequestFactory requests() {
 		return this.requests;
-	}
-
-	public InFlightLoads loads() {
-		return this.loads;
 	}
 
 	public Executor loadExecutor() {

@@ -1,6 +1,7 @@
 package dev.sm.internal.cache.replication;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +79,10 @@ public final class Replicas {
 			return refused(operation.label(), "nodes could return different results; use a sharded pool");
 		}
 		List<byte[]> keys = command.keys();
-		if (keys.isEmpty() || command instanceof NodeCommand.GetWithTtl || ReservedKeys.contains(keys.get(0))) {
+		if (!keys.isEmpty() && ReservedKeys.contains(keys.get(0))) {
+			return send(leaseKeeper(), operation, command, fence);
+		}
+		if (keys.isEmpty() || command instanceof NodeCommand.GetWithTtl) {
 			return send(nearest(keys, first).nodes().get(0), operation, command, fence);
 		}
 		if (command instanceof NodeCommand.Get get) {
@@ -103,6 +107,15 @@ public final class Replicas {
 	private <R> CompletableFuture<R> refused(String what, String reason) {
 		return CompletableFuture.failedFuture(new InvalidDataAccessApiUsageException(
 				what + " is not supported in pool '" + this.context.pool() + "', which is replicated: " + reason));
+	}
+
+	/**
+	 * Returns the node that has all leases. Every instance must choose the same one, so
+	 * its zone does not count.
+	 */
+	private Replica leaseKeeper() {
+		return Collections.min(this.all, Comparator.comparing((Replica replica) -> replica.node().bulkhead().open())
+			.thenComparing((replica) -> replica.node().id()));
 	}
 
 	public List<Replica> all() {

@@ -9,13 +9,19 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.command.MultiRequest;
 import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.loading.Evictions;
+import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.template.KeyScan;
 import dev.sm.internal.cache.topology.KeyEncoder;
@@ -38,8 +44,14 @@ final class PoolEntries {
 
 	private final int maxKeyBytes;
 
+	private final Loads loads;
+
+	private final Evictions evictions;
+
 	PoolEntries(Pool pool) {
 		this.pool = pool;
+		this.loads = new Loads(pool);
+		this.evictions = new Evictions(pool);
 		boolean jdbc = pool.settings().nodes().stream().anyMatch((node) -> "jdbc".equals(node.scheme()));
 		this.maxKeyBytes = (jdbc ? MAX_JDBC_KEY_BYTES : KeyEncoder.MAX_BYTES) - pool.keys().encode("").length;
 	}
@@ -63,9 +75,8 @@ final class PoolEntries {
 
 	/** Loads a missing value once among all instances. */
 	byte[] load(byte[] key, @Nullable Duration ttl, Supplier<byte[]> loader) {
-		byte[] value = loader.get();
-		put(key, value, ttl);
-		return value;
+		return Objects.requireNonNull(this.loads.load(this.pool.requests(), this.pool.keys().encode(shortened(key)),
+				expiry(ttl), () -> checked(key, loader.get())));
 	}
 
 	void put(byte[] key, byte[] value, @Nullable Duration ttl) {
@@ -95,21 +106,27 @@ final class PoolEntries {
 	}
 
 	boolean evict(byte[] key) {
-		return this.pool.dispatcher().await(delete(key));
+		return this.evictions.await(delete(key));
 	}
 
 	CompletableFuture<Boolean> evictAsync(byte[] key) {
-		return this.pool.dispatcher().async(delete(key));
+		return this.evictions.async(delete(key));
 	}
 
 	/** Removes the entries that match a pattern, and returns their number. */
 	long clear(byte[] pattern) {
+		// loads come first: one that ends before it is found has stored its value by then
+		long removed = remove(KeyScan.loading(this.pool, pattern), this.evictions::await);
+		return removed + remove(KeyScan.matching(this.pool, pattern), this.pool.dispatcher().multi()::await);
+	}
+
+	private long remove(Stream<byte[]> found, ToLongFunction<MultiRequest<Long, Long>> delete) {
 		long removed = 0;
 		List<byte[]> batch = new ArrayList<>();
-		for (Iterator<byte[]> keys = KeyScan.matching(this.pool, pattern).iterator(); keys.hasNext();) {
+		for (Iterator<byte[]> keys = found.iterator(); keys.hasNext();) {
 			batch.add(keys.next());
 			if (batch.size() == CLEAR_BATCH || !keys.hasNext()) {
-				removed += this.pool.dispatcher().multi().await(this.pool.requests().multiDeleteRaw(batch));
+				removed += delete.applyAsLong(this.pool.requests().multiDeleteRaw(batch));
 				batch.clear();
 			}
 		}

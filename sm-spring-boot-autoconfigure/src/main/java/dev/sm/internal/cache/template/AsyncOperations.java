@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.sm.cache.AsyncShardedOperations;
 import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.loading.Evictions;
+import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
 import dev.sm.internal.cache.pool.Pool;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,13 @@ final class AsyncOperations implements AsyncShardedOperations {
 
 	private final RequestFactory requests;
 
-	AsyncOperations(Pool pool, RequestFactory requests) {
+	private final Loads loads;
+
+	private final Evictions evictions;
+
+	AsyncOperations(Pool pool, Loads loads, RequestFactory requests) {
+		this.loads = loads;
+		this.evictions = new Evictions(pool);
 		this.pool = pool;
 		this.requests = requests;
 	}
@@ -71,12 +79,12 @@ final class AsyncOperations implements AsyncShardedOperations {
 
 	@Override
 	public CompletableFuture<Boolean> delete(String key) {
-		return this.pool.dispatcher().async(this.requests.delete(key));
+		return this.evictions.async(this.requests.delete(key));
 	}
 
 	@Override
 	public CompletableFuture<Long> multiDelete(Collection<String> keys) {
-		return this.pool.dispatcher().multi().async(this.requests.multiDelete(keys));
+		return this.evictions.async(this.requests.multiDelete(keys));
 	}
 
 	@Override
@@ -102,7 +110,7 @@ final class AsyncOperations implements AsyncShardedOperations {
 	}
 
 	private <T> CompletableFuture<@Nullable T> load(String key, Type type, Duration ttl, Callable<@Nullable T> loader) {
-		return new ReadThroughLoad<T>(this.pool, this.requests, key, type, ttl, loader).async(this.pool.loadExecutor());
+		return new ReadThroughLoad<T>(this.pool, this.loads, this.requests, key, type, ttl, loader).async();
 	}
 
 }

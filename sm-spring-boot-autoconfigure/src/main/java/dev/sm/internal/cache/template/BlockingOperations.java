@@ -11,6 +11,8 @@ import dev.sm.cache.AsyncShardedOperations;
 import dev.sm.cache.NodeCallback;
 import dev.sm.cache.ShardedOperations;
 import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.loading.Evictions;
+import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.shard.Shard;
@@ -32,10 +34,20 @@ public class BlockingOperations implements ShardedOperations {
 
 	private final AsyncOperations async;
 
+	private final Loads loads;
+
+	private final Evictions evictions;
+
 	BlockingOperations(Pool pool, RequestFactory requests) {
+		this(pool, new Loads(pool), requests);
+	}
+
+	private BlockingOperations(Pool pool, Loads loads, RequestFactory requests) {
+		this.loads = loads;
+		this.evictions = new Evictions(pool);
 		this.pool = pool;
 		this.requests = requests;
-		this.async = new AsyncOperations(pool, requests);
+		this.async = new AsyncOperations(pool, loads, requests);
 	}
 
 	@Override
@@ -80,12 +92,12 @@ public class BlockingOperations implements ShardedOperations {
 
 	@Override
 	public boolean delete(String key) {
-		return this.pool.dispatcher().await(this.requests.delete(key));
+		return this.evictions.await(this.requests.delete(key));
 	}
 
 	@Override
 	public long multiDelete(Collection<String> keys) {
-		return this.pool.dispatcher().multi().await(this.requests.multiDelete(keys));
+		return this.evictions.await(this.requests.multiDelete(keys));
 	}
 
 	@Override
@@ -110,7 +122,7 @@ public class BlockingOperations implements ShardedOperations {
 	}
 
 	private <T> @Nullable T load(String key, Type type, Duration ttl, Callable<@Nullable T> loader) {
-		return new ReadThroughLoad<T>(this.pool, this.requests, key, type, ttl, loader).await();
+		return new ReadThroughLoad<T>(this.pool, this.loads, this.requests, key, type, ttl, loader).await();
 	}
 
 	@Override
@@ -140,7 +152,7 @@ public class BlockingOperations implements ShardedOperations {
 
 	@Override
 	public ShardedOperations fencedBy(Shard shard) {
-		return new BlockingOperations(this.pool, this.requests.fencedBy(fence(shard)));
+		return new BlockingOperations(this.pool, this.loads, this.requests.fencedBy(fence(shard)));
 	}
 
 	/**

@@ -54,6 +54,9 @@ public final class KeyScan implements Iterator<byte[]> {
 
 	private final byte[] stored;
 
+	/** Whether to find the keys that have a lease, instead of those with a value. */
+	private final boolean leases;
+
 	private final ArrayDeque<byte[]> page = new ArrayDeque<>();
 
 	private Topology topology;
@@ -64,7 +67,8 @@ public final class KeyScan implements Iterator<byte[]> {
 
 	private String cursor = ScanPage.START;
 
-	private KeyScan(Pool pool, RequestFactory requests, String prefix, byte[] stored) {
+	private KeyScan(Pool pool, RequestFactory requests, String prefix, byte[] stored, boolean leases) {
+		this.leases = leases;
 		this.pool = pool;
 		this.requests = requests;
 		this.prefix = prefix;
@@ -92,14 +96,24 @@ public final class KeyScan implements Iterator<byte[]> {
 		if (prefix == null) {
 			throw new IllegalArgumentException("'prefix' must not be null");
 		}
-		return stream(new KeyScan(pool, requests, prefix, requests.stored(prefix))).map(KeyEncoder::text)
+		return stream(new KeyScan(pool, requests, prefix, requests.stored(prefix), false)).map(KeyEncoder::text)
 			.filter(Objects::nonNull);
 	}
 
 	/** Returns the keys that match a {@link Glob}. A key may appear more than once. */
 	public static Stream<byte[]> matching(Pool pool, byte[] pattern) {
+		return matching(pool, pattern, false);
+	}
+
+	/** Returns the keys that match a {@link Glob} and may have a load under way. */
+	public static Stream<byte[]> loading(Pool pool, byte[] pattern) {
+		return matching(pool, pattern, true);
+	}
+
+	private static Stream<byte[]> matching(Pool pool, byte[] pattern, boolean leases) {
 		Glob glob = new Glob(pattern);
-		return stream(new KeyScan(pool, pool.requests(), KeyText.of(pattern), pool.keys().encode(glob.prefix())))
+		return stream(
+				new KeyScan(pool, pool.requests(), KeyText.of(pattern), pool.keys().encode(glob.prefix()), leases))
 			.filter(glob::matches);
 	}
 
@@ -126,8 +140,8 @@ public final class KeyScan implements Iterator<byte[]> {
 	}
 
 	private void read(NodeScan current) {
-		KeyspacePage response = (this.topology.isMigrating() && !current.target()) ? pageWithMarks(current.node())
-				: page(current.node());
+		KeyspacePage response = (this.leases || (this.topology.isMigrating() && !current.target()))
+				? pageWithMarks(current.node()) : page(current.node());
 		Topology now = this.pool.topology();
 		if (now != this.topology) {
 			this.topology = now;
@@ -161,8 +175,9 @@ public final class KeyScan implements Iterator<byte[]> {
 	}
 
 	private void add(byte[] found, NodeScan current) {
-		byte[] key = this.pool.keys().decode(found);
 		byte[] placed = ReservedKeys.subject(found);
+		boolean lease = placed.length != found.length;
+		byte[] key = (lease == this.leases) ? this.pool.keys().decode(placed) : null;
 		PoolNode owner = this.topology.owner(placed);
 		PoolNode place = current.target() ? this.topology.destination(placed, owner) : owner;
 		if (key != null && (place == current.node() || this.pool.dispatcher().replicas() != null)) {

@@ -26,7 +26,7 @@ final class Entries {
 
 	/**
 	 * The maximum length of a key in bytes: the limit of an index in every database, with
-	 * room for the prefixes of leases and load metadata.
+	 * room for the prefix of leases.
 	 */
 	static final int MAX_KEY = 2048;
 

@@ -29,8 +29,6 @@ final class Scans {
 
 	private static final char LEASES = 'l';
 
-	private static final char LOAD_METADATA = 'n';
-
 	private static final char MARKS = 'm';
 
 	private static final char COPIES = 's';
@@ -62,14 +60,13 @@ final class Scans {
 	}
 
 	/**
-	 * Scans the keys with their leases and metadata first, then the marks, then the
-	 * staged copies, so that a key that moves in the meantime is found in one of them.
+	 * Scans the keys with their leases first, then the marks, then the staged copies, so
+	 * that a key that moves in the meantime is found in one of them.
 	 */
 	KeyspacePage scanKeys(MigrationCommand.ScanKeys scan) throws SQLException {
 		String cursor = scan.cursor();
 		return switch (cursor.isEmpty() ? KEYS : cursor.charAt(0)) {
-			case LEASES -> keys(scan, LEASES, ReservedKeys.LEASE, cursor(LOAD_METADATA, START));
-			case LOAD_METADATA -> keys(scan, LOAD_METADATA, ReservedKeys.LOADED, cursor(MARKS, START));
+			case LEASES -> keys(scan, LEASES, ReservedKeys.LEASE, cursor(MARKS, START));
 			case MARKS -> marks(scan, lastKey(cursor, MARKS));
 			case COPIES -> copies(scan, lastKey(cursor, COPIES));
 			default -> keys(scan, KEYS, "", cursor(LEASES, START));

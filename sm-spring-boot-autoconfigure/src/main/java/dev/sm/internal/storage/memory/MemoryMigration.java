@@ -218,8 +218,7 @@ final class MemoryMigration {
 
 	/**
 	 * Marks and staged copies belong to the last page, so that a key that moves in the
-	 * meantime is found in one of them. So do leases and load metadata, which are sorted
-	 * elsewhere.
+	 * meantime is found in one of them. So do leases, which are sorted elsewhere.
 	 */
 	private KeyspacePage scanKeys(String node, MigrationCommand.ScanKeys scan) {
 		ScanPage page = MemoryScan.page(node, this.store,
@@ -236,7 +235,7 @@ final class MemoryMigration {
 			}
 		});
 		List<byte[]> keys = new ArrayList<>(page.keys());
-		keys.addAll(MemoryScan.leasesAndMetadata(this.store, scan.prefix()));
+		keys.addAll(MemoryScan.leases(this.store, scan.prefix()));
 		return new KeyspacePage(page.cursor(), keys, marks,
 				this.staged.keySet().stream().filter((token) -> token.startsWith(own)).toList());
 	}

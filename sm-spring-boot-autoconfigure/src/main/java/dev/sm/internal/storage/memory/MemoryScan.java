@@ -64,18 +64,16 @@ final class MemoryScan {
 		return new NodeSize(keys, bytes);
 	}
 
-	/** Returns the leases and load metadata of the keys that start with a prefix. */
-	static List<byte[]> leasesAndMetadata(MemoryStore store, byte[] prefix) {
+	/** Returns the leases of the keys that start with a prefix. */
+	static List<byte[]> leases(MemoryStore store, byte[] prefix) {
 		List<byte[]> keys = new ArrayList<>();
-		for (String kind : List.of(ReservedKeys.LEASE, ReservedKeys.LOADED)) {
-			byte[] from = ByteArrays.concat(kind.getBytes(StandardCharsets.UTF_8), prefix);
-			for (Map.Entry<Bytes, Item> entry : store.from(new Bytes(from), true).entrySet()) {
-				if (!entry.getKey().startsWith(from)) {
-					break;
-				}
-				if (!entry.getValue().expired(store.now())) {
-					keys.add(entry.getKey().array());
-				}
+		byte[] from = ByteArrays.concat(ReservedKeys.LEASE.getBytes(StandardCharsets.UTF_8), prefix);
+		for (Map.Entry<Bytes, Item> entry : store.from(new Bytes(from), true).entrySet()) {
+			if (!entry.getKey().startsWith(from)) {
+				break;
+			}
+			if (!entry.getValue().expired(store.now())) {
+				keys.add(entry.getKey().array());
 			}
 		}
 		return keys;

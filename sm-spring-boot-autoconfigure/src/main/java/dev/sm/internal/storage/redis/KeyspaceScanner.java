@@ -95,7 +95,7 @@ final class KeyspaceScanner {
 		return new Fence(scope, Long.parseLong(StepCodec.text(entry.getValue())));
 	}
 
-	/** Leases and load metadata move with the keys that they belong to. */
+	/** Leases move with the keys that they belong to. */
 	private static boolean movable(byte[] key) {
 		return !ReservedKeys.contains(key) || ReservedKeys.subject(key) != key;
 	}

@@ -1,52 +1,51 @@
 package dev.sm.internal.cache.loading;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.concurrent.CompletionStage;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
-import dev.sm.internal.cache.LoadSettings;
-import dev.sm.internal.cache.NodeSettingsBuilder;
-import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.SimulatedTime;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.command.PlainCodec;
-import dev.sm.internal.cache.command.Request;
-import dev.sm.internal.cache.command.RequestFactory;
-import dev.sm.internal.cache.command.ValueSerializer;
+import dev.sm.internal.cache.loading.Waiters.Turn;
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.topology.KeyEncoder;
+import dev.sm.internal.cache.node.PoolTimer;
+import dev.sm.internal.cache.pool.CommandDispatcher;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.topology.MigratingRequest;
 import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.cache.topology.TopologyHistory;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
-import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
-import dev.sm.storage.ReservedKeys;
 
 /**
- * A simulated world of one node and of instances that load its keys, over a network that
- * is slow at times; loaders are slow, fail, hang and die, and instances are paused. A
- * loader makes a number that grows, so that it shows if an old value comes back.
+ * Simulated instances that load and evict one key. The network delays and reorders
+ * commands; loaders are slow and fail, and instances die. The value is the version that
+ * its source had when the load began, and each eviction follows a new version.
  */
 final class LoadWorld {
 
 	private static final long MS = 1_000_000;
 
-	private static final Duration DEADLINE = Duration.ofSeconds(8);
+	private static final Duration TTL = Duration.ofSeconds(5);
 
-	private static final Duration TTL = Duration.ofSeconds(12);
+	private static final byte[] KEY = { 'k' };
 
-	/** The longest that a command or its answer takes, twice. */
-	private static final long SLACK = 2 * 800 * MS;
+	private static final Loads.Key NAME = new Loads.Key(ByteBuffer.wrap(KEY), null);
 
-	private static final int KEYS = 4;
+	private final PoolSettings settings = TestPools.memory(1,
+			(pool) -> pool.timeout(Duration.ofSeconds(2)).loadDeadline(Duration.ofSeconds(6)));
 
 	private final SimulatedTime time;
 
@@ -54,21 +53,20 @@ final class LoadWorld {
 
 	private final NodeStorage node;
 
-	private final RequestFactory requests;
+	private final List<Instance> instances = new ArrayList<>();
 
-	private final LoadSettings settings;
+	private final List<Run> running = new ArrayList<>();
 
-	private final Map<String, List<Run>> runs = new HashMap<>();
+	private long version;
 
-	private final Map<String, Long> newest = new HashMap<>();
+	/** The newest version whose eviction has returned. */
+	private long evicted;
 
-	private int calls;
+	private int evicting;
 
 	private int answered;
 
-	private int tokens;
-
-	private long made;
+	private int loads;
 
 	private String violation;
 
@@ -77,26 +75,21 @@ final class LoadWorld {
 		this.plant = plant;
 		this.node = new MemoryNodeFactory(() -> this.time.now() / MS)
 			.create(new NodeConfig("n1", "memory:", null, null, Duration.ofSeconds(1), null));
-		boolean again = this.time.chance(0.5);
-		this.settings = again ? new LoadSettings(DEADLINE, Duration.ofSeconds(20), this.time.below(3), null)
-				: PoolSettingsBuilder.loadWithin(DEADLINE);
-		Topology topology = new Topology(Continuum.of(ContinuumSpec.of("weighted").with("n1", 1)),
-				List.of(new PoolNode(NodeSettingsBuilder.of("n1", "memory:", 1).build(), 0, this.node,
-						TestPools.permissiveBulkhead(), List.of())),
-				Map.of("n1", 1));
-		this.requests = new RequestFactory("p", new KeyEncoder(""),
-				new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), () -> topology, null);
 	}
 
 	/** Lets callers come for a while, waits until all must have ended, and judges. */
 	String run(long millis) {
 		long end = this.time.now() + millis * MS;
-		for (int i = 0; i < 4; i++) {
-			come(new Instance(i), end);
+		// its clock stands still, so that its own thread never times a command out
+		try (PoolTimer timer = new PoolTimer(() -> 0, this.time::after)) {
+			for (int i = 0; i < 3; i++) {
+				this.instances.add(new Instance(timer));
+			}
+			come(timer, end);
+			this.time.runUntil(end + 120_000 * MS);
 		}
-		this.time.runUntil(end + 8 * DEADLINE.toNanos() + 20_000 * MS);
-		if (this.violation == null && this.answered < this.calls) {
-			return "of " + this.calls + " calls only " + this.answered + " have ended";
+		if (this.instances.stream().anyMatch((instance) -> instance.open > 0)) {
+			fail("a call has not ended");
 		}
 		return this.violation;
 	}
@@ -106,22 +99,30 @@ final class LoadWorld {
 	}
 
 	int loads() {
-		return this.runs.values().stream().mapToInt(List::size).sum();
+		return this.loads;
 	}
 
 	List<String> trace() {
 		return this.time.trace();
 	}
 
-	private void come(Instance instance, long end) {
-		if (this.time.now() >= end) {
-			return;
+	private void come(PoolTimer timer, long end) {
+		int index = this.time.below(this.instances.size());
+		Instance instance = this.instances.get(index);
+		if (this.time.chance(0.005)) {
+			instance.dead = true;
+			this.running.removeIf((run) -> run.instance() == instance);
+			this.instances.set(index, new Instance(timer));
 		}
-		instance.call("k" + this.time.below(KEYS));
-		if (this.time.chance(0.01)) {
-			instance.pausedUntil = this.time.now() + this.time.between(MS, 20_000 * MS);
+		else if (this.time.chance(0.08)) {
+			instance.evict();
 		}
-		this.time.after(this.time.between(MS, 800 * MS), () -> come(instance, end));
+		else {
+			instance.call();
+		}
+		if (this.time.now() < end) {
+			this.time.after(this.time.between(0, this.time.chance(0.7) ? 5 * MS : 400 * MS), () -> come(timer, end));
+		}
 	}
 
 	private void fail(String why) {
@@ -131,220 +132,164 @@ final class LoadWorld {
 		}
 	}
 
-	/** One number may follow another only if the loader of the first was given up. */
-	private void began(String key, Run run) {
-		for (Run other : this.runs.computeIfAbsent(key, (name) -> new ArrayList<>())) {
-			boolean over = other.end != 0 && other.end <= run.begin;
-			if (!over && run.begin < other.begin + DEADLINE.toNanos() - SLACK) {
-				fail("load " + run.value + " of " + key + " began while load " + other.value + " was under way");
-			}
-			boolean lives = other.written != 0 && run.begin < other.written + TTL.toNanos() - SLACK;
-			if (lives && !this.settings.storesMetadata()) {
-				fail("load " + run.value + " of " + key + " began while value " + other.value + " was there");
-			}
-		}
-		this.runs.get(key).add(run);
-	}
-
-	/** What the node has must never go back. */
-	private void seen(String key) {
-		byte[] value = now(NodeCommand.Get.of(key.getBytes(StandardCharsets.UTF_8))).get(0);
-		if (value == null) {
-			return;
-		}
-		long number = Long.parseLong(new String(value, StandardCharsets.UTF_8));
-		if (number < this.newest.getOrDefault(key, 0L)) {
-			fail("value " + number + " of " + key + " has come back after " + this.newest.get(key));
-		}
-		if (number > this.newest.getOrDefault(key, 0L)) {
-			this.runs.get(key)
-				.stream()
-				.filter((run) -> run.value == number)
-				.forEach((run) -> run.written = this.time.now());
-		}
-		this.newest.merge(key, number, Math::max);
-	}
-
 	@SuppressWarnings("unchecked")
 	private <R> R execute(NodeCommand<R> command) {
-		if (command instanceof NodeCommand.PutIfAbsent put && isLease(put.entry().key())) {
+		if (command instanceof NodeCommand.PutIfAbsent put && put.entry().key().length > KEY.length) {
 			if (this.plant == Plant.LEASE_IS_SHARED) {
 				return (R) Boolean.TRUE;
 			}
-			if (this.plant == Plant.LEASE_NEVER_ENDS) {
-				return (R) now(new NodeCommand.PutIfAbsent(put.entry(), null, null));
+		}
+		if (command instanceof NodeCommand.Replace change && change.value() != null) {
+			String from = text(change.expected());
+			String to = text(change.value());
+			if (this.plant == Plant.NO_RENEWAL && from.equals(to)) {
+				return (R) Boolean.TRUE;
+			}
+			if (this.plant == Plant.LEASE_NEVER_EXPIRES && to.startsWith("loading")) {
+				return (R) now(new NodeCommand.Replace(change.key(), change.expected(), change.value(), null, null));
+			}
+			if (this.plant == Plant.END_LEAVES_NO_TRACE && to.equals("ended")) {
+				return (R) now(new NodeCommand.Replace(change.key(), change.expected(), null, null, null));
 			}
 		}
-		if (command instanceof NodeCommand.Replace replace && isLease(replace.key())
-				&& this.plant == Plant.RELEASE_OF_ANOTHERS) {
-			return (R) (Boolean) (now(new NodeCommand.Delete(List.of(replace.key()), null)) > 0);
-		}
-		if (command instanceof NodeCommand.PutIfAbsent put && this.plant == Plant.WRITE_OVER_OTHERS) {
-			return (R) now(new NodeCommand.Put(List.of(new KeyValue(put.entry().key(), put.entry().value())), put.ttl(),
-					null));
+		if (this.plant == Plant.NO_WAIT_FOR_THE_STORE && command instanceof NodeCommand.Get get) {
+			byte[] content = now(get).get(0);
+			if (content != null && text(content).startsWith("storing")) {
+				return (R) List.of("unknown".getBytes(StandardCharsets.UTF_8));
+			}
 		}
 		return now(command);
-	}
-
-	private static boolean isLease(byte[] key) {
-		return new String(key, StandardCharsets.UTF_8).startsWith(ReservedKeys.LEASE);
 	}
 
 	private <R> R now(NodeCommand<R> command) {
 		return this.node.execute(command).toCompletableFuture().join();
 	}
 
-	/** A running application. */
-	private final class Instance implements LoadSteps.Sender {
+	private static String text(byte[] bytes) {
+		return new String(bytes, StandardCharsets.UTF_8);
+	}
 
-		private final int id;
+	/** A running application, and its connection to the node. */
+	private final class Instance implements NodeStorage {
 
 		private final LoadWorld world = LoadWorld.this;
 
-		private long pausedUntil;
+		private final SimulatedTime time = LoadWorld.this.time;
 
-		private Instance(int id) {
-			this.id = id;
-		}
+		private final Pool pool;
 
-		/** Runs a task, not while the instance is paused. */
-		private void gated(Runnable task) {
-			if (this.world.time.now() < this.pausedUntil) {
-				this.world.time.after(this.pausedUntil - this.world.time.now(), () -> gated(task));
-			}
-			else {
-				task.run();
-			}
+		private final Loads loads;
+
+		private boolean dead;
+
+		private int open;
+
+		private Instance(PoolTimer timer) {
+			PoolSettings settings = this.world.settings;
+			TopologyHistory topologies = new TopologyHistory(new Topology(
+					Continuum.of(ContinuumSpec.of("weighted").with("n1", 1)),
+					List.of(new PoolNode(settings.nodes().get(0), 0, this, TestPools.permissiveBulkhead(), List.of())),
+					Map.of("n1", 1)), false);
+			CommandDispatcher dispatcher = new CommandDispatcher("p", settings.timeout(), timer, CacheListener.NONE,
+					new MigratingRequest.Context("p", topologies, this.time::after, this.time::now), null);
+			this.pool = new Pool(settings, topologies, new PlainCodec(), dispatcher, Runnable::run, null);
+			this.loads = new Loads(this.pool);
 		}
 
 		@Override
-		public <R, T> CompletableFuture<T> send(Request<R, T> request) {
-			SimulatedTime time = this.world.time;
-			CompletableFuture<T> answer = new CompletableFuture<>();
-			time.after(time.delay(), () -> {
-				R result = execute(request.command());
-				seen(request.key());
-				time.after(time.delay(), () -> gated(() -> answer.complete(request.converter().apply(result))));
+		public <R> CompletionStage<R> execute(NodeCommand<R> command) {
+			CompletableFuture<R> answer = new CompletableFuture<>();
+			if (this.dead) {
+				// ends the renewals, which would otherwise run for ever
+				return CompletableFuture.failedFuture(new IllegalStateException("dead"));
+			}
+			this.time.after(this.time.delay(), () -> {
+				R result = this.world.execute(command);
+				this.time.after(this.time.delay(), () -> answer.complete(result));
 			});
 			return answer;
 		}
 
-		private LoadSteps steps(String key) {
-			SimulatedTime time = this.world.time;
-			LoadRequests own = new LoadRequests(this.world.requests, key, "t" + ++this.world.tokens);
-			LongSupplier clock = (this.world.plant == Plant.CLOCK_STANDS) ? () -> 0 : time::now;
-			return new LoadSteps(own, this, () -> load(key), this.world.settings, TTL,
-					(nanos, task) -> time.after(nanos, () -> gated(task)), clock);
+		private void evict() {
+			long version = ++this.world.version;
+			this.time.note("evicts", version);
+			this.open++;
+			this.world.evicting++;
+			this.world.running.clear();
+			new Evictions(this.pool).async(this.pool.requests().delete("k")).whenComplete((existed, failure) -> {
+				this.open--;
+				this.world.evicting--;
+				if (failure == null) {
+					this.time.note("evicted", version);
+					this.world.evicted = Math.max(this.world.evicted, version);
+				}
+			});
 		}
 
-		private CompletableFuture<byte[]> load(String key) {
-			SimulatedTime time = this.world.time;
-			Run run = new Run(++this.world.made, time.now());
-			time.note("i" + this.id, "loads " + run.value + " of " + key);
-			began(key, run);
-			CompletableFuture<byte[]> loaded = new CompletableFuture<>();
-			long takes = time.chance(0.8) ? time.between(MS, 2_000 * MS) : time.between(MS, 25_000 * MS);
-			if (time.chance(0.05)) {
-				time.note("i" + this.id, "hangs in " + run.value);
-				return time.chance(0.5) ? loaded : failing(run, loaded, takes);
+		private void call() {
+			long atLeast = this.world.evicted;
+			long version = this.world.version;
+			boolean quiet = this.world.evicting == 0;
+			this.open++;
+			this.pool.dispatcher()
+				.async(this.pool.requests().getRaw("k", (bytes) -> bytes))
+				.thenCompose((present) -> (present != null) ? CompletableFuture.completedFuture(present)
+						: this.loads.turn(NAME).thenCompose((turn) -> take(turn, quiet ? version : -1)))
+				.whenComplete((value, failure) -> {
+					this.open--;
+					this.world.answered++;
+					if (value != null && Long.parseLong(text(value)) < atLeast) {
+						fail("a call got version " + text(value) + " after the eviction of version " + atLeast);
+					}
+				});
+		}
+
+		/**
+		 * @param called the version at the call, if no eviction was under way then
+		 */
+		private CompletableFuture<byte[]> take(Turn turn, long called) {
+			if (turn instanceof Turn.Loaded loaded) {
+				return CompletableFuture.completedFuture(loaded.value());
 			}
-			time.after(takes, () -> gated(() -> {
-				run.loaded = true;
-				loaded.complete(Long.toString(run.value).getBytes(StandardCharsets.UTF_8));
-			}));
-			return loaded;
-		}
-
-		private CompletableFuture<byte[]> failing(Run run, CompletableFuture<byte[]> loaded, long takes) {
-			this.world.time.after(takes, () -> {
-				run.end = this.world.time.now();
-				loaded.completeExceptionally(new IllegalStateException("planned"));
-			});
-			return loaded;
-		}
-
-		private void call(String key) {
-			LoadSteps steps = steps(key);
-			steps.readWithTtl().thenCombine(steps.metadata(), (found, metadata) -> {
-				byte[] value = found.value();
-				if (value == null) {
-					miss(key, steps);
-					return null;
+			Lease lease = ((Turn.Load) turn).lease();
+			Run run = new Run(this, ++this.world.loads);
+			byte[] value = Long.toString(this.world.version).getBytes(StandardCharsets.UTF_8);
+			this.time.note("load " + run.number(), "reads " + text(value));
+			// only an eviction lets loads overlap
+			if (called == this.world.version && !this.dead) {
+				if (!this.world.running.isEmpty()) {
+					fail("load " + run.number() + " began during load " + this.world.running.get(0).number());
 				}
-				double random = 1 - this.world.time.below(1000) / 1000.0;
-				if (metadata != null && this.world.settings.storesMetadata()
-						&& metadata.due(value, found.remaining(), this.world.settings.earlyRefresh(), random)) {
-					new RefreshAhead(steps, value, metadata).start().whenComplete((done, failure) -> settle(key));
-				}
-				return null;
-			});
-		}
-
-		private void miss(String key, LoadSteps steps) {
-			SimulatedTime time = this.world.time;
-			this.world.calls++;
-			long timeout = DEADLINE.toNanos() / 10 * 11;
-			LeasedLoad load = new LeasedLoad(steps, time.now() + timeout, (end) -> {
-			});
-			// as the load's own deadline does: a hung loader keeps nobody for ever
-			time.after(2 * timeout + 20_000 * MS,
-					() -> load.completeExceptionally(new IllegalStateException("given up")));
-			load.whenComplete((value, failure) -> {
-				this.world.answered++;
-				time.note("i" + this.id, "ends a load of " + key + " " + failure);
-				settle(key);
-				if (failure instanceof LeasedLoad.TooSlow) {
-					checkTooSlow(key);
-				}
-			});
-			load.start();
-		}
-
-		/** Who gave up must have had a reason: loaders that took long, one at least. */
-		private void checkTooSlow(String key) {
-			long since = this.world.time.now() - 4 * DEADLINE.toNanos();
-			boolean reason = this.world.runs.getOrDefault(key, List.of())
-				.stream()
-				.anyMatch((run) -> run.begin >= since);
-			if (!reason) {
-				fail("a call for " + key + " gave up though nobody loaded");
+				this.world.running.add(run);
 			}
+			CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+			this.time.after(this.time.between(0, this.time.chance(0.8) ? 10 * MS : 15_000 * MS),
+					() -> loaded.complete(this.time.chance(0.9)));
+			return loaded.thenCompose((succeeded) -> {
+				this.world.running.remove(run);
+				return succeeded ? this.loads.store(NAME, lease, value, TTL).thenApply((stored) -> value)
+						: lease.release().thenApply((released) -> null);
+			});
 		}
 
-		/** What a load has done is over by now. */
-		private void settle(String key) {
-			this.world.runs.getOrDefault(key, List.of())
-				.stream()
-				.filter((run) -> run.loaded && run.end == 0)
-				.forEach((run) -> run.end = this.world.time.now());
+		@Override
+		public Object nativeOperations() {
+			return this;
+		}
+
+		@Override
+		public void close() {
 		}
 
 	}
 
-	/** A loader that ran. */
-	private static final class Run {
-
-		private final long value;
-
-		private final long begin;
-
-		private boolean loaded;
-
-		private long end;
-
-		private long written;
-
-		private Run(long value, long begin) {
-			this.value = value;
-			this.begin = begin;
-		}
-
+	private record Run(Instance instance, int number) {
 	}
 
 	/** What can be wrong. */
 	enum Plant {
 
-		NONE, LEASE_IS_SHARED, LEASE_NEVER_ENDS, RELEASE_OF_ANOTHERS, WRITE_OVER_OTHERS, CLOCK_STANDS
+		NONE, LEASE_IS_SHARED, NO_RENEWAL, LEASE_NEVER_EXPIRES, END_LEAVES_NO_TRACE, NO_WAIT_FOR_THE_STORE
 
 	}
 

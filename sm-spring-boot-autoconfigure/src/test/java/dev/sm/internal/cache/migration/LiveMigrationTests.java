@@ -121,8 +121,8 @@ class LiveMigrationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "memory", "redis", "both" })
-	void loadsUnderWayStayTheOnlyOnesWhileTheirKeysMove(String kind) {
-		LoadSettings load = new LoadSettings(Duration.ofSeconds(60), Duration.ofMinutes(1), 0, Duration.ofMinutes(1));
+	void loadsUnderWayStayTheOnlyOnesAndCanBeCancelledWhileTheirKeysMove(String kind) {
+		LoadSettings load = new LoadSettings(Duration.ofSeconds(60), Duration.ofMinutes(1));
 		Pools first = open(kind, (pool) -> pool.load(load));
 		Pools second = open(kind, (pool) -> pool.load(load));
 		AtomicInteger loads = new AtomicInteger();
@@ -133,9 +133,15 @@ class LiveMigrationTests {
 		migrate(first, FOUR);
 		loadAll(second.get("p"), loads, go, callers);
 		migrate(second, THREE);
+		assertThat(loads).hasValue(20);
+		first.migrations().begin("p", FOUR, MigrationMode.ACTIVE);
+		for (int i = 0; i < 20; i++) {
+			first.get("p").delete("load" + i);
+		}
+		await().until(() -> loads.get() == 40);
 		go.countDown();
 		callers.forEach((caller) -> assertThat(caller.join()).startsWith("loaded"));
-		assertThat(loads).hasValue(20);
+		assertThat(loads).hasValue(40);
 		try (Stream<String> keys = first.get("p").scan("")) {
 			assertThat(keys.collect(Collectors.toSet())).hasSize(20);
 		}

@@ -41,7 +41,6 @@ import dev.sm.internal.cache.node.ConfiguredNodes;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.pool.CommandDispatcher;
-import dev.sm.internal.cache.pool.InFlightLoads;
 import dev.sm.internal.cache.pool.InFlightRequest;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.topology.KeyMover;
@@ -503,8 +502,7 @@ final class MigrationWorld {
 			CommandDispatcher dispatcher = new CommandDispatcher("p", Duration.ofSeconds(2), deadlines,
 					CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, this::later, this.world.time::now), null);
-			this.pool = new Pool(this.world.settings, topologies, new PlainCodec(), dispatcher,
-					new InFlightLoads("p", PoolSettingsBuilder.LOAD, deadlines), Runnable::run, null);
+			this.pool = new Pool(this.world.settings, topologies, new PlainCodec(), dispatcher, Runnable::run, null);
 			MigrationSupport support = new MigrationSupport("p", new KeyMover("p", this.id),
 					new KeyspaceScan("p", new byte[0], 8, 0, this::later), null, (Executor) this::soon, this::later,
 					this.world.time::now);

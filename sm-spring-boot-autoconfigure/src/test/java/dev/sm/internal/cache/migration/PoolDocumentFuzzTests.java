@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 
 import dev.sm.fuzz.FuzzTarget;
 import dev.sm.fuzz.Fuzzing;
-import dev.sm.internal.cache.loading.LoadMetadata;
 import dev.sm.internal.cache.topology.KeyEncoder;
 import dev.sm.internal.cache.topology.TaggedContinuum;
 import dev.sm.storage.NodeRecord;
@@ -48,12 +47,6 @@ public class PoolDocumentFuzzTests {
 						"sm-placement 1\ncontinuum=jump\nhash=\nhash-tag={}\nkey-prefix=x\nnode.n1=n1 0\n", false),
 						"sm-placement 1\ncontinuum=weighted\nhash=\nhash-tag={}\nkey-prefix=\nnode.n1=n1\n"),
 				FuzzTarget.text("confirmation", Set.of(), Confirmation::parse, "sm-participant 1 7 AWARE sm:p:a:1"),
-				FuzzTarget.bytes("load note", Set.of(), (bytes) -> {
-					LoadMetadata note = LoadMetadata.parse(bytes);
-					if (note != null) {
-						note.due(new byte[3], 5, 1.5, 0.5);
-					}
-				}, "6a5c.12 30 500 x".getBytes(StandardCharsets.US_ASCII)),
 				FuzzTarget.text("node record", REFUSED, (text) -> {
 					NodeRecord record = NodeRecord.parse(text);
 					assertThat(NodeRecord.parse(record.format())).isEqualTo(record);

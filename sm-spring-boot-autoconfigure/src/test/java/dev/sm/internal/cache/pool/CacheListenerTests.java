@@ -65,7 +65,7 @@ class CacheListenerTests {
 		this.nodes.down("n1");
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.template.delete("k"));
 		assertThat(this.reported).containsExactly("p n1 set SUCCESS 0", "p n1 increment ERROR 0", "p n1 set SUCCESS 0",
-				"p n1 set STALE_EPOCH 0", "p n1 delete UNAVAILABLE 0");
+				"p n1 set STALE_EPOCH 0", "p n1 readLease UNAVAILABLE 0", "p n1 delete UNAVAILABLE 0");
 	}
 
 }

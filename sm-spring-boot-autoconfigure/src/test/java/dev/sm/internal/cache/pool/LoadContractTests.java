@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.pool;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,26 +8,27 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.sm.cache.CacheLoadException;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.LoadSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.cache.template.DefaultShardedTemplate;
+import dev.sm.internal.cache.template.KeyScan;
 import dev.sm.storage.NodeFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-
-import org.springframework.dao.QueryTimeoutException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -39,8 +41,6 @@ import static org.awaitility.Awaitility.await;
 abstract class LoadContractTests {
 
 	private static final Duration TTL = Duration.ofMinutes(10);
-
-	private static final Duration SOON = Duration.ofMillis(400);
 
 	private static final LoadSettings PLAIN = PoolSettingsBuilder.loadWithin(Duration.ofSeconds(20));
 
@@ -55,13 +55,17 @@ abstract class LoadContractTests {
 	private final CountDownLatch go = new CountDownLatch(1);
 
 	/**
-	 * Where two empty nodes are that all instances share.
+	 * Where the empty nodes are that all instances share.
 	 * @return their URLs
 	 */
 	protected abstract List<String> urls();
 
 	protected NodeFactory[] factories() {
 		return new NodeFactory[0];
+	}
+
+	protected PoolSettingsBuilder customize(PoolSettingsBuilder pool) {
+		return pool;
 	}
 
 	@AfterEach
@@ -98,12 +102,12 @@ abstract class LoadContractTests {
 
 	@Test
 	void loadedValueIsStoredAsItIsAndNothingElseIsSeen() {
-		ShardedTemplate template = open(new LoadSettings(Duration.ofSeconds(20), TTL, 1, TTL));
+		ShardedTemplate template = open(new LoadSettings(Duration.ofSeconds(20), TTL));
 		assertThat(template.getOrLoad("a", String.class, TTL, () -> "plain")).isEqualTo("plain");
 		assertThat(template.getOrLoad("b", String.class, TTL, () -> null)).isNull();
 		assertThat(template.get("a", byte[].class)).isEqualTo("plain".getBytes());
 		try (Stream<String> keys = template.scan("")) {
-			assertThat(keys).containsExactly("a");
+			assertThat(keys).containsOnly("a");
 		}
 	}
 
@@ -119,19 +123,56 @@ abstract class LoadContractTests {
 	}
 
 	@Test
-	void loaderThatDiesIsReplacedAndItsLateValueIsNotWritten() throws Exception {
-		LoadSettings settings = PoolSettingsBuilder.loadWithin(Duration.ofMillis(700));
-		ShardedTemplate dying = open(settings);
-		ShardedTemplate other = open(settings);
-		Future<String> late = this.executor
-			.submit(() -> dying.getOrLoad("k", String.class, TTL, blocking("from the dead")));
+	void loaderThatDiesIsReplaced() throws Exception {
+		ShardedTemplate dying = open(PoolSettingsBuilder.loadWithin(Duration.ofMillis(200)));
+		this.executor.submit(() -> dying.getOrLoad("k", String.class, TTL, blocking("from the dead")));
 		this.loading.await();
-		assertThat(other.getOrLoad("k", String.class, TTL, this::count)).isEqualTo("load 1");
-		other.delete("k");
+		this.opened.remove(0).close();
+		assertThat(open(PLAIN).getOrLoad("k", String.class, TTL, this::count)).isEqualTo("load 1");
+	}
+
+	@Test
+	void evictionOnAnotherInstanceCancelsTheLoad() {
+		ShardedTemplate first = open(PLAIN);
+		ShardedTemplate second = open(PLAIN);
+		List<Consumer<String>> evictions = List.of(second::delete, (key) -> second.async().delete(key).join(),
+				(key) -> second.multiDelete(List.of("a", "b", "c", key)),
+				(key) -> second.async().multiDelete(List.of("d", key)).join());
+		for (int i = 0; i < 2 * evictions.size(); i++) {
+			String key = "k" + i;
+			Consumer<String> eviction = evictions.get(i / 2);
+			assertThat(first.getOrLoad(key, String.class, TTL, () -> {
+				eviction.accept(key);
+				return "old";
+			})).isEqualTo("old");
+			assertThat(second.get(key, String.class)).as(key).isNull();
+		}
+	}
+
+	@Test
+	void callerAfterAnEvictionDoesNotWaitForTheCancelledLoad() throws Exception {
+		ShardedTemplate first = open(PLAIN);
+		Future<String> old = this.executor.submit(() -> first.getOrLoad("k", String.class, TTL, blocking("old")));
+		this.loading.await();
+		open(PLAIN).delete("k");
+		assertThat(first.getOrLoad("k", String.class, TTL, this::count)).isEqualTo("load 1");
 		this.go.countDown();
-		assertThat(late.get(10, TimeUnit.SECONDS)).isEqualTo("from the dead");
-		assertThat(other.get("k", String.class)).isNull();
-		assertThat(other.getOrLoad("k", String.class, TTL, this::count)).isEqualTo("load 2");
+		assertThat(old.get(10, TimeUnit.SECONDS)).isEqualTo("old");
+		assertThat(first.get("k", String.class)).isEqualTo("load 1");
+	}
+
+	@Test
+	void loadsUnderWayAreFoundByPattern() {
+		ShardedTemplate template = open(PLAIN);
+		Pool other = ((DefaultShardedTemplate) open(PLAIN)).pool();
+		template.set("a:value", "v");
+		assertThat(template.getOrLoad("b:1", String.class, TTL,
+				() -> template.getOrLoad("a:1", String.class, TTL,
+						() -> KeyScan.loading(other, "a:*".getBytes(StandardCharsets.UTF_8))
+							.map(KeyText::of)
+							.distinct()
+							.collect(Collectors.joining(",")))))
+			.isEqualTo("a:1");
 	}
 
 	@Test
@@ -170,23 +211,8 @@ abstract class LoadContractTests {
 	}
 
 	@Test
-	void waiterGivesUpWhenTheDeadlineHasPassed() throws Exception {
-		ShardedTemplate slow = open(PLAIN);
-		ShardedTemplate hasty = open(PoolSettingsBuilder.loadWithin(Duration.ofMillis(200)));
-		this.executor.submit(() -> slow.getOrLoad("k", String.class, TTL, blocking("late")));
-		this.loading.await();
-		assertThatExceptionOfType(QueryTimeoutException.class)
-			.isThrownBy(() -> hasty.getOrLoad("k", String.class, TTL, this::count))
-			.withMessageContainingAll("'k'", "'p'", "200ms");
-		assertThatExceptionOfType(ExecutionException.class)
-			.isThrownBy(() -> hasty.async().getOrLoad("k", String.class, TTL, this::count).get(10, TimeUnit.SECONDS))
-			.withCauseInstanceOf(QueryTimeoutException.class);
-		assertThat(this.loads).hasValue(0);
-	}
-
-	@Test
-	void thatThereIsNothingIsRememberedForAWhile() {
-		LoadSettings settings = new LoadSettings(Duration.ofSeconds(20), Duration.ZERO, 0, SOON);
+	void thatThereIsNothingIsRememberedUntilAnEviction() {
+		LoadSettings settings = new LoadSettings(Duration.ofSeconds(20), TTL);
 		ShardedTemplate first = open(settings);
 		ShardedTemplate second = open(settings);
 		assertThat(first.getOrLoad("k", String.class, TTL, this::none)).isNull();
@@ -195,8 +221,7 @@ abstract class LoadContractTests {
 		second.set("k", "something");
 		assertThat(first.getOrLoad("k", String.class, TTL, this::none)).isEqualTo("something");
 		second.delete("k");
-		await().until(() -> second.getOrLoad("k", String.class, TTL, this::count) != null);
-		assertThat(this.loads).hasValue(2);
+		assertThat(second.getOrLoad("k", String.class, TTL, this::count)).isEqualTo("load 2");
 	}
 
 	@Test
@@ -207,103 +232,9 @@ abstract class LoadContractTests {
 	}
 
 	@Test
-	void staleValueIsReadWhileOneInstanceLoadsItAnew() throws Exception {
-		LoadSettings settings = new LoadSettings(Duration.ofSeconds(20), TTL, 0, null);
-		ShardedTemplate first = open(settings);
-		ShardedTemplate second = open(settings);
-		assertThat(first.getOrLoad("k", String.class, SOON, this::count)).isEqualTo("load 1");
-		assertThat(second.getOrLoad("k", String.class, SOON, this::count)).isEqualTo("load 1");
-		Callable<String> slow = () -> {
-			this.loading.countDown();
-			this.go.await();
-			return count();
-		};
-		await().until(() -> {
-			assertThat(second.getOrLoad("k", String.class, TTL, slow)).isEqualTo("load 1");
-			return this.loading.getCount() == 0;
-		});
-		for (int i = 0; i < 5; i++) {
-			assertThat(first.getOrLoad("k", String.class, TTL, slow)).isEqualTo("load 1");
-			assertThat(second.async().getOrLoad("k", String.class, TTL, slow).get(10, TimeUnit.SECONDS))
-				.isEqualTo("load 1");
-		}
-		this.go.countDown();
-		await().until(() -> "load 2".equals(first.getOrLoad("k", String.class, TTL, slow)));
-		assertThat(this.loads).hasValue(2);
-	}
-
-	@Test
-	void reloadDoesNotReplaceWhatWasWrittenMeanwhile() {
-		ShardedTemplate template = open(new LoadSettings(Duration.ofSeconds(20), TTL, 0, null));
-		template.getOrLoad("k", String.class, Duration.ofMillis(1), this::count);
-		CountDownLatch over = new CountDownLatch(1);
-		await().until(() -> {
-			template.getOrLoad("k", String.class, TTL, () -> {
-				template.set("k", "newer");
-				over.countDown();
-				return "older";
-			});
-			return over.getCount() == 0;
-		});
-		for (int i = 0; i < 20; i++) {
-			assertThat(template.getOrLoad("k", String.class, TTL, this::count)).isEqualTo("newer");
-		}
-		assertThat(this.loads).hasValue(1);
-	}
-
-	@Test
-	void valueThatWasWrittenIsNeverTakenForAStaleOne() {
-		ShardedTemplate template = open(new LoadSettings(Duration.ofSeconds(20), TTL, 100, null));
-		template.set("k", "written", TTL);
-		assertThat(template.getOrLoad("k", String.class, TTL, this::count)).isEqualTo("written");
-		template.getOrLoad("l", String.class, TTL, this::count);
-		template.set("l", "written", TTL);
-		assertThat(template.getOrLoad("l", String.class, TTL, this::count)).isEqualTo("written");
-		assertThat(this.loads).hasValue(1);
-	}
-
-	@Test
-	void valueIsLoadedAnewBeforeItExpires() {
-		ShardedTemplate template = open(new LoadSettings(Duration.ofSeconds(20), Duration.ZERO, 100, null));
-		Duration ttl = Duration.ofSeconds(30);
-		CountDownLatch slowly = new CountDownLatch(1);
-		assertThat(template.getOrLoad("k", String.class, ttl, () -> {
-			slowly.await(300, TimeUnit.MILLISECONDS);
-			return count();
-		})).isEqualTo("load 1");
-		await().until(() -> "load 2".equals(template.getOrLoad("k", String.class, TTL, this::count)));
-	}
-
-	@Test
-	void reloadThatMakesNothingRemovesTheValue() {
-		ShardedTemplate template = open(new LoadSettings(Duration.ofSeconds(20), TTL, 0, TTL));
-		template.getOrLoad("k", String.class, Duration.ofMillis(1), this::count);
-		await().until(() -> template.getOrLoad("k", String.class, TTL, this::none) == null);
-		assertThat(this.loads).hasValue(2);
-	}
-
-	@Test
-	void reloadThatFailsKeepsTheValueAndIsNotTriedAgainAtOnce() {
-		ShardedTemplate template = open(new LoadSettings(Duration.ofSeconds(20), TTL, 0, null));
-		template.getOrLoad("k", String.class, Duration.ofMillis(1), this::count);
-		Callable<String> failing = () -> {
-			this.loads.incrementAndGet();
-			throw new IllegalStateException("source is away");
-		};
-		await().until(() -> {
-			assertThat(template.getOrLoad("k", String.class, TTL, failing)).isEqualTo("load 1");
-			return this.loads.get() == 2;
-		});
-		for (int i = 0; i < 20; i++) {
-			assertThat(template.getOrLoad("k", String.class, TTL, failing)).isEqualTo("load 1");
-		}
-		assertThat(this.loads).hasValue(2);
-	}
-
-	@Test
 	void keysOfLeasesAreNotForApplications() {
 		ShardedTemplate template = open(PLAIN);
-		for (String key : Set.of("sm:lease:k", "sm:loaded:k", "sm:node")) {
+		for (String key : Set.of("sm:lease:k", "sm:node")) {
 			assertThat(Stream
 				.<Callable<?>>of(() -> template.get(key, String.class),
 						() -> template.getOrLoad(key, String.class, TTL, this::count), () -> template.delete(key))
@@ -338,7 +269,8 @@ abstract class LoadContractTests {
 
 	protected final ShardedTemplate open(LoadSettings settings) {
 		Pools pools = TestPools.builder(factories())
-			.pools(List.of(TestPools.settings(urls(), (pool) -> pool.timeout(Duration.ofSeconds(20)).load(settings))))
+			.pools(List.of(TestPools.settings(urls(),
+					(pool) -> customize(pool).timeout(Duration.ofSeconds(20)).load(settings))))
 			.loadExecutor(this.executor)
 			.build();
 		this.opened.add(pools);

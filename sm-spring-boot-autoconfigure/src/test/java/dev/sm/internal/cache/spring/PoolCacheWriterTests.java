@@ -108,6 +108,26 @@ class PoolCacheWriterTests {
 	}
 
 	@Test
+	void evictionsOfAnotherInstanceCancelALoad() {
+		RedisCacheWriter writer = writerOnFirst(UnaryOperator.identity());
+		RedisCacheWriter other = writerOnFirst(UnaryOperator.identity());
+		byte[] key = bytes("c::\u00ff");
+		for (Runnable eviction : List.<Runnable>of(() -> other.evict("c", key),
+				() -> other.clear("c", bytes("c::*")))) {
+			assertThat(writer.get("c", key, () -> {
+				eviction.run();
+				return bytes("old");
+			}, HOUR, false)).isEqualTo(bytes("old"));
+			assertThat(this.ofSpring.get("c", key)).isNull();
+		}
+		writer.get("c", key, () -> {
+			other.clear("d", bytes("d::*"));
+			return bytes("new");
+		}, HOUR, false);
+		assertThat(this.ofSpring.get("c", key)).isEqualTo(bytes("new"));
+	}
+
+	@Test
 	void clearsTheCacheOfThatVeryName() {
 		RedisCacheWriter writer = writerOnFirst(UnaryOperator.identity());
 		writer.put("a[1]", bytes("a[1]::k"), bytes("v"), null);

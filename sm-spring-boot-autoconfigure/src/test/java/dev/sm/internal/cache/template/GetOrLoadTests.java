@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.core.ParameterizedTypeReference;
-import org.springframework.dao.QueryTimeoutException;
+import org.springframework.dao.DataAccessResourceFailureException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -40,7 +40,7 @@ class GetOrLoadTests {
 	private final ExecutorService executor = Executors.newCachedThreadPool();
 
 	private final Pools pools = TestPools.builder()
-		.pools(List.of(TestPools.memory(2, (pool) -> pool.loadDeadline(Duration.ofMillis(300)))))
+		.pools(List.of(TestPools.memory(2, (pool) -> pool.loadDeadline(Duration.ofMillis(1500)))))
 		.loadExecutor(this.executor)
 		.build();
 
@@ -140,29 +140,6 @@ class GetOrLoadTests {
 	}
 
 	@Test
-	void loaderThatThrowsFailsItsWaitersAndTheNextCallLoadsAnew() throws Exception {
-		CountDownLatch begun = new CountDownLatch(1);
-		CountDownLatch go = new CountDownLatch(1);
-		Callable<String> failing = () -> {
-			begun.countDown();
-			go.await();
-			throw new IOException("source is away");
-		};
-		Future<String> leader = this.executor.submit(() -> this.template.getOrLoad("k", String.class, TTL, failing));
-		begun.await();
-		CompletableFuture<String> waiter = this.template.async().getOrLoad("k", String.class, TTL, failing);
-		go.countDown();
-		for (Future<String> caller : List.of(leader, waiter)) {
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> caller.get(10, TimeUnit.SECONDS))
-				.havingCause()
-				.isInstanceOf(CacheLoadException.class)
-				.withMessageContainingAll("'k'", "'p'", "source is away")
-				.withCauseInstanceOf(IOException.class);
-		}
-		assertThat(this.template.getOrLoad("k", String.class, TTL, this::count)).isEqualTo("load 1");
-	}
-
-	@Test
 	void loadOfNothingIsNotWritten() {
 		assertThat(this.template.getOrLoad("k", String.class, TTL, () -> null)).isNull();
 		assertThat(this.template.async().getOrLoad("k", String.class, TTL, () -> null).join()).isNull();
@@ -179,31 +156,68 @@ class GetOrLoadTests {
 	}
 
 	@Test
-	void hungLoaderFailsItsWaitersAndIsReplaced() throws Exception {
-		CountDownLatch begun = new CountDownLatch(1);
-		CountDownLatch never = new CountDownLatch(1);
-		Future<String> hung = this.executor.submit(() -> this.template.getOrLoad("k", String.class, TTL, () -> {
-			begun.countDown();
-			never.await();
-			return "too late";
-		}));
-		begun.await();
-		assertThatExceptionOfType(QueryTimeoutException.class)
-			.isThrownBy(() -> this.template.getOrLoad("k", String.class, TTL, this::count))
-			.withMessageContainingAll("'k'", "'p'", "300ms");
-		assertThat(this.template.getOrLoad("k", String.class, TTL, this::count)).isEqualTo("load 1");
-		never.countDown();
-		assertThat(hung.get(10, TimeUnit.SECONDS)).isEqualTo("too late");
-		assertThat(this.template.get("k", String.class)).isEqualTo("load 1");
+	void waiterRunsItsOwnLoaderWhenTheLoadFails() throws Exception {
+		List<CompletableFuture<String>> waiter = new ArrayList<>();
+		assertThatExceptionOfType(CacheLoadException.class)
+			.isThrownBy(() -> this.template.getOrLoad("k", String.class, TTL, () -> {
+				waiter.add(asAnotherCaller(() -> this.template.async().getOrLoad("k", String.class, TTL, this::count)));
+				throw new IOException("source is away");
+			}))
+			.withMessageContainingAll("'k'", "'p'", "source is away")
+			.withCauseInstanceOf(IOException.class);
+		assertThat(waiter.get(0).get(10, TimeUnit.SECONDS)).isEqualTo("load 1");
 	}
 
 	@Test
-	void loaderThatLoadsItsOwnKeyIsInformed() {
-		assertThatExceptionOfType(CacheLoadException.class)
-			.isThrownBy(() -> this.template.getOrLoad("k", String.class, TTL,
-					() -> this.template.getOrLoad("k", String.class, TTL, this::count)))
-			.withMessageContaining("must not load the same key")
-			.withCauseInstanceOf(IllegalStateException.class);
+	void waitersShareAResultThatIsNotStored() throws Exception {
+		List<CompletableFuture<String>> waiter = new ArrayList<>();
+		this.template.getOrLoad("k", String.class, TTL, () -> {
+			waiter.add(asAnotherCaller(() -> this.template.async().getOrLoad("k", String.class, TTL, this::count)));
+			return null;
+		});
+		assertThat(waiter.get(0).get(10, TimeUnit.SECONDS)).isNull();
+	}
+
+	@Test
+	void waitersThatGiveUpLeaveTheLoadAlone() {
+		assertThat(this.template.getOrLoad("k", String.class, TTL, () -> asAnotherCaller(() -> {
+			this.template.async().getOrLoad("k", String.class, TTL, this::count).cancel(true);
+			Thread.currentThread().interrupt();
+			assertThatExceptionOfType(DataAccessResourceFailureException.class)
+				.isThrownBy(() -> this.template.getOrLoad("k", String.class, TTL, this::count))
+				.withMessageContaining("interrupted");
+			return "interrupted: " + Thread.interrupted();
+		}))).isEqualTo("interrupted: true");
+		assertThat(this.template.get("k", String.class)).isEqualTo("interrupted: true");
+		assertThat(this.loads).hasValue(0);
+	}
+
+	private <T> T asAnotherCaller(Callable<T> call) throws Exception {
+		return this.executor.submit(call).get(10, TimeUnit.SECONDS);
+	}
+
+	@Test
+	void loaderMayLoadItsOwnKey() {
+		assertThat(this.template.getOrLoad("k", String.class, TTL,
+				() -> this.template.getOrLoad("k", String.class, TTL, this::count) + ", "
+						+ this.template.async().getOrLoad("k", String.class, TTL, this::count).join()))
+			.isEqualTo("load 1, load 2");
+		assertThat(this.template.get("k", String.class)).isEqualTo("load 1, load 2");
+	}
+
+	@Test
+	void loadersThatNeedEachOthersKeysEnd() throws Exception {
+		CyclicBarrier both = new CyclicBarrier(2);
+		List<Future<String>> callers = new ArrayList<>();
+		for (List<String> keys : List.of(List.of("a", "b"), List.of("b", "a"))) {
+			callers.add(this.executor.submit(() -> this.template.getOrLoad(keys.get(0), String.class, TTL, () -> {
+				both.await();
+				return this.template.getOrLoad(keys.get(1), String.class, TTL, () -> "inner");
+			})));
+		}
+		for (Future<String> caller : callers) {
+			assertThat(caller.get(10, TimeUnit.SECONDS)).isEqualTo("inner");
+		}
 	}
 
 	@Test

@@ -1,0 +1,125 @@
+package dev.sm.internal.cache.loading;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.command.KeyGroup;
+import dev.sm.internal.cache.command.MultiRequest;
+import dev.sm.internal.cache.command.NodeResponse;
+import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.Fence;
+import dev.sm.storage.NodeCommand;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.DataAccessResourceFailureException;
+
+/**
+ * Deletes that also cancel the loads of their keys, on any instance. A read of the
+ * {@linkplain Lease leases} goes out together with the delete, so without a load this
+ * takes one round trip. A key with a lease is deleted again once its load can no longer
+ * store a value. Thread-safe.
+ */
+public final class Evictions {
+
+	private final Pool pool;
+
+	public Evictions(Pool pool) {
+		this.pool = pool;
+	}
+
+	public <T> T await(Request<Long, T> delete) {
+		return await(delete::describe, () -> async(delete));
+	}
+
+	public long await(MultiRequest<Long, Long> delete) {
+		return await(delete.operation()::label, () -> async(delete));
+	}
+
+	private <T> T await(Supplier<String> what, Supplier<CompletableFuture<T>> eviction) {
+		Failures.checkMayWait(what);
+		CompletableFuture<T> result = eviction.get();
+		try {
+			return result.get();
+		}
+		catch (ExecutionException ex) {
+			return Futures.join(result);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new DataAccessResourceFailureException(
+					what.get() + " in pool '" + this.pool.name() + "' was interrupted; it may have been executed");
+		}
+	}
+
+	public <T> CompletableFuture<T> async(Request<Long, T> delete) {
+		return evict(List.of(delete.key()), List.of(Objects.requireNonNull(delete.placed())), delete.fence(),
+				() -> this.pool.dispatcher().async(delete));
+	}
+
+	public CompletableFuture<Long> async(MultiRequest<Long, Long> delete) {
+		return evict(delete.keys(), delete.stored(), delete.fence(),
+				() -> this.pool.dispatcher().multi().async(delete));
+	}
+
+	private <T> CompletableFuture<T> evict(List<String> keys, List<byte[]> stored, @Nullable Fence fence,
+			Supplier<CompletableFuture<T>> delete) {
+		CompletableFuture<List<NodeResponse<List<byte @Nullable []>>>> leases = this.pool.dispatcher()
+			.multi()
+			.async(new MultiRequest<>(Operation.READ_LEASE, keys, stored, Evictions::readLeases, fence,
+					Function.identity()));
+		CompletableFuture<T> deleted = delete.get();
+		// the second delete must not overtake the first, which tells whether keys existed
+		CompletableFuture<?> cancelled = deleted.handle((result, failure) -> true)
+			.thenCompose((ended) -> leases)
+			.thenCompose((responses) -> CompletableFuture
+				.allOf(responses.stream().map((found) -> cancel(found, fence)).toArray(CompletableFuture<?>[]::new)));
+		// if both fail, the failure of the delete says more
+		return Futures.map(cancelled.handle((done, failure) -> true)
+			.thenCompose((ended) -> deleted)
+			.thenCompose((result) -> cancelled.thenApply((done) -> result)), Function.identity());
+	}
+
+	private static NodeCommand<List<byte @Nullable []>> readLeases(KeyGroup group) {
+		return new NodeCommand.Get(group.stored().stream().map(Lease::nameOf).toList());
+	}
+
+	private CompletableFuture<?> cancel(NodeResponse<List<byte @Nullable []>> found, @Nullable Fence fence) {
+		List<byte @Nullable []> leases = found.response();
+		if (leases == null) {
+			// a replicated pool outlives the node with the leases; loads need that node
+			// too
+			return (this.pool.dispatcher().replicas() != null) ? CompletableFuture.completedFuture(true)
+					: CompletableFuture.failedFuture(Objects.requireNonNull(found.failure()));
+		}
+		List<byte[]> loaded = new ArrayList<>();
+		List<CompletableFuture<?>> cancelled = new ArrayList<>();
+		for (int i = 0; i < leases.size(); i++) {
+			byte[] content = leases.get(i);
+			if (content != null) {
+				byte[] key = found.group().stored().get(i);
+				loaded.add(key);
+				cancelled.add(new Lease(this.pool, key, fence).cancel(content));
+			}
+		}
+		return loaded.isEmpty() ? CompletableFuture.completedFuture(true)
+				: CompletableFuture.allOf(cancelled.toArray(CompletableFuture<?>[]::new))
+					.thenCompose((done) -> deleteAgain(loaded, fence));
+	}
+
+	private CompletableFuture<Long> deleteAgain(List<byte[]> stored, @Nullable Fence fence) {
+		return this.pool.dispatcher()
+			.multi()
+			.async(this.pool.requests().multiDelete(stored.stream().map(KeyText::of).toList(), stored, fence));
+	}
+
+}

@@ -1,0 +1,224 @@
+package dev.sm.internal.cache.loading;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.storage.Fence;
+import dev.sm.storage.KeyValue;
+import dev.sm.storage.NodeCommand;
+import dev.sm.storage.ReservedKeys;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Right to load one key. It is a key of its own, placed like the key that it belongs to.
+ * A node changes only one key atomically, so the lease's content puts loads and evictions
+ * in order:
+ * <ul>
+ * <li><i>loading</i>, with its owner: renewed while the loader runs. An eviction ends it.
+ * <li><i>storing</i>, with its owner: the value is on its way. An eviction waits for it.
+ * <li><i>nothing</i>: the loader returned no value, and the pool remembers that.
+ * <li><i>ended</i>: free. It stays for the pool's timeout, so that an eviction whose
+ * commands are under way sees that there was a load.
+ * </ul>
+ * Each of them expires. One object makes at most one claim. Thread-safe.
+ */
+final class Lease {
+
+	private static final String LOADING = "loading ";
+
+	private static final String STORING = "storing ";
+
+	private static final byte[] NOTHING = bytes("nothing");
+
+	private static final byte[] ENDED = bytes("ended");
+
+	private static final Duration STORE_POLL_INTERVAL = Duration.ofMillis(5);
+
+	private final Pool pool;
+
+	private final byte[] key;
+
+	private final @Nullable Fence fence;
+
+	private final byte[] name;
+
+	private final byte[] loading;
+
+	private final byte[] storing;
+
+	private volatile boolean over;
+
+	/**
+	 * @param key the key of the value, as nodes store it
+	 */
+	Lease(Pool pool, byte[] key, @Nullable Fence fence) {
+		this.pool = pool;
+		this.key = key;
+		this.fence = fence;
+		this.name = nameOf(key);
+		String owner = pool.dispatcher().unique();
+		this.loading = bytes(LOADING + owner);
+		this.storing = bytes(STORING + owner);
+	}
+
+	static byte[] nameOf(byte[] key) {
+		byte[] name = Arrays.copyOf(bytes(ReservedKeys.LEASE), ReservedKeys.LEASE.length() + key.length);
+		System.arraycopy(key, 0, name, ReservedKeys.LEASE.length(), key.length);
+		return name;
+	}
+
+	/** Acquires the lease if it is free, and renews it from then on. */
+	CompletableFuture<Claim> claim() {
+		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.name, this.loading), term(), this.fence))
+			.thenCompose((absent) -> absent ? done(Claim.ACQUIRED) : read(this.name).thenCompose(this::claimFrom))
+			.whenComplete((claim, failure) -> {
+				if (failure != null) {
+					// a command without a response may still have been executed
+					release();
+				}
+				else if (claim == Claim.ACQUIRED) {
+					renewLater();
+				}
+			});
+	}
+
+	private CompletableFuture<Claim> claimFrom(byte @Nullable [] content) {
+		if (Arrays.equals(content, ENDED)) {
+			return change(ENDED, this.loading, term()).thenApply((mine) -> mine ? Claim.ACQUIRED : Claim.TAKEN);
+		}
+		return done(Arrays.equals(content, NOTHING) ? Claim.NOTHING : Claim.TAKEN);
+	}
+
+	private void renewLater() {
+		this.pool.dispatcher().later(term().toNanos() / 3, () -> {
+			if (!this.over) {
+				change(this.loading, this.loading, term());
+				renewLater();
+			}
+		});
+	}
+
+	CompletableFuture<byte @Nullable []> value() {
+		return read(this.key);
+	}
+
+	/**
+	 * Ends the load with its result.
+	 * @return whether the result counts: the load still had the lease, and nobody has
+	 * written the key meanwhile
+	 */
+	CompletableFuture<Boolean> store(byte @Nullable [] value, @Nullable Duration ttl) {
+		this.over = true;
+		if (value == null) {
+			Duration negativeTtl = this.pool.settings().load().negativeTtl();
+			return (negativeTtl != null) ? change(this.loading, NOTHING, negativeTtl) : end(this.loading);
+		}
+		return change(this.loading, this.storing, this.pool.settings().timeout().multipliedBy(2))
+			.thenCompose((mine) -> mine ? write(value, ttl) : done(false))
+			.whenComplete((stored, failure) -> {
+				if (failure != null) {
+					end(this.storing);
+				}
+			});
+	}
+
+	private CompletableFuture<Boolean> write(byte[] value, @Nullable Duration ttl) {
+		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.key, value), ttl, this.fence))
+			.thenCompose((written) -> end(this.storing)
+				.thenCompose((inTime) -> (written && !inTime) ? takeBack(value) : done(written)));
+	}
+
+	/**
+	 * This instance stood still for so long that an eviction may have stopped waiting.
+	 */
+	private CompletableFuture<Boolean> takeBack(byte[] value) {
+		return send(new NodeCommand.Replace(this.key, value, null, null, this.fence)).thenApply((removed) -> false);
+	}
+
+	/** Ends the load without a result. Never fails, because the lease also expires. */
+	CompletableFuture<Boolean> release() {
+		this.over = true;
+		return end(this.loading).exceptionally((failure) -> false);
+	}
+
+	/**
+	 * Completes when the load that had the lease can no longer store a value.
+	 * @param seen the content that the lease had
+	 */
+	CompletableFuture<Boolean> cancel(byte[] seen) {
+		String content = new String(seen, StandardCharsets.UTF_8);
+		if (content.startsWith(STORING)) {
+			CompletableFuture<Boolean> stored = new CompletableFuture<>();
+			awaitChange(seen, stored);
+			return stored;
+		}
+		if (content.startsWith(LOADING)) {
+			return end(seen).thenCompose(
+					(ended) -> ended ? done(true) : cancel(bytes(STORING + content.substring(LOADING.length())))
+						.thenCompose((stored) -> end(NOTHING)));
+		}
+		return Arrays.equals(seen, NOTHING) ? end(NOTHING) : done(true);
+	}
+
+	private void awaitChange(byte[] seen, CompletableFuture<Boolean> changed) {
+		read(this.name).whenComplete((content, failure) -> {
+			if (failure != null) {
+				changed.completeExceptionally(failure);
+			}
+			else if (Arrays.equals(content, seen)) {
+				this.pool.dispatcher().later(STORE_POLL_INTERVAL.toNanos(), () -> awaitChange(seen, changed));
+			}
+			else {
+				changed.complete(true);
+			}
+		});
+	}
+
+	private CompletableFuture<Boolean> end(byte[] expected) {
+		return change(expected, ENDED, this.pool.settings().timeout());
+	}
+
+	private CompletableFuture<Boolean> change(byte[] expected, byte[] content, Duration ttl) {
+		return send(new NodeCommand.Replace(this.name, expected, content, ttl, this.fence));
+	}
+
+	private CompletableFuture<byte @Nullable []> read(byte[] stored) {
+		return send(NodeCommand.Get.of(stored)).thenApply((values) -> values.get(0));
+	}
+
+	private <R> CompletableFuture<R> send(NodeCommand<R> command) {
+		return this.pool.dispatcher()
+			.async(new Request<>(Operation.GET_OR_LOAD, KeyText.of(this.key), this.key, null, command, this.fence,
+					Function.identity()));
+	}
+
+	private Duration term() {
+		return this.pool.settings().load().deadline();
+	}
+
+	private static <T> CompletableFuture<T> done(T value) {
+		return CompletableFuture.completedFuture(value);
+	}
+
+	private static byte[] bytes(String text) {
+		return text.getBytes(StandardCharsets.UTF_8);
+	}
+
+	/** Result of a claim. */
+	enum Claim {
+
+		ACQUIRED, TAKEN,
+
+		/** The last loader returned no value, and the pool still remembers that. */
+		NOTHING
+
+	}
+
+}

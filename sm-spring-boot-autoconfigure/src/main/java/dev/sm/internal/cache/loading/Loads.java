@@ -1,0 +1,203 @@
+package dev.sm.internal.cache.loading;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import dev.sm.internal.cache.KeyText;
+import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.loading.Waiters.Turn;
+import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.Fence;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.DataAccessResourceFailureException;
+
+/**
+ * Loads of a pool's missing values, one at a time for each key among all instances. A
+ * caller waits until there is a value, or until it gets the {@link Lease} and runs its
+ * own loader. So it never sees the failure of another caller. Thread-safe.
+ */
+public final class Loads {
+
+	/** The loads that the current thread is inside of, in any pool. */
+	private static final ThreadLocal<List<Running>> running = ThreadLocal.withInitial(List::of);
+
+	private final ConcurrentHashMap<Key, Waiters> waiting = new ConcurrentHashMap<>();
+
+	private final Pool pool;
+
+	public Loads(Pool pool) {
+		this.pool = pool;
+	}
+
+	/**
+	 * Returns the value of a key that was just absent. The loader runs on the calling
+	 * thread, if at all, and its exceptions pass unchanged.
+	 * @param stored the key as nodes store it
+	 * @param ttl the TTL of a loaded value, or {@code null} if it does not expire
+	 */
+	public byte @Nullable [] load(RequestFactory requests, byte[] stored, @Nullable Duration ttl,
+			Supplier<byte @Nullable []> loader) {
+		Failures.checkMayWait(() -> Request.describe(Operation.GET_OR_LOAD, KeyText.of(stored)));
+		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
+		List<Running> outer = running.get();
+		Turn turn = await(turn(key, outer), key);
+		return (turn instanceof Turn.Loaded loaded) ? loaded.value()
+				: run(key, ((Turn.Load) turn).lease(), outer, ttl, loader);
+	}
+
+	private Turn await(CompletableFuture<Turn> turn, Key key) {
+		try {
+			turn.get();
+		}
+		catch (ExecutionException ex) {
+			// thrown below
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			turn.completeExceptionally(
+					new DataAccessResourceFailureException("the wait for " + describe(key) + " was interrupted"));
+		}
+		return Futures.join(turn);
+	}
+
+	/**
+	 * Returns what a read finds, or else loads on the pool's executor. Who cancels the
+	 * result stops waiting; a loader that has started runs on.
+	 */
+	CompletableFuture<byte @Nullable []> async(RequestFactory requests, byte[] stored, Duration ttl,
+			CompletableFuture<byte @Nullable []> read, Supplier<byte @Nullable []> loader) {
+		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
+		List<Running> outer = running.get();
+		CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
+		read.thenCompose((present) -> {
+			CompletableFuture<Turn> turn = (present != null)
+					? CompletableFuture.completedFuture(new Turn.Loaded(present)) : turn(key, outer);
+			result.whenComplete((value, failure) -> turn.cancel(false));
+			return turn;
+		}).whenComplete((turn, failure) -> {
+			if (turn instanceof Turn.Load load) {
+				execute(key, load.lease(), () -> run(key, load.lease(), outer, ttl, loader), result);
+			}
+			else if (turn instanceof Turn.Loaded loaded) {
+				result.complete(loaded.value());
+			}
+			else {
+				result.completeExceptionally(Futures.unwrap(failure));
+			}
+		});
+		return result;
+	}
+
+	private void execute(Key key, @Nullable Lease lease, Supplier<byte @Nullable []> load,
+			CompletableFuture<byte @Nullable []> result) {
+		try {
+			this.pool.loadExecutor().execute(() -> {
+				try {
+					result.complete(load.get());
+				}
+				catch (Throwable ex) {
+					result.completeExceptionally(ex);
+				}
+			});
+		}
+		// the error says that no thread could be started
+		catch (RejectedExecutionException | OutOfMemoryError ex) {
+			if (lease != null) {
+				lease.release();
+			}
+			result.completeExceptionally(
+					new DataAccessResourceFailureException("the executor rejected " + describe(key), ex));
+		}
+	}
+
+	/**
+	 * A loader never waits for its own key. For another key it waits only one term of a
+	 * lease, because that key's loader may be waiting for it in turn.
+	 */
+	private CompletableFuture<Turn> turn(Key key, List<Running> outer) {
+		if (outer.contains(new Running(this.pool, key.stored()))) {
+			return CompletableFuture.completedFuture(new Turn.Load(null));
+		}
+		CompletableFuture<Turn> turn = turn(key);
+		if (!outer.isEmpty() && !turn.isDone()) {
+			this.pool.dispatcher()
+				.later(this.pool.settings().load().deadline().toNanos(), () -> turn.complete(new Turn.Load(null)));
+		}
+		return turn;
+	}
+
+	CompletableFuture<Turn> turn(Key key) {
+		CompletableFuture<Turn> turn = new CompletableFuture<>();
+		boolean added = false;
+		while (!added) {
+			added = this.waiting.computeIfAbsent(key, this::waiters).add(turn);
+		}
+		return turn;
+	}
+
+	private Waiters waiters(Key key) {
+		return new Waiters(() -> new Lease(this.pool, key.stored().array(), key.fence()), this.pool.dispatcher()::later,
+				(closed) -> this.waiting.remove(key, closed));
+	}
+
+	private byte @Nullable [] run(Key key, @Nullable Lease lease, List<Running> outer, @Nullable Duration ttl,
+			Supplier<byte @Nullable []> loader) {
+		List<Running> before = running.get();
+		running.set(Stream.concat(outer.stream(), Stream.of(new Running(this.pool, key.stored()))).toList());
+		try {
+			byte[] value = loader.get();
+			if (lease != null) {
+				Futures.join(store(key, lease, value, ttl));
+			}
+			return value;
+		}
+		catch (Throwable ex) {
+			if (lease != null) {
+				lease.release();
+			}
+			throw ex;
+		}
+		finally {
+			running.set(before);
+		}
+	}
+
+	/**
+	 * Stores a result, and passes it to those who already wait here. They need no poll,
+	 * which would miss a result that is {@code null} or expires at once.
+	 */
+	CompletableFuture<?> store(Key key, Lease lease, byte @Nullable [] value, @Nullable Duration ttl) {
+		Waiters waiters = this.waiting.get(key);
+		List<CompletableFuture<Turn>> served = (waiters != null) ? waiters.current() : List.of();
+		return lease.store(value, ttl).thenAccept((counts) -> {
+			if (counts) {
+				served.forEach((waiter) -> waiter.complete(new Turn.Loaded(value)));
+			}
+		});
+	}
+
+	private String describe(Key key) {
+		return "the load of key '" + KeyText.abbreviate(KeyText.of(key.stored().array())) + "' in pool '"
+				+ this.pool.name() + "'";
+	}
+
+	/** Key, with the ownership under which it is loaded, if any. */
+	record Key(ByteBuffer stored, @Nullable Fence fence) {
+	}
+
+	private record Running(Pool pool, ByteBuffer stored) {
+	}
+
+}
