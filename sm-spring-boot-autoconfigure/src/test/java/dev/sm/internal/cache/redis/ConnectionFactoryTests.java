@@ -37,6 +37,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.models.command.CommandDetail;
 import io.lettuce.core.models.command.CommandDetail.Flag;
 import io.lettuce.core.models.command.CommandDetailParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -54,6 +55,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** What Spring Data Redis does on a pool where it differs from one Redis. */
+@Tag("full")
 class ConnectionFactoryTests {
 
 	@RegisterExtension
