@@ -199,7 +199,9 @@ public final class History {
 			Long after = this.value;
 			long at = this.expires;
 			long result = (this.value != null) ? 1 : 0;
-			long expiry = (operation.ttl > 0) ? operation.begin + operation.ttl : Long.MAX_VALUE;
+			// nodes count whole milliseconds
+			long expiry = (operation.ttl > 0) ? operation.begin / 1_000_000 * 1_000_000 + operation.ttl
+					: Long.MAX_VALUE;
 			switch (operation.kind) {
 				case GET -> result = (this.value != null) ? this.value : -1;
 				case SET -> {

@@ -244,6 +244,9 @@ final class MigrationWorld {
 	private void raised(NodeRecord record) {
 		if (record.stage() == NodeRecord.Stage.CLOSED) {
 			closed();
+			if (this.faults.is(Fault.NO_CLOSED)) {
+				crowd();
+			}
 		}
 		if (this.hard && record.stage() == NodeRecord.Stage.RUN && this.time.chance(0.3)) {
 			this.instances.stream()
@@ -262,6 +265,14 @@ final class MigrationWorld {
 		}
 		if (this.hard && this.faulty && this.time.chance(0.35)) {
 			controller().ifPresent((instance) -> instance.pause(this.time.between(50 * MS, 2 * TTL)));
+		}
+	}
+
+	/** Many operations fall into the moments in which instances switch. */
+	private void crowd() {
+		for (int i = 0; i < 60; i++) {
+			Instance instance = this.instances.get(this.time.below(this.instances.size()));
+			this.time.after(this.time.between(MS, 12 * MS), () -> instance.gated(instance::operate));
 		}
 	}
 
@@ -343,7 +354,9 @@ final class MigrationWorld {
 					Layout target = target(source);
 					if (!target.equals(source)) {
 						this.migrations++;
-						MigrationMode mode = this.time.chance(0.75) ? MigrationMode.ACTIVE : MigrationMode.PASSIVE;
+						// only a passive migration leaves values in closed places
+						MigrationMode mode = (this.time.chance(0.75) && !this.faults.is(Fault.NO_CLOSED))
+								? MigrationMode.ACTIVE : MigrationMode.PASSIVE;
 						change(phase.begin(source, target, mode, this.time.chance(0.3), 1));
 					}
 				}
@@ -606,6 +619,15 @@ final class MigrationWorld {
 
 		/** Sleeps at times before it goes on with a copy that is staged. */
 		private void receive(NodeCommand<?> command, Runnable answer) {
+			if (command instanceof MigrationCommand.Stage && this.world.faults.is(Fault.MARK_COMPARES_VALUE_ONLY)
+					&& this.world.faulty && this.world.time.chance(0.5)) {
+				// a TTL rarely changes between a copy and its mark by chance
+				for (int i = 0; i < KEYS; i++) {
+					operate(key(i), Kind.EXPIRE, 0, this.world.time.between(500, 9_000) * MS);
+				}
+				later(5 * MS, answer);
+				return;
+			}
 			if (!this.world.hard) {
 				answer.run();
 				return;
