@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Status of a pool's migration. Immutable.
  *
- * @param phase the phase; {@link MigrationPhase#STABLE} if no migration is running
+ * @param step the phase; {@link MigrationPhase#STABLE} if no migration is running
  * @param mode the mode, or {@code null} if no migration is running
  * @param from the weights before the migration
  * @param to the weights after the migration; the current weights if none is running
@@ -18,7 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param share the share of the key space that moves: 0 to 1
  * @param startedAt when the migration started, or {@code null} if none is running
  */
-public record MigrationStatus(MigrationPhase phase, @Nullable MigrationMode mode, Map<String, Integer> from,
+public record MigrationStatus(MigrationPhase step, @Nullable MigrationMode mode, Map<String, Integer> from,
 		Map<String, Integer> to, long moved, @Nullable Long remaining, double share, @Nullable Instant startedAt) {
+
+	/**
+	 * Returns the name of the {@link #step() step}, as the endpoint shows it.
+	 * @return {@code "STABLE"} if no migration is running
+	 */
+	public String phase() {
+		return this.step.name();
+	}
 
 }

@@ -103,7 +103,7 @@ class UnusedPoolTests {
 	@Test
 	void askingForItsMigrationCreatesIt() {
 		this.runner.run((context) -> {
-			assertThat(context.getBean(PoolMigrations.class).status("default").phase()).hasToString("STABLE");
+			assertThat(context.getBean(PoolMigrations.class).status("default").phase()).isEqualTo("STABLE");
 			assertThat(created(context)).isTrue();
 		});
 	}

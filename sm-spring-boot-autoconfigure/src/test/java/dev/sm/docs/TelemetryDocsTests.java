@@ -79,7 +79,7 @@ class TelemetryDocsTests {
 		context.getBean(CacheMetrics.class).onEvent("plain", "n1", Event.CLOSED);
 		PoolMigrations migrations = context.getBean(PoolMigrations.class);
 		migrations.begin("plain", Map.of("n1", 0, "n2", 1), MigrationMode.PASSIVE);
-		await(() -> migrations.status("plain").phase() == MigrationPhase.RUN);
+		await(() -> migrations.status("plain").step() == MigrationPhase.RUN);
 		migrations.end("plain");
 		other.close();
 		await(() -> held(context) == 8);

@@ -60,7 +60,7 @@ public class PoolMetrics implements MeterBinder {
 	private static void migration(MeterRegistry registry, PoolMigrations migrations, String pool) {
 		Gauge
 			.builder("sm.cache.migration.running", migrations,
-					(all) -> all.status(pool).phase() == MigrationPhase.STABLE ? 0 : 1)
+					(all) -> all.status(pool).step() == MigrationPhase.STABLE ? 0 : 1)
 			.description("Whether a migration is running: 1 or 0")
 			.tag("pool", pool)
 			.strongReference(true)
@@ -68,7 +68,7 @@ public class PoolMetrics implements MeterBinder {
 		Gauge.builder("sm.cache.migration.remaining", migrations, (all) -> {
 			MigrationStatus status = all.status(pool);
 			Long remaining = status.remaining();
-			return status.phase() == MigrationPhase.STABLE ? 0 : (remaining != null) ? remaining : Double.NaN;
+			return status.step() == MigrationPhase.STABLE ? 0 : (remaining != null) ? remaining : Double.NaN;
 		})
 			.description("Keys that still have to move; NaN while unknown")
 			.tag("pool", pool)

@@ -20,7 +20,7 @@ public record MigrationView(MigrationPhase phase, @Nullable String mode, Map<Str
 	public static MigrationView of(MigrationStatus status) {
 		String mode = (status.mode() != null) ? status.mode().name().toLowerCase(Locale.ROOT) : null;
 		String startedAt = (status.startedAt() != null) ? status.startedAt().toString() : null;
-		return new MigrationView(status.phase(), mode, status.from(), status.to(), status.moved(), status.remaining(),
+		return new MigrationView(status.step(), mode, status.from(), status.to(), status.moved(), status.remaining(),
 				status.share(), startedAt);
 	}
 

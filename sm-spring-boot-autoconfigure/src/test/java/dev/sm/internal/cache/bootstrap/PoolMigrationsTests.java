@@ -97,7 +97,7 @@ class PoolMigrationsTests {
 	void nothingEndsOrIsAbortedWhileThePoolIsStable() {
 		assertThatExceptionOfType(MigrationRefusedException.class).isThrownBy(() -> this.migrations.end("p"));
 		assertThatExceptionOfType(MigrationRefusedException.class).isThrownBy(() -> this.migrations.abort("p"));
-		assertThat(this.migrations.status("p").phase()).isEqualTo(MigrationPhase.STABLE);
+		assertThat(this.migrations.status("p").step()).isEqualTo(MigrationPhase.STABLE);
 	}
 
 }

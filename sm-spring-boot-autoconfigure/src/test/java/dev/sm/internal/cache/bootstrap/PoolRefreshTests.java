@@ -177,7 +177,7 @@ class PoolRefreshTests {
 	}
 
 	private static boolean stable(Pools pools) {
-		return pools.migrations().status("p").phase() == MigrationPhase.STABLE;
+		return pools.migrations().status("p").step() == MigrationPhase.STABLE;
 	}
 
 	private static Map<String, Integer> weights(Pools pools) {

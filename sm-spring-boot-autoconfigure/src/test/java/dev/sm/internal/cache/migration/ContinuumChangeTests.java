@@ -158,7 +158,7 @@ class ContinuumChangeTests {
 			return true;
 		});
 		await().atMost(Duration.ofSeconds(60))
-			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
+			.until(() -> pools.migrations().status("p").step() == MigrationPhase.STABLE);
 	}
 
 	private Pools open(String algorithm, String hash, String url) {

@@ -75,7 +75,7 @@ class ExecuteMigrationTests {
 			return true;
 		});
 		await().atMost(Duration.ofSeconds(60))
-			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
+			.until(() -> pools.migrations().status("p").step() == MigrationPhase.STABLE);
 	}
 
 	private static Pools open(RedisServerFixture server, CoordinationStore store) {

@@ -185,7 +185,7 @@ class KindMigrationTests {
 			return true;
 		});
 		await().atMost(Duration.ofSeconds(60))
-			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
+			.until(() -> pools.migrations().status("p").step() == MigrationPhase.STABLE);
 	}
 
 }

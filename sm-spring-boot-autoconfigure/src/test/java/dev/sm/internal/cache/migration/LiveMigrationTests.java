@@ -179,7 +179,7 @@ class LiveMigrationTests {
 		ShardedTemplate template = pools.get("p");
 		fill(template, 500);
 		pools.migrations().begin("p", FOUR, MigrationMode.PASSIVE);
-		await().until(() -> pools.migrations().status("p").phase() == MigrationPhase.RUN);
+		await().until(() -> pools.migrations().status("p").step() == MigrationPhase.RUN);
 		assertThat(pools.migrations().status("p").remaining()).isNull();
 		assertFilled(template, 500);
 		await().until(() -> Long.parseLong(
@@ -199,7 +199,7 @@ class LiveMigrationTests {
 		ShardedTemplate template = pools.get("p");
 		fill(template, 2000);
 		pools.migrations().begin("p", FOUR, MigrationMode.ACTIVE);
-		await().until(() -> pools.migrations().status("p").phase() == MigrationPhase.RUN);
+		await().until(() -> pools.migrations().status("p").step() == MigrationPhase.RUN);
 		try (Stream<String> keys = template.scan("key")) {
 			assertThat(keys.collect(Collectors.toSet())).hasSize(2000);
 		}
@@ -276,7 +276,7 @@ class LiveMigrationTests {
 
 	private static void awaitStable(Pools pools) {
 		await().atMost(Duration.ofSeconds(60))
-			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
+			.until(() -> pools.migrations().status("p").step() == MigrationPhase.STABLE);
 	}
 
 	private Pools open(String kind, UnaryOperator<PoolSettingsBuilder> change) {

@@ -103,7 +103,7 @@ class MigrationRightsTests {
 			.isThrownBy(
 					() -> pools.migrations().begin("p", Map.of("n1", 100, "n2", 100, "n3", 100), MigrationMode.ACTIVE))
 			.withMessageContainingAll("node 'n1' of pool 'p' cannot take part", "client|kill", "migration.fence");
-		assertThat(pools.migrations().status("p").phase()).isEqualTo(MigrationPhase.STABLE);
+		assertThat(pools.migrations().status("p").step()).isEqualTo(MigrationPhase.STABLE);
 		assertFilled(pools.get("p"));
 	}
 
@@ -146,7 +146,7 @@ class MigrationRightsTests {
 			return true;
 		});
 		await().atMost(Duration.ofSeconds(60))
-			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
+			.until(() -> pools.migrations().status("p").step() == MigrationPhase.STABLE);
 	}
 
 	private Pools open(MigrationFence fence) {

@@ -267,7 +267,7 @@ class PoolDataSafetyTests {
 	private static void begin(Pools pools, Map<String, Integer> weights) {
 		pools.migrations().begin("p", weights, MigrationMode.ACTIVE);
 		await().atMost(Duration.ofSeconds(30))
-			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.RUN);
+			.until(() -> pools.migrations().status("p").step() == MigrationPhase.RUN);
 	}
 
 	private static void end(Pools pools) {
@@ -275,7 +275,7 @@ class PoolDataSafetyTests {
 			.ignoreException(MigrationRefusedException.class)
 			.until(() -> pools.migrations().end("p") != null);
 		await().atMost(Duration.ofSeconds(30))
-			.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
+			.until(() -> pools.migrations().status("p").step() == MigrationPhase.STABLE);
 	}
 
 }

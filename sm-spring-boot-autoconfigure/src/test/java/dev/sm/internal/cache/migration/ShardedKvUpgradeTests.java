@@ -62,7 +62,7 @@ class ShardedKvUpgradeTests {
 					return true;
 				});
 				await().atMost(Duration.ofSeconds(60))
-					.until(() -> pools.migrations().status("p").phase() == MigrationPhase.STABLE);
+					.until(() -> pools.migrations().status("p").step() == MigrationPhase.STABLE);
 				placed.forEach((key, bucket) -> assertThat(template.get(key, String.class)).isEqualTo("of " + key));
 				assertThat(placed.keySet()).anyMatch((key) -> template.nodeFor(key).equals("four"));
 			}

@@ -66,7 +66,7 @@ final class Instances {
 	}
 
 	MigrationPhase phase() {
-		return migrations().status("p").phase();
+		return migrations().status("p").step();
 	}
 
 	void begin(int nodes, MigrationMode mode) {

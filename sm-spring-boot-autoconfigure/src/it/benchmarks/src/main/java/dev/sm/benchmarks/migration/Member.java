@@ -179,7 +179,7 @@ final class Member {
 	}
 
 	private void told(MigrationStatus status) {
-		answer(status.phase() + " " + status.remaining() + " " + status.moved() + " " + status.to());
+		answer(status.step() + " " + status.remaining() + " " + status.moved() + " " + status.to());
 	}
 
 	/** Loads a key on a thread of its own, and tells each run of the loader. */

@@ -207,8 +207,8 @@ final class Rebalance {
 		MigrationPhase last = null;
 		while (last != MigrationPhase.STABLE) {
 			MigrationStatus status = pools.migrations().status(name);
-			if (status.phase() != last) {
-				last = status.phase();
+			if (status.step() != last) {
+				last = status.step();
 				steps.append(String.format(" %s %d ms", last, (System.nanoTime() - began) / 1_000_000));
 			}
 			moved = Math.max(moved, status.moved());
