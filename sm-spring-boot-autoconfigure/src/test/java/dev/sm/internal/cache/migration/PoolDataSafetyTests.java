@@ -266,8 +266,7 @@ class PoolDataSafetyTests {
 
 	private static void begin(Pools pools, Map<String, Integer> weights) {
 		pools.migrations().begin("p", weights, MigrationMode.ACTIVE);
-		await().atMost(Duration.ofSeconds(30))
-			.until(() -> pools.migrations().status("p").step() == MigrationPhase.RUN);
+		await().atMost(Duration.ofSeconds(30)).until(() -> pools.migrations().status("p").step() == MigrationPhase.RUN);
 	}
 
 	private static void end(Pools pools) {
