@@ -72,17 +72,16 @@ public final class KeyRoutes {
 	 */
 	public static <M> List<M> needed(List<M> mappings, Function<M, Collection<HandlerMethod>> methods) {
 		int needed = mappings.size();
-		while (needed > 0 && !isIn(methods.apply(mappings.get(needed - 1)))) {
+		while (needed > 0 && methods.apply(mappings.get(needed - 1)).stream().noneMatch(KeyRoutes::isOn)) {
 			needed--;
 		}
 		return List.copyOf(mappings.subList(0, needed));
 	}
 
-	private static boolean isIn(Collection<HandlerMethod> methods) {
-		return methods.stream()
-			.anyMatch((method) -> method.hasMethodAnnotation(ShardKey.class)
-					|| Arrays.stream(method.getMethodParameters())
-						.anyMatch((parameter) -> parameter.hasParameterAnnotation(ShardKey.class)));
+	/** Whether a method or one of its parameters has the annotation. */
+	public static boolean isOn(HandlerMethod method) {
+		return method.hasMethodAnnotation(ShardKey.class) || Arrays.stream(method.getMethodParameters())
+			.anyMatch((parameter) -> parameter.hasParameterAnnotation(ShardKey.class));
 	}
 
 	private @Nullable KeyRoute read(HandlerMethod method) {

@@ -44,9 +44,6 @@ public final class ForwardingFilter implements Filter {
 	 */
 	static final String LOST = ForwardingFilter.class.getName() + ".LOST";
 
-	/** Forms may use an eighth of the heap. */
-	private final HeldForms forms = new HeldForms(Runtime.getRuntime().maxMemory() / 8);
-
 	private final Supplier<KeyFinder> keys;
 
 	private final Supplier<Forwarder> forwarder;
@@ -111,30 +108,19 @@ public final class ForwardingFilter implements Filter {
 	private void route(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
 			throws IOException, ServletException {
 		Arrival arrival = ServletProxiedRequest.arrival(request);
-		LookupRequest lookup = new LookupRequest(request, (arrival != null) ? arrival::accept : () -> {
-		});
-		KeyRoute.Found found;
-		try {
-			found = this.keys.get().find(lookup);
-		}
-		catch (FormTooLargeException ex) {
-			Refusal.send(response, HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, String.valueOf(ex.getMessage()));
-			return;
-		}
-		byte[] form = lookup.form();
+		KeyRoute.Found found = this.keys.get().find(new LookupRequest(request));
 		request.setAttribute(ServletView.ORIGINAL_PATH, request.getRequestURI());
-		HttpServletRequest replayed = (form != null) ? new FormRequest(request, form) : request;
 		if (found == null) {
 			accept(arrival);
-			chain.doFilter(replayed, response);
+			chain.doFilter(request, response);
 			return;
 		}
 		TargetResolver.Target target = this.forwarder.get().targets().target(found);
-		if (!serve(replayed, response, chain, target, arrival)) {
-			forward(request, response, target, form);
+		if (!serve(request, response, chain, target, arrival)) {
+			forward(request, response, target);
 		}
 		else if (request.getAttribute(LOST) != null && !response.isCommitted()) {
-			forwardAfterLoss(request, response, target, form);
+			forwardAfterLoss(request, response, target);
 		}
 	}
 
@@ -178,8 +164,8 @@ public final class ForwardingFilter implements Filter {
 		this.forwarder.get().ownerHeaders(target, request.getHeader(ShardHeaders.CLIENT)).forEach(response::setHeader);
 	}
 
-	private void forward(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target,
-			byte @Nullable [] form) throws IOException, ServletException {
+	private void forward(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target)
+			throws IOException, ServletException {
 		Forwarder forwarder = this.forwarder.get();
 		if (!forwarder.settings().enabled()) {
 			addOwnerHeaders(request, response, target);
@@ -193,17 +179,9 @@ public final class ForwardingFilter implements Filter {
 					request, response);
 			return;
 		}
-		byte[] body = (form == null && !ServletProxiedRequest.hasBody(request)) ? new byte[0] : form;
-		if (form != null && !this.forms.take(form.length)) {
-			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-					"too many requests with forms are waiting for their owners");
-			return;
-		}
+		byte[] body = ServletProxiedRequest.hasBody(request) ? null : new byte[0];
 		AsyncContext context = request.startAsync(request, response);
 		context.setTimeout(0);
-		if (form != null) {
-			context.addListener(this.forms.untilEnd(form.length));
-		}
 		forwarder.forward(new ServletProxiedRequest(request, response, context), target, body);
 	}
 
@@ -229,15 +207,15 @@ public final class ForwardingFilter implements Filter {
 	 * owner can serve it.
 	 */
 	private void forwardAfterLoss(HttpServletRequest request, HttpServletResponse response,
-			TargetResolver.Target target, byte @Nullable [] form) throws IOException, ServletException {
+			TargetResolver.Target target) throws IOException, ServletException {
 		response.reset();
-		boolean bodyIsGone = form == null && ServletProxiedRequest.hasBody(request);
+		boolean bodyIsGone = ServletProxiedRequest.hasBody(request);
 		if (bodyIsGone || this.forwarder.get().isServedHere(target)) {
 			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE,
 					"shard " + target.shardId() + " was lost before the request was served");
 			return;
 		}
-		forward(request, response, target, form);
+		forward(request, response, target);
 	}
 
 	/** Asynchronous request that keeps its shard until it completes. */

@@ -1,19 +1,23 @@
 package dev.sm.internal.routing.servlet;
 
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.forward.PathRoute;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.http.server.PathContainer;
+import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
@@ -33,8 +37,6 @@ public final class KeyFinder {
 
 	private final List<PathRoute> configured;
 
-	private final boolean hiddenMethods;
-
 	/**
 	 * Creates a finder.
 	 * @param mappings the mappings of Spring MVC in their order
@@ -45,11 +47,10 @@ public final class KeyFinder {
 			boolean hiddenMethods) {
 		this.annotated = new KeyRoutes(new BeanFactoryResolver(context.getAutowireCapableBeanFactory()));
 		this.configured = List.copyOf(configured);
-		this.hiddenMethods = hiddenMethods;
 		this.mappings = KeyRoutes.needed(mappings, KeyFinder::methods)
 			.stream()
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
-					? new MethodLookup(methods, context) : mapping)
+					? new MethodLookup(methods, context, hiddenMethods) : mapping)
 			.toList();
 	}
 
@@ -62,17 +63,12 @@ public final class KeyFinder {
 	 * Finds the key of a request.
 	 * @return the key and its route, or {@code null} if any instance may serve the
 	 * request
-	 * @throws FormTooLargeException if the key can only be in a form that is too large
 	 */
 	KeyRoute.@Nullable Found find(LookupRequest request) {
-		request.hideMethod(this.hiddenMethods);
-		ServletRequestPathUtils.parseAndCache(request);
-		KeyRoute route = annotated(request);
 		try {
+			ServletRequestPathUtils.parseAndCache(request);
+			KeyRoute route = annotated(request);
 			return (route != null) ? route.find(ServletView.of(request)) : configured(request);
-		}
-		catch (FormTooLargeException ex) {
-			throw ex;
 		}
 		catch (RuntimeException ex) {
 			// Spring MVC evaluates the expression again, and its handlers report the
@@ -111,9 +107,6 @@ public final class KeyFinder {
 				handler = (mapping instanceof MethodLookup methods) ? methods.find(request)
 						: mapping.getHandler(request);
 			}
-			catch (FormTooLargeException ex) {
-				throw ex;
-			}
 			catch (Exception ex) {
 				// Spring MVC responds with the reason
 				return null;
@@ -128,15 +121,50 @@ public final class KeyFinder {
 	/** Copy of a handler mapping that finds methods without their controllers. */
 	private static final class MethodLookup extends RequestMappingInfoHandlerMapping {
 
-		private MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context) {
+		/** Mappings with a key that a form may select, without their conditions on it. */
+		private final List<Map.Entry<RequestMappingInfo, HandlerMethod>> byForm = new ArrayList<>();
+
+		private MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context,
+				boolean hiddenMethods) {
 			setPatternParser(original.getPatternParser());
 			setApplicationContext(context);
-			original.getHandlerMethods()
-				.forEach((mapping, method) -> registerMapping(mapping, method.getBean(), method.getMethod()));
+			original.getHandlerMethods().forEach((mapping, method) -> {
+				registerMapping(mapping, method.getBean(), method.getMethod());
+				if (KeyRoutes.isOn(method)) {
+					RequestMappingInfo.Builder loose = mapping.mutate().params();
+					boolean hidden = hiddenMethods && !Collections.disjoint(mapping.getMethodsCondition().getMethods(),
+							List.of(RequestMethod.PUT, RequestMethod.PATCH, RequestMethod.DELETE));
+					this.byForm.add(Map.entry((hidden ? loose.methods() : loose).build(), method));
+				}
+			});
 		}
 
-		private @Nullable HandlerMethod find(HttpServletRequest request) throws Exception {
-			return lookupHandlerMethod(initLookupPath(request), request);
+		private @Nullable HandlerMethod find(LookupRequest request) throws Exception {
+			String path = initLookupPath(request);
+			try {
+				return lookupHandlerMethod(path, request);
+			}
+			catch (ServletException ex) {
+				if (!request.hasForm() && request.getParameter("_method") == null) {
+					throw ex;
+				}
+				// the form is not read, but may have the parameter or method that is
+				// missing
+				RequestMappingInfo best = null;
+				HandlerMethod method = null;
+				for (Map.Entry<RequestMappingInfo, HandlerMethod> each : this.byForm) {
+					RequestMappingInfo match = each.getKey().getMatchingCondition(request);
+					if (match != null && (best == null || match.compareTo(best, request) < 0)) {
+						best = match;
+						method = each.getValue();
+					}
+				}
+				if (best == null) {
+					throw ex;
+				}
+				handleMatch(best, path, request);
+				return method;
+			}
 		}
 
 		@Override

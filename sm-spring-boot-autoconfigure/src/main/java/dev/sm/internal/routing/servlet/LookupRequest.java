@@ -1,98 +1,111 @@
 package dev.sm.internal.routing.servlet;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.BufferedReader;
+import java.io.Reader;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
+import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.Part;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.MediaType;
+import org.springframework.util.StringUtils;
 
 /**
- * Request wrapper that is used to look up the key. It hides the attributes that the
- * mappings of Spring MVC set from the original request. A form is only read if parameters
- * are needed, and can be read again afterwards.
+ * Request wrapper that is used to look up the key. It has no body, and its parameters are
+ * those of the query. It hides the attributes that the mappings of Spring MVC set from
+ * the original request.
  */
-final class LookupRequest extends ParameterRequest {
-
-	/** The default limit of containers for the size of a form. */
-	private static final int MAX_FORM = 2 << 20;
+final class LookupRequest extends HttpServletRequestWrapper {
 
 	private final Map<String, Object> attributes = new HashMap<>();
 
-	private final Runnable beforeRead;
-
-	private byte @Nullable [] form;
-
 	private @Nullable Map<String, String[]> parameters;
 
-	private String method;
-
-	/**
-	 * Creates a wrapper.
-	 * @param beforeRead runs before the body is read
-	 */
-	LookupRequest(HttpServletRequest request, Runnable beforeRead) {
+	LookupRequest(HttpServletRequest request) {
 		super(request);
-		this.beforeRead = beforeRead;
-		this.method = request.getMethod();
 	}
 
-	/** Returns the form, or {@code null} if it was not read. */
-	byte @Nullable [] form() {
-		return this.form;
-	}
-
-	/** Uses the form parameter {@code _method} as the HTTP method, if that is enabled. */
-	void hideMethod(boolean counts) {
-		String hidden = (counts && this.method.equals("POST")) ? getParameter("_method") : null;
-		if (hidden != null) {
-			this.method = hidden.toUpperCase(Locale.ENGLISH);
-		}
+	/** Whether the body may have more parameters. */
+	boolean hasForm() {
+		String type = String.valueOf(getContentType()).strip().toLowerCase(Locale.ROOT);
+		return type.startsWith(MediaType.APPLICATION_FORM_URLENCODED_VALUE) || type.startsWith("multipart/");
 	}
 
 	@Override
-	Map<String, String[]> parameters() {
+	public Map<String, String[]> getParameterMap() {
 		if (this.parameters == null) {
-			String type = String.valueOf(getContentType()).toLowerCase(Locale.ENGLISH);
-			if (type.startsWith(MediaType.APPLICATION_FORM_URLENCODED_VALUE)) {
-				this.form = read();
-				this.parameters = parse(getQueryString(), this.form);
-			}
-			else {
-				// the container would read the parts of a multipart request
-				this.parameters = type.startsWith("multipart/") ? parse(getQueryString(), null)
-						: getRequest().getParameterMap();
-			}
+			// the container would read a form
+			this.parameters = (getContentType() != null) ? query() : super.getParameterMap();
 		}
 		return this.parameters;
 	}
 
-	private byte[] read() {
-		if (getContentLengthLong() > MAX_FORM) {
-			throw new FormTooLargeException(MAX_FORM);
+	private Map<String, String[]> query() {
+		Map<String, String[]> query = new LinkedHashMap<>();
+		for (String each : StringUtils.tokenizeToStringArray(getQueryString(), "&")) {
+			String[] pair = each.split("=", 2);
+			query.merge(decode(pair[0]), new String[] { (pair.length > 1) ? decode(pair[1]) : "" },
+					StringUtils::concatenateStringArrays);
 		}
-		this.beforeRead.run();
+		return query;
+	}
+
+	private static String decode(String text) {
 		try {
-			byte[] read = getInputStream().readNBytes(MAX_FORM + 1);
-			if (read.length > MAX_FORM) {
-				throw new FormTooLargeException(MAX_FORM);
-			}
-			return read;
+			return URLDecoder.decode(text, StandardCharsets.UTF_8);
 		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
+		catch (IllegalArgumentException ex) {
+			// the container refuses it if the application asks for a parameter
+			return text;
 		}
 	}
 
 	@Override
-	public String getMethod() {
-		return this.method;
+	public @Nullable String getParameter(String name) {
+		String[] values = getParameterValues(name);
+		return (values != null) ? values[0] : null;
+	}
+
+	@Override
+	public Enumeration<String> getParameterNames() {
+		return Collections.enumeration(getParameterMap().keySet());
+	}
+
+	@Override
+	public String @Nullable [] getParameterValues(String name) {
+		return getParameterMap().get(name);
+	}
+
+	@Override
+	public ServletInputStream getInputStream() {
+		throw new IllegalStateException("the body is not read before the filters");
+	}
+
+	@Override
+	public BufferedReader getReader() {
+		return new BufferedReader(Reader.nullReader());
+	}
+
+	@Override
+	public Collection<Part> getParts() {
+		return List.of();
+	}
+
+	@Override
+	public @Nullable Part getPart(String name) {
+		return null;
 	}
 
 	@Override
@@ -102,12 +115,7 @@ final class LookupRequest extends ParameterRequest {
 
 	@Override
 	public void setAttribute(String name, @Nullable Object value) {
-		if (value == null) {
-			removeAttribute(name);
-		}
-		else {
-			this.attributes.put(name, value);
-		}
+		this.attributes.compute(name, (same, before) -> value);
 	}
 
 	@Override

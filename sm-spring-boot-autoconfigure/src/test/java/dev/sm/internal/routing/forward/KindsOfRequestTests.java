@@ -100,11 +100,11 @@ class KindsOfRequestTests {
 		assertThat(response.body().readAllBytes()).hasSameSizeAs(body);
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "id=%s&text=hi", "text=hi&id=%s" })
-	void aFormWithTheKeyIsServedByItsOwner(String form) throws Exception {
+	@Test
+	void aFormWithItsKeyInTheQueryIsServedByItsOwner() throws Exception {
 		for (RoutedApplication instance : List.of(owner, other)) {
-			assertThat(post(instance, "/form", form.formatted(shards.get(0)))).isEqualTo("p1 " + shards.get(0) + " hi");
+			assertThat(post(instance, "/form?id=" + shards.get(0), "text=Käse"))
+				.isEqualTo("p1 " + shards.get(0) + " Käse");
 		}
 	}
 
