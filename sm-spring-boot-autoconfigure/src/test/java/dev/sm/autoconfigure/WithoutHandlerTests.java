@@ -21,7 +21,6 @@ import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.health.SmHealthIndicator;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
@@ -117,7 +116,6 @@ class WithoutHandlerTests {
 				ConfigurableApplicationContext unused = start(application)) {
 			await().until(() -> owner.getBean(ShardManager.class).held().size() == 64);
 			assertThat(get(unused, "/port")).isEqualTo(port(unused));
-			assertThat(get(unused, "/port", ForwardingInfo.HEADER, "for.ged")).isEqualTo(port(unused));
 			assertThat(unused.getBeanFactory().containsSingleton("shardForwarder")).isFalse();
 			assertThat(get(unused, "/port/key")).isEqualTo(port(owner));
 		}

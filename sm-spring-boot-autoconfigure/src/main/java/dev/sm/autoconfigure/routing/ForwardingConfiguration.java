@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure.routing;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -76,9 +77,10 @@ class ForwardingConfiguration {
 		return served;
 	}
 
+	/** One for all services, because an application may forward to any of them. */
 	@Bean
 	SharedSecret forwardingSecret(CoordinationStore store, OwnershipSettings settings) {
-		return new SharedSecret(store, Keys.child(Keys.child(settings.prefix(), this.service), "secret"));
+		return new SharedSecret(store, Keys.child(settings.prefix(), ".secret"), Duration.ofHours(1));
 	}
 
 	@Bean

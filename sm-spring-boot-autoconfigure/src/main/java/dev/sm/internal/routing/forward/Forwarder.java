@@ -61,6 +61,9 @@ public final class Forwarder implements AutoCloseable {
 
 	private static final int BUFFER_SIZE = 16384;
 
+	/** The limit for the headers of responses, far above those of the web servers. */
+	static final int MAX_HEAD = 1 << 20;
+
 	/** Many clients may reconnect at once, and each handshake takes some time. */
 	private static final Duration HANDSHAKE_SLOT_TIMEOUT = Duration.ofMillis(200);
 
@@ -135,8 +138,12 @@ public final class Forwarder implements AutoCloseable {
 		return AsyncRequesterBootstrap.bootstrap()
 			// all headers come from the original request
 			.setHttpProcessor(HttpProcessorBuilder.create().build())
-			.setHttp1Config(
-					Http1Config.custom().setBufferSize(BUFFER_SIZE).setWaitForContinueTimeout(Timeout.DISABLED).build())
+			.setHttp1Config(Http1Config.custom()
+				.setBufferSize(BUFFER_SIZE)
+				.setMaxHeaderCount(MAX_HEAD)
+				.setMaxLineLength(MAX_HEAD)
+				.setWaitForContinueTimeout(Timeout.DISABLED)
+				.build())
 			.setCharCodingConfig(CharCodingConfig.custom().setCharset(StandardCharsets.ISO_8859_1).build())
 			.setPoolConcurrencyPolicy(PoolConcurrencyPolicy.LAX)
 			.setDefaultMaxPerRoute(MAX_CONNECTIONS)

@@ -3,9 +3,11 @@ package dev.sm.internal.routing.forward;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Signer and verifier of the forwarding header. Only instances can sign one, because the
  * secret is in the coordination store. A signature is valid for one receiver, one method
- * and URI, and for one minute. Thread-safe.
+ * and URI, for one minute, and once. Thread-safe.
  */
 public final class ForwardingSigner {
 
@@ -28,6 +30,11 @@ public final class ForwardingSigner {
 	private final Supplier<List<String>> secrets;
 
 	private final LongSupplier clock;
+
+	private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
+
+	/** A signature is valid before and after its time, because clocks differ. */
+	private final UsedNonces used = new UsedNonces(2 * VALIDITY.toMillis());
 
 	/**
 	 * Creates a signer.
@@ -46,8 +53,8 @@ public final class ForwardingSigner {
 		if (secrets.isEmpty()) {
 			return null;
 		}
-		String fields = this.clock.getAsLong() + "\n" + forwarding.count() + "\n" + forwarding.epoch() + "\n"
-				+ forwarding.client().text();
+		String fields = this.clock.getAsLong() + " " + this.nonces.incrementAndGet() + "\n" + forwarding.count() + "\n"
+				+ forwarding.epoch() + "\n" + forwarding.client().text();
 		String payload = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(fields));
 		return payload + "." + code(secrets.get(0), payload, bound);
 	}
@@ -55,32 +62,33 @@ public final class ForwardingSigner {
 	/**
 	 * Verifies a header.
 	 * @param bound the request that it must be valid for
-	 * @return its content, or {@code null} if no instance has signed it for this request
-	 * @throws StaleMarkException if an instance has signed it, but not within the last
-	 * minute
+	 * @return its content
+	 * @throws UnverifiableException if it is not valid
 	 */
-	@Nullable ForwardingInfo read(String signature, Bound bound) {
+	ForwardingInfo read(String signature, Bound bound) throws UnverifiableException {
+		List<String> secrets = this.secrets.get();
+		if (secrets.isEmpty()) {
+			throw new UnverifiableException(signature,
+					"the receiver has not read the secret from the coordination store yet");
+		}
 		int dot = signature.lastIndexOf('.');
 		String payload = signature.substring(0, Math.max(dot, 0));
 		byte[] code = bytes(signature.substring(dot + 1));
-		if (this.secrets.get()
-			.stream()
-			.noneMatch((secret) -> MessageDigest.isEqual(code, bytes(code(secret, payload, bound))))) {
-			return null;
+		if (secrets.stream().noneMatch((secret) -> MessageDigest.isEqual(code, bytes(code(secret, payload, bound))))) {
+			throw new UnverifiableException(signature, "no instance has signed it for this receiver, method and URI. "
+					+ "Only sm may send it, and nothing between instances may change requests");
 		}
 		String[] fields = new String(Base64.getUrlDecoder().decode(payload), StandardCharsets.UTF_8).split("\n", 4);
-		if (Math.abs(this.clock.getAsLong() - Long.parseLong(fields[0])) > VALIDITY.toMillis()) {
-			throw new StaleSignatureException();
+		String[] stamp = fields[0].split(" ", 2);
+		long now = this.clock.getAsLong();
+		if (Math.abs(now - Long.parseLong(stamp[0])) > VALIDITY.toMillis()) {
+			throw new UnverifiableException(signature,
+					"its time is more than a minute off. Synchronize the clocks of the instances");
+		}
+		if (!this.used.add(Long.parseLong(stamp[1]), now)) {
+			throw new UnverifiableException(signature, "it was used before");
 		}
 		return new ForwardingInfo(Integer.parseInt(fields[1]), Long.parseLong(fields[2]), ClientView.parse(fields[3]));
-	}
-
-	/**
-	 * Whether a header may be valid although it cannot be verified, because no secret is
-	 * available.
-	 */
-	boolean lacksSecret() {
-		return this.secrets.get().isEmpty();
 	}
 
 	private static String code(String secret, String payload, Bound bound) {
@@ -105,12 +113,6 @@ public final class ForwardingSigner {
 	 * @param uri the path and query of the request
 	 */
 	record Bound(String participantId, String method, String uri) {
-
-	}
-
-	/** Thrown when a signature is older than a minute, or from the future. */
-	@SuppressWarnings("serial")
-	static final class StaleSignatureException extends RuntimeException {
 
 	}
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SocketHandshake implements IOEventHandler, FutureCallback<IOSession> {
 
-	private static final int MAX_HEAD = 65536;
+	private static final int BUFFER_SIZE = 65536;
 
 	private static final int SWITCHING_PROTOCOLS = 101;
 
@@ -161,7 +161,7 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 
 	@Override
 	public void inputReady(IOSession session, @Nullable ByteBuffer source) throws IOException {
-		ByteBuffer buffer = (source != null) ? source : ByteBuffer.allocate(MAX_HEAD);
+		ByteBuffer buffer = (source != null) ? source : ByteBuffer.allocate(BUFFER_SIZE);
 		if (source == null && session.read(buffer) < 0) {
 			disconnected(session);
 			return;
@@ -178,7 +178,7 @@ public final class SocketHandshake implements IOEventHandler, FutureCallback<IOS
 			this.rest = Arrays.copyOfRange(this.received.toByteArray(), end + 4, this.received.size());
 			this.response.complete(this);
 		}
-		else if (this.received.size() > MAX_HEAD) {
+		else if (this.received.size() > Forwarder.MAX_HEAD) {
 			disconnected(session);
 		}
 	}

@@ -15,6 +15,7 @@ import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.TargetResolver;
+import dev.sm.internal.routing.forward.UnverifiableException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -24,7 +25,6 @@ import org.springframework.http.MediaType;
 import org.springframework.http.server.reactive.HttpHandler;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
-import org.springframework.http.server.reactive.SslInfo;
 
 /**
  * Handler that forwards requests to the owner of their shard, before all filters. The
@@ -82,17 +82,13 @@ public final class ForwardingHandler implements HttpHandler {
 		}
 		try {
 			ForwardingInfo forwarding = this.reader.read(signature, request.getMethod().name(),
-					ReactiveProxiedRequest.uri(request), () -> isCertified(request.getSslInfo()));
-			if (forwarding == null) {
-				return routeClient(request.mutate().headers((headers) -> headers.remove(ForwardingInfo.HEADER)).build(),
-						response);
-			}
+					ReactiveProxiedRequest.uri(request));
 			Arrival arrival = new Arrival(forwarding, () -> NettyExpectation.meet(request));
 			return new Call(new ReactiveOriginalClientRequest(request, forwarding.client()), response, arrival).route();
 		}
-		catch (ForwardingHeaderReader.UnverifiableException ex) {
-			return ReactiveProxiedRequest.refuse(response, UNAVAILABLE,
-					"this instance cannot verify yet who sent the request");
+		catch (UnverifiableException ex) {
+			ex.headers().forEach(response.getHeaders()::set);
+			return ReactiveProxiedRequest.refuse(response, UnverifiableException.STATUS, ex.reason());
 		}
 		catch (GeneralSecurityException ex) {
 			return Mono.error(ex);
@@ -103,10 +99,6 @@ public final class ForwardingHandler implements HttpHandler {
 		return this.limit.isExceeded(request.getHeaders())
 				? ReactiveProxiedRequest.refuse(response, HEADERS_TOO_LARGE, "the headers are too long")
 				: new Call(request, response, null).route();
-	}
-
-	private static boolean isCertified(@Nullable SslInfo tls) {
-		return tls != null && tls.getPeerCertificates() != null;
 	}
 
 	/** Request on its way through this instance. */

@@ -15,6 +15,7 @@ import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.SocketHandshake;
 import dev.sm.internal.routing.forward.TargetResolver;
+import dev.sm.internal.routing.forward.UnverifiableException;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
@@ -98,10 +99,10 @@ public final class ForwardingFilter implements Filter {
 		}
 		try {
 			ForwardingInfo forwarding = ServletProxiedRequest.verify(this.reader, request, signature);
-			route((forwarding != null) ? new OriginalClientRequest(request, forwarding) : request, response, chain);
+			route(new OriginalClientRequest(request, forwarding), response, chain);
 		}
-		catch (ForwardingHeaderReader.UnverifiableException ex) {
-			response.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
+		catch (UnverifiableException ex) {
+			Refusal.send(response, ex);
 		}
 	}
 

@@ -8,6 +8,7 @@ import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ClientView;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.forward.UnverifiableException;
 import jakarta.servlet.ServletException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -67,8 +68,8 @@ public final class OriginalClientValve extends ValveBase {
 			try {
 				forwarding = ServletProxiedRequest.verify(this.reader, request, signature);
 			}
-			catch (ForwardingHeaderReader.UnverifiableException ex) {
-				response.sendError(503);
+			catch (UnverifiableException ex) {
+				Refusal.send(response, ex);
 				return;
 			}
 		}

@@ -3,6 +3,7 @@ package dev.sm.internal.routing.servlet;
 import java.io.IOException;
 
 import dev.sm.internal.routing.forward.ShardHeaders;
+import dev.sm.internal.routing.forward.UnverifiableException;
 import jakarta.servlet.http.HttpServletResponse;
 
 /**
@@ -11,6 +12,11 @@ import jakarta.servlet.http.HttpServletResponse;
 final class Refusal {
 
 	private Refusal() {
+	}
+
+	static void send(HttpServletResponse response, UnverifiableException cause) throws IOException {
+		cause.headers().forEach(response::setHeader);
+		send(response, UnverifiableException.STATUS, cause.reason());
 	}
 
 	static void send(HttpServletResponse response, int status, String reason) throws IOException {

@@ -11,6 +11,7 @@ import dev.sm.internal.routing.forward.ForwardedHeaders;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.ProxiedRequest;
+import dev.sm.internal.routing.forward.UnverifiableException;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
@@ -75,10 +76,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	}
 
 	/** Verifies the forwarding header of a request. */
-	static @Nullable ForwardingInfo verify(ForwardingHeaderReader reader, HttpServletRequest request, String signature)
-			throws ForwardingHeaderReader.UnverifiableException {
-		return reader.read(signature, request.getMethod(), uri(request),
-				() -> request.getAttribute(CERTIFICATES) != null);
+	static ForwardingInfo verify(ForwardingHeaderReader reader, HttpServletRequest request, String signature)
+			throws UnverifiableException {
+		return reader.read(signature, request.getMethod(), uri(request));
 	}
 
 	/** Whether a request has a body that the client is still sending. */

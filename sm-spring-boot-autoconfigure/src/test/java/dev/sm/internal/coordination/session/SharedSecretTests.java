@@ -1,5 +1,7 @@
 package dev.sm.internal.coordination.session;
 
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 import dev.sm.coordination.CoordinationStore;
@@ -19,9 +21,9 @@ class SharedSecretTests {
 
 	private final CoordinationStore store = LocalCoordinationStore.shared("secrets-" + System.identityHashCode(this));
 
-	private final SharedSecret first = new SharedSecret(this.store, KEY);
+	private final SharedSecret first = new SharedSecret(this.store, KEY, Duration.ofHours(1));
 
-	private final SharedSecret second = new SharedSecret(this.store, KEY);
+	private final SharedSecret second = new SharedSecret(this.store, KEY, Duration.ofHours(1));
 
 	@AfterEach
 	void close() {
@@ -33,17 +35,46 @@ class SharedSecretTests {
 	@Test
 	void allShareOne() {
 		start();
-		assertThat(this.first.secrets()).hasSize(1).isEqualTo(this.second.secrets());
+		assertThat(this.first.secrets()).hasSize(3).isEqualTo(this.second.secrets());
 		assertThat(this.first.secrets().get(0)).hasSizeGreaterThan(40);
 	}
 
 	@Test
-	void allShareAnotherWhenTheStoreHasLostIt() {
+	void instancesUnderstandEachOtherWhenTheStoreLosesItOrGoesBack() {
 		start();
-		String before = this.first.secrets().get(0);
-		this.store.commit(Transaction.builder().delete(KEY).build()).toCompletableFuture().join();
-		Awaitility.await().until(() -> this.first.secrets().size() == 2 && this.second.secrets().size() == 2);
-		assertThat(this.first.secrets()).isEqualTo(this.second.secrets()).element(1).isEqualTo(before);
+		String backup = this.store.list(KEY).toCompletableFuture().join().entries().get(0).value();
+		String oldest = this.first.secrets().get(0);
+		for (Transaction.Builder accident : List.of(Transaction.builder().delete(KEY),
+				Transaction.builder().put(KEY, backup))) {
+			List<String> before = this.first.secrets();
+			this.store.commit(accident.build()).toCompletableFuture().join();
+			Awaitility.await()
+				.until(() -> !this.first.secrets().equals(before)
+						&& this.first.secrets().equals(this.second.secrets()));
+			assertThat(this.first.secrets()).contains(before.get(0));
+			assertThat(before).contains(this.first.secrets().get(0));
+		}
+		assertThat(this.first.secrets()).doesNotContain(oldest);
+	}
+
+	@Test
+	void aSecretExpires() {
+		try (SharedSecret quick = new SharedSecret(this.store, KEY, Duration.ofMillis(50))) {
+			start();
+			List<String> before = this.first.secrets();
+			quick.start();
+			Awaitility.await().until(() -> Collections.disjoint(before, this.first.secrets()));
+		}
+	}
+
+	@Test
+	void theSecretsOfAnOldDumpAreNeverUsed() {
+		String old = "x".repeat(40);
+		this.store.commit(Transaction.builder().put(KEY, new SecretRing(1, old, old, old).text()).build())
+			.toCompletableFuture()
+			.join();
+		start();
+		assertThat(this.first.secrets()).doesNotContain(old);
 	}
 
 	@Test

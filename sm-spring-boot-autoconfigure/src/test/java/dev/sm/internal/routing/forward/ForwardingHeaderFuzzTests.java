@@ -11,7 +11,7 @@ import dev.sm.internal.routing.key.RequestKey;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Garbage in the marks of forwarded requests, and in where a key is looked for.
@@ -37,7 +37,7 @@ public class ForwardingHeaderFuzzTests {
 		String mark = String.valueOf(signer.write(new ForwardingInfo(2, 41, CLIENT), BOUND));
 		return List.of(FuzzTarget.text("hop", Set.of(), (text) -> {
 			if (!text.equals(mark)) {
-				assertThat(signer.read(text, BOUND)).isNull();
+				assertThatExceptionOfType(UnverifiableException.class).isThrownBy(() -> signer.read(text, BOUND));
 			}
 		}, mark, "1.1.x", "..", "-1.-1."),
 				FuzzTarget.text("where a key is", Set.of(IllegalArgumentException.class), RequestKey::parse, "path",

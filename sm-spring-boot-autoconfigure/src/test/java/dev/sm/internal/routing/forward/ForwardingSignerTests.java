@@ -1,6 +1,9 @@
 package dev.sm.internal.routing.forward;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 import dev.sm.internal.routing.forward.ForwardingSigner.Bound;
@@ -22,22 +25,22 @@ class ForwardingSignerTests {
 			this.now::get);
 
 	@Test
-	void aSignatureIsValidForItsRequest() {
+	void aSignatureIsValidForItsRequest() throws Exception {
 		assertThat(this.signer.read(this.signer.write(FORWARDING, BOUND), BOUND)).isEqualTo(FORWARDING);
 	}
 
 	@Test
-	void aSignatureIsInvalidForOtherRequests() {
+	void aSignatureIsInvalidForOtherRequests() throws Exception {
 		String signature = this.signer.write(FORWARDING, BOUND);
 		for (Bound other : List.of(new Bound("p3", "GET", "/carts/1?a=b"), new Bound("p2", "POST", "/carts/1?a=b"),
 				new Bound("p2", "GET", "/carts/2?a=b"))) {
-			assertThat(this.signer.read(signature, other)).isNull();
+			assertRefused(this.signer, signature, other, "no instance has signed");
 		}
 	}
 
 	/** The client chooses the host, and may have no certificate. */
 	@Test
-	void aLineBreakInWhatAClientSaysAddsNoField() {
+	void aLineBreakInWhatAClientSaysAddsNoField() throws Exception {
 		ClientView client = new ClientView("http", "a\n443\n::1\nx\n1\n\n\nforged", 80, "10.0.0.9", "10.0.0.9", 1,
 				List.of(), "", "");
 		ForwardingInfo read = this.signer.read(this.signer.write(new ForwardingInfo(1, 7, client), BOUND), BOUND);
@@ -46,38 +49,70 @@ class ForwardingSignerTests {
 	}
 
 	@Test
-	void aChangedSignatureIsInvalid() {
+	void aChangedSignatureIsInvalid() throws Exception {
 		String signature = this.signer.write(FORWARDING, BOUND);
 		for (String other : List.of(signature + "x", "+" + signature, "0" + signature, signature.substring(1), ".", "",
 				".".repeat(10_000))) {
-			assertThat(this.signer.read(other, BOUND)).isNull();
+			assertRefused(this.signer, other, BOUND, "no instance has signed");
 		}
 	}
 
 	@Test
-	void aSignatureIsValidForAMinute() {
+	void aSignatureIsValidForAMinute() throws Exception {
 		String signature = this.signer.write(FORWARDING, BOUND);
 		this.now.addAndGet(59_000);
 		assertThat(this.signer.read(signature, BOUND)).isEqualTo(FORWARDING);
 		this.now.addAndGet(2_000);
-		assertThatExceptionOfType(ForwardingSigner.StaleSignatureException.class)
-			.isThrownBy(() -> this.signer.read(signature, BOUND));
+		assertRefused(this.signer, signature, BOUND, "Synchronize the clocks");
 	}
 
 	@Test
-	void theSecretBeforeIsTakenStill() {
+	void aSignatureIsValidOnceInAnyOrder() throws Exception {
+		List<String> signatures = new ArrayList<>();
+		for (int i = 0; i < 1100; i++) {
+			signatures.add(this.signer.write(FORWARDING, BOUND));
+		}
+		Collections.shuffle(signatures, new Random(1));
+		String earlier = this.signer.write(FORWARDING, BOUND);
+		// the receiver forgets old nonces between the two uses
+		this.now.addAndGet(-60_000);
+		this.signer.read(earlier, BOUND);
+		this.now.addAndGet(120_000);
+		for (String signature : signatures) {
+			this.signer.read(signature, BOUND);
+		}
+		signatures.forEach((signature) -> assertRefused(this.signer, signature, BOUND, "used before"));
+		String later = this.signer.write(FORWARDING, BOUND);
+		this.signer.read(later, BOUND);
+		this.now.addAndGet(1);
+		assertRefused(this.signer, later, BOUND, "used before");
+	}
+
+	@Test
+	void onlyTheRefusalOfTheSameRequestCounts() {
+		String header = new UnverifiableException("one", "the reason").headers().get(UnverifiableException.HEADER);
+		assertThat(UnverifiableException.reasonIn(header, "one")).isEqualTo("the reason");
+		assertThat(UnverifiableException.reasonIn(header, "another")).isNull();
+	}
+
+	private static void assertRefused(ForwardingSigner signer, String signature, Bound bound, String reason) {
+		assertThatExceptionOfType(UnverifiableException.class).isThrownBy(() -> signer.read(signature, bound))
+			.withMessageContaining(reason);
+	}
+
+	@Test
+	void theSecretBeforeIsTakenStill() throws Exception {
 		ForwardingSigner renewed = new ForwardingSigner(() -> List.of("another secret", "a secret of participants"),
 				this.now::get);
 		assertThat(renewed.read(this.signer.write(FORWARDING, BOUND), BOUND)).isEqualTo(FORWARDING);
-		assertThat(this.signer.read(renewed.write(FORWARDING, BOUND), BOUND)).isNull();
+		assertRefused(this.signer, renewed.write(FORWARDING, BOUND), BOUND, "no instance has signed");
 	}
 
 	@Test
-	void withoutASecretThereIsNoSignature() {
+	void withoutASecretThereIsNoSignature() throws Exception {
 		ForwardingSigner none = new ForwardingSigner(List::of, this.now::get);
 		assertThat(none.write(FORWARDING, BOUND)).isNull();
-		assertThat(none.lacksSecret()).isTrue();
-		assertThat(none.read(this.signer.write(FORWARDING, BOUND), BOUND)).isNull();
+		assertRefused(none, this.signer.write(FORWARDING, BOUND), BOUND, "has not read the secret");
 	}
 
 }

@@ -132,7 +132,7 @@ class ForwardingTests {
 		String key = keyNotOf("p1");
 		String body = raw(this.first,
 				"GET /path/" + key + " HTTP/1.1\r\nHost: shop.example\r\nAuthorization: Bearer t\r\n"
-						+ "X-Gone: yes\r\nConnection: close, X-Gone\r\nSm-Hop: 9.9.x\r\n\r\n");
+						+ "X-Gone: yes\r\nConnection: close, X-Gone\r\n\r\n");
 		assertThat(body).contains("\"at\":\"p2\"")
 			.contains("\"authorization\":\"Bearer t\"")
 			.contains("\"gone\":\"yes\"")
@@ -141,9 +141,13 @@ class ForwardingTests {
 	}
 
 	@Test
-	void aForwardingHeaderFromAClientIsIgnored() throws Exception {
+	void aForwardingHeaderFromAClientIsRefusedOnEveryRoute() throws Exception {
 		for (String mark : List.of("99.9223372036854775807.AAAA", "1.1", "x", ".".repeat(500))) {
-			assertThat(send(request(wrong("1"), "/shard/1").header("Sm-Hop", mark)).body()).isEqualTo(owner("1"));
+			for (String path : List.of("/shard/1", "/unknown")) {
+				HttpResponse<String> response = send(request(wrong("1"), path).header("Sm-Hop", mark));
+				assertThat(response.statusCode()).isEqualTo(403);
+				assertThat(response.body()).contains("Sm-Hop was refused");
+			}
 		}
 	}
 

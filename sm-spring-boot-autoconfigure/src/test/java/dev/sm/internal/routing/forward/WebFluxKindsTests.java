@@ -75,8 +75,7 @@ class WebFluxKindsTests {
 
 	@Test
 	void theApplicationLimitsTheHeadersOfClients() throws Exception {
-		String request = "GET /seen/" + shards.get(0)
-				+ " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nSm-Hop: x\r\nCookie: c=";
+		String request = "GET /seen/" + shards.get(0) + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nCookie: c=";
 		assertThat(raw(other, request + "x".repeat(9900) + "\r\n\r\n")).startsWith("HTTP/1.1 200");
 		assertThat(raw(other, request + "x".repeat(10_300) + "\r\n\r\n")).startsWith("HTTP/1.1 431");
 	}

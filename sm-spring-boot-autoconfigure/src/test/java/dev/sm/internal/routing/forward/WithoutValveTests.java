@@ -34,7 +34,7 @@ class WithoutValveTests {
 				.header(ForwardingInfo.HEADER, "forged")
 				.build();
 			assertThat(HttpClient.newHttpClient().send(forged, HttpResponse.BodyHandlers.ofString()).body())
-				.contains("\"at\":\"p2\"", "\"hop\":\"yes\"");
+				.contains("was refused");
 		}
 	}
 
