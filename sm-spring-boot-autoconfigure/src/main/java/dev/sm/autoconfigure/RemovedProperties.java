@@ -26,6 +26,9 @@ final class RemovedProperties {
 			Removed.replaced("sm.cache.caches\\..+\\.(ttl|null-?values)", "Call withCacheConfiguration" + CUSTOMIZER),
 			new Removed("sm.cache.pools\\..+\\.load\\.(stale-?ttl|early-?refresh)",
 					"To renew a value before it expires, write it from a scheduled method", null, true),
+			new Removed("sm.routing.forward.max-?hops",
+					"Only the first instance forwards a request. Limit its wait with 'sm.routing.forward.owner-wait'",
+					null, true),
 			new Removed("sm.cache.spring.trusted-?packages.*",
 					"Choose the serializer of values in a RedisCacheConfiguration bean", null, true));
 

@@ -38,7 +38,6 @@ public record RoutingProperties(@DefaultValue Map<String, Service> services, @De
 		PropertyChecks.positive(prefix + "connect-timeout", forward.connectTimeout());
 		PropertyChecks.notNegative(prefix + "drain-timeout", forward.drainTimeout());
 		PropertyChecks.notNegative(prefix + "shutdown-grace-period", forward.shutdownGracePeriod());
-		PropertyChecks.between(prefix + "max-hops", forward.maxHops(), 1, 10);
 		forward.routes().forEach((name, route) -> checkRoute(prefix + "routes." + name + ".", route));
 	}
 
@@ -71,7 +70,6 @@ public record RoutingProperties(@DefaultValue Map<String, Service> services, @De
 	 * @param timeout Maximum time that the owner may be silent before it begins to
 	 * respond.
 	 * @param connectTimeout Maximum time to connect to the owner.
-	 * @param maxHops Maximum number of times a request is forwarded, from 1 to 10.
 	 * @param drainTimeout Maximum time to wait for requests in flight before a shard is
 	 * dropped. Must be less than the handler timeout.
 	 * @param shutdownGracePeriod Maximum time that a stopping instance still forwards
@@ -85,9 +83,9 @@ public record RoutingProperties(@DefaultValue Map<String, Service> services, @De
 	 */
 	public record Forward(@DefaultValue("true") boolean enabled, @DefaultValue("10s") Duration ownerWait,
 			@DefaultValue("1m") Duration timeout, @DefaultValue("1s") Duration connectTimeout,
-			@DefaultValue("3") int maxHops, @DefaultValue("5s") Duration drainTimeout,
-			@DefaultValue("10s") Duration shutdownGracePeriod, @DefaultValue("false") boolean exposeOwner,
-			@DefaultValue Ssl ssl, @DefaultValue Map<String, Route> routes) {
+			@DefaultValue("5s") Duration drainTimeout, @DefaultValue("10s") Duration shutdownGracePeriod,
+			@DefaultValue("false") boolean exposeOwner, @DefaultValue Ssl ssl,
+			@DefaultValue Map<String, Route> routes) {
 
 	}
 

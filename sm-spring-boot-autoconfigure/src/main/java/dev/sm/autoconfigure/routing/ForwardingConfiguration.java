@@ -3,6 +3,7 @@ package dev.sm.autoconfigure.routing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -52,6 +54,8 @@ import org.springframework.util.function.SingletonSupplier;
 class ForwardingConfiguration {
 
 	private static final int MAX_HANDSHAKES = 32;
+
+	private static final Duration MAX_IDLE_TIMEOUT = Duration.ofSeconds(10);
 
 	private final RoutingProperties.Forward properties;
 
@@ -129,9 +133,23 @@ class ForwardingConfiguration {
 		int threads = environment.getProperty("server.tomcat.threads.max", Integer.class, 200);
 		int handshakes = Math.max(1, Math.min(MAX_HANDSHAKES, threads / 4));
 		ForwardSettings settings = new ForwardSettings(forward.enabled(), forward.ownerWait(), forward.timeout(),
-				forward.connectTimeout(), forward.maxHops(), handshakes, forward.exposeOwner());
+				forward.connectTimeout(), idleTimeout(environment), handshakes, forward.exposeOwner());
 		return new Forwarder(targets, served, this.changes, signer, settings, tls(sslBundles),
 				observations.getIfUnique(() -> ObservationRegistry.NOOP));
+	}
+
+	/**
+	 * Half as long as the web servers of the instances keep a connection. A request that
+	 * meets the owner's close gets no response, and only a safe one is repeated.
+	 */
+	private static Duration idleTimeout(Environment environment) {
+		Binder binder = Binder.get(environment);
+		return Stream
+			.of("server.tomcat.keep-alive-timeout", "server.tomcat.connection-timeout",
+					"server.jetty.connection-idle-timeout", "server.netty.idle-timeout")
+			.map((name) -> binder.bind(name, Duration.class).orElseGet(() -> Duration.ZERO).dividedBy(2))
+			.filter((half) -> half.toMillis() > 0)
+			.reduce(MAX_IDLE_TIMEOUT, (one, other) -> (one.compareTo(other) < 0) ? one : other);
 	}
 
 	private @Nullable SSLContext tls(ObjectProvider<SslBundles> sslBundles) {

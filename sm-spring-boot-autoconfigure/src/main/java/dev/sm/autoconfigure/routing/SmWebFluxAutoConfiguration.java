@@ -71,12 +71,12 @@ public final class SmWebFluxAutoConfiguration {
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
-			ObjectProvider<Forwarder> forwarder, ServedShards served, OpenStreams streams,
-			ForwardingHeaderReader reader, HeaderLimit limit, ShutdownNotice notice) {
+			ObjectProvider<Forwarder> forwarder, OpenStreams streams, ForwardingHeaderReader reader, HeaderLimit limit,
+			ShutdownNotice notice) {
 		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
 				// the port for management has a context of its own
 				? next : new ForwardingHandler(next, keys::getObject, SingletonSupplier.of(forwarder::getObject),
-						reader, limit, served, streams, (request, response) -> note(notice, request, response));
+						reader, limit, streams, (request, response) -> note(notice, request, response));
 	}
 
 	@Bean

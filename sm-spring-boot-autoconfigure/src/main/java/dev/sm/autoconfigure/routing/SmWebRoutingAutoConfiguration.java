@@ -65,10 +65,10 @@ public final class SmWebRoutingAutoConfiguration {
 
 	@Bean
 	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys,
-			ObjectProvider<Forwarder> forwarder, ServedShards served, OpenStreams streams,
-			ForwardingHeaderReader reader, OwnerRoutingStep step) {
+			ObjectProvider<Forwarder> forwarder, OpenStreams streams, ForwardingHeaderReader reader,
+			OwnerRoutingStep step) {
 		ForwardingFilter filter = new ForwardingFilter(keys::getObject, SingletonSupplier.of(forwarder::getObject),
-				reader, served, streams, step::requested);
+				reader, streams, step::requested);
 		// only the filter for states of shards comes before
 		EarlyFilterRegistration<ForwardingFilter> registration = new EarlyFilterRegistration<>(filter, 1);
 		registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);

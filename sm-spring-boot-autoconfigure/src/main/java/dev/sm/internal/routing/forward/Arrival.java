@@ -27,7 +27,7 @@ public final class Arrival {
 		return this.forwarding;
 	}
 
-	/** Accepts the request, from which on nobody else executes it. */
+	/** Accepts the request, so that the other instance sends its body. */
 	public void accept() {
 		if (this.accepted.compareAndSet(false, true)) {
 			this.onAccept.run();

@@ -7,6 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.routing.ShardOwner;
 import org.apache.hc.core5.concurrent.FutureCallback;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.Header;
@@ -30,6 +31,10 @@ final class Exchange
 
 	private final ForwardedRequest forwarded;
 
+	private final ShardOwner owner;
+
+	private final String token;
+
 	private final HttpRequest request;
 
 	private final @Nullable EntityDetails entity;
@@ -48,17 +53,23 @@ final class Exchange
 
 	private volatile ProxiedRequest.@Nullable Sink responseBody;
 
-	private volatile boolean accepted;
+	private volatile boolean sent;
+
+	private volatile boolean declined;
 
 	private volatile boolean responseStarted;
 
 	/**
 	 * Creates an attempt.
+	 * @param token the token in its forwarding header
 	 * @param entity its body, which is sent once the owner has accepted the request, or
 	 * {@code null}
 	 */
-	Exchange(ForwardedRequest forwarded, HttpRequest request, @Nullable EntityDetails entity) {
+	Exchange(ForwardedRequest forwarded, ShardOwner owner, long token, HttpRequest request,
+			@Nullable EntityDetails entity) {
 		this.forwarded = forwarded;
+		this.owner = owner;
+		this.token = Long.toString(token);
 		this.request = request;
 		this.entity = entity;
 	}
@@ -67,13 +78,22 @@ final class Exchange
 		this.connecting = connecting;
 	}
 
-	boolean isConnected() {
-		return this.endpoint != null;
+	ShardOwner owner() {
+		return this.owner;
 	}
 
-	/** Whether the owner has accepted the request, as far as is known. */
-	boolean isAccepted() {
-		return this.accepted;
+	/** Whether the owner may have received the request. */
+	boolean isSent() {
+		return this.sent;
+	}
+
+	/** Whether the receiver has said "not here". */
+	boolean isDeclined() {
+		return this.declined;
+	}
+
+	boolean hasClientLeft() {
+		return this.forwarded.proxied().hasClientLeft();
 	}
 
 	boolean isResponseStarted() {
@@ -82,7 +102,7 @@ final class Exchange
 
 	/** Whether the response is an endless stream of events. */
 	boolean isEventStream() {
-		return this.responseStarted && this.forwarded.isEventStream();
+		return this.responseStarted && this.forwarded.proxied().isEventStream();
 	}
 
 	/** Returns the number of bytes of the body that were sent. */
@@ -135,8 +155,13 @@ final class Exchange
 			connected.releaseAndDiscard();
 			return;
 		}
-		this.accepted = this.entity == null;
-		connected.execute(this, null, HttpCoreContext.create());
+		try {
+			connected.execute(this, null, HttpCoreContext.create());
+		}
+		catch (IllegalStateException ex) {
+			// the connection was closed in between
+			abort(ex);
+		}
 	}
 
 	@Override
@@ -156,6 +181,9 @@ final class Exchange
 
 	@Override
 	public void produceRequest(RequestChannel channel, HttpContext context) throws HttpException, IOException {
+		// in this order, an abort either sees the flag or prevents the request
+		this.sent = true;
+		check();
 		channel.sendRequest(this.request, this.entity, context);
 	}
 
@@ -172,7 +200,6 @@ final class Exchange
 			body.send();
 			return;
 		}
-		this.accepted = true;
 		body = this.forwarded.body(channel, (cause) -> abort(new BrokenRequestException(cause)));
 		this.requestBody = body;
 		body.start();
@@ -188,11 +215,14 @@ final class Exchange
 			throws HttpException, IOException {
 		check();
 		TlsMistakes.check(response);
-		this.accepted = true;
-		this.responseBody = this.forwarded.startResponse(this, response, body);
-		this.responseStarted = true;
-		if (body == null && finish(true)) {
-			this.forwarded.ended(this);
+		Header notHere = response.getFirstHeader(ForwardingInfo.NOT_HERE);
+		this.declined = notHere != null && this.token.equals(notHere.getValue());
+		if (!this.declined) {
+			this.responseBody = this.forwarded.startResponse(this, response, body);
+			this.responseStarted = true;
+		}
+		if (body == null) {
+			streamEnd(null);
 		}
 	}
 
@@ -216,8 +246,17 @@ final class Exchange
 	@Override
 	public void streamEnd(@Nullable List<? extends Header> trailers) {
 		ProxiedRequest.Sink body = this.responseBody;
-		if (finish(true) && body != null) {
+		if (!finish(true)) {
+			return;
+		}
+		if (this.declined) {
+			this.forwarded.failed(this, new IOException("not here"));
+		}
+		else if (body != null) {
 			body.end();
+		}
+		else {
+			this.forwarded.ended(this);
 		}
 	}
 
@@ -245,7 +284,7 @@ final class Exchange
 	@Override
 	public void refused(Throwable cause) {
 		stop();
-		this.forwarded.clientLeft(this);
+		this.forwarded.ended(this);
 	}
 
 	@Override

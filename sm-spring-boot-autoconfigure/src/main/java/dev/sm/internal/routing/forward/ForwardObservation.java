@@ -1,20 +1,23 @@
 package dev.sm.internal.routing.forward;
 
-import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 
 /**
- * Observation of a forwarded request, with the tracing headers for the owner.
+ * Observation of a request that this instance forwards or refuses, and of its attempts.
+ * Spring does not observe such a request, because it passes no filter.
  */
 final class ForwardObservation {
-
-	static final String NAME = "sm.forward";
 
 	/**
 	 * The methods that are observed by name. Clients may send any others, and each would
@@ -23,45 +26,83 @@ final class ForwardObservation {
 	private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS",
 			"TRACE");
 
-	private static final ForwardObservation NONE = new ForwardObservation(Observation.NOOP, Map.of());
+	private final ObservationRegistry registry;
 
-	private final Observation observation;
+	private final String method;
 
-	private final Map<String, String> headers;
+	private final Observation request;
 
-	private ForwardObservation(Observation observation, Map<String, String> headers) {
-		this.observation = observation;
-		this.headers = headers;
+	/**
+	 * Starts the observation, which continues the client's trace.
+	 * @param headers passes on the headers of the client
+	 */
+	ForwardObservation(ObservationRegistry registry, String method, Consumer<BiConsumer<String, String>> headers) {
+		this.registry = registry;
+		this.method = METHODS.contains(method) ? method : "UNKNOWN";
+		this.request = Observation.createNotStarted("sm.forward.request", () -> received(headers), registry)
+			.contextualName("route " + this.method)
+			.lowCardinalityKeyValue("method", this.method)
+			.lowCardinalityKeyValue("status", "NONE")
+			.lowCardinalityKeyValue("responder", "none")
+			.start();
 	}
 
-	static ForwardObservation start(ObservationRegistry registry, String method, String target) {
-		if (registry.isNoop()) {
-			return NONE;
-		}
-		Map<String, String> headers = new HashMap<>();
-		SenderContext<Map<String, String>> context = new SenderContext<>(
-				(carrier, name, value) -> (carrier != null ? carrier : headers).put(name, value), Kind.CLIENT);
-		context.setCarrier(headers);
-		context.setRemoteServiceAddress(target);
-		String known = METHODS.contains(method) ? method : "UNKNOWN";
-		Observation observation = Observation.createNotStarted(NAME, () -> context, registry)
-			.contextualName("forward " + known)
-			.lowCardinalityKeyValue("method", known)
+	private static ReceiverContext<Map<String, String>> received(Consumer<BiConsumer<String, String>> headers) {
+		Map<String, String> carrier = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+		headers.accept(carrier::putIfAbsent);
+		ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.SERVER);
+		context.setCarrier(carrier);
+		return context;
+	}
+
+	/** Whether a header names the parent of the owner's span. */
+	static boolean namesSpan(String header) {
+		String name = header.toLowerCase(Locale.ROOT);
+		return name.equals("traceparent") || name.equals("b3") || name.startsWith("x-b3-");
+	}
+
+	/**
+	 * Starts the observation of an attempt.
+	 * @param headers receives the headers with which the owner continues the trace
+	 */
+	Observation attempt(String target, Map<String, String> headers) {
+		return Observation.createNotStarted("sm.forward", () -> {
+			SenderContext<Map<String, String>> context = new SenderContext<>(
+					(carrier, name, value) -> headers.put(name, value), Kind.CLIENT);
+			context.setCarrier(headers);
+			context.setRemoteServiceAddress(target);
+			return context;
+		}, this.registry)
+			.parentObservation(this.request)
+			.contextualName("forward " + this.method)
+			.lowCardinalityKeyValue("method", this.method)
 			.lowCardinalityKeyValue("outcome", "running")
 			.highCardinalityKeyValue("target", target)
 			.start();
-		return new ForwardObservation(observation, headers);
 	}
 
-	/** Returns the headers with which the owner continues the trace. */
-	Map<String, String> headers() {
-		return this.headers;
+	/** Ends a request with a response that this instance has made. */
+	void refused(int status) {
+		ended(status, "forwarder");
 	}
 
-	void ended(String outcome) {
-		if (this.observation != Observation.NOOP) {
-			this.observation.lowCardinalityKeyValue("outcome", outcome).stop();
+	/**
+	 * Ends a request with the owner's response.
+	 * @param status its status, or 0 if the client left before
+	 */
+	void answered(int status) {
+		if (status == 0) {
+			this.request.stop();
 		}
+		else {
+			ended(status, "owner");
+		}
+	}
+
+	private void ended(int status, String responder) {
+		this.request.lowCardinalityKeyValue("status", Integer.toString(status))
+			.lowCardinalityKeyValue("responder", responder)
+			.stop();
 	}
 
 }

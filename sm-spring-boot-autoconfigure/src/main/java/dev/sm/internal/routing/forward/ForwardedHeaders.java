@@ -55,7 +55,7 @@ public final class ForwardedHeaders {
 
 	/**
 	 * Creates the forwarded request.
-	 * @param more further headers, unless the client has sent them
+	 * @param more further headers; only those of a trace replace the client's
 	 */
 	static HttpRequest request(ProxiedRequest request, ShardOwner owner, String signature, Map<String, String> more) {
 		HttpRequest sent = new BasicHttpRequest(request.method(), host(owner), prefix(owner) + request.uri());
@@ -70,8 +70,8 @@ public final class ForwardedHeaders {
 			sent.addHeader("Host", request.client().server() + ":" + request.client().port());
 		}
 		more.forEach((name, value) -> {
-			if (!sent.containsHeader(name)) {
-				sent.addHeader(name, value);
+			if (!sent.containsHeader(name) || ForwardObservation.namesSpan(name)) {
+				sent.setHeader(name, value);
 			}
 		});
 		sent.addHeader(ForwardingInfo.HEADER, signature);

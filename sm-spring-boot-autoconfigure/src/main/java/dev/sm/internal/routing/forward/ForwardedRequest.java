@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import dev.sm.routing.ShardOwner;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpResponse;
-import org.apache.hc.core5.http.ParseException;
 import org.apache.hc.core5.http.nio.DataStreamChannel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,21 +21,26 @@ import org.slf4j.LoggerFactory;
 /**
  * Request that is being forwarded to its owner, across all attempts. No thread waits for
  * it.
+ * <p>
+ * An attempt was certainly not executed only if none of it was sent, or if the receiver
+ * says "not here". A missing {@code 100 Continue} proves nothing: it may be lost, and a
+ * method may run without its body.
  */
 final class ForwardedRequest {
 
 	private static final Logger logger = LoggerFactory.getLogger(ForwardedRequest.class);
 
-	private static final Set<String> IDEMPOTENT = Set.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS", "TRACE");
+	/** Not PUT and DELETE: one of their two executions could undo a later request. */
+	private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
 	private static final int BAD_REQUEST = 400;
 
-	private static final int BAD_GATEWAY = 502;
-
 	private static final int GATEWAY_TIMEOUT = 504;
 
-	/** The delay before an owner that did not respond is tried again. */
-	private static final Duration RECONNECT_DELAY = Duration.ofMillis(500);
+	/** The first delay before the same owner is tried again; it doubles. */
+	private static final Duration MIN_DELAY = Duration.ofMillis(10);
+
+	private static final Duration MAX_DELAY = Duration.ofMillis(250);
 
 	private final Forwarder forwarder;
 
@@ -45,17 +50,21 @@ final class ForwardedRequest {
 
 	private final byte @Nullable [] body;
 
+	private final ForwardObservation observation;
+
 	private final long deadline;
 
 	private final Map<String, String> added;
 
-	private volatile @Nullable ShardOwner failed;
+	private final AtomicBoolean over = new AtomicBoolean();
 
-	private volatile boolean reconnected;
+	private volatile @Nullable Setback setback;
 
 	private volatile boolean repeated;
 
 	private volatile boolean bodyConsumed;
+
+	private volatile int status;
 
 	/**
 	 * Creates a forwarded request.
@@ -68,13 +77,14 @@ final class ForwardedRequest {
 		this.proxied = proxied;
 		this.target = target;
 		this.body = body;
+		this.observation = forwarder.observe(proxied);
 		this.deadline = System.nanoTime() + forwarder.settings().ownerWait().toNanos();
 		String name = target.route().idempotencyKey();
 		this.added = name.isEmpty() ? Map.of() : Map.of(name, UUID.randomUUID().toString());
 	}
 
-	boolean isIdempotent() {
-		return IDEMPOTENT.contains(this.proxied.method());
+	static boolean isSafe(String method) {
+		return SAFE.contains(method);
 	}
 
 	ProxiedRequest proxied() {
@@ -89,6 +99,10 @@ final class ForwardedRequest {
 		return this.body;
 	}
 
+	ForwardObservation observation() {
+		return this.observation;
+	}
+
 	/** Returns the headers of all attempts, unless the client has sent them. */
 	Map<String, String> added() {
 		return this.added;
@@ -97,44 +111,53 @@ final class ForwardedRequest {
 	/** Sends the request to its owner, or waits until there is one. */
 	void next() {
 		try {
+			if (this.proxied.hasClientLeft()) {
+				complete();
+				return;
+			}
 			long version = this.forwarder.changes().version();
-			ForwardingDecision decision = this.forwarder.decide(this.proxied, this.target, this.failed);
-			ShardOwner owner = decision.target();
-			if (owner == null || !this.forwarder.send(this, owner)) {
-				await(version, decision);
+			long now = System.nanoTime();
+			ShardOwner owner = this.forwarder.owner(this.target);
+			Setback last = this.setback;
+			if (last != null && last.owner.equals(owner) && last.until - now > 0) {
+				await(version, last.until - now, last.reason);
+			}
+			else if (owner == null) {
+				await(version, MAX_DELAY.toNanos(),
+						"shard " + this.target.shardId() + " currently has no owner with an address");
+			}
+			else if (!this.forwarder.send(this, owner)) {
+				await(version, MAX_DELAY.toNanos(), "this instance does not know the forwarding secret yet");
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Could not forward a request for shard {}", this.target.shardId(), ex);
-			this.proxied.refuse(BAD_GATEWAY, "the request could not be forwarded");
+			logger.warn("Could not forward a request of service {}", this.target.service(), ex);
+			refuse(Forwarder.BAD_GATEWAY, "the request could not be forwarded");
 		}
 	}
 
-	/**
-	 * Waits for a change. An owner that did not respond may still be alive, so it is
-	 * tried again at intervals, whether or not something has changed.
-	 */
-	private void await(long version, ForwardingDecision decision) {
+	private void await(long version, long nanos, String reason) {
 		long left = this.deadline - System.nanoTime();
 		if (left <= 0) {
-			this.proxied.refuse(decision.refusal(), decision.reason());
-			return;
+			giveUp(reason);
 		}
-		long pause = (this.failed != null) ? Math.min(left, RECONNECT_DELAY.toNanos()) : left;
-		this.forwarder.afterChange(version, pause, (change) -> {
-			if (!change) {
-				this.failed = null;
-			}
-			next();
-		});
+		else if (!this.forwarder.waiting().add(this::next, version, Math.min(left, nanos))) {
+			giveUp("too many requests are waiting for their owners");
+		}
 	}
 
-	/** Called when the owner has accepted the request; its body is sent now. */
-	RequestBody body(DataStreamChannel channel, Consumer<Throwable> broken) throws IOException {
-		Arrival arrival = this.proxied.arrival();
-		if (arrival != null) {
-			arrival.accept();
+	/** Refuses a request whose last attempt was not executed. */
+	private void giveUp(String reason) {
+		if (this.repeated && !isSafe(this.proxied.method())) {
+			refuse(Forwarder.BAD_GATEWAY, reason + Forwarder.MAY_HAVE_RUN);
 		}
+		else {
+			refuse(Forwarder.UNAVAILABLE, reason + (this.repeated ? "" : "; the request was not executed"));
+		}
+	}
+
+	/** Called when the owner has asked for the body. */
+	RequestBody body(DataStreamChannel channel, Consumer<Throwable> broken) throws IOException {
 		if (this.body != null) {
 			return new RequestBody(this.body, channel, broken);
 		}
@@ -145,76 +168,109 @@ final class ForwardedRequest {
 	/** Called when the owner's response starts. */
 	ProxiedRequest.@Nullable Sink startResponse(Exchange exchange, HttpResponse ownerResponse,
 			@Nullable EntityDetails entity) throws IOException {
+		this.status = ownerResponse.getCode();
 		return this.proxied.startResponse(ownerResponse, entity != null, exchange);
 	}
 
-	/** Called when the client has received the whole response. */
+	/** Called when the client has received the whole response, or has disconnected. */
 	void ended(Exchange exchange) {
 		this.forwarder.ended(exchange, "answered");
-		this.proxied.complete();
+		complete();
 	}
 
-	/** Called when the client has disconnected. */
-	void clientLeft(Exchange exchange) {
-		this.forwarder.ended(exchange, "answered");
-		this.proxied.complete();
-	}
-
-	/** Called when an attempt has failed. */
+	/** Called when an attempt has failed, or its receiver has said "not here". */
 	void failed(Exchange exchange, Exception cause) {
-		ShardOwner owner = this.forwarder.ended(exchange, exchange.isAccepted() ? "lost" : "not_sent");
+		ShardOwner owner = exchange.owner();
+		this.forwarder.ended(exchange, exchange.isDeclined() ? "not_here" : exchange.isSent() ? "lost" : "not_sent");
+		if (this.proxied.hasClientLeft()) {
+			complete();
+			return;
+		}
 		if (this.proxied.isCommitted()) {
 			breakOff(cause);
 			return;
 		}
+		this.status = 0;
 		this.proxied.reset();
-		if (cause instanceof Exchange.BrokenRequestException) {
-			logger.debug("The body of a request was interrupted", cause);
-			this.proxied.refuse(BAD_REQUEST, "the body of the request was interrupted");
-			return;
-		}
-		logger.debug("The owner of shard {} did not respond", this.target.shardId(), cause);
-		if (owner != null && owner.address() != null) {
+		logger.debug("Participant {} did not answer a request for shard {}", owner.participantId(), owner.shardId(),
+				cause);
+		if (owner.address() != null) {
 			TlsMistakes.log(owner.address(), cause);
 		}
-		boolean idempotent = isIdempotent() || !this.target.route().idempotencyKey().isEmpty();
-		if (cause instanceof HttpException || cause instanceof ParseException) {
-			this.proxied.refuse(BAD_GATEWAY, (cause instanceof TlsMistakes.ExpectsTlsException)
-					? String.valueOf(cause.getMessage()) : "the owner's response is not valid HTTP");
+		String suffix = isSafe(this.proxied.method()) ? "" : Forwarder.MAY_HAVE_RUN;
+		if (exchange.isDeclined()) {
+			tryLater(owner, "shard " + owner.shardId() + " is moving");
 		}
-		else if (!exchange.isAccepted()) {
-			// a pooled connection may just have been closed
-			boolean stale = exchange.isConnected() && !this.reconnected;
-			this.reconnected |= stale;
-			this.failed = stale ? null : owner;
-			next();
+		else if (!exchange.isSent()) {
+			tryLater(owner, "the owner of shard " + owner.shardId() + " did not respond");
+		}
+		else if (cause instanceof Exchange.BrokenRequestException) {
+			refuse(BAD_REQUEST, "the body of the request was interrupted");
+		}
+		else if (cause instanceof HttpException) {
+			refuse(Forwarder.BAD_GATEWAY, (cause instanceof TlsMistakes.ExpectsTlsException)
+					? String.valueOf(cause.getMessage()) : "the owner's response is not valid HTTP" + suffix);
 		}
 		else if (cause instanceof TimeoutException) {
-			this.proxied.refuse(GATEWAY_TIMEOUT,
-					"the owner did not respond within " + this.forwarder.settings().timeout().toMillis() + " ms");
+			refuse(GATEWAY_TIMEOUT, "the owner did not respond within " + this.forwarder.settings().timeout().toMillis()
+					+ " ms" + suffix);
 		}
-		else if (idempotent && !this.bodyConsumed && !this.repeated) {
+		else if ((suffix.isEmpty() || !this.added.isEmpty()) && !this.bodyConsumed && !this.repeated) {
 			this.repeated = true;
-			next();
+			tryLater(owner, "the owner of shard " + owner.shardId() + " did not respond");
 		}
 		else {
-			this.proxied.refuse(BAD_GATEWAY,
-					"the connection to the owner broke" + (idempotent ? "" : "; the request may have been executed"));
+			refuse(Forwarder.BAD_GATEWAY, "the connection to the owner broke" + suffix);
 		}
+	}
+
+	/** Tries another owner at once, and the same one after a delay. */
+	private void tryLater(ShardOwner owner, String reason) {
+		long now = System.nanoTime();
+		if (this.bodyConsumed) {
+			giveUp(reason);
+			return;
+		}
+		Setback last = this.setback;
+		long delay = (last != null && last.owner.equals(owner)) ? Math.min(2 * last.delay, MAX_DELAY.toNanos())
+				: MIN_DELAY.toNanos();
+		this.setback = new Setback(owner, reason, delay, now + delay);
+		next();
 	}
 
 	/** Aborts the response. Clients of an event stream reconnect when it ends. */
 	private void breakOff(Exception cause) {
-		if (isEventStream()) {
-			this.proxied.complete();
+		if (this.proxied.isEventStream()) {
+			complete();
 		}
-		else {
+		else if (this.over.compareAndSet(false, true)) {
+			this.observation.answered(this.status);
 			this.proxied.breakOff(cause);
 		}
 	}
 
-	boolean isEventStream() {
-		return this.proxied.isEventStream();
+	private void complete() {
+		if (this.over.compareAndSet(false, true)) {
+			this.observation.answered(this.status);
+			this.proxied.complete();
+		}
+	}
+
+	private void refuse(int status, String reason) {
+		if (this.over.compareAndSet(false, true)) {
+			this.observation.refused(status);
+			this.proxied.refuse(status, reason);
+		}
+	}
+
+	/**
+	 * Attempt without a response.
+	 *
+	 * @param delay the nanoseconds before the same owner is tried again
+	 * @param until the monotonic time at which that delay ends
+	 */
+	private record Setback(ShardOwner owner, String reason, long delay, long until) {
+
 	}
 
 }

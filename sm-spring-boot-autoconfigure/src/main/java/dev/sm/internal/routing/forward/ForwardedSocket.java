@@ -1,6 +1,8 @@
 package dev.sm.internal.routing.forward;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -18,7 +20,7 @@ public final class ForwardedSocket {
 
 	private static final Logger logger = LoggerFactory.getLogger(ForwardedSocket.class);
 
-	private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+	private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
 	private final Forwarder forwarder;
 
@@ -41,6 +43,18 @@ public final class ForwardedSocket {
 	 * @return the handshake, or {@code null} if no owner responds
 	 */
 	public @Nullable SocketHandshake awaitHandshake() {
+		ForwardObservation observation = this.forwarder.observe(this.proxied);
+		SocketHandshake handshake = awaitInSlot();
+		if (handshake != null) {
+			observation.answered(handshake.status());
+		}
+		else {
+			observation.refused(Forwarder.UNAVAILABLE);
+		}
+		return handshake;
+	}
+
+	private @Nullable SocketHandshake awaitInSlot() {
 		try {
 			if (!this.forwarder.targets().isExpected(this.target) || !this.forwarder.acquireHandshakeSlot()) {
 				return null;
@@ -69,7 +83,7 @@ public final class ForwardedSocket {
 			long version = this.forwarder.changes().version();
 			SocketHandshake completed = attempt();
 			long left = deadline - System.nanoTime();
-			if (completed != null || left <= 0) {
+			if (completed != null || left <= 0 || this.over) {
 				return completed;
 			}
 			this.forwarder.changes().awaitAfter(version, Math.min(left, RETRY_INTERVAL.toNanos()));
@@ -77,8 +91,9 @@ public final class ForwardedSocket {
 	}
 
 	private @Nullable SocketHandshake attempt() throws InterruptedException {
-		ShardOwner owner = this.forwarder.decide(this.proxied, this.target, null).target();
-		SocketHandshake handshake = (owner != null) ? this.forwarder.openWebSocket(this.proxied, owner) : null;
+		ShardOwner owner = this.forwarder.owner(this.target);
+		long token = this.forwarder.newToken();
+		SocketHandshake handshake = (owner != null) ? this.forwarder.openWebSocket(this.proxied, owner, token) : null;
 		if (owner == null || handshake == null) {
 			return null;
 		}
@@ -92,7 +107,11 @@ public final class ForwardedSocket {
 				.presence()
 				.apply(this.target.service(), owner.participantId()) != TargetResolver.Presence.GONE) {
 				try {
-					return handshake.response().get(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+					handshake.response().get(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+					if (!isDeclined(handshake, token)) {
+						return handshake;
+					}
+					break;
 				}
 				catch (TimeoutException ex) {
 					// the owner may hang, and lose its session
@@ -105,6 +124,12 @@ public final class ForwardedSocket {
 		}
 		handshake.close();
 		return null;
+	}
+
+	private static boolean isDeclined(SocketHandshake handshake, long token) {
+		Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+		handshake.headers(headers::put);
+		return Long.toString(token).equals(headers.get(ForwardingInfo.NOT_HERE));
 	}
 
 	/** Called when the client has disconnected. */

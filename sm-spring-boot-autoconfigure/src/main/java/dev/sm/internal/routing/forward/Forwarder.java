@@ -2,25 +2,24 @@ package dev.sm.internal.routing.forward;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 import javax.net.ssl.SSLContext;
 
 import dev.sm.internal.routing.RoutingChanges;
 import dev.sm.internal.routing.ServedShards;
 import dev.sm.routing.ShardOwner;
+import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.HttpHost;
@@ -38,9 +37,12 @@ import org.apache.hc.core5.reactor.EndpointParameters;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * HTTP client that forwards requests to their owners. Thread-safe.
+ * Decides for all web servers whether a request is served, forwarded or refused, and
+ * forwards requests to their owners. Thread-safe.
  * <p>
  * Each request is a {@link ForwardedRequest}, which asks this class where to go next and
  * lets it send each attempt as an {@link Exchange}. The HTTP client has no timeouts of
@@ -49,13 +51,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forwarder implements AutoCloseable {
 
+	static final int BAD_GATEWAY = 502;
+
+	static final int UNAVAILABLE = 503;
+
+	static final String MAY_HAVE_RUN = "; the request may have been executed";
+
+	private static final Logger logger = LoggerFactory.getLogger(Forwarder.class);
+
+	/** One for each MB of the heap, of which a web server needs about an eighth. */
+	private static final int MAX_WAITING = (int) Math.min(8192, Runtime.getRuntime().maxMemory() >> 20);
+
 	private static final Duration STALL_CHECK_INTERVAL = Duration.ofMillis(250);
 
 	/** How long an owner is gone before its requests are aborted. */
 	private static final Duration LOST_OWNER_GRACE = Duration.ofSeconds(1);
-
-	/** The idle timeout of connections, shorter than that of Tomcat. */
-	private static final TimeValue IDLE_TIMEOUT = TimeValue.ofSeconds(10);
 
 	private static final int MAX_CONNECTIONS = 65536;
 
@@ -81,7 +91,7 @@ public final class Forwarder implements AutoCloseable {
 
 	private final @Nullable SSLContext tls;
 
-	private @Nullable HttpAsyncRequester http;
+	private volatile @Nullable HttpAsyncRequester http;
 
 	private final Semaphore handshakes;
 
@@ -89,7 +99,9 @@ public final class Forwarder implements AutoCloseable {
 
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Forwarder::thread);
 
-	private final AtomicBoolean stallCheckScheduled = new AtomicBoolean();
+	private final WaitingRequests waiting;
+
+	private final SecureRandom tokens = new SecureRandom();
 
 	private final Set<SocketRelay> relays = ConcurrentHashMap.newKeySet();
 
@@ -111,11 +123,16 @@ public final class Forwarder implements AutoCloseable {
 		this.handshakes = new Semaphore(settings.handshakes(), true);
 		this.observations = observations;
 		this.tls = tls;
-		this.timer.setRemoveOnCancelPolicy(true);
+		this.waiting = new WaitingRequests(changes, this.timer, MAX_WAITING);
+	}
+
+	private HttpAsyncRequester http() {
+		HttpAsyncRequester client = this.http;
+		return (client != null) ? client : start();
 	}
 
 	/** The client's threads start with the first forwarded request. */
-	private synchronized HttpAsyncRequester http() {
+	private synchronized HttpAsyncRequester start() {
 		HttpAsyncRequester client = this.http;
 		if (client == null) {
 			Thread current = Thread.currentThread();
@@ -126,6 +143,8 @@ public final class Forwarder implements AutoCloseable {
 				client = client(this.tls);
 				client.start();
 				this.http = client;
+				this.timer.scheduleWithFixedDelay(this::checkStalls, 0, STALL_CHECK_INTERVAL.toNanos(),
+						TimeUnit.NANOSECONDS);
 			}
 			finally {
 				current.setContextClassLoader(loader);
@@ -162,19 +181,8 @@ public final class Forwarder implements AutoCloseable {
 		return thread;
 	}
 
-	/**
-	 * Runs an action after the next change, or after a timeout.
-	 * @param version the last version that the caller has seen
-	 * @param nanos the timeout in nanoseconds
-	 * @param action receives whether there was a change
-	 */
-	void afterChange(long version, long nanos, Consumer<Boolean> action) {
-		CompletableFuture<Boolean> changed = this.changes.after(version);
-		Future<?> end = this.timer.schedule(() -> changed.complete(false), nanos, TimeUnit.NANOSECONDS);
-		changed.thenAcceptAsync((change) -> {
-			end.cancel(false);
-			action.accept(change);
-		}, this.timer);
+	WaitingRequests waiting() {
+		return this.waiting;
 	}
 
 	RoutingChanges changes() {
@@ -194,23 +202,89 @@ public final class Forwarder implements AutoCloseable {
 		return permit != null;
 	}
 
-	/** Decides what to do next with a request that this instance could not serve. */
-	ForwardingDecision decide(ProxiedRequest request, TargetResolver.Target target, @Nullable ShardOwner failed) {
-		Arrival arrival = request.arrival();
-		int count = (arrival != null) ? arrival.forwarding().count() : 0;
-		long epoch = (arrival != null) ? arrival.forwarding().epoch() : 0;
-		return ForwardingDecision.of(target.shardId(), target.owner(), isServedHere(target),
-				this.targets.participantId(), count, epoch, this.settings.maxHops(), failed);
+	/**
+	 * Decides about a request that has just arrived. A forwarded request is never
+	 * forwarded again. It runs only in the epoch that its sender knew, so that an owner
+	 * that wakes up does not run what was given up while it had lost the shard.
+	 * @param arrival how it arrived, or {@code null} if a client has sent it
+	 * @param header returns the value of a header of the request
+	 */
+	public ForwardingDecision decide(String method, TargetResolver.Target target, @Nullable Arrival arrival,
+			Function<String, @Nullable String> header) {
+		ServedShards.RequestPermit permit = this.served.enter(target.service(), target.shardId());
+		if (permit != null) {
+			if (arrival == null || arrival.forwarding().epoch() == permit.shard().epoch()) {
+				return ForwardingDecision.serve(permit, ownerHeaders(target, header.apply(ShardHeaders.CLIENT)));
+			}
+			permit.close();
+		}
+		if (arrival != null) {
+			return notHere(arrival);
+		}
+		if (this.targets.isStandby(target, header.apply(ShardHeaders.READ))) {
+			return ForwardingDecision.serve(null, Map.of());
+		}
+		return this.settings.enabled() ? ForwardingDecision.FORWARD
+				: refuse(method, ShardHeaders.MISDIRECTED,
+						"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled",
+						ownerHeaders(target, header.apply(ShardHeaders.CLIENT)));
+	}
+
+	/**
+	 * Decides about a request whose method has found that its shard is lost. The method
+	 * may have had effects before, so only a safe request goes to the next owner.
+	 * @param arrival how it arrived, or {@code null} if a client has sent it
+	 * @param hasBody whether it has a body, which the method may have read
+	 * @return never to serve it
+	 */
+	public ForwardingDecision decideAfterLoss(String method, TargetResolver.Target target, @Nullable Arrival arrival,
+			boolean hasBody) {
+		String reason = "shard " + target.shardId() + " was lost while the request was served";
+		if (!ForwardedRequest.isSafe(method)) {
+			return refuse(method, BAD_GATEWAY, reason + MAY_HAVE_RUN, Map.of());
+		}
+		if (hasBody || isServedHere(target) || !this.settings.enabled()) {
+			return refuse(method, UNAVAILABLE, reason, Map.of());
+		}
+		return (arrival != null) ? notHere(arrival) : ForwardingDecision.FORWARD;
+	}
+
+	/** Not counted, because no client receives it. */
+	private static ForwardingDecision notHere(Arrival arrival) {
+		return ForwardingDecision.refuse(ShardHeaders.MISDIRECTED, "not here",
+				Map.of(ForwardingInfo.NOT_HERE, Long.toString(arrival.forwarding().token())));
+	}
+
+	private ForwardingDecision refuse(String method, int status, String reason, Map<String, String> headers) {
+		countRefusal(method, status);
+		return ForwardingDecision.refuse(status, reason, headers);
+	}
+
+	/** Counts a response that sm makes itself, other than by a decision. */
+	public void countRefusal(String method, int status) {
+		new ForwardObservation(this.observations, method, (action) -> {
+		}).refused(status);
+	}
+
+	ForwardObservation observe(ProxiedRequest request) {
+		return new ForwardObservation(this.observations, request.method(), request::headers);
+	}
+
+	/**
+	 * Returns the owner to which a request can be sent now, which may be this instance.
+	 */
+	@Nullable ShardOwner owner(TargetResolver.Target target) {
+		return target.owner()
+			.filter((owner) -> owner.address() != null
+					&& (!owner.participantId().equals(this.targets.participantId()) || isServedHere(target)))
+			.orElse(null);
 	}
 
 	/**
 	 * Signs a request for its owner. Returns {@code null} while no secret is available.
 	 */
-	private @Nullable String sign(ProxiedRequest request, ShardOwner owner) {
-		Arrival arrival = request.arrival();
-		int count = (arrival != null) ? arrival.forwarding().count() : 0;
-		ForwardingInfo forwarding = new ForwardingInfo(count + 1, owner.epoch(), request.client());
-		return this.signer.write(forwarding,
+	private @Nullable String sign(ProxiedRequest request, ShardOwner owner, long token) {
+		return this.signer.write(new ForwardingInfo(token, owner.epoch(), request.client()),
 				new ForwardingSigner.Bound(owner.participantId(), request.method(), request.uri()));
 	}
 
@@ -219,7 +293,7 @@ public final class Forwarder implements AutoCloseable {
 	 * @param client the value of {@link ShardHeaders#CLIENT}, or {@code null}
 	 * @return the headers, empty unless the client asks for them and may know
 	 */
-	public Map<String, String> ownerHeaders(TargetResolver.Target target, @Nullable String client) {
+	private Map<String, String> ownerHeaders(TargetResolver.Target target, @Nullable String client) {
 		return (client == null || !this.settings.exposeOwner()) ? Map.of()
 				: target.owner()
 					.filter((owner) -> owner.address() != null)
@@ -238,20 +312,23 @@ public final class Forwarder implements AutoCloseable {
 
 	/** Sends a request to an owner. */
 	boolean send(ForwardedRequest forwarded, ShardOwner owner) {
-		String signature = sign(forwarded.proxied(), owner);
+		long token = newToken();
+		String signature = sign(forwarded.proxied(), owner, token);
 		if (signature == null) {
 			return false;
 		}
 		HttpHost host = ForwardedHeaders.host(owner);
-		ForwardObservation observation = ForwardObservation.start(this.observations, forwarded.proxied().method(),
-				String.valueOf(owner.address()));
-		Map<String, String> added = new HashMap<>(observation.headers());
-		added.putAll(forwarded.added());
+		Map<String, String> added = new HashMap<>(forwarded.added());
+		Observation observation = forwarded.observation().attempt(String.valueOf(owner.address()), added);
 		HttpRequest request = ForwardedHeaders.request(forwarded.proxied(), owner, signature, added);
-		Exchange exchange = new Exchange(forwarded, request, entity(forwarded, request));
+		Exchange exchange = new Exchange(forwarded, owner, token, request, entity(forwarded, request));
 		this.flights.put(exchange, new Flight(forwarded.target(), owner, observation));
-		exchange.connecting(http().connect(host, Timeout.DISABLED, null, exchange));
-		scheduleStallCheck();
+		try {
+			exchange.connecting(http().connect(host, Timeout.DISABLED, null, exchange));
+		}
+		catch (RuntimeException ex) {
+			exchange.abort(ex);
+		}
 		return true;
 	}
 
@@ -259,8 +336,8 @@ public final class Forwarder implements AutoCloseable {
 	 * Sends a WebSocket handshake to an owner. Returns {@code null} if that is currently
 	 * not possible.
 	 */
-	@Nullable SocketHandshake openWebSocket(ProxiedRequest request, ShardOwner owner) {
-		String signature = sign(request, owner);
+	@Nullable SocketHandshake openWebSocket(ProxiedRequest request, ShardOwner owner, long token) {
+		String signature = sign(request, owner, token);
 		if (signature == null) {
 			return null;
 		}
@@ -272,6 +349,10 @@ public final class Forwarder implements AutoCloseable {
 		http().requestSession(host, Timeout.of(this.settings.connectTimeout()), new EndpointParameters(host, null),
 				handshake);
 		return handshake;
+	}
+
+	long newToken() {
+		return this.tokens.nextLong();
 	}
 
 	/**
@@ -287,12 +368,15 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	/**
-	 * The body is only sent once the owner accepts the request, as is a request that must
-	 * not be repeated.
+	 * The body is only sent when the owner asks for it; until then, the next owner can
+	 * get it.
 	 */
 	private static @Nullable EntityDetails entity(ForwardedRequest forwarded, HttpRequest request) {
 		byte[] body = forwarded.body();
-		if (body != null && body.length == 0 && forwarded.isIdempotent()) {
+		if (body != null && body.length == 0) {
+			if (forwarded.proxied().length() == 0) {
+				request.addHeader("Content-Length", "0");
+			}
 			return null;
 		}
 		long length = (body != null) ? body.length : forwarded.proxied().length();
@@ -306,29 +390,27 @@ public final class Forwarder implements AutoCloseable {
 		return new BasicEntityDetails(length, null);
 	}
 
-	/**
-	 * Records the end of an exchange.
-	 * @return the owner of the exchange, or {@code null} if its end was already recorded
-	 */
-	@Nullable ShardOwner ended(Exchange exchange, String outcome) {
+	/** Records the end of an exchange. */
+	void ended(Exchange exchange, String outcome) {
 		Flight flight = this.flights.remove(exchange);
-		if (flight == null) {
-			return null;
+		if (flight != null) {
+			flight.observation.lowCardinalityKeyValue("outcome", outcome).stop();
 		}
-		flight.observation.ended(outcome);
-		return flight.owner;
 	}
 
-	/** Checks the exchanges in progress at intervals, as long as there are any. */
-	private void scheduleStallCheck() {
-		if (!this.flights.isEmpty() && this.stallCheckScheduled.compareAndSet(false, true)) {
-			this.timer.schedule(() -> {
-				this.stallCheckScheduled.set(false);
-				long now = System.nanoTime();
-				this.flights.forEach((exchange, flight) -> flight.check(exchange, now));
-				http().closeIdle(IDLE_TIMEOUT);
-				scheduleStallCheck();
-			}, STALL_CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+	private void checkStalls() {
+		long now = System.nanoTime();
+		this.flights.forEach((exchange, flight) -> guarded(() -> flight.check(exchange, now)));
+		guarded(() -> http().closeIdle(TimeValue.of(this.settings.idleTimeout())));
+	}
+
+	/** A failure must end neither the other checks nor their schedule. */
+	private static void guarded(Runnable check) {
+		try {
+			check.run();
+		}
+		catch (RuntimeException | Error ex) {
+			logger.warn("Could not check a forwarded request", ex);
 		}
 	}
 
@@ -359,7 +441,7 @@ public final class Forwarder implements AutoCloseable {
 
 		private final ShardOwner owner;
 
-		private final ForwardObservation observation;
+		private final Observation observation;
 
 		private final long start = System.nanoTime();
 
@@ -371,7 +453,7 @@ public final class Forwarder implements AutoCloseable {
 
 		private boolean ownerStopsGracefully;
 
-		private Flight(TargetResolver.Target target, ShardOwner owner, ForwardObservation observation) {
+		private Flight(TargetResolver.Target target, ShardOwner owner, Observation observation) {
 			this.target = target;
 			this.owner = owner;
 			this.observation = observation;
@@ -383,10 +465,13 @@ public final class Forwarder implements AutoCloseable {
 				this.lastProgressAt = now;
 			}
 			ForwardSettings settings = Forwarder.this.settings;
-			if (isLost(exchange, now)) {
+			if (!exchange.isResponseStarted() && exchange.hasClientLeft()) {
+				exchange.abort(new IOException("the client has gone"));
+			}
+			else if (isLost(exchange, now)) {
 				exchange.abort(new IOException("the owner is gone"));
 			}
-			else if (!exchange.isConnected() && now - this.start > settings.connectTimeout().toNanos()) {
+			else if (!exchange.isSent() && now - this.start > settings.connectTimeout().toNanos()) {
 				exchange.abort(new IOException("could not connect to the owner in time"));
 			}
 			else if (exchange.isEventStream()
@@ -410,7 +495,7 @@ public final class Forwarder implements AutoCloseable {
 				this.ownerSeenAt = now;
 			}
 			return !this.ownerStopsGracefully
-					&& now - this.ownerSeenAt > (exchange.isAccepted() ? LOST_OWNER_GRACE.toNanos() : 0);
+					&& now - this.ownerSeenAt > (exchange.isSent() ? LOST_OWNER_GRACE.toNanos() : 0);
 		}
 
 		private boolean isLater(ShardOwner known) {

@@ -3,14 +3,20 @@ package dev.sm.internal.routing.forward;
 /**
  * Content of the signed header with which an instance forwards a request.
  *
- * @param count how often the request was forwarded, including this time
- * @param epoch the epoch of the ownership that the sender knows
+ * @param token a random number for this attempt, which no client or application sees
+ * @param epoch the only epoch of the shard in which the request may run
  * @param client the client as the first instance saw it
  */
-public record ForwardingInfo(int count, long epoch, ClientView client) {
+public record ForwardingInfo(long token, long epoch, ClientView client) {
 
 	/** The name of the header. */
 	public static final String HEADER = "Sm-Hop";
+
+	/**
+	 * The response header that says "not here": the receiver did not execute the request.
+	 * Its value is the token, so that no application can say so.
+	 */
+	static final String NOT_HERE = "Sm-Not-Here";
 
 	/**
 	 * The number of bytes by which the headers of an instance may exceed those of a

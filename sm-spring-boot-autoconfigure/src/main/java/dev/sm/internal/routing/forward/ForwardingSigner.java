@@ -53,7 +53,7 @@ public final class ForwardingSigner {
 		if (secrets.isEmpty()) {
 			return null;
 		}
-		String fields = this.clock.getAsLong() + " " + this.nonces.incrementAndGet() + "\n" + forwarding.count() + "\n"
+		String fields = this.clock.getAsLong() + " " + this.nonces.incrementAndGet() + "\n" + forwarding.token() + "\n"
 				+ forwarding.epoch() + "\n" + forwarding.client().text();
 		String payload = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(fields));
 		return payload + "." + code(secrets.get(0), payload, bound);
@@ -88,7 +88,7 @@ public final class ForwardingSigner {
 		if (!this.used.add(Long.parseLong(stamp[1]), now)) {
 			throw new UnverifiableException(signature, "it was used before");
 		}
-		return new ForwardingInfo(Integer.parseInt(fields[1]), Long.parseLong(fields[2]), ClientView.parse(fields[3]));
+		return new ForwardingInfo(Long.parseLong(fields[1]), Long.parseLong(fields[2]), ClientView.parse(fields[3]));
 	}
 
 	private static String code(String secret, String payload, Bound bound) {

@@ -33,11 +33,8 @@ public interface ProxiedRequest {
 	/** Returns the client as this instance sees it. */
 	ClientView client();
 
-	/**
-	 * Returns how the request arrived, if another instance has forwarded it.
-	 * @return its arrival, or {@code null} if the client has sent the request
-	 */
-	@Nullable Arrival arrival();
+	/** Whether the client has disconnected, as far as the web server knows. */
+	boolean hasClientLeft();
 
 	/**
 	 * Returns the body, which is read once at most.

@@ -9,6 +9,7 @@ import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ForwardedSocket;
 import dev.sm.internal.routing.forward.Forwarder;
+import dev.sm.internal.routing.forward.ForwardingDecision;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.KeyRoute;
@@ -35,8 +36,6 @@ public final class ForwardingHandler implements HttpHandler {
 
 	private static final int HEADERS_TOO_LARGE = 431;
 
-	private static final int UNAVAILABLE = 503;
-
 	private final HttpHandler next;
 
 	private final Supplier<ReactiveKeyFinder> keys;
@@ -47,8 +46,6 @@ public final class ForwardingHandler implements HttpHandler {
 
 	private final HeaderLimit limit;
 
-	private final ServedShards served;
-
 	private final OpenStreams streams;
 
 	private final BiConsumer<ServerHttpRequest, ServerHttpResponse> beforeForward;
@@ -57,19 +54,17 @@ public final class ForwardingHandler implements HttpHandler {
 	 * Creates the handler.
 	 * @param keys supplies the finder of keys, created for the first request
 	 * @param forwarder supplies the forwarder, created for the first request with a key
-	 * @param served the shards that this instance serves
 	 * @param streams ends streams when their shard leaves
 	 * @param beforeForward may add headers to the response of a forwarded request
 	 */
 	public ForwardingHandler(HttpHandler next, Supplier<ReactiveKeyFinder> keys, Supplier<Forwarder> forwarder,
-			ForwardingHeaderReader reader, HeaderLimit limit, ServedShards served, OpenStreams streams,
+			ForwardingHeaderReader reader, HeaderLimit limit, OpenStreams streams,
 			BiConsumer<ServerHttpRequest, ServerHttpResponse> beforeForward) {
 		this.next = next;
 		this.keys = keys;
 		this.forwarder = forwarder;
 		this.reader = reader;
 		this.limit = limit;
-		this.served = served;
 		this.streams = streams;
 		this.beforeForward = beforeForward;
 	}
@@ -133,14 +128,20 @@ public final class ForwardingHandler implements HttpHandler {
 			if (found.isEmpty()) {
 				return serve(null, Mono::empty);
 			}
-			TargetResolver targets = ForwardingHandler.this.forwarder.get().targets();
-			TargetResolver.Target target = targets.target(found.get());
-			ServedShards.RequestPermit permit = ForwardingHandler.this.served.enter(target.service(), target.shardId());
-			if (permit != null) {
-				return serve(target, permit);
-			}
-			return targets.isStandby(target, this.request.getHeaders().getFirst(ShardHeaders.READ))
-					? serve(target, () -> forwardAfterLoss(target)) : forward(target);
+			Forwarder forwarder = ForwardingHandler.this.forwarder.get();
+			TargetResolver.Target target = forwarder.targets().target(found.get());
+			return carryOut(target, forwarder.decide(this.request.getMethod().name(), target, this.arrival,
+					this.request.getHeaders()::getFirst));
+		}
+
+		private Mono<Void> carryOut(TargetResolver.Target target, ForwardingDecision decision) {
+			decision.headers().forEach(this.response.getHeaders()::set);
+			ServedShards.RequestPermit permit = decision.permit();
+			return switch (decision.action()) {
+				case SERVE -> (permit != null) ? serve(target, permit) : serve(target, () -> forwardAfterLoss(target));
+				case FORWARD -> forward(target);
+				case REFUSE -> ReactiveProxiedRequest.refuse(this.response, decision.status(), decision.reason());
+			};
 		}
 
 		private Mono<Void> serve(TargetResolver.Target target, ServedShards.RequestPermit permit) {
@@ -154,7 +155,6 @@ public final class ForwardingHandler implements HttpHandler {
 				}
 			};
 			ForwardingHandler.this.streams.add(permit.shard(), leave);
-			addOwnerHeaders(target);
 			return serve(target, () -> {
 				permit.close();
 				return forwardAfterLoss(target);
@@ -180,21 +180,10 @@ public final class ForwardingHandler implements HttpHandler {
 						new LocalRequest(this.originalPath, target, forwardAfterLoss)));
 		}
 
-		private void addOwnerHeaders(TargetResolver.Target target) {
-			ForwardingHandler.this.forwarder.get()
-				.ownerHeaders(target, this.request.getHeaders().getFirst(ShardHeaders.CLIENT))
-				.forEach(this.response.getHeaders()::set);
-		}
-
 		private Mono<Void> forward(TargetResolver.Target target) {
 			Forwarder forwarder = ForwardingHandler.this.forwarder.get();
-			if (!forwarder.settings().enabled()) {
-				addOwnerHeaders(target);
-				return ReactiveProxiedRequest.refuse(this.response, ShardHeaders.MISDIRECTED,
-						"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled");
-			}
 			ForwardingHandler.this.beforeForward.accept(this.request, this.response);
-			ReactiveProxiedRequest proxied = new ReactiveProxiedRequest(this.request, this.response, this.arrival);
+			ReactiveProxiedRequest proxied = new ReactiveProxiedRequest(this.request, this.response);
 			if (NettySockets.isRequested(this.request)) {
 				return NettySockets.areSupported(this.request)
 						? NettySockets.forward(new ForwardedSocket(forwarder, proxied, target), this.request,
@@ -209,16 +198,11 @@ public final class ForwardingHandler implements HttpHandler {
 			return proxied.result();
 		}
 
-		/**
-		 * Forwards a request that a method has rejected because its shard was lost; the
-		 * next owner can serve it.
-		 */
 		private Mono<Void> forwardAfterLoss(TargetResolver.Target target) {
-			return (ReactiveProxiedRequest.hasBody(this.request)
-					|| ForwardingHandler.this.forwarder.get().isServedHere(target))
-							? ReactiveProxiedRequest.refuse(this.response, UNAVAILABLE,
-									"shard " + target.shardId() + " was lost before the request was served")
-							: forward(target);
+			return carryOut(target,
+					ForwardingHandler.this.forwarder.get()
+						.decideAfterLoss(this.request.getMethod().name(), target, this.arrival,
+								ReactiveProxiedRequest.hasBody(this.request)));
 		}
 
 	}

@@ -9,7 +9,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ClientView;
 import dev.sm.internal.routing.forward.ForwardedHeaders;
 import dev.sm.internal.routing.forward.ProxiedRequest;
@@ -40,8 +39,6 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	private final ServerHttpResponse response;
 
-	private final @Nullable Arrival arrival;
-
 	/** The response to write, once it is certain. */
 	private final Sinks.One<Mono<Void>> result = Sinks.one();
 
@@ -57,10 +54,9 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	private volatile boolean clientLeft;
 
-	ReactiveProxiedRequest(ServerHttpRequest request, ServerHttpResponse response, @Nullable Arrival arrival) {
+	ReactiveProxiedRequest(ServerHttpRequest request, ServerHttpResponse response) {
 		this.request = request;
 		this.response = response;
-		this.arrival = arrival;
 	}
 
 	/** Returns the path and the query as the client sent them. */
@@ -125,8 +121,8 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	}
 
 	@Override
-	public @Nullable Arrival arrival() {
-		return this.arrival;
+	public boolean hasClientLeft() {
+		return this.clientLeft;
 	}
 
 	@Override

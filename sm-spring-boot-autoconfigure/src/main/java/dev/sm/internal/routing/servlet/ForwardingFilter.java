@@ -8,11 +8,11 @@ import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ForwardedSocket;
 import dev.sm.internal.routing.forward.Forwarder;
+import dev.sm.internal.routing.forward.ForwardingDecision;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.OpenStreams;
-import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.SocketHandshake;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.UnverifiableException;
@@ -40,8 +40,7 @@ public final class ForwardingFilter implements Filter {
 	static final String TARGET = ForwardingFilter.class.getName() + ".TARGET";
 
 	/**
-	 * Attribute that a controller method sets if it lost its shard before it did
-	 * anything.
+	 * Attribute that a controller method sets if it has lost its shard.
 	 */
 	static final String LOST = ForwardingFilter.class.getName() + ".LOST";
 
@@ -51,8 +50,6 @@ public final class ForwardingFilter implements Filter {
 
 	private final ForwardingHeaderReader reader;
 
-	private final ServedShards served;
-
 	private final OpenStreams streams;
 
 	private final BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward;
@@ -61,17 +58,14 @@ public final class ForwardingFilter implements Filter {
 	 * Creates the filter.
 	 * @param keys supplies the finder of keys, created for the first request
 	 * @param forwarder supplies the forwarder, created for the first request to forward
-	 * @param served the shards that this instance serves
 	 * @param streams ends streams when their shard leaves
 	 * @param beforeForward may add headers to the response of a forwarded request
 	 */
 	public ForwardingFilter(Supplier<KeyFinder> keys, Supplier<Forwarder> forwarder, ForwardingHeaderReader reader,
-			ServedShards served, OpenStreams streams,
-			BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward) {
+			OpenStreams streams, BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward) {
 		this.keys = keys;
 		this.forwarder = forwarder;
 		this.reader = reader;
-		this.served = served;
 		this.streams = streams;
 		this.beforeForward = beforeForward;
 	}
@@ -117,11 +111,26 @@ public final class ForwardingFilter implements Filter {
 			return;
 		}
 		TargetResolver.Target target = this.forwarder.get().targets().target(found);
-		if (!serve(request, response, chain, target, arrival)) {
+		ForwardingDecision decision = this.forwarder.get()
+			.decide(request.getMethod(), target, arrival, request::getHeader);
+		if (decision.action() == ForwardingDecision.Action.SERVE) {
+			decision.headers().forEach(response::setHeader);
+			accept(arrival);
+			request.setAttribute(TARGET, target);
+			serve(request, response, chain, decision.permit());
+			if (request.getAttribute(LOST) == null || response.isCommitted()) {
+				return;
+			}
+			response.reset();
+			decision = this.forwarder.get()
+				.decideAfterLoss(request.getMethod(), target, arrival, ServletProxiedRequest.hasBody(request));
+		}
+		if (decision.action() == ForwardingDecision.Action.FORWARD) {
 			forward(request, response, target);
 		}
-		else if (request.getAttribute(LOST) != null && !response.isCommitted()) {
-			forwardAfterLoss(request, response, target);
+		else {
+			decision.headers().forEach(response::setHeader);
+			Refusal.send(response, decision.status(), decision.reason());
 		}
 	}
 
@@ -131,20 +140,12 @@ public final class ForwardingFilter implements Filter {
 		}
 	}
 
-	/** Serves a request on this instance, if it may. */
-	private boolean serve(HttpServletRequest request, HttpServletResponse response, FilterChain chain,
-			TargetResolver.Target target, @Nullable Arrival arrival) throws IOException, ServletException {
-		ServedShards.RequestPermit permit = this.served.enter(target.service(), target.shardId());
-		if (permit == null && !this.forwarder.get().targets().isStandby(target, request.getHeader(ShardHeaders.READ))) {
-			return false;
-		}
-		accept(arrival);
-		request.setAttribute(TARGET, target);
+	private void serve(HttpServletRequest request, HttpServletResponse response, FilterChain chain,
+			ServedShards.@Nullable RequestPermit permit) throws IOException, ServletException {
 		if (permit == null) {
 			chain.doFilter(request, response);
-			return true;
+			return;
 		}
-		addOwnerHeaders(request, response, target);
 		boolean upgrades = request.getHeader("Upgrade") != null;
 		try {
 			chain.doFilter(upgrades ? new SocketRequest(request, permit.shard(), this.streams) : request, response);
@@ -157,23 +158,11 @@ public final class ForwardingFilter implements Filter {
 				permit.close();
 			}
 		}
-		return true;
-	}
-
-	private void addOwnerHeaders(HttpServletRequest request, HttpServletResponse response,
-			TargetResolver.Target target) {
-		this.forwarder.get().ownerHeaders(target, request.getHeader(ShardHeaders.CLIENT)).forEach(response::setHeader);
 	}
 
 	private void forward(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target)
 			throws IOException, ServletException {
 		Forwarder forwarder = this.forwarder.get();
-		if (!forwarder.settings().enabled()) {
-			addOwnerHeaders(request, response, target);
-			Refusal.send(response, ShardHeaders.MISDIRECTED,
-					"shard " + target.shardId() + " is owned by another instance, and forwarding is disabled");
-			return;
-		}
 		this.beforeForward.accept(request, response);
 		if ("websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
 			openSocket(new ForwardedSocket(forwarder, new ServletProxiedRequest(request, response, null), target),
@@ -201,22 +190,6 @@ public final class ForwardingFilter implements Filter {
 		else {
 			handshake.close();
 		}
-	}
-
-	/**
-	 * Forwards a request that a method has rejected because its shard was lost; the next
-	 * owner can serve it.
-	 */
-	private void forwardAfterLoss(HttpServletRequest request, HttpServletResponse response,
-			TargetResolver.Target target) throws IOException, ServletException {
-		response.reset();
-		boolean bodyIsGone = ServletProxiedRequest.hasBody(request);
-		if (bodyIsGone || this.forwarder.get().isServedHere(target)) {
-			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-					"shard " + target.shardId() + " was lost before the request was served");
-			return;
-		}
-		forward(request, response, target);
 	}
 
 	/** Asynchronous request that keeps its shard until it completes. */

@@ -13,6 +13,8 @@ import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.ProxiedRequest;
 import dev.sm.internal.routing.forward.UnverifiableException;
 import jakarta.servlet.AsyncContext;
+import jakarta.servlet.AsyncEvent;
+import jakarta.servlet.AsyncListener;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
@@ -54,6 +56,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	private final @Nullable AsyncContext context;
 
+	private volatile boolean clientLeft;
+
 	/**
 	 * Wraps a request.
 	 * @param context its asynchronous processing, or {@code null} if its thread waits
@@ -62,6 +66,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		this.request = request;
 		this.response = response;
 		this.context = context;
+		if (context != null) {
+			context.addListener(new Departure());
+		}
 	}
 
 	/** Returns the arrival of a request that another instance has forwarded. */
@@ -119,8 +126,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	}
 
 	@Override
-	public @Nullable Arrival arrival() {
-		return arrival(this.request);
+	public boolean hasClientLeft() {
+		return this.clientLeft;
 	}
 
 	@Override
@@ -189,6 +196,31 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		catch (IllegalStateException ex) {
 			logger.debug("The client has gone", ex);
 		}
+	}
+
+	/** Listener for the end of the request, after which the container reuses it. */
+	private final class Departure implements AsyncListener {
+
+		@Override
+		public void onComplete(AsyncEvent event) {
+			ServletProxiedRequest.this.clientLeft = true;
+		}
+
+		@Override
+		public void onError(AsyncEvent event) {
+			// its completion follows
+		}
+
+		@Override
+		public void onTimeout(AsyncEvent event) {
+			// it has no timeout
+		}
+
+		@Override
+		public void onStartAsync(AsyncEvent event) {
+			// it starts only once
+		}
+
 	}
 
 	/** Body that the container receives without a thread that waits. */

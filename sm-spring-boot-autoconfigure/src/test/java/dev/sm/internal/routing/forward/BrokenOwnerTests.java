@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
@@ -24,6 +26,7 @@ import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.simulation.TestSettings;
+import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,30 +93,63 @@ class BrokenOwnerTests {
 	}
 
 	@Test
-	void aRequestThatWasNotAcceptedIsTriedAgain() throws Exception {
+	void aRequestThatWasSentIsRepeatedOnceAndOnlyIfThatDoesNoHarm() throws Exception {
 		String shard = shardOfABrokenOwner();
-		serve(Socket::close);
-		for (String path : List.of("/body/", "/once/")) {
-			int before = this.connections.get();
-			HttpResponse<String> response = send("POST", path + shard);
-			assertThat(response.statusCode()).isEqualTo(503);
-			assertThat(response.body()).doesNotContain("executed");
-			assertThat(this.connections.get() - before).isGreaterThan(1);
+		serve((socket) -> answer(socket, ""));
+		for (String method : List.of("POST", "PUT", "DELETE")) {
+			HttpResponse<String> response = send(method, "/any/" + shard);
+			assertThat(response.statusCode()).isEqualTo(502);
+			assertThat(response.body()).contains("may have been executed");
+			assertThat(this.connections.getAndSet(0)).isOne();
 		}
+		assertThat(send("GET", "/shard/" + shard).statusCode()).isEqualTo(502);
+		assertThat(this.connections).hasValue(2);
+		assertThat(send("POST", "/once/" + shard).statusCode()).isEqualTo(502);
+		assertThat(this.connections).hasValue(4);
 	}
 
 	@Test
-	void aRequestThatMayHaveBeenExecutedIsRepeatedOnceAndOnlyIfThatDoesNoHarm() throws Exception {
-		String shard = shardOfABrokenOwner();
-		serve((socket) -> answer(socket, "HTTP/1.1 100 Continue\r\n\r\n"));
-		HttpResponse<String> post = send("POST", "/body/" + shard);
-		assertThat(post.statusCode()).isEqualTo(502);
-		assertThat(post.body()).contains("may have been executed");
-		assertThat(this.connections).hasValue(1);
-		assertThat(send("GET", "/shard/" + shard).statusCode()).isEqualTo(502);
-		assertThat(this.connections).hasValue(3);
-		assertThat(send("POST", "/once/" + shard).statusCode()).isEqualTo(502);
-		assertThat(this.connections).hasValue(5);
+	void onlyAnOwnerCanSayNotHereAndThenTheRequestIsSentAgain() throws Exception {
+		String path = "/any/" + shardOfABrokenOwner("sm.routing.forward.owner-wait=20s");
+		serve((socket) -> {
+			byte[] head = new byte[4096];
+			Matcher hop = Pattern.compile("Sm-Hop: (.*)")
+				.matcher(new String(head, 0, socket.getInputStream().read(head), StandardCharsets.US_ASCII));
+			assertThat(hop.find()).isTrue();
+			long token = this.instance.bean(ForwardingSigner.class)
+				.read(hop.group(1), new ForwardingSigner.Bound("broken", "POST", path))
+				.token();
+			int attempt = this.connections.get();
+			socket.getOutputStream()
+				.write(("HTTP/1.1 421 X\r\nConnection: close\r\nContent-Length: 1\r\nSm-Not-Here: "
+						+ ((attempt < 3) ? token : token + 1) + "\r\n\r\n" + attempt)
+					.getBytes(StandardCharsets.US_ASCII));
+			socket.close();
+		});
+		HttpResponse<String> response = send("POST", path);
+		assertThat(response.statusCode()).isEqualTo(421);
+		assertThat(response.body()).isEqualTo("3");
+	}
+
+	@Test
+	void aForwardedRequestRunsOnlyInItsEpochAndIsNeverForwardedAgain() throws Exception {
+		String foreign = shardOfABrokenOwner();
+		Shard own = this.instance.manager().held().iterator().next();
+		assertThat(sendForwarded(own.id(), own.epoch()).statusCode()).isEqualTo(200);
+		for (HttpResponse<String> response : List.of(sendForwarded(own.id(), own.epoch() - 1),
+				sendForwarded(foreign, 0))) {
+			assertThat(response.statusCode()).isEqualTo(421);
+			assertThat(response.headers().firstValue(ForwardingInfo.NOT_HERE)).contains("7");
+		}
+	}
+
+	private HttpResponse<String> sendForwarded(String shard, long epoch) throws Exception {
+		ClientView client = new ClientView("http", "a", 80, "10.0.0.1", "10.0.0.1", 1, List.of(), "", "");
+		String signature = this.instance.bean(ForwardingSigner.class)
+			.write(new ForwardingInfo(7, epoch, client), new ForwardingSigner.Bound("p1", "GET", "/any/" + shard));
+		return this.client.send(HttpRequest.newBuilder(URI.create(this.instance.url() + "/any/" + shard))
+			.header(ForwardingInfo.HEADER, signature)
+			.build(), BodyHandlers.ofString());
 	}
 
 	@Test
@@ -220,7 +256,7 @@ class BrokenOwnerTests {
 					behaviour.take(socket);
 				}
 			}
-			catch (IOException ex) {
+			catch (Exception ex) {
 				// closed by the test
 			}
 		});
@@ -243,7 +279,7 @@ class BrokenOwnerTests {
 	@FunctionalInterface
 	private interface Behaviour {
 
-		void take(Socket socket) throws IOException;
+		void take(Socket socket) throws Exception;
 
 	}
 

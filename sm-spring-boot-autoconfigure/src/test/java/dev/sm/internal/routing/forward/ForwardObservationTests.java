@@ -15,6 +15,7 @@ import dev.sm.routing.client.ShardRequestInterceptor;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,8 @@ class ForwardObservationTests {
 
 	@Test
 	void forwardsAndAttemptsAreObserved() throws Exception {
-		try (RoutedApplication first = RoutedApplication.start("/observed", "p1");
+		try (RoutedApplication first = RoutedApplication.start("/observed", "p1",
+				"sm.routing.forward.owner-wait=200ms");
 				RoutedApplication second = RoutedApplication.start("/observed", "p2")) {
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(20))
@@ -47,16 +49,25 @@ class ForwardObservationTests {
 			HttpClient client = HttpClient.newHttpClient();
 			for (int number = 0; number < 20; number++) {
 				URI uri = URI.create(first.url() + "/path/key-" + number);
-				assertThat(client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).statusCode())
-					.isEqualTo(200);
+				assertThat(client
+					.send(HttpRequest.newBuilder(uri).header("traceparent", "client").build(), BodyHandlers.ofString())
+					.body()).containsAnyOf("\"at\":\"p1\"", "\"trace\":\"client-p1\"");
 			}
 			recorded.areAsThePageSays("sm.forward");
 			assertThat(recorded.named("sm.forward")).allSatisfy((context) -> {
 				assertThat(context.getLowCardinalityKeyValue("outcome").getValue()).isEqualTo("answered");
 				assertThat(context.getHighCardinalityKeyValue("target").getValue()).isEqualTo(second.url());
-				assertThat(((SenderContext<?>) context).getCarrier()).hasToString("{traceparent=00-1}");
 			});
 			attempts(first, recorded, registry);
+			String shard = second.handler().added.iterator().next();
+			second.stopWebServer();
+			client.send(HttpRequest.newBuilder(URI.create(first.url() + "/any/" + shard)).build(),
+					BodyHandlers.discarding());
+			recorded.areAsThePageSays("sm.forward.request");
+			assertThat(recorded.named("sm.forward.request"))
+				.extracting((context) -> context.getLowCardinalityKeyValue("status").getValue() + " by "
+						+ context.getLowCardinalityKeyValue("responder").getValue())
+				.containsOnly("200 by owner", "503 by forwarder");
 		}
 	}
 
@@ -99,7 +110,14 @@ class ForwardObservationTests {
 
 		@Override
 		public void onStart(SenderContext<Object> context) {
-			context.getSetter().set(context.getCarrier(), "traceparent", "00-1");
+			if (context.getParentObservation() != null
+					&& context.getParentObservation().getContextView() instanceof ReceiverContext<?> parent) {
+				context.getSetter().set(context.getCarrier(), "traceparent", trace(parent) + "-p1");
+			}
+		}
+
+		private static <C> String trace(ReceiverContext<C> context) {
+			return context.getGetter().get(context.getCarrier(), "traceparent");
 		}
 
 	}

@@ -230,6 +230,11 @@ class ForwardingTests {
 		assertThat(response.statusCode()).isEqualTo(503);
 		assertThat(response.body()).contains("6");
 		assertThat(get(owner, "/lost/6").body()).isEqualTo(id(owner));
+		owner.controller().notHeldFor = "6";
+		response = client.send(request(wrong("6"), "/any/6").POST(BodyPublishers.noBody()).build(),
+				BodyHandlers.ofString());
+		assertThat(response.statusCode()).isEqualTo(502);
+		assertThat(response.body()).contains("may have been executed");
 	}
 
 	@Test

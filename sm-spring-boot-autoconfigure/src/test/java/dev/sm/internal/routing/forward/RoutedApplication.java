@@ -60,6 +60,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -251,6 +252,15 @@ final class RoutedApplication implements AutoCloseable {
 			return this.self;
 		}
 
+		@RequestMapping("/any/{id}")
+		String any(@ShardKey(shardId = true) @PathVariable String id) {
+			if (this.notHeldFor.equals(id)) {
+				this.notHeldFor = "";
+				throw new ShardNotHeldException("routed", id, 1);
+			}
+			return this.self;
+		}
+
 		@PostMapping("/once/{id}")
 		String once(@ShardKey(shardId = true, idempotencyKey = "Idempotency-Key") @PathVariable String id,
 				@RequestHeader("Idempotency-Key") String key) {
@@ -283,7 +293,8 @@ final class RoutedApplication implements AutoCloseable {
 			return Map.of("at", this.self, "key", anyName, "host", request.getServerName(), "hop",
 					(request.getAttribute(Arrival.class.getName()) != null) ? "yes" : "null", "authorization",
 					String.valueOf(request.getHeader("Authorization")), "gone",
-					String.valueOf(request.getHeader("X-Gone")));
+					String.valueOf(request.getHeader("X-Gone")), "trace",
+					String.valueOf(request.getHeader("traceparent")));
 		}
 
 		@GetMapping("/certificate/{id}")
