@@ -1,6 +1,7 @@
 package dev.sm.internal.cache.json;
 
 import java.math.BigDecimal;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -46,6 +47,15 @@ class JsonCacheCodecTests {
 		Order copy = this.codec.decode(this.codec.encode(order, Order.class), Order.class);
 		assertThat(copy).isEqualTo(order);
 		assertThat(copy.tags()).containsExactly("z", "a", "m");
+	}
+
+	@Test
+	void keepsTheNanosecondsOfATimestamp() {
+		Timestamp time = Timestamp.valueOf("2026-01-01 10:00:00.123456789");
+		byte[] json = this.codec.encode(time, Timestamp.class);
+		assertThat(this.codec.<Timestamp>decode(json, Timestamp.class).getNanos()).isEqualTo(123_456_789);
+		// JPA puts timestamps into fields that are declared as Date
+		assertThat(this.codec.<Date>decode(json, Date.class)).hasTime(time.toInstant().toEpochMilli());
 	}
 
 	@Test
