@@ -12,6 +12,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
@@ -101,6 +103,16 @@ class SpringCacheTests {
 					assertThat(cache.get(key + 2)).isNull();
 				}
 			});
+	}
+
+	@Test
+	void cachesPublishers() {
+		this.caching.run((context) -> {
+			Library library = context.getBean(Library.class);
+			assertThat(library.mono("1").block()).isEqualTo(library.mono("1").block());
+			assertThat(library.flux("1").collectList().block()).isEqualTo(library.flux("1").collectList().block());
+			assertThat(library.calls()).isEqualTo(2);
+		});
 	}
 
 	@Test
@@ -203,6 +215,16 @@ class SpringCacheTests {
 		@Cacheable(cacheNames = "later", sync = true)
 		public CompletableFuture<Book> later(String isbn) {
 			return CompletableFuture.completedFuture(new Book(isbn, this.calls.incrementAndGet()));
+		}
+
+		@Cacheable("mono")
+		public Mono<Book> mono(String isbn) {
+			return Mono.just(new Book(isbn, this.calls.incrementAndGet()));
+		}
+
+		@Cacheable("flux")
+		public Flux<Book> flux(String isbn) {
+			return Flux.just(new Book(isbn, this.calls.incrementAndGet()));
 		}
 
 		@Cacheable("missing")

@@ -11,8 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.cache.NearSettings;
+import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.RedisServers;
+import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ValueSettings;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.storage.ResponseThread;
@@ -63,6 +66,15 @@ class PoolCacheWriterTests {
 		servers.stream().skip(1).forEach((server) -> server.execute("SET", "ab:k1", "of another application"));
 		assertThat(replies(writer(pool))).isEqualTo(replies(this.ofSpring));
 		servers.stream().skip(1).forEach((server) -> assertThat(server.execute("EXISTS", "ab:k1")).isEqualTo(":1"));
+	}
+
+	@Test
+	void repliesTheSameWithReplicasAndANearCache() {
+		ShardedTemplate pool = servers.open(servers.urls().subList(1, 3),
+				(settings) -> settings.type(PoolSettings.Type.REPLICATED)
+					.replicas(PoolSettingsBuilder.replicasThatWrite(ReplicaSettings.Write.ALL))
+					.near(new NearSettings(100, Duration.ofSeconds(1))));
+		assertThat(replies(writer(pool))).isEqualTo(replies(this.ofSpring));
 	}
 
 	private static List<String> replies(RedisCacheWriter writer) {
