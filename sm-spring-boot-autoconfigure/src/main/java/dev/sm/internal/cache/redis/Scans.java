@@ -1,22 +1,19 @@
 package dev.sm.internal.cache.redis;
 
-import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
-import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.pool.KeyScan;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.redis.Plan.Part;
-import dev.sm.internal.cache.topology.Topology;
 import dev.sm.storage.NodeCommand.Resp;
-import dev.sm.storage.ReservedKeys;
+import dev.sm.storage.NodeCommand.Scan;
 import dev.sm.storage.RespValue;
+import dev.sm.storage.ScanPage;
 
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 
@@ -28,6 +25,8 @@ import org.springframework.dao.InvalidDataAccessApiUsageException;
 final class Scans {
 
 	private static final byte[] ALL = Words.bytes("*");
+
+	private static final int DEFAULT_COUNT = 10;
 
 	private final Pool pool;
 
@@ -57,106 +56,51 @@ final class Scans {
 
 	/** Returns each key that matches a pattern once. */
 	List<RespValue> keys(byte[] pattern) {
-		Set<ByteBuffer> keys = new LinkedHashSet<>();
-		byte[] cursor = Words.bytes(0);
-		do {
-			List<RespValue> page = scan(List.of(Words.bytes("SCAN"), cursor, Words.bytes("MATCH"), pattern,
-					Words.bytes("COUNT"), Words.bytes(1000)))
-				.elements();
-			cursor = page.get(0).bytes();
-			page.get(1).elements().forEach((key) -> keys.add(ByteBuffer.wrap(key.bytes())));
-		}
-		while (!"0".equals(Words.text(cursor)));
-		return keys.stream().map(Words::string).toList();
+		return KeyScan.matching(this.pool, pattern).keys().map(ByteBuffer::wrap).distinct().map(Words::string).toList();
 	}
 
 	/** Executes SCAN, on one node for each page. */
 	RespValue scan(List<byte[]> words) {
-		Topology topology = this.pool.topology();
-		List<Leg> legs = legs(topology);
-		int scope = Cursor.scope(Objects.hash(topology.migrationId(), topology.isMigrating(), topology.weights()));
-		Cursor given = Cursor.parse(Words.keyword(words, 1));
-		Cursor cursor = (given.scope() == scope && given.leg() < legs.size()) ? given : Cursor.START;
-		Leg leg = legs.get(cursor.leg());
-		List<RespValue> page = this.sender.send(leg.node(), onNode(words, cursor, leg.pass())).elements();
-		RespValue keys = Words.array(keys(topology, leg, page.get(1).elements()));
-		if (this.pool.topology() != topology) {
-			return page(new Cursor(BigInteger.ZERO, 0, scope), keys);
-		}
-		BigInteger next = new BigInteger(Words.text(page.get(0).bytes()));
-		int nextLeg = cursor.leg() + ((next.signum() == 0) ? 1 : 0);
-		return page((nextLeg < legs.size()) ? new Cursor(next, nextLeg, scope) : Cursor.START, keys);
-	}
-
-	private static List<Leg> legs(Topology topology) {
-		List<Leg> legs = new ArrayList<>();
-		for (Pass pass : topology.isMigrating() ? List.of(Pass.values()) : List.of(Pass.OLD_PLACES)) {
-			Sender.nodes(topology).forEach((node) -> legs.add(new Leg(node, pass)));
-		}
-		return legs;
-	}
-
-	private List<byte[]> onNode(List<byte[]> words, Cursor cursor, Pass pass) {
-		List<byte[]> command = new ArrayList<>(List.of(words.get(0), Words.bytes(cursor.onNode())));
 		byte[] pattern = ALL;
+		int count = DEFAULT_COUNT;
+		String type = null;
 		for (int i = 2; i < words.size(); i += 2) {
 			String option = Words.keyword(words, i);
+			String value = Words.keyword(words, i + 1);
 			if (option.equals("MATCH") && i + 1 < words.size()) {
 				pattern = words.get(i + 1);
 			}
-			else if (pass != Pass.MARKS || !option.equals("TYPE")) {
-				command.addAll(words.subList(i, Math.min(words.size(), i + 2)));
+			else if (option.equals("COUNT") && value.matches("[1-9][0-9]{0,18}")) {
+				count = new BigInteger(value).min(BigInteger.valueOf(Scan.MAX_COUNT)).intValue();
 			}
-		}
-		String prefix = ((pass == Pass.MARKS) ? ReservedKeys.MOVED : "") + this.pool.settings().keyPrefix();
-		ByteArrayOutputStream match = new ByteArrayOutputStream();
-		match.writeBytes(Words.bytes(prefix.replaceAll("[*?\\[\\]\\\\]", "\\\\$0")));
-		match.writeBytes(pattern);
-		command.addAll(2, List.of(Words.bytes("MATCH"), match.toByteArray()));
-		return command;
-	}
-
-	/** Omits keys that commands would not find on this node. */
-	private List<RespValue> keys(Topology topology, Leg leg, List<RespValue> found) {
-		List<RespValue> keys = new ArrayList<>();
-		int start = (leg.pass() == Pass.MARKS) ? ReservedKeys.MOVED.length() : 0;
-		List<byte[]> names = found.stream()
-			.map((name) -> Arrays.copyOfRange(name.bytes(), start, name.bytes().length))
-			.toList();
-		for (byte[] stored : this.sender.withoutNested(leg.node(), names)) {
-			byte[] key = this.pool.keys().decode(stored);
-			PoolNode owner = topology.owner(stored);
-			PoolNode place = (leg.pass() == Pass.NEW_PLACES) ? topology.destination(stored, owner) : owner;
-			if (key == null || place != leg.node()) {
-				continue;
-			}
-			if (leg.pass() == Pass.MARKS) {
-				// any command completes the move of its key
-				this.sender.send(Part.of("EXISTS", stored));
+			else if (option.equals("TYPE") && !value.isEmpty()) {
+				type = value;
 			}
 			else {
-				keys.add(Words.string(key));
+				return Words.error("ERR syntax error");
 			}
 		}
-		return keys;
+		KeyScan scan = KeyScan.matching(this.pool, pattern);
+		Cursor given = Cursor.parse(Words.keyword(words, 1));
+		if (given.scope() == Cursor.scope(scan.position().topology())) {
+			scan.seek(given.leg(), (given.onNode().signum() == 0) ? ScanPage.START : given.onNode().toString());
+		}
+		List<byte[]> keys = scan.read(count);
+		return page(scan.isDone() ? Cursor.START : Cursor.of(scan.position()),
+				Words.array(((type != null) ? ofType(keys, type) : keys).stream().map(Words::string).toList()));
+	}
+
+	private List<byte[]> ofType(List<byte[]> keys, String type) {
+		List<CompletableFuture<RespValue>> types = this.sender
+			.sendAll(keys.stream().map((key) -> Part.of("TYPE", this.pool.keys().encode(key))).toList());
+		return IntStream.range(0, keys.size())
+			.filter((i) -> type.equalsIgnoreCase(Words.text(types.get(i).join().bytes())))
+			.mapToObj(keys::get)
+			.toList();
 	}
 
 	private static RespValue page(Cursor cursor, RespValue elements) {
 		return Words.array(List.of(Words.string(Words.bytes(cursor.format())), elements));
-	}
-
-	/**
-	 * Pass over all nodes. A key that the first pass misses has a mark, or has arrived.
-	 * So after the second pass, it is in its new place for all of the third.
-	 */
-	private enum Pass {
-
-		OLD_PLACES, MARKS, NEW_PLACES
-
-	}
-
-	private record Leg(PoolNode node, Pass pass) {
-
 	}
 
 	/**
@@ -174,6 +118,14 @@ final class Scans {
 
 		static int scope(int hash) {
 			return 1 + Math.floorMod(hash, SCOPES - 1);
+		}
+
+		static Cursor of(KeyScan.Position position) {
+			if (!position.cursor().matches("[0-9]*")) {
+				throw CommandTable.refused("SCAN of a node that is not one Redis server",
+						"its cursor is no number. Use ShardedTemplate.scan");
+			}
+			return new Cursor(new BigInteger("0" + position.cursor()), position.leg(), scope(position.topology()));
 		}
 
 		static Cursor parse(String text) {

@@ -18,10 +18,8 @@ import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.redis.Plan.Part;
-import dev.sm.internal.cache.topology.NestedPools;
 import dev.sm.internal.cache.topology.TaggedContinuum;
 import dev.sm.internal.cache.topology.Topology;
-import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand.Resp;
 import dev.sm.storage.RespValue;
 import org.jspecify.annotations.Nullable;
@@ -73,17 +71,6 @@ final class Sender {
 		return await(Request.to(Operation.EXECUTE, Words.keyword(words, 0), node, resp, null, Function.identity()))
 			.values()
 			.get(0);
-	}
-
-	/** Omits the keys of pools on the same node whose prefix begins with this pool's. */
-	List<byte[]> withoutNested(PoolNode node, List<byte[]> keys) {
-		if (keys.isEmpty()) {
-			return keys;
-		}
-		byte[] prefix = Words.bytes(this.pool.settings().keyPrefix());
-		return this.pool.dispatcher()
-			.await(Request.to(Operation.SCAN, "", node, new MigrationCommand.ListRecords(), null,
-					(records) -> new NestedPools(records, prefix).without(keys)));
 	}
 
 	private Resp.Replies await(Request<Resp.Replies, Resp.Replies> request) {

@@ -22,8 +22,8 @@ import dev.sm.internal.cache.command.MultiRequest;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.loading.Evictions;
 import dev.sm.internal.cache.loading.Loads;
+import dev.sm.internal.cache.pool.KeyScan;
 import dev.sm.internal.cache.pool.Pool;
-import dev.sm.internal.cache.template.KeyScan;
 import dev.sm.internal.cache.topology.KeyEncoder;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
@@ -117,7 +117,7 @@ final class PoolEntries {
 	long clear(byte[] pattern) {
 		// loads come first: one that ends before it is found has stored its value by then
 		long removed = remove(KeyScan.loading(this.pool, pattern), this.evictions::await);
-		return removed + remove(KeyScan.matching(this.pool, pattern), this.pool.dispatcher().multi()::await);
+		return removed + remove(KeyScan.matching(this.pool, pattern).keys(), this.pool.dispatcher().multi()::await);
 	}
 
 	private long remove(Stream<byte[]> found, ToLongFunction<MultiRequest<Long, Long>> delete) {

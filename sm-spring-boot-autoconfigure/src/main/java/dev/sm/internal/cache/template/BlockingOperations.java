@@ -14,6 +14,7 @@ import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.loading.Evictions;
 import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
+import dev.sm.internal.cache.pool.KeyScan;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;

@@ -25,7 +25,6 @@ import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
-import dev.sm.internal.cache.template.KeyScan;
 import dev.sm.storage.NodeFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

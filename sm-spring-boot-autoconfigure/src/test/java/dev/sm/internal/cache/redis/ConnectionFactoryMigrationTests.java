@@ -3,8 +3,8 @@ package dev.sm.internal.cache.redis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,6 +13,7 @@ import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
@@ -212,28 +213,58 @@ class ConnectionFactoryMigrationTests {
 	}
 
 	@Test
-	void cursorsScriptsAndExpiriesOutliveAMove() {
+	void scansFindKeysThatAreMarkedMeanwhileAndNotPromoted() {
 		Instances instances = new Instances(servers, 1, UnaryOperator.identity());
-		StringRedisTemplate redis = instances.redis(0);
-		List<String> keys = IntStream.range(0, 200).mapToObj((i) -> "k" + i).toList();
-		Map<String, String> sources = keys.stream()
-			.collect(Collectors.toMap((key) -> key, (key) -> instances.pool(0).nodeFor(key)));
+		List<String> keys = IntStream.range(0, 1_000).mapToObj((i) -> "k" + i).toList();
+		Set<String> first = keys.stream()
+			.filter((key) -> instances.pool(0).nodeFor(key).equals("n0"))
+			.collect(Collectors.toSet());
+		List<String> moving = writeWhileMigrating(instances, keys).stream().filter(first::contains).toList();
+		for (String key : moving) {
+			servers.get(0).execute("SET", Instances.PREFIX + key, "v");
+			servers.get(3).execute("RENAME", Instances.PREFIX + key, ReservedKeys.STAGE + instances.token(key));
+		}
+		// two pages: a quarter of the keys is in the second, with its mark in the first
+		servers.get(0).execute("EVAL", "for i = 1, 1600 do redis.call('SET', 'other' .. i, '') end", "0");
+
+		try (Stream<String> stream = instances.pool(0).scan("");
+				Cursor<String> cursor = instances.redis(0).scan(ScanOptions.scanOptions().count(1_000).build())) {
+			List<Iterator<String>> scans = List.of(stream.iterator(), cursor);
+			assertThat(scans).allMatch(Iterator::hasNext);
+			for (String key : moving) {
+				servers.get(0).execute("DEL", Instances.PREFIX + key);
+				servers.get(0).execute("SET", ReservedKeys.MOVED + Instances.PREFIX + key, instances.token(key));
+			}
+
+			for (Iterator<String> scan : scans) {
+				Set<String> missing = new HashSet<>(keys);
+				scan.forEachRemaining(missing::remove);
+				assertThat(missing).isEmpty();
+			}
+		}
+		assertThat(instances.redis(0).keys("k?")).containsExactlyInAnyOrderElementsOf(keys.subList(0, 10));
+		assertThat(instances.redis(0).opsForValue().multiGet(moving)).containsOnly("v");
+	}
+
+	/** Begins a passive migration, and returns the keys that went to the new node. */
+	private static List<String> writeWhileMigrating(Instances instances, List<String> keys) {
 		instances.begin(4, MigrationMode.PASSIVE);
 		instances.awaitPhase(MigrationPhase.RUN);
 		await().until(() -> servers.get(3)
 			.execute("EVAL", "return redis.call('HVALS', 'sm:node')[1]:find('RUN') or 0", "0")
 			.matches(":[1-9].*"));
-		redis.opsForValue().multiSet(keys.stream().collect(Collectors.toMap((key) -> key, (key) -> "v")));
-		String moved = keys.stream()
+		instances.redis(0).opsForValue().multiSet(keys.stream().collect(Collectors.toMap((key) -> key, (key) -> "v")));
+		return keys.stream()
 			.filter((key) -> servers.get(3).execute("EXISTS", Instances.PREFIX + key).equals(":1"))
-			.findFirst()
-			.orElseThrow();
+			.toList();
+	}
 
-		// as a mover leaves it that stops between the mark and the promotion
-		servers.get(3).execute("RENAME", Instances.PREFIX + moved, ReservedKeys.STAGE + "t");
-		servers.get(Integer.parseInt(sources.get(moved).substring(1)))
-			.execute("SET", ReservedKeys.MOVED + Instances.PREFIX + moved, "t");
-		assertThat(redis.keys("*")).containsExactlyInAnyOrderElementsOf(keys);
+	@Test
+	void cursorsScriptsAndExpiriesOutliveAMove() {
+		Instances instances = new Instances(servers, 1, UnaryOperator.identity());
+		StringRedisTemplate redis = instances.redis(0);
+		List<String> keys = IntStream.range(0, 200).mapToObj((i) -> "k" + i).toList();
+		String moved = writeWhileMigrating(instances, keys).get(0);
 
 		redis.delete(moved);
 		redis.opsForSet().add(moved, keys.toArray(String[]::new));

@@ -18,6 +18,7 @@ import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.RedisServers;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 
 import org.springframework.data.redis.core.StringRedisTemplate;
@@ -34,11 +35,14 @@ final class Instances {
 
 	private final List<Pools> pools = new ArrayList<>();
 
+	private final String nameOnNodes;
+
 	Instances(RedisServers servers, int count, UnaryOperator<PoolSettingsBuilder> change) {
 		PoolSettingsBuilder settings = PoolSettingsBuilder.named("p").keyPrefix(PREFIX).timeout(Duration.ofSeconds(20));
 		for (int i = 0; i < 4; i++) {
 			settings.node(NodeSettingsBuilder.of("n" + i, servers.get(i).url(), (i < 3) ? 100 : 0));
 		}
+		this.nameOnNodes = PoolNames.onNodes(settings.build());
 		String place = "/" + UUID.randomUUID();
 		for (int i = 0; i < count; i++) {
 			this.pools.add(servers.keep(RedisServers.builder()
@@ -47,6 +51,11 @@ final class Instances {
 				.participant("i" + i, Duration.ofSeconds(30))
 				.build()));
 		}
+	}
+
+	/** Returns the token of a copy, as a mover of this pool would choose it. */
+	String token(String name) {
+		return this.nameOnNodes + ":" + name;
 	}
 
 	ShardedTemplate pool(int instance) {
