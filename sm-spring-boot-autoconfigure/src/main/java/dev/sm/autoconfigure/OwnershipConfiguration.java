@@ -1,9 +1,11 @@
 package dev.sm.autoconfigure;
 
 import java.time.Duration;
+import java.util.TreeSet;
 
 import dev.sm.autoconfigure.properties.ParticipantProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.autoconfigure.routing.ShardKeys;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.coordination.StoreDescription;
@@ -12,6 +14,7 @@ import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.job.JobThreads;
 import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.DefaultShardRouter;
@@ -29,6 +32,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /** Configuration of shard ownership and of the router to the owners. */
@@ -81,6 +85,13 @@ class OwnershipConfiguration {
 			runtime.trust(polled.witness());
 		}
 		return runtime;
+	}
+
+	@Bean
+	@Lazy(false)
+	ShardKeys smShardKeys(OwnedServices services) {
+		return ShardKeys.of(this.context.getBeanFactory(), this.service,
+				new TreeSet<>(services.settings().stream().map(ServiceSettings::service).toList()));
 	}
 
 	@Bean

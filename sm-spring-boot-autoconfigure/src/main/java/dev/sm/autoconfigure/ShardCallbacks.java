@@ -9,6 +9,7 @@ import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.program.ProgramCallback;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -69,6 +70,9 @@ final class ShardCallbacks {
 			}
 		});
 		this.jobs.addTo(callbacks, runtime);
+		for (OwnedWithoutHandler owned : this.beanFactory.getBeansOfType(OwnedWithoutHandler.class).values()) {
+			owned.services().forEach((service) -> callbacks.putIfAbsent(service, ShardCallback.NONE));
+		}
 		runtime.services()
 			.stream()
 			.filter((service) -> !callbacks.containsKey(service))

@@ -14,6 +14,7 @@ import dev.sm.coordination.Keys;
 import dev.sm.internal.coordination.session.SharedSecret;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.SslBundleCheck;
+import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -32,6 +33,7 @@ import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.TargetResolver.Presence;
 import dev.sm.internal.routing.key.RequestKey;
 import dev.sm.manager.ParticipantState;
+import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import io.micrometer.observation.ObservationRegistry;
@@ -66,6 +68,11 @@ class ForwardingConfiguration {
 	ForwardingConfiguration(SmProperties properties, Environment environment) {
 		this.properties = properties.routing().forward();
 		this.service = properties.determineService(environment);
+	}
+
+	@Bean
+	OwnedWithoutHandler smServicesOfKeys(ShardKeys keys) {
+		return new OwnedWithoutHandler(keys.services());
 	}
 
 	@Bean
@@ -109,7 +116,8 @@ class ForwardingConfiguration {
 	}
 
 	private static boolean exists(ShardManager manager, String shard) {
-		return manager.describe().shards().stream().anyMatch((each) -> each.id().equals(shard));
+		List<ShardInfo> known = manager.describe().shards();
+		return known.isEmpty() || known.stream().anyMatch((each) -> each.id().equals(shard));
 	}
 
 	private static Presence presence(ShardManager manager, String participant) {

@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure.routing;
 
+import java.util.Objects;
+
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.routing.BootEndpoints;
@@ -7,6 +9,7 @@ import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShutdownNotice;
 import dev.sm.internal.routing.forward.TargetResolver;
@@ -14,10 +17,14 @@ import dev.sm.internal.routing.reactive.ForwardingHandler;
 import dev.sm.internal.routing.reactive.HeaderLimit;
 import dev.sm.internal.routing.reactive.OwnerFilter;
 import dev.sm.internal.routing.reactive.ReactiveKeyFinder;
+import dev.sm.internal.routing.reactive.ReactiveKeyResolver;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpRequestDecoderSpec;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -39,6 +46,8 @@ import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.reactive.DispatcherHandler;
 import org.springframework.web.reactive.HandlerMapping;
+import org.springframework.web.reactive.result.method.annotation.ArgumentResolverConfigurer;
+import org.springframework.web.reactive.result.method.annotation.RequestMappingHandlerAdapter;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.adapter.HttpWebHandlerAdapter;
 
@@ -53,12 +62,54 @@ import org.springframework.web.server.adapter.HttpWebHandlerAdapter;
 @Import(ForwardingConfiguration.class)
 public final class SmWebFluxAutoConfiguration {
 
+	@Bean
+	@Lazy
+	KeyRoutes smKeyRoutes(ConfigurableListableBeanFactory beans) {
+		return new KeyRoutes(beans, "webFluxConversionService");
+	}
+
+	/** Fails the start if an annotation is invalid. */
+	@Bean
+	SmartInitializingSingleton smKeyCheck(ShardKeys keys, ObjectProvider<ReactiveKeyFinder> finder) {
+		return () -> {
+			if (!keys.services().isEmpty()) {
+				finder.getObject();
+			}
+		};
+	}
+
+	@Bean
+	ReactiveKeyResolver.Advice smKeyAdvice() {
+		return new ReactiveKeyResolver.Advice();
+	}
+
+	/** Not a configurer, which some configurations of Spring WebFlux ignore. */
+	@Bean
+	static BeanPostProcessor smKeyResolverRegistrar(ObjectProvider<KeyRoutes> routes,
+			ConfigurableListableBeanFactory beans) {
+		return new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessBeforeInitialization(Object bean, String name) {
+				if (bean instanceof RequestMappingHandlerAdapter adapter) {
+					ArgumentResolverConfigurer resolvers = Objects.requireNonNullElseGet(
+							adapter.getArgumentResolverConfigurer(), ArgumentResolverConfigurer::new);
+					resolvers
+						.addCustomResolver(new ReactiveKeyResolver(SingletonSupplier.of(routes::getObject), beans));
+					adapter.setArgumentResolverConfigurer(resolvers);
+				}
+				return bean;
+			}
+
+		};
+	}
+
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	ReactiveKeyFinder reactiveKeyFinder(SmProperties properties, ApplicationContext context,
+	ReactiveKeyFinder reactiveKeyFinder(SmProperties properties, ApplicationContext context, KeyRoutes routes,
 			ObjectProvider<HandlerMapping> mappings) {
-		return new ReactiveKeyFinder(context, mappings.orderedStream().toList(),
+		return new ReactiveKeyFinder(context, routes, mappings.orderedStream().toList(),
 				ForwardingConfiguration.routes(properties.routing().forward()));
 	}
 

@@ -9,11 +9,13 @@ import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShutdownNotice;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
 import dev.sm.internal.routing.servlet.ForwardingFilter;
+import dev.sm.internal.routing.servlet.KeyArgumentResolver;
 import dev.sm.internal.routing.servlet.KeyFinder;
 import dev.sm.internal.routing.servlet.OriginalClientValve;
 import dev.sm.internal.routing.servlet.OwnerInterceptor;
@@ -23,6 +25,8 @@ import org.apache.catalina.Valve;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -41,6 +45,7 @@ import org.springframework.web.filter.HiddenHttpMethodFilter;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.handler.MappedInterceptor;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
 /**
  * Auto-configuration of request forwarding to the owner of the shard.
@@ -53,12 +58,30 @@ import org.springframework.web.servlet.handler.MappedInterceptor;
 @Import(ForwardingConfiguration.class)
 public final class SmWebRoutingAutoConfiguration {
 
+	@Bean
+	@Lazy
+	KeyRoutes smKeyRoutes(ConfigurableListableBeanFactory beans) {
+		return new KeyRoutes(beans, "mvcConversionService");
+	}
+
+	@Bean
+	SmartInitializingSingleton smKeyCheck(SmProperties properties, ShardKeys keys, ObjectProvider<KeyFinder> finder,
+			ObjectProvider<KeyRoutes> routes, ObjectProvider<RequestMappingHandlerAdapter> adapters) {
+		return () -> {
+			if (!keys.services().isEmpty() || !properties.routing().forward().routes().isEmpty()) {
+				// fails the start if an annotation is invalid
+				finder.getObject();
+				adapters.forEach((adapter) -> KeyArgumentResolver.addTo(adapter, routes.getObject()));
+			}
+		};
+	}
+
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	KeyFinder keyFinder(SmProperties properties, ApplicationContext context, ObjectProvider<HandlerMapping> mappings,
-			ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
-		return new KeyFinder(context, mappings.orderedStream().toList(),
+	KeyFinder keyFinder(SmProperties properties, ApplicationContext context, KeyRoutes routes,
+			ObjectProvider<HandlerMapping> mappings, ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
+		return new KeyFinder(context, routes, mappings.orderedStream().toList(),
 				ForwardingConfiguration.routes(properties.routing().forward()),
 				hiddenMethods.stream().findAny().isPresent());
 	}

@@ -80,16 +80,33 @@ public final class ServedShards implements ShardCallInterceptor {
 		return (served != null && served.enter()) ? new RequestPermit(served, this.changes) : null;
 	}
 
+	/**
+	 * Returns a shard for a request that has a permit, also while the shard leaves.
+	 * @return the shard, or {@code null} if it is dropped or lost
+	 */
+	public @Nullable Shard held(String service, String shardId) {
+		Served served = this.served.get(new Id(service, shardId));
+		return (served != null && served.shard.held()) ? served.shard : null;
+	}
+
 	private void added(Shard shard) {
 		this.served.put(Id.of(shard), new Served(shard));
 		this.changes.changed();
 	}
 
 	private void dropping(Shard shard) throws InterruptedException {
-		Served leaving = this.served.remove(Id.of(shard));
-		if (leaving == null) {
-			return;
+		Served leaving = this.served.get(Id.of(shard));
+		if (leaving != null) {
+			try {
+				drain(shard, leaving);
+			}
+			finally {
+				this.served.remove(Id.of(shard), leaving);
+			}
 		}
+	}
+
+	private void drain(Shard shard, Served leaving) throws InterruptedException {
 		leaving.leave();
 		this.changes.changed();
 		this.leaving.forEach((listener) -> listener.accept(leaving.shard));

@@ -11,10 +11,11 @@ import java.lang.annotation.Target;
  * that reaches another instance is forwarded to the owner; while its shard moves from one
  * owner to the next, it waits.
  * <p>
- * On a parameter of a controller method that is a path variable, a request parameter, a
- * header or a cookie, the value of the parameter is the key. On a method,
- * {@link #value()} specifies where the key is. The annotation has no effect on methods of
- * classes that are not controllers.
+ * On a parameter of a controller method that is a path variable, a query parameter, a
+ * header or a cookie, the key is {@code String.valueOf} of the argument, after Spring has
+ * converted it. On a method, {@link #value()} specifies where the key is. The method may
+ * also have a parameter of type {@link dev.sm.shard.Shard}, for the shard of its key. The
+ * application needs no shard handler. Anywhere else, the annotation fails the start.
  */
 @Target({ ElementType.METHOD, ElementType.PARAMETER })
 @Retention(RetentionPolicy.RUNTIME)
@@ -39,7 +40,7 @@ public @interface ShardKey {
 
 	/**
 	 * Whether the value is the id of a shard, instead of a key that is mapped to a fixed
-	 * shard.
+	 * shard. In a service without fixed shards, it always is.
 	 * @return whether it is an id
 	 */
 	boolean shardId() default false;

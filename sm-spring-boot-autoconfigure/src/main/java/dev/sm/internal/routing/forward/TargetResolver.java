@@ -14,18 +14,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param router the router of the application's own service
  * @param counts the configured number of fixed shards, by service
- * @param shards whether a service has a shard
+ * @param shards whether a service has a shard, or none is known yet
  * @param presence whether a participant of a service is there
  */
 public record TargetResolver(String participantId, String service, ShardRouter router, Map<String, Integer> counts,
 		BiPredicate<String, String> shards, BiFunction<String, String, Presence> presence) {
+
+	static final String UNKNOWN = "there is no shard with this id";
 
 	/** Returns the target shard of a request. */
 	public Target target(KeyRoute.Found found) {
 		KeyRoute route = found.route();
 		String name = route.service().isEmpty() ? this.service : route.service();
 		ShardRouter router = route.service().isEmpty() ? this.router : this.router.forService(name);
-		return new Target(route, name, router, found.key());
+		// without fixed shards, a key can only be the id of a shard
+		boolean named = !route.shardId() && router.fixedShards().orElse(this.counts.getOrDefault(name, 0)) == 0;
+		return new Target(named
+				? new KeyRoute(route.service(), route.key(), true, route.standbys(), route.idempotencyKey()) : route,
+				name, router, found.key());
+	}
+
+	/** Whether the shards are known, and the target is none of them. */
+	boolean isUnknown(Target target) {
+		return target.route.shardId() && target.owner().isEmpty() && !this.shards.test(target.service, target.key);
 	}
 
 	/** Whether an owner is expected, so that a request should wait for it. */

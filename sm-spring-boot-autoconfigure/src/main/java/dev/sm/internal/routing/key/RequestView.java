@@ -30,7 +30,7 @@ public interface RequestView {
 
 	/**
 	 * Returns the value of a query parameter: on the client the first one, on the server
-	 * all of them, separated by commas, including those of a form.
+	 * all of them, separated by commas. A request is routed without those of its form.
 	 * @return the decoded value, or {@code null} if there is none
 	 */
 	@Nullable String param(String name);

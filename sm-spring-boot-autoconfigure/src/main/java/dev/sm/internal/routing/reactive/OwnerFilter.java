@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.forward.OwnerCheck;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.shard.ShardNotHeldException;
@@ -22,6 +23,9 @@ import org.springframework.web.server.WebFilterChain;
  * the next owner if it has no body, and otherwise gets status 503. Thread-safe.
  */
 public final class OwnerFilter implements WebFilter, Ordered {
+
+	/** Attribute with the path before a filter has changed it. */
+	static final String ORIGINAL_PATH = OwnerFilter.class.getName() + ".ORIGINAL_PATH";
 
 	private final Supplier<ReactiveKeyFinder> keys;
 
@@ -58,30 +62,28 @@ public final class OwnerFilter implements WebFilter, Ordered {
 				return chain.filter(exchange);
 			}
 			this.before.accept(exchange);
-			return this.keys.get()
-				.find(exchange.getRequest(), exchange.getResponse(), local.get().originalPath())
-				.map((found) -> this.targets.get().target(found))
-				.singleOptional()
-				.flatMap((target) -> serve(exchange, chain, local.get(), target));
+			return serve(exchange, chain, local.get());
 		});
 	}
 
-	private Mono<Void> serve(ServerWebExchange exchange, WebFilterChain chain, LocalRequest local,
-			Optional<TargetResolver.Target> target) {
-		if (target.isEmpty()) {
-			return chain.filter(exchange);
-		}
-		TargetResolver.Target known = local.target();
-		if (known != null && known.isSame(target.get())) {
-			return chain.filter(exchange)
-				.onErrorResume(ShardNotHeldException.class,
-						(ex) -> exchange.getResponse().isCommitted() ? Mono.error(ex) : local.forwardAfterLoss().get());
-		}
-		ServedShards.RequestPermit permit = this.served.enter(target.get().service(), target.get().shardId());
-		return (permit != null) ? chain.filter(exchange).doFinally((signal) -> permit.close()) : ReactiveProxiedRequest
-			.refuse(exchange.getResponse(), ShardHeaders.MISDIRECTED, "shard " + target.get().shardId()
-					+ " is owned by another instance; "
-					+ "to be forwarded, a request must have its key when it arrives: in its path, query or headers");
+	private Mono<Void> serve(ServerWebExchange exchange, WebFilterChain chain, LocalRequest local) {
+		OwnerCheck check = new OwnerCheck(this.targets, this.served, local.target(),
+				exchange.getRequest().getHeaders().getFirst(ShardHeaders.READ));
+		exchange.getAttributes().put(OwnerCheck.ATTRIBUTE, check);
+		exchange.getAttributes().put(ORIGINAL_PATH, local.originalPath());
+		return this.keys.get()
+			.findConfigured(exchange, local.originalPath())
+			.doOnNext(check::check)
+			.then(Mono.defer(() -> chain.filter(exchange)))
+			.onErrorResume((ex) -> !exchange.getResponse().isCommitted(), (ex) -> {
+				if (ex instanceof OwnerCheck.RefusedException refused) {
+					return ReactiveProxiedRequest.refuse(exchange.getResponse(), refused.getStatusCode().value(),
+							String.valueOf(refused.getReason()));
+				}
+				return (ex instanceof ShardNotHeldException && local.target() != null) ? local.forwardAfterLoss().get()
+						: Mono.error(ex);
+			})
+			.doFinally((signal) -> check.close());
 	}
 
 }

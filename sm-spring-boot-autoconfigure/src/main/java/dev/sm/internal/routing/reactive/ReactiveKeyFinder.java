@@ -13,7 +13,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.codec.ServerCodecConfigurer;
@@ -47,13 +46,14 @@ public final class ReactiveKeyFinder {
 	 * Creates a finder.
 	 * @param mappings the mappings of Spring WebFlux in their order
 	 */
-	public ReactiveKeyFinder(ApplicationContext context, List<HandlerMapping> mappings, List<PathRoute> configured) {
-		this.annotated = new KeyRoutes(new BeanFactoryResolver(context.getAutowireCapableBeanFactory()));
+	public ReactiveKeyFinder(ApplicationContext context, KeyRoutes annotated, List<HandlerMapping> mappings,
+			List<PathRoute> configured) {
+		this.annotated = annotated;
 		this.configured = List.copyOf(configured);
-		this.mappings = KeyRoutes.needed(mappings, ReactiveKeyFinder::methods)
+		this.mappings = annotated.needed(mappings, ReactiveKeyFinder::methods)
 			.stream()
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
-					? new MethodLookup(methods, context) : mapping)
+					? new MethodLookup(methods, context, annotated) : mapping)
 			.toList();
 	}
 
@@ -82,9 +82,16 @@ public final class ReactiveKeyFinder {
 			.flatMap((handler) -> Mono.justOrEmpty(find(exchange, handler.orElse(null), originalPath)));
 	}
 
+	/** Finds the key of a request if a configured route applies to it. */
+	Mono<KeyRoute.Found> findConfigured(ServerWebExchange exchange, String originalPath) {
+		return this.configured.isEmpty() ? Mono.empty()
+				: find(exchange.getRequest(), exchange.getResponse(), originalPath)
+					.filter((found) -> this.configured.stream().anyMatch((path) -> path.route().equals(found.route())));
+	}
+
 	private KeyRoute.@Nullable Found find(ServerWebExchange exchange, @Nullable Object handler, String originalPath) {
 		ServerHttpRequest request = exchange.getRequest();
-		KeyRoute route = (handler instanceof HandlerMethod method) ? this.annotated.of(method) : null;
+		KeyRoute route = this.annotated.of(handler);
 		if (route != null) {
 			return route.find(new ExchangeView(request, originalPath,
 					exchange.getAttributeOrDefault(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE, Map.of())));
@@ -129,10 +136,13 @@ public final class ReactiveKeyFinder {
 	 */
 	private static final class MethodLookup extends RequestMappingInfoHandlerMapping {
 
-		MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context) {
+		MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context, KeyRoutes routes) {
 			setApplicationContext(context);
-			original.getHandlerMethods()
-				.forEach((mapping, method) -> registerMapping(mapping, method.getBean(), method.getMethod()));
+			original.getHandlerMethods().forEach((mapping, method) -> {
+				registerMapping(mapping, method.getBean(), method.getMethod());
+				routes.check(method,
+						mapping.getPatternsCondition().getPatterns().stream().map(Object::toString).toList());
+			});
 		}
 
 		@Override

@@ -15,9 +15,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.http.server.PathContainer;
 import org.springframework.web.bind.annotation.RequestMethod;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
@@ -43,14 +43,14 @@ public final class KeyFinder {
 	 * @param hiddenMethods whether the form parameter {@code _method} overrides the HTTP
 	 * method
 	 */
-	public KeyFinder(ApplicationContext context, List<HandlerMapping> mappings, List<PathRoute> configured,
-			boolean hiddenMethods) {
-		this.annotated = new KeyRoutes(new BeanFactoryResolver(context.getAutowireCapableBeanFactory()));
+	public KeyFinder(ApplicationContext context, KeyRoutes annotated, List<HandlerMapping> mappings,
+			List<PathRoute> configured, boolean hiddenMethods) {
+		this.annotated = annotated;
 		this.configured = List.copyOf(configured);
-		this.mappings = KeyRoutes.needed(mappings, KeyFinder::methods)
+		this.mappings = annotated.needed(mappings, KeyFinder::methods)
 			.stream()
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
-					? new MethodLookup(methods, context, hiddenMethods) : mapping)
+					? new MethodLookup(methods, context, annotated, hiddenMethods) : mapping)
 			.toList();
 	}
 
@@ -78,13 +78,22 @@ public final class KeyFinder {
 	}
 
 	/**
-	 * Finds the key of a request that a method is about to serve.
-	 * @return the key and its route, or {@code null} if any instance may serve the
-	 * request
+	 * Finds the key of a request that a handler is about to serve.
+	 * @return the key and its route, or {@code null} if there is none, or it is an
+	 * argument
 	 */
 	KeyRoute.@Nullable Found find(HttpServletRequest request, Object handler) {
-		KeyRoute route = (handler instanceof HandlerMethod method) ? this.annotated.of(method) : null;
-		return (route != null) ? route.find(ServletView.of(request)) : configured(request);
+		KeyRoute route = this.annotated.of(handler);
+		return (route == null) ? configured(request)
+				: (route.parameter() == null) ? route.find(ServletView.of(request)) : null;
+	}
+
+	/** Whether a handler's key is a request parameter that is only in the form. */
+	boolean isInForm(HttpServletRequest request, Object handler) {
+		KeyRoute route = this.annotated.of(handler);
+		return route != null && route.parameter() != null
+				&& route.parameter().hasParameterAnnotation(RequestParam.class) && new LookupRequest(request).hasForm()
+				&& route.find(ServletView.of(request)) != null;
 	}
 
 	private KeyRoute.@Nullable Found configured(HttpServletRequest request) {
@@ -112,7 +121,7 @@ public final class KeyFinder {
 				return null;
 			}
 			if (handler != null) {
-				return (handler instanceof HandlerMethod method) ? this.annotated.of(method) : null;
+				return this.annotated.of(handler);
 			}
 		}
 		return null;
@@ -124,13 +133,14 @@ public final class KeyFinder {
 		/** Mappings with a key that a form may select, without their conditions on it. */
 		private final List<Map.Entry<RequestMappingInfo, HandlerMethod>> byForm = new ArrayList<>();
 
-		private MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context,
+		private MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context, KeyRoutes routes,
 				boolean hiddenMethods) {
 			setPatternParser(original.getPatternParser());
 			setApplicationContext(context);
 			original.getHandlerMethods().forEach((mapping, method) -> {
 				registerMapping(mapping, method.getBean(), method.getMethod());
-				if (KeyRoutes.isOn(method)) {
+				routes.check(method, mapping.getPatternValues());
+				if (routes.of(method) != null) {
 					RequestMappingInfo.Builder loose = mapping.mutate().params();
 					boolean hidden = hiddenMethods && !Collections.disjoint(mapping.getMethodsCondition().getMethods(),
 							List.of(RequestMethod.PUT, RequestMethod.PATCH, RequestMethod.DELETE));

@@ -1,10 +1,11 @@
 package dev.sm.internal.routing.servlet;
 
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
-import dev.sm.internal.routing.forward.KeyRoute;
+import dev.sm.internal.routing.forward.OwnerCheck;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.shard.ShardNotHeldException;
@@ -15,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.async.AsyncWebRequest;
+import org.springframework.web.context.request.async.WebAsyncManager;
+import org.springframework.web.context.request.async.WebAsyncUtils;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.ModelAndView;
@@ -29,7 +35,7 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnerInterceptor.class);
 
-	private static final String PERMIT = OwnerInterceptor.class.getName() + ".PERMIT";
+	private final AtomicBoolean warned = new AtomicBoolean();
 
 	private final Supplier<KeyFinder> keys;
 
@@ -49,46 +55,45 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 	}
 
 	@Override
-	public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
-			throws IOException {
-		KeyRoute.Found found = (request.getDispatcherType() != DispatcherType.ASYNC)
-				? this.keys.get().find(request, handler) : null;
-		if (found == null) {
+	public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+		WebAsyncManager async = WebAsyncUtils.getAsyncManager(request);
+		if (async.hasConcurrentResult()) {
+			// the method has run; this dispatch only writes its result
 			return true;
 		}
-		TargetResolver.Target target = this.targets.get().target(found);
-		if (request.getAttribute(ForwardingFilter.TARGET) instanceof TargetResolver.Target known
-				&& known.isSame(target)) {
-			return true;
+		TargetResolver.Target routed = (TargetResolver.Target) request.getAttribute(ForwardingFilter.TARGET);
+		OwnerCheck check = new OwnerCheck(this.targets, this.served, routed, request.getHeader(ShardHeaders.READ));
+		request.setAttribute(OwnerCheck.ATTRIBUTE, check);
+		// each forward and include has callbacks of its own
+		RequestContextHolder.currentRequestAttributes().registerDestructionCallback(OwnerCheck.ATTRIBUTE, () -> {
+			AsyncWebRequest started = async.isConcurrentHandlingStarted() ? async.getAsyncWebRequest() : null;
+			if (started != null) {
+				started.addCompletionHandler(check::close);
+			}
+			else {
+				check.close();
+			}
+		}, RequestAttributes.SCOPE_REQUEST);
+		check.check(this.keys.get().find(request, handler));
+		if (routed == null && this.keys.get().isInForm(request, handler) && !this.warned.getAndSet(true)) {
+			logger.warn("A request for {} has its key only in a form. Other instances cannot forward it, and answer "
+					+ "with status 421. Put the key into the path or the query of the form's action", handler);
 		}
-		ServedShards.RequestPermit permit = this.served.enter(target.service(), target.shardId());
-		if (permit == null) {
-			Refusal.send(response, ShardHeaders.MISDIRECTED, "shard " + target.shardId()
-					+ " is owned by another instance; "
-					+ "to be forwarded, a request must have its key when it arrives: in its path, query, headers or form");
-			return false;
-		}
-		request.setAttribute(PERMIT, permit);
 		return true;
-	}
-
-	@Override
-	public void afterCompletion(HttpServletRequest request, HttpServletResponse response, Object handler,
-			@Nullable Exception ex) {
-		if (request.getAttribute(PERMIT) instanceof ServedShards.RequestPermit permit) {
-			permit.close();
-		}
 	}
 
 	@Override
 	public @Nullable ModelAndView resolveException(HttpServletRequest request, HttpServletResponse response,
 			@Nullable Object handler, Exception ex) {
-		if (!(ex instanceof ShardNotHeldException) || response.isCommitted()
-				|| request.getAttribute(ForwardingFilter.TARGET) == null) {
+		boolean lost = ex instanceof ShardNotHeldException && request.getAttribute(ForwardingFilter.TARGET) != null;
+		if (!(lost || ex instanceof OwnerCheck.RefusedException) || response.isCommitted()) {
 			return null;
 		}
 		try {
-			if (request.getDispatcherType() == DispatcherType.REQUEST) {
+			if (ex instanceof OwnerCheck.RefusedException refused) {
+				Refusal.send(response, refused.getStatusCode().value(), String.valueOf(refused.getReason()));
+			}
+			else if (request.getDispatcherType() == DispatcherType.REQUEST) {
 				request.setAttribute(ForwardingFilter.LOST, true);
 			}
 			else {

@@ -59,15 +59,6 @@ public final class OwnerRoutingStep implements HandlerInterceptor, HandlerExcept
 	}
 
 	@Override
-	public void afterCompletion(HttpServletRequest request, HttpServletResponse response, Object handler,
-			@Nullable Exception ex) throws Exception {
-		if (isEndpoint(handler)) {
-			return;
-		}
-		this.interceptor.afterCompletion(request, response, handler, ex);
-	}
-
-	@Override
 	public @Nullable ModelAndView resolveException(HttpServletRequest request, HttpServletResponse response,
 			@Nullable Object handler, Exception ex) {
 		return this.interceptor.resolveException(request, response, handler, ex);

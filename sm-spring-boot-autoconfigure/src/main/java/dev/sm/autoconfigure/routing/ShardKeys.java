@@ -1,0 +1,109 @@
+package dev.sm.autoconfigure.routing;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.routing.web.ShardKey;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.stereotype.Controller;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Uses of {@link ShardKey} in an application. Needs no web framework, and creates no
+ * bean.
+ *
+ * @param services the services that the annotations name; empty if there is none
+ */
+public record ShardKeys(Set<String> services) {
+
+	/**
+	 * Finds the annotations.
+	 * @param own the service of annotations that name none
+	 * @param known the services of the application
+	 * @throws StartFailureException if one of them can have no effect
+	 */
+	public static ShardKeys of(ConfigurableListableBeanFactory beans, String own, Set<String> known) {
+		Set<String> services = new TreeSet<>();
+		for (String name : beans.getBeanDefinitionNames()) {
+			Class<?> type = beans.getBeanDefinition(name).isAbstract() ? null : beans.getType(name, false);
+			// a client may share an interface with the controller
+			if (type == null || type.isInterface() || Proxy.isProxyClass(type)) {
+				continue;
+			}
+			Class<?> user = ClassUtils.getUserClass(type);
+			boolean controller = AnnotatedElementUtils.hasAnnotation(user, Controller.class);
+			for (Method method : methods(user, controller)) {
+				keys(method).forEach((key) -> {
+					String service = key.service().isEmpty() ? own : key.service();
+					check(AopUtils.getMostSpecificMethod(method, user), controller, beans.getBeanClassLoader());
+					if (!known.contains(service)) {
+						throw failure(method,
+								"names the service '" + service + "', but this application takes part in " + known,
+								"Set 'sm.shards.services." + service + ".count', or name another service.");
+					}
+					services.add(service);
+				});
+			}
+		}
+		return new ShardKeys(services);
+	}
+
+	private static List<Method> methods(@Nullable Class<?> type, boolean interfaces) {
+		List<Method> methods = new ArrayList<>();
+		if (type == null || type.getName().startsWith("java.") || type.getName().startsWith("org.springframework.")) {
+			return methods;
+		}
+		try {
+			methods.addAll(List.of(type.getDeclaredMethods()));
+		}
+		catch (LinkageError ex) {
+			// it refers to a library that is absent, so it cannot be a controller
+			return methods;
+		}
+		methods.addAll(methods(type.getSuperclass(), interfaces));
+		if (interfaces) {
+			Arrays.stream(type.getInterfaces()).forEach((each) -> methods.addAll(methods(each, true)));
+		}
+		return methods;
+	}
+
+	private static Stream<ShardKey> keys(Method method) {
+		Stream<Annotation> onParameters = Arrays.stream(method.getParameterAnnotations()).flatMap(Arrays::stream);
+		return Stream.concat(Stream.ofNullable(method.getAnnotation(ShardKey.class)),
+				onParameters.filter(ShardKey.class::isInstance).map(ShardKey.class::cast));
+	}
+
+	private static void check(Method method, boolean controller, @Nullable ClassLoader loader) {
+		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+		if (!controller || !(annotations.isPresent("org.springframework.web.bind.annotation.RequestMapping")
+				|| annotations.isPresent("org.springframework.web.service.annotation.HttpExchange"))) {
+			throw failure(method, "has no effect, because that is no request mapping of a @Controller",
+					"Move it to the controller's method that receives the request. Elsewhere, use ShardRouter.");
+		}
+		if (!ClassUtils.isPresent("org.springframework.web.servlet.DispatcherServlet", loader)
+				&& !ClassUtils.isPresent("org.springframework.web.reactive.DispatcherHandler", loader)) {
+			throw failure(method, "has no effect, because the application has no web server",
+					"Add spring-boot-starter-webmvc or spring-boot-starter-webflux.");
+		}
+	}
+
+	private static StartFailureException failure(Method method, String problem, String action) {
+		return new StartFailureException(
+				"@ShardKey of " + ClassUtils.getQualifiedMethodName(method) + " " + problem + ".", action, null);
+	}
+
+}

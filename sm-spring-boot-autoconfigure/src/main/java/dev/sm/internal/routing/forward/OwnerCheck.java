@@ -1,0 +1,108 @@
+package dev.sm.internal.routing.forward;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+
+import dev.sm.internal.routing.ServedShards;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardNotHeldException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.MethodParameter;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.server.ResponseStatusException;
+
+/**
+ * Check of one request, just before its handler runs, that this instance serves the key
+ * that the handler gets. That may differ from the key that the request was routed by.
+ * Close it when the request ends. Thread-safe.
+ */
+public final class OwnerCheck implements AutoCloseable {
+
+	/** Attribute of the request with its check. */
+	public static final String ATTRIBUTE = OwnerCheck.class.getName();
+
+	private final Queue<ServedShards.RequestPermit> permits = new ConcurrentLinkedQueue<>();
+
+	private final Supplier<TargetResolver> targets;
+
+	private final ServedShards served;
+
+	private final TargetResolver.@Nullable Target routed;
+
+	private final @Nullable String read;
+
+	private volatile @Nullable Shard shard;
+
+	/**
+	 * Creates a check.
+	 * @param routed the shard that the request was routed to, or {@code null}
+	 * @param read the value of {@link ShardHeaders#READ}, or {@code null}
+	 */
+	public OwnerCheck(Supplier<TargetResolver> targets, ServedShards served, TargetResolver.@Nullable Target routed,
+			@Nullable String read) {
+		this.targets = targets;
+		this.served = served;
+		this.routed = routed;
+		this.read = read;
+	}
+
+	/**
+	 * Checks a key.
+	 * @param found the key, or {@code null} if there is none
+	 * @throws ShardNotHeldException if the shard was lost after the request arrived
+	 * @throws RefusedException if the key is not for this instance
+	 */
+	public void check(KeyRoute.@Nullable Found found) {
+		if (found == null) {
+			return;
+		}
+		TargetResolver targets = this.targets.get();
+		TargetResolver.Target target = targets.target(found);
+		String id = target.shardId();
+		boolean routed = this.routed != null && this.routed.isSame(target);
+		ServedShards.RequestPermit permit = routed ? null : this.served.enter(target.service(), id);
+		if (permit != null) {
+			this.permits.add(permit);
+		}
+		this.shard = (routed || permit != null) ? this.served.held(target.service(), id) : null;
+		if (this.shard != null || targets.isStandby(target, this.read)) {
+			return;
+		}
+		if (routed) {
+			throw new ShardNotHeldException(target.service(), id, 0);
+		}
+		throw targets.isUnknown(target) ? new RefusedException(HttpStatus.NOT_FOUND, TargetResolver.UNKNOWN)
+				: new RefusedException(HttpStatus.MISDIRECTED_REQUEST, "this instance does not serve shard " + id
+						+ ", and found the key too late to forward the request; send the key once, as the method "
+						+ "gets it, in the path, the query, a header or a cookie, and not in a form");
+	}
+
+	/** Returns the argument for a parameter of type {@link Shard}, after the check. */
+	public @Nullable Shard shard(MethodParameter parameter) {
+		Shard shard = this.shard;
+		if (shard == null && !parameter.isOptional()) {
+			throw new RefusedException(HttpStatus.BAD_REQUEST,
+					"the method needs a shard, but no @ShardKey or route finds a key in the request");
+		}
+		return shard;
+	}
+
+	@Override
+	public void close() {
+		this.permits.forEach(ServedShards.RequestPermit::close);
+	}
+
+	/** Refusal of a request whose handler has not run. */
+	public static final class RefusedException extends ResponseStatusException {
+
+		private static final long serialVersionUID = 1;
+
+		private RefusedException(HttpStatus status, String reason) {
+			super(status, reason);
+		}
+
+	}
+
+}
