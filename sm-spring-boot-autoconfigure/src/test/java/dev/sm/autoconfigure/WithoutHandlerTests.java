@@ -113,7 +113,7 @@ class WithoutHandlerTests {
 	@ValueSource(classes = { ServletApplication.class, ReactiveApplication.class })
 	void onlyARequestWithAKeyCreatesTheForwarder(Class<?> application) throws Exception {
 		try (ConfigurableApplicationContext owner = start(application, Handler.class);
-				ConfigurableApplicationContext unused = start(application)) {
+				ConfigurableApplicationContext unused = start(application, Observer.class)) {
 			await().until(() -> owner.getBean(ShardManager.class).held().size() == 64);
 			assertThat(get(unused, "/port")).isEqualTo(port(unused));
 			assertThat(unused.getBeanFactory().containsSingleton("shardForwarder")).isFalse();
@@ -131,6 +131,7 @@ class WithoutHandlerTests {
 	private ConfigurableApplicationContext start(Class<?>... sources) {
 		String type = (sources[0] == ServletApplication.class) ? "servlet" : "reactive";
 		return new SpringApplicationBuilder(sources)
+			.properties("sm.participant.enabled=" + !List.of(sources).contains(Observer.class))
 			.properties(this.name, "server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate",
 					"spring.main.banner-mode=off", "spring.main.web-application-type=" + type)
 			.run();
@@ -146,6 +147,11 @@ class WithoutHandlerTests {
 
 	private static String port(ApplicationContext context) {
 		return context.getEnvironment().getRequiredProperty("local.server.port");
+	}
+
+	/** Marks an instance that owns nothing. */
+	static class Observer {
+
 	}
 
 	@ShardHandler

@@ -2,7 +2,6 @@ package dev.sm.autoconfigure.routing;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,12 +39,12 @@ public record ShardKeys(Set<String> services) {
 		Set<String> services = new TreeSet<>();
 		for (String name : beans.getBeanDefinitionNames()) {
 			Class<?> type = beans.getBeanDefinition(name).isAbstract() ? null : beans.getType(name, false);
+			Class<?> user = ClassUtils.getUserClass((type != null) ? type : Object.class);
+			boolean controller = AnnotatedElementUtils.hasAnnotation(user, Controller.class);
 			// a client may share an interface with the controller
-			if (type == null || type.isInterface() || Proxy.isProxyClass(type)) {
+			if (user.isInterface() && !controller) {
 				continue;
 			}
-			Class<?> user = ClassUtils.getUserClass(type);
-			boolean controller = AnnotatedElementUtils.hasAnnotation(user, Controller.class);
 			for (Method method : methods(user, controller)) {
 				keys(method).forEach((key) -> {
 					String service = key.service().isEmpty() ? own : key.service();

@@ -65,13 +65,13 @@ public final class SmWebRoutingAutoConfiguration {
 	}
 
 	@Bean
-	SmartInitializingSingleton smKeyCheck(SmProperties properties, ShardKeys keys, ObjectProvider<KeyFinder> finder,
+	SmartInitializingSingleton smKeyCheck(ShardKeys keys, ObjectProvider<KeyFinder> finder,
 			ObjectProvider<KeyRoutes> routes, ObjectProvider<RequestMappingHandlerAdapter> adapters) {
 		return () -> {
-			if (!keys.services().isEmpty() || !properties.routing().forward().routes().isEmpty()) {
+			adapters.forEach((adapter) -> KeyArgumentResolver.addTo(adapter, routes.getObject()));
+			if (!keys.services().isEmpty()) {
 				// fails the start if an annotation is invalid
 				finder.getObject();
-				adapters.forEach((adapter) -> KeyArgumentResolver.addTo(adapter, routes.getObject()));
 			}
 		};
 	}

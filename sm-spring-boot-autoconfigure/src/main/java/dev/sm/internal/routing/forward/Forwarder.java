@@ -24,6 +24,7 @@ import io.micrometer.observation.ObservationRegistry;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.config.CharCodingConfig;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.BasicEntityDetails;
@@ -220,6 +221,9 @@ public final class Forwarder implements AutoCloseable {
 		}
 		if (arrival != null) {
 			return notHere(arrival);
+		}
+		if (this.targets.isUnknown(target)) {
+			return refuse(method, HttpStatus.SC_NOT_FOUND, TargetResolver.UNKNOWN, Map.of());
 		}
 		if (this.targets.isStandby(target, header.apply(ShardHeaders.READ))) {
 			return ForwardingDecision.serve(null, Map.of());

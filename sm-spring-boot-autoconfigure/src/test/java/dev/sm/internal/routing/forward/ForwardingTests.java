@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
+import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -166,8 +167,12 @@ class ForwardingTests {
 
 	@Test
 	void aShardThatNobodyOwnsIsWaitedForAndRefusedWithTheReason() throws Exception {
+		assertThat(get(this.first, "/shard/none").statusCode()).isEqualTo(404);
+		this.first.manager().add(ShardSpec.builder("none").pin("absent").build());
+		Awaitility.await().until(() -> this.first.manager().describe().shards().size() == 9);
 		long start = System.nanoTime();
 		HttpResponse<String> response = get(this.first, "/shard/none");
+		this.first.manager().remove("none");
 		assertThat(response.statusCode()).isEqualTo(503);
 		assertThat(response.body()).contains("\"error\"").contains("shard none currently has no owner");
 		assertThat(response.headers().firstValue("Retry-After")).isPresent();

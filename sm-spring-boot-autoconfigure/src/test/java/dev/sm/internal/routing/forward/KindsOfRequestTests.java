@@ -170,7 +170,7 @@ class KindsOfRequestTests {
 						+ "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
 					.getBytes(StandardCharsets.ISO_8859_1));
 			assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.ISO_8859_1))
-				.isEqualTo("HTTP/1.1 503");
+				.isEqualTo("HTTP/1.1 404");
 		}
 	}
 

@@ -1,0 +1,303 @@
+package dev.sm.autoconfigure;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+import dev.sm.autoconfigure.WithoutHandlerTests.ReactiveApplication;
+import dev.sm.autoconfigure.WithoutHandlerTests.ServletApplication;
+import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
+import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardIds;
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
+import dev.sm.routing.web.ShardKey;
+import dev.sm.shard.Shard;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.beans.propertyeditors.StringTrimmerEditor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.web.bind.WebDataBinder;
+import org.springframework.web.bind.annotation.CookieValue;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.InitBinder;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests for the key that a method gets, with two instances whose own service has no
+ * handler.
+ */
+@Tag("full")
+@Timeout(60)
+class ShardKeyTests {
+
+	private static final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+	private final String name = "spring.application.name=" + UUID.randomUUID();
+
+	@ParameterizedTest
+	@ValueSource(classes = { ServletApplication.class, ReactiveApplication.class })
+	void aMethodRunsOnlyAtTheOwnerOfItsArgument(Class<?> application) throws Exception {
+		try (ConfigurableApplicationContext first = start(application);
+				ConfigurableApplicationContext second = start(application)) {
+			for (ApplicationContext instance : List.of(first, second)) {
+				ShardManager manager = instance.getBean(ShardManager.class);
+				await().until(() -> manager.held().size() == 2
+						&& !manager.forService("pumps").assignment().owners().isEmpty());
+			}
+			for (int key = 1; key < 8; key++) {
+				for (String path : List.of("/long/00%d", "/long/0x%d", "/long/+%d;a=b", "/method/00%d",
+						"/optional?key=0%d", "/text?key%%5B%%5D=%d")) {
+					assertThat(ask(first, path.formatted(key), null)).as(path).isEqualTo("200 owner of " + key);
+				}
+				// only the method's binder knows that this is the same key
+				assertRefusedOrOwned(List.of(first, second), "/text?key=%20" + key, null, "" + key);
+				assertRefusedOrOwned(List.of(first, second), "/optional?key=" + key + "&key=9", null, null);
+				if (application == ServletApplication.class) {
+					checkServlets(first, second, key);
+				}
+			}
+			assertThat(ask(first, "/optional", null)).isEqualTo("200 no key");
+			assertThat(ask(first, "/long/x", null)).startsWith("400");
+			assertThat(ask(first, "/cookie", null)).isEqualTo("200 owner of 5");
+			for (ApplicationContext instance : List.of(first, second)) {
+				assertThat(ask(instance, "/pumps/north", null)).isEqualTo("200 north");
+				assertThat(ask(instance, "/pumps/west", null)).startsWith("404");
+			}
+		}
+	}
+
+	private static void checkServlets(ApplicationContext first, ApplicationContext second, int key) throws Exception {
+		assertThat(ask(first, "/save/" + key, "save=1")).isEqualTo("200 owner of " + key);
+		assertThat(ask(first, "/delete/" + key, "_method=DELETE")).isEqualTo("200 owner of " + key);
+		assertRefusedOrOwned(List.of(first), "/form?key=a", "key=" + key, "a," + key);
+		for (String path : List.of("/form", "/forward?to=" + key, "/dispatch?to=" + key)) {
+			String form = path.equals("/form") ? "key=" + key : null;
+			assertThat(List.of(ask(first, path, form), ask(second, path, form))).as(path)
+				.contains("200 owner of " + key)
+				.anyMatch((answer) -> answer.startsWith("421") && answer.contains("not in a form"));
+		}
+	}
+
+	private static void assertRefusedOrOwned(List<ApplicationContext> instances, String path, String form, String key)
+			throws Exception {
+		for (ApplicationContext instance : instances) {
+			assertThat(ask(instance, path, form)).as(path)
+				.matches("421 .*|200 owner of " + ((key != null) ? key : ".*"));
+		}
+	}
+
+	@Test
+	void aMisplacedKeyFailsTheStart() {
+		Map.of(Body.class, "cannot be in the body", NoController.class, "no request mapping", NoMapping.class,
+				"no request mapping", Twice.class, "2 times", Many.class, "one value", Misspelled.class,
+				"path variable 'user'", OtherService.class, "service 'other'")
+			.forEach((type, message) -> new WebApplicationContextRunner()
+				.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
+						WebMvcAutoConfiguration.class))
+				.withPropertyValues(this.name)
+				.withBean(type)
+				.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(message)));
+	}
+
+	private ConfigurableApplicationContext start(Class<?> application) {
+		boolean servlet = application == ServletApplication.class;
+		return new SpringApplicationBuilder(application, Keys.class, Pumps.class)
+			.sources(servlet ? new Class<?>[] { Servlets.class } : new Class<?>[0])
+			.properties(this.name, "server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate",
+					"sm.shards.count=4", "sm.routing.forward.shutdown-grace-period=0s", "spring.main.banner-mode=off",
+					"spring.mvc.hiddenmethod.filter.enabled=true",
+					"spring.main.web-application-type=" + (servlet ? "servlet" : "reactive"))
+			.run();
+	}
+
+	private static String ask(ApplicationContext context, String path, String form) throws Exception {
+		HttpRequest.Builder request = HttpRequest.newBuilder(
+				URI.create("http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + path));
+		if (form != null) {
+			request.header("Content-Type", "application/x-www-form-urlencoded").POST(BodyPublishers.ofString(form));
+		}
+		HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+		return response.statusCode() + " " + response.body().strip();
+	}
+
+	interface Api {
+
+		@GetMapping("/long/{key}")
+		String number(Shard shard, @ShardKey @PathVariable("key") long number);
+
+	}
+
+	@RestController
+	record Keys(ShardRouter router) implements Api {
+
+		@InitBinder
+		void trim(WebDataBinder binder) {
+			binder.registerCustomEditor(String.class, new StringTrimmerEditor(false));
+		}
+
+		String ran(Object key) {
+			return (this.router.isOwner(key.toString()) ? "owner of " : "not the owner of ") + key;
+		}
+
+		@Override
+		public String number(Shard shard, long number) {
+			return shard.id().equals(this.router.shardFor("" + number)) ? ran(number) : "another shard";
+		}
+
+		@GetMapping("/method/{key}")
+		@ShardKey("path:key")
+		String method(@PathVariable int key) {
+			return ran(key);
+		}
+
+		@GetMapping("/optional")
+		String optional(@ShardKey @RequestParam Optional<Long> key) {
+			return key.map(this::ran).orElse("no key");
+		}
+
+		@GetMapping("/text")
+		String text(@ShardKey @RequestParam String key) {
+			return ran(key);
+		}
+
+		@GetMapping("/cookie")
+		String cookie(@ShardKey @CookieValue(defaultValue = "${absent:05}") int key) {
+			return ran(key);
+		}
+
+		@GetMapping("/pumps/{pump}")
+		@ShardKey(value = "path:2", service = "pumps")
+		String pump(Shard shard) {
+			return shard.id();
+		}
+
+	}
+
+	@RestController
+	record Servlets(Keys keys) {
+
+		@PostMapping("/form")
+		String form(@ShardKey @RequestParam String key) {
+			return this.keys.ran(key);
+		}
+
+		@PostMapping(path = "/save/{key}", params = "save")
+		String save(@ShardKey @PathVariable String key) {
+			return this.keys.ran(key);
+		}
+
+		@DeleteMapping("/delete/{key}")
+		String delete(@ShardKey @PathVariable String key) {
+			return this.keys.ran(key);
+		}
+
+		@GetMapping("/forward")
+		void forward(@RequestParam int to, HttpServletRequest request, HttpServletResponse response) throws Exception {
+			request.getRequestDispatcher("/long/" + to).forward(request, response);
+		}
+
+		@GetMapping("/dispatch")
+		void dispatch(@RequestParam int to, HttpServletRequest request, HttpServletResponse response) {
+			request.startAsync().dispatch("/long/" + to);
+		}
+
+	}
+
+	@ShardHandler("pumps")
+	static class Pumps {
+
+		@ShardIds
+		List<String> pumps() {
+			return List.of("north");
+		}
+
+	}
+
+	@RestController
+	static class Body {
+
+		@PostMapping("/")
+		void post(@ShardKey @RequestBody String key) {
+		}
+
+	}
+
+	static class NoController {
+
+		void call(@ShardKey String key) {
+		}
+
+	}
+
+	@RestController
+	static class NoMapping {
+
+		void call(@ShardKey @RequestParam String key) {
+		}
+
+	}
+
+	@RestController
+	static class Twice {
+
+		@GetMapping("/")
+		void get(@ShardKey @RequestParam String one, @ShardKey @RequestParam String two) {
+		}
+
+	}
+
+	@RestController
+	static class Many {
+
+		@GetMapping("/")
+		void get(@ShardKey @RequestParam List<String> keys) {
+		}
+
+	}
+
+	@RestController
+	static class Misspelled {
+
+		@GetMapping("/{users}")
+		void get(@ShardKey @PathVariable String user) {
+		}
+
+	}
+
+	@RestController
+	static class OtherService {
+
+		@GetMapping("/")
+		void get(@ShardKey(service = "other") @RequestParam String key) {
+		}
+
+	}
+
+}
