@@ -2,7 +2,9 @@ package dev.sm.autoconfigure.routing;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -174,7 +176,7 @@ class ForwardingConfiguration {
 	 * inherit Tomcat's class loader and be reported as a leak.
 	 */
 	@Bean
-	SmartInitializingSingleton forwardingInitializer(ShardingRuntime runtime, SharedSecret secret,
+	SmartInitializingSingleton forwardingInitializer(ShardingRuntime runtime, SharedSecret secret, ShardKeys keys,
 			ObjectProvider<SslBundles> sslBundles) {
 		return () -> {
 			// lazy beans use these two, but a mistake in them must fail the start
@@ -182,9 +184,12 @@ class ForwardingConfiguration {
 			tls(sslBundles);
 			secret.start();
 			runtime.addListener(this.changes::changed);
-			// makes the runtime read the whole service, so that no request has to wait
-			// for it
-			runtime.manager(this.service).describe();
+			Set<String> services = new HashSet<>(keys.services());
+			this.properties.routes().values().forEach((route) -> services.add(route.service()));
+			services.retainAll(runtime.configuredCounts().keySet());
+			services.add(this.service);
+			// reads each whole service, so that no request blocks its thread for that
+			services.forEach((service) -> runtime.manager(service).describe());
 		};
 	}
 

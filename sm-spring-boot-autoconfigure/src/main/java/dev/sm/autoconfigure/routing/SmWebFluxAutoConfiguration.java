@@ -8,7 +8,6 @@ import dev.sm.internal.routing.BootEndpoints;
 import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
-import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShutdownNotice;
@@ -19,7 +18,6 @@ import dev.sm.internal.routing.reactive.OwnerFilter;
 import dev.sm.internal.routing.reactive.ReactiveKeyFinder;
 import dev.sm.internal.routing.reactive.ReactiveKeyResolver;
 import reactor.core.publisher.Mono;
-import reactor.netty.http.server.HttpRequestDecoderSpec;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -113,21 +111,17 @@ public final class SmWebFluxAutoConfiguration {
 				ForwardingConfiguration.routes(properties.routing().forward()));
 	}
 
-	@Bean
-	HeaderLimit headerLimit() {
-		return new HeaderLimit();
-	}
-
 	/** Before the filters, and before forwarded headers change the request. */
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
-			ObjectProvider<Forwarder> forwarder, OpenStreams streams, ForwardingHeaderReader reader, HeaderLimit limit,
-			ShutdownNotice notice) {
+			ObjectProvider<Forwarder> forwarder, OpenStreams streams, ForwardingHeaderReader reader,
+			ObjectProvider<HeaderLimit> limit, ShutdownNotice notice) {
 		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
 				// the port for management has a context of its own
-				? next : new ForwardingHandler(next, keys::getObject, SingletonSupplier.of(forwarder::getObject),
-						reader, limit, streams, (request, response) -> note(notice, request, response));
+				? next
+				: new ForwardingHandler(next, keys::getObject, SingletonSupplier.of(forwarder::getObject), reader,
+						limit.getIfAvailable(), streams, (request, response) -> note(notice, request, response));
 	}
 
 	@Bean
@@ -155,24 +149,18 @@ public final class SmWebFluxAutoConfiguration {
 	@ConditionalOnClass(NettyReactiveWebServerFactory.class)
 	static class NettyConfiguration {
 
+		@Bean
+		HeaderLimit headerLimit() {
+			return new HeaderLimit();
+		}
+
 		/**
 		 * The headers of an instance are longer than those of its client. Without an
 		 * order, so that it follows the customizers for the application's own settings.
 		 */
 		@Bean
 		WebServerFactoryCustomizer<NettyReactiveWebServerFactory> headerLimitCustomizer(HeaderLimit limit) {
-			return (factory) -> factory.addServerCustomizers((server) -> {
-				HttpRequestDecoderSpec own = server.configuration().decoder();
-				limit.set(own.maxHeaderSize());
-				return server
-					.httpRequestDecoder((spec) -> spec.maxHeaderSize(own.maxHeaderSize() + ForwardingInfo.MARGIN)
-						.maxInitialLineLength(own.maxInitialLineLength())
-						.validateHeaders(own.validateHeaders())
-						.initialBufferSize(own.initialBufferSize())
-						.allowDuplicateContentLengths(own.allowDuplicateContentLengths())
-						.allowPartialChunks(own.allowPartialChunks())
-						.h2cMaxContentLength(own.h2cMaxContentLength()));
-			});
+			return (factory) -> factory.addServerCustomizers(limit::takeOver);
 		}
 
 	}

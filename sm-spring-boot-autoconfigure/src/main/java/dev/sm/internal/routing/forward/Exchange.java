@@ -57,6 +57,8 @@ final class Exchange
 
 	private volatile boolean declined;
 
+	private volatile @Nullable String unverified;
+
 	private volatile boolean responseStarted;
 
 	/**
@@ -87,9 +89,14 @@ final class Exchange
 		return this.sent;
 	}
 
-	/** Whether the receiver has said "not here". */
+	/** Whether the receiver has said "not here", or could not verify the request. */
 	boolean isDeclined() {
 		return this.declined;
+	}
+
+	/** Returns why the receiver could not verify the request, if so. */
+	@Nullable String unverified() {
+		return this.unverified;
 	}
 
 	boolean hasClientLeft() {
@@ -216,7 +223,10 @@ final class Exchange
 		check();
 		TlsMistakes.check(response);
 		Header notHere = response.getFirstHeader(ForwardingInfo.NOT_HERE);
-		this.declined = notHere != null && this.token.equals(notHere.getValue());
+		Header refusal = response.getFirstHeader(UnverifiableException.HEADER);
+		this.unverified = (refusal != null) ? UnverifiableException.reasonIn(refusal.getValue(),
+				this.request.getLastHeader(ForwardingInfo.HEADER).getValue()) : null;
+		this.declined = this.unverified != null || (notHere != null && this.token.equals(notHere.getValue()));
 		if (!this.declined) {
 			this.responseBody = this.forwarded.startResponse(this, response, body);
 			this.responseStarted = true;
@@ -253,7 +263,7 @@ final class Exchange
 			this.forwarded.failed(this, new IOException("not here"));
 		}
 		else if (body != null) {
-			body.end();
+			body.end((trailers != null) ? trailers : List.of());
 		}
 		else {
 			this.forwarded.ended(this);

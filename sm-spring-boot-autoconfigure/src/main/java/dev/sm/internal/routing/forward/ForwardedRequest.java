@@ -9,6 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.routing.ShardOwner;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.HttpException;
@@ -17,6 +18,7 @@ import org.apache.hc.core5.http.nio.DataStreamChannel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Request that is being forwarded to its owner, across all attempts. No thread waits for
@@ -29,6 +31,8 @@ import org.slf4j.LoggerFactory;
 final class ForwardedRequest {
 
 	private static final Logger logger = LoggerFactory.getLogger(ForwardedRequest.class);
+
+	private static final ThrottledLogger refusals = new ThrottledLogger(logger);
 
 	/** Not PUT and DELETE: one of their two executions could undo a later request. */
 	private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
@@ -198,7 +202,14 @@ final class ForwardedRequest {
 			TlsMistakes.log(owner.address(), cause);
 		}
 		String suffix = isSafe(this.proxied.method()) ? "" : Forwarder.MAY_HAVE_RUN;
-		if (exchange.isDeclined()) {
+		if (exchange.unverified() != null) {
+			String reason = "the owner of shard " + owner.shardId() + " has refused the header " + ForwardingInfo.HEADER
+					+ ": " + exchange.unverified();
+			refusals.atLevel(Level.WARN, "unverified")
+				.log("Could not forward to {}: {}", owner.participantId(), reason);
+			tryLater(owner, reason);
+		}
+		else if (exchange.isDeclined()) {
 			tryLater(owner, "shard " + owner.shardId() + " is moving");
 		}
 		else if (!exchange.isSent()) {

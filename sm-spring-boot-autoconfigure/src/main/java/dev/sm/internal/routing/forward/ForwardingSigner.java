@@ -86,7 +86,7 @@ public final class ForwardingSigner {
 					"its time is more than a minute off. Synchronize the clocks of the instances");
 		}
 		if (!this.used.add(Long.parseLong(stamp[1]), now)) {
-			throw new UnverifiableException(signature, "it was used before");
+			throw new UnverifiableException(null, "it was used before" + Forwarder.MAY_HAVE_RUN);
 		}
 		return new ForwardingInfo(Long.parseLong(fields[1]), Long.parseLong(fields[2]), ClientView.parse(fields[3]));
 	}

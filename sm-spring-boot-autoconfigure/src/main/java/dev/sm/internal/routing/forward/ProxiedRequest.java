@@ -1,9 +1,11 @@
 package dev.sm.internal.routing.forward;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +87,11 @@ public interface ProxiedRequest {
 		 */
 		int read(byte[] buffer) throws IOException;
 
+		/** Returns the trailers, once the body was read to its end. */
+		default List<Header> trailers() {
+			return List.of();
+		}
+
 		/** Stops to receive the body. */
 		void stop();
 
@@ -100,7 +107,7 @@ public interface ProxiedRequest {
 		void add(byte[] chunk);
 
 		/** Ends the body. */
-		void end();
+		void end(List<? extends Header> trailers);
 
 	}
 

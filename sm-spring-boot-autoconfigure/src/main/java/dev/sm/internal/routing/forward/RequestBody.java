@@ -2,6 +2,7 @@ package dev.sm.internal.routing.forward;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -112,7 +113,7 @@ final class RequestBody {
 			}
 			else if (this.complete) {
 				this.over = true;
-				this.out.endStream();
+				this.out.endStream((this.in != null) ? this.in.trailers() : List.of());
 			}
 			else {
 				int read = (this.in != null) ? this.in.read(this.buffer.array()) : -1;

@@ -21,9 +21,14 @@ public final class UnverifiableException extends Exception {
 	/** The response header that marks the refusal. */
 	static final String HEADER = "Sm-Unverified";
 
-	private final String signature;
+	private final @Nullable String signature;
 
-	UnverifiableException(String signature, String reason) {
+	/**
+	 * Creates the exception.
+	 * @param signature the header, or {@code null} if its request may have been executed
+	 * before, so that the sender must not send it again
+	 */
+	UnverifiableException(@Nullable String signature, String reason) {
 		super(reason, null, false, false);
 		this.signature = signature;
 	}
@@ -35,7 +40,7 @@ public final class UnverifiableException extends Exception {
 
 	/** Returns the headers of the refusal. */
 	public Map<String, String> headers() {
-		return Map.of(HEADER, mark(this.signature) + getMessage());
+		return (this.signature != null) ? Map.of(HEADER, mark(this.signature) + getMessage()) : Map.of();
 	}
 
 	/**

@@ -1,23 +1,32 @@
 package dev.sm.internal.routing.reactive;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 
 import dev.sm.internal.routing.forward.ProxiedRequest;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.LastHttpContent;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.message.BasicHeader;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
-import reactor.core.publisher.Flux;
+import reactor.netty.Connection;
 
-import org.springframework.core.io.buffer.DataBuffer;
-import org.springframework.core.io.buffer.DataBufferUtils;
+import org.springframework.http.server.reactive.ServerHttpRequest;
 
 /**
- * Body of a request that is received buffer by buffer, as fast as the owner reads it.
- * Thread-safe.
+ * Body of a request that is received piece by piece, as fast as the owner reads it. It
+ * holds none of Netty's buffers. Thread-safe.
  */
-final class FluxBody extends BaseSubscriber<DataBuffer> implements ProxiedRequest.Source {
+final class FluxBody extends BaseSubscriber<byte[]> implements ProxiedRequest.Source {
 
-	private final Flux<DataBuffer> body;
+	private final ServerHttpRequest request;
+
+	private final Connection connection;
 
 	private Runnable ready = () -> {
 	};
@@ -25,45 +34,51 @@ final class FluxBody extends BaseSubscriber<DataBuffer> implements ProxiedReques
 	private Consumer<Throwable> failed = (cause) -> {
 	};
 
-	private @Nullable DataBuffer buffer;
+	private volatile @Nullable ByteBuffer piece;
 
-	private boolean complete;
+	private volatile boolean complete;
 
-	FluxBody(Flux<DataBuffer> body) {
-		this.body = body;
+	private volatile List<Header> trailers = List.of();
+
+	/** To be created when the request arrives, because Reactor Netty drops trailers. */
+	FluxBody(ServerHttpRequest request) {
+		this.request = request;
+		this.connection = NettyRequests.connection(request);
+		this.connection.addHandlerLast(new TrailerHandler());
 	}
 
 	@Override
 	public void start(Runnable ready, Consumer<Throwable> failed) {
 		this.ready = ready;
 		this.failed = failed;
-		this.body.subscribe(this);
+		NettyRequests.of(this.request).receive().asByteArray().subscribe(this);
 	}
 
 	@Override
-	public synchronized int read(byte[] target) {
-		DataBuffer buffer = this.buffer;
-		if (buffer == null) {
-			return this.complete ? -1 : 0;
+	public int read(byte[] target) {
+		// in this order, because the last piece comes before the end
+		boolean complete = this.complete;
+		ByteBuffer piece = this.piece;
+		if (piece == null) {
+			return complete ? -1 : 0;
 		}
-		int length = Math.min(buffer.readableByteCount(), target.length);
-		buffer.read(target, 0, length);
-		if (buffer.readableByteCount() == 0) {
-			release();
+		int length = Math.min(piece.remaining(), target.length);
+		piece.get(target, 0, length);
+		if (!piece.hasRemaining()) {
+			this.piece = null;
 			request(1);
 		}
 		return length;
 	}
 
-	private void release() {
-		DataBufferUtils.release(this.buffer);
-		this.buffer = null;
+	@Override
+	public List<Header> trailers() {
+		return this.trailers;
 	}
 
 	@Override
-	public synchronized void stop() {
+	public void stop() {
 		dispose();
-		release();
 	}
 
 	@Override
@@ -72,28 +87,46 @@ final class FluxBody extends BaseSubscriber<DataBuffer> implements ProxiedReques
 	}
 
 	@Override
-	protected void hookOnNext(DataBuffer next) {
-		synchronized (this) {
-			if (isDisposed()) {
-				DataBufferUtils.release(next);
-				return;
-			}
-			this.buffer = next;
+	protected void hookOnNext(byte[] next) {
+		if (next.length == 0) {
+			request(1);
+			return;
 		}
+		this.piece = ByteBuffer.wrap(next);
 		this.ready.run();
 	}
 
 	@Override
 	protected void hookOnComplete() {
-		synchronized (this) {
-			this.complete = true;
+		if (this.connection.isDisposed()) {
+			// Reactor Netty has discarded the body, and reports a regular end
+			this.failed.accept(new IOException("the client has gone"));
+			return;
 		}
+		this.complete = true;
 		this.ready.run();
 	}
 
 	@Override
 	protected void hookOnError(Throwable failure) {
 		this.failed.accept(failure);
+	}
+
+	/** Notes the trailers. Reactor Netty removes it at the end of the request. */
+	private final class TrailerHandler extends ChannelInboundHandlerAdapter {
+
+		@Override
+		public void channelRead(ChannelHandlerContext context, Object message) {
+			if (message instanceof LastHttpContent last && !last.trailingHeaders().isEmpty()) {
+				FluxBody.this.trailers = last.trailingHeaders()
+					.entries()
+					.stream()
+					.<Header>map((each) -> new BasicHeader(each.getKey(), each.getValue()))
+					.toList();
+			}
+			context.fireChannelRead(message);
+		}
+
 	}
 
 }

@@ -14,7 +14,6 @@ import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.OpenStreams;
-import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.UnverifiableException;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +21,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
+import org.springframework.core.io.buffer.NettyDataBufferFactory;
 import org.springframework.http.MediaType;
 import org.springframework.http.server.reactive.HttpHandler;
 import org.springframework.http.server.reactive.ServerHttpRequest;
@@ -34,8 +34,6 @@ import org.springframework.http.server.reactive.ServerHttpResponse;
  */
 public final class ForwardingHandler implements HttpHandler {
 
-	private static final int HEADERS_TOO_LARGE = 431;
-
 	private final HttpHandler next;
 
 	private final Supplier<ReactiveKeyFinder> keys;
@@ -44,7 +42,7 @@ public final class ForwardingHandler implements HttpHandler {
 
 	private final ForwardingHeaderReader reader;
 
-	private final HeaderLimit limit;
+	private final @Nullable HeaderLimit limit;
 
 	private final OpenStreams streams;
 
@@ -58,7 +56,7 @@ public final class ForwardingHandler implements HttpHandler {
 	 * @param beforeForward may add headers to the response of a forwarded request
 	 */
 	public ForwardingHandler(HttpHandler next, Supplier<ReactiveKeyFinder> keys, Supplier<Forwarder> forwarder,
-			ForwardingHeaderReader reader, HeaderLimit limit, OpenStreams streams,
+			ForwardingHeaderReader reader, @Nullable HeaderLimit limit, OpenStreams streams,
 			BiConsumer<ServerHttpRequest, ServerHttpResponse> beforeForward) {
 		this.next = next;
 		this.keys = keys;
@@ -73,27 +71,37 @@ public final class ForwardingHandler implements HttpHandler {
 	public Mono<Void> handle(ServerHttpRequest request, ServerHttpResponse response) {
 		String signature = request.getHeaders().getFirst(ForwardingInfo.HEADER);
 		if (signature == null) {
-			return routeClient(request, response);
+			int status = (this.limit != null && isNetty(response)) ? this.limit.refusal(request) : 0;
+			return (status != 0) ? refuse(request, response, status, "the URI or the headers are too long")
+					: new Call(request, response, null).route();
+		}
+		if (!isNetty(response)) {
+			return refuse(request, response, UnverifiableException.STATUS,
+					"with Spring WebFlux, only Reactor Netty accepts forwarded requests");
 		}
 		try {
 			ForwardingInfo forwarding = this.reader.read(signature, request.getMethod().name(),
-					ReactiveProxiedRequest.uri(request));
-			Arrival arrival = new Arrival(forwarding, () -> NettyExpectation.meet(request));
-			return new Call(new ReactiveOriginalClientRequest(request, forwarding.client()), response, arrival).route();
+					NettyRequests.uri(request));
+			ReactiveOriginalClientRequest original = new ReactiveOriginalClientRequest(request, forwarding.client());
+			return new Call(original, response, new Arrival(forwarding, original::accept)).route();
 		}
 		catch (UnverifiableException ex) {
 			ex.headers().forEach(response.getHeaders()::set);
-			return ReactiveProxiedRequest.refuse(response, UnverifiableException.STATUS, ex.reason());
+			return refuse(request, response, UnverifiableException.STATUS, ex.reason());
 		}
 		catch (GeneralSecurityException ex) {
 			return Mono.error(ex);
 		}
 	}
 
-	private Mono<Void> routeClient(ServerHttpRequest request, ServerHttpResponse response) {
-		return this.limit.isExceeded(request.getHeaders())
-				? ReactiveProxiedRequest.refuse(response, HEADERS_TOO_LARGE, "the headers are too long")
-				: new Call(request, response, null).route();
+	/** Tests have no server, and applications without keys may have any. */
+	private static boolean isNetty(ServerHttpResponse response) {
+		return response.bufferFactory() instanceof NettyDataBufferFactory;
+	}
+
+	private Mono<Void> refuse(ServerHttpRequest request, ServerHttpResponse response, int status, String reason) {
+		this.forwarder.get().countRefusal(request.getMethod().name(), status);
+		return ReactiveProxiedRequest.refuse(response, status, reason);
 	}
 
 	/** Request on its way through this instance. */
@@ -150,7 +158,7 @@ public final class ForwardingHandler implements HttpHandler {
 				if (MediaType.TEXT_EVENT_STREAM.isCompatibleWith(this.response.getHeaders().getContentType())) {
 					left.tryEmitEmpty();
 				}
-				else {
+				else if (isNetty(this.response)) {
 					NettySockets.leave(this.request);
 				}
 			};
@@ -161,7 +169,7 @@ public final class ForwardingHandler implements HttpHandler {
 			}).takeUntilOther(left.asMono()).doFinally((signal) -> {
 				Runnable remove = () -> ForwardingHandler.this.streams.remove(permit.shard(), leave);
 				// a WebSocket lasts longer than its request
-				if (!NettySockets.whenClosed(this.request, remove)) {
+				if (!isNetty(this.response) || !NettySockets.whenClosed(this.request, remove)) {
 					remove.run();
 				}
 				else if (!ForwardingHandler.this.forwarder.get().isServedHere(target)) {
@@ -185,12 +193,8 @@ public final class ForwardingHandler implements HttpHandler {
 			ForwardingHandler.this.beforeForward.accept(this.request, this.response);
 			ReactiveProxiedRequest proxied = new ReactiveProxiedRequest(this.request, this.response);
 			if (NettySockets.isRequested(this.request)) {
-				return NettySockets.areSupported(this.request)
-						? NettySockets.forward(new ForwardedSocket(forwarder, proxied, target), this.request,
-								this.response)
-						: ReactiveProxiedRequest.refuse(this.response, ShardHeaders.MISDIRECTED,
-								"shard " + target.shardId()
-										+ " is owned by another instance, and only Reactor Netty forwards WebSockets");
+				return NettySockets.forward(new ForwardedSocket(forwarder, proxied, target), this.request,
+						this.response);
 			}
 			byte[] body = ReactiveProxiedRequest.hasBody(this.request) ? null : new byte[0];
 			// a new connection may look up the owner's address, which blocks

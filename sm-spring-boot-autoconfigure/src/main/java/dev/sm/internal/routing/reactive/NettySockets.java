@@ -12,21 +12,16 @@ import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
-import reactor.netty.http.server.HttpServerRequest;
 
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.server.reactive.ServerHttpRequest;
-import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
 import org.springframework.http.server.reactive.ServerHttpResponse;
-import org.springframework.util.ClassUtils;
 
 /**
- * Utility for WebSockets of shards, which needs Reactor Netty.
+ * Utility for WebSockets of shards.
  */
 final class NettySockets {
-
-	private static final boolean NETTY = ClassUtils.isPresent("reactor.netty.http.server.HttpServerRequest",
-			NettySockets.class.getClassLoader());
 
 	private static final int UNAVAILABLE = 503;
 
@@ -34,12 +29,8 @@ final class NettySockets {
 	}
 
 	static boolean isRequested(ServerHttpRequest request) {
-		return "websocket".equalsIgnoreCase(request.getHeaders().getUpgrade());
-	}
-
-	/** Whether the web server of a request supports this. */
-	static boolean areSupported(ServerHttpRequest request) {
-		return NETTY && Netty.channel(request) != null;
+		return HttpMethod.GET.equals(request.getMethod()) && !ReactiveProxiedRequest.hasBody(request)
+				&& "websocket".equalsIgnoreCase(request.getHeaders().getUpgrade());
 	}
 
 	/**
@@ -57,7 +48,7 @@ final class NettySockets {
 	private static Mono<Void> respond(SocketHandshake handshake, ServerHttpRequest request,
 			ServerHttpResponse response) {
 		if (handshake.isUpgraded()) {
-			return Netty.join(handshake, request);
+			return join(handshake, request);
 		}
 		handshake.close();
 		response.setStatusCode(HttpStatusCode.valueOf(handshake.status()));
@@ -70,7 +61,7 @@ final class NettySockets {
 	 * @return whether the request has become a WebSocket
 	 */
 	static boolean whenClosed(ServerHttpRequest request, Runnable action) {
-		Channel channel = NETTY ? Netty.socket(request) : null;
+		Channel channel = socket(request);
 		if (channel == null) {
 			return false;
 		}
@@ -82,42 +73,28 @@ final class NettySockets {
 	 * Closes the WebSocket of a request with "going away", so that its client reconnects.
 	 */
 	static void leave(ServerHttpRequest request) {
-		Channel channel = NETTY ? Netty.socket(request) : null;
+		Channel channel = socket(request);
 		if (channel != null) {
 			channel.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE))
 				.addListener(ChannelFutureListener.CLOSE);
 		}
 	}
 
-	/** Apart, because its types may be absent. */
-	private static final class Netty {
-
-		private static @Nullable Channel channel(ServerHttpRequest request) {
-			Channel[] channel = new Channel[1];
-			if (ServerHttpRequestDecorator.getNativeRequest(request) instanceof HttpServerRequest netty) {
-				netty.withConnection((connection) -> channel[0] = connection.channel());
-			}
-			return channel[0];
+	private static Mono<Void> join(SocketHandshake handshake, ServerHttpRequest request) {
+		ChannelPipeline pipeline = NettyRequests.channel(request).pipeline();
+		ChannelHandlerContext codec = pipeline.context(HttpServerCodec.class);
+		if (codec == null) {
+			handshake.close();
+			return Mono.error(new IllegalStateException("the connection cannot become a WebSocket"));
 		}
+		pipeline.addBefore(codec.name(), null, new NettyTunnel(handshake));
+		return Mono.never();
+	}
 
-		private static Mono<Void> join(SocketHandshake handshake, ServerHttpRequest request) {
-			Channel channel = channel(request);
-			ChannelPipeline pipeline = (channel != null) ? channel.pipeline() : null;
-			ChannelHandlerContext codec = (pipeline != null) ? pipeline.context(HttpServerCodec.class) : null;
-			if (pipeline == null || codec == null) {
-				handshake.close();
-				return Mono.error(new IllegalStateException("the connection cannot become a WebSocket"));
-			}
-			pipeline.addBefore(codec.name(), null, new NettyTunnel(handshake));
-			return Mono.never();
-		}
-
-		/** Returns the channel of a request that has become a WebSocket. */
-		private static @Nullable Channel socket(ServerHttpRequest request) {
-			Channel channel = channel(request);
-			return (channel != null && channel.pipeline().get("wsencoder") != null) ? channel : null;
-		}
-
+	/** Returns the channel of a request that has become a WebSocket. */
+	private static @Nullable Channel socket(ServerHttpRequest request) {
+		Channel channel = NettyRequests.channel(request);
+		return (channel.pipeline().get("wsencoder") != null) ? channel : null;
 	}
 
 }

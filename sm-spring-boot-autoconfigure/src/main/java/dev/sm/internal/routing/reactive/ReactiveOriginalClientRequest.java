@@ -4,12 +4,15 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.util.Set;
-import java.util.TreeSet;
 
 import dev.sm.internal.routing.forward.ClientView;
 import dev.sm.internal.routing.forward.ForwardingInfo;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import org.jspecify.annotations.Nullable;
+import reactor.netty.transport.AddressUtils;
 
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.server.reactive.ServerHttpRequest;
@@ -34,27 +37,31 @@ final class ReactiveOriginalClientRequest extends ServerHttpRequestDecorator {
 		super(request);
 		int usual = client.scheme().equals("https") ? 443 : 80;
 		String port = (client.port() != usual && client.port() > 0) ? ":" + client.port() : "";
-		this.uri = URI.create(client.scheme() + "://" + client.server() + port + ReactiveProxiedRequest.uri(request));
-		Set<String> hidden = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-		hidden.addAll(StringUtils.commaDelimitedListToSet(client.added()));
-		this.headers = without(request, hidden);
+		URI own = request.getURI();
+		this.uri = URI.create(client.scheme() + "://" + client.server() + port + own.getRawPath()
+				+ ((own.getRawQuery() != null) ? "?" + own.getRawQuery() : ""));
+		NettyRequests.of(request).requestHeaders().remove(ForwardingInfo.HEADER);
+		this.headers = HttpHeaders.copyOf(request.getHeaders());
+		StringUtils.commaDelimitedListToSet(client.added()).forEach(this.headers::remove);
 		if (!client.connection().isEmpty()) {
 			this.headers.set(HttpHeaders.CONNECTION, client.connection());
 		}
-		this.client = new InetSocketAddress(client.address(), client.remotePort());
+		// a proxy may have given a name, whose lookup would block
+		this.client = AddressUtils.createUnresolved(client.address(), client.remotePort());
 		X509Certificate[] chain = client.chain();
 		this.tls = (chain != null) ? new Certificates(chain) : null;
 	}
 
-	/** Returns the headers without the forwarding header, and without others. */
-	static HttpHeaders without(ServerHttpRequest request, Set<String> hidden) {
-		HttpHeaders headers = new HttpHeaders();
-		request.getHeaders().forEach((name, values) -> {
-			if (!name.equalsIgnoreCase(ForwardingInfo.HEADER) && !hidden.contains(name)) {
-				headers.addAll(name, values);
-			}
-		});
-		return headers;
+	/**
+	 * Asks the forwarding instance for the body. Reactor Netty would only do so when a
+	 * controller reads it.
+	 */
+	void accept() {
+		if (NettyRequests.of(this).requestHeaders().contains(HttpHeaders.EXPECT)) {
+			NettyRequests.channel(this)
+				.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE,
+						Unpooled.EMPTY_BUFFER));
+		}
 	}
 
 	@Override

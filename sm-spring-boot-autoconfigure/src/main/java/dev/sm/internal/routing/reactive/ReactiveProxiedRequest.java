@@ -3,41 +3,49 @@ package dev.sm.internal.routing.reactive;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 import dev.sm.internal.routing.forward.ClientView;
 import dev.sm.internal.routing.forward.ForwardedHeaders;
 import dev.sm.internal.routing.forward.ProxiedRequest;
 import dev.sm.internal.routing.forward.ShardHeaders;
+import io.netty.buffer.Unpooled;
+import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpResponse;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.netty.http.server.HttpServerResponse;
 
-import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.MediaType;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
 import org.springframework.http.server.reactive.SslInfo;
 
 /**
- * Request in a reactive web server that this instance forwards. Thread-safe.
+ * Request in Reactor Netty that this instance forwards. Thread-safe.
  */
 final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sink {
 
 	/** The start of a response that is held, so that its request can be repeated. */
 	private static final int MAX_HELD_BYTES = 8192;
 
+	private static final Pattern PORT = Pattern.compile(":\\d*$");
+
 	private final ServerHttpRequest request;
 
 	private final ServerHttpResponse response;
+
+	private final @Nullable FluxBody body;
 
 	/** The response to write, once it is certain. */
 	private final Sinks.One<Mono<Void>> result = Sinks.one();
@@ -48,6 +56,8 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	private int held;
 
+	private volatile List<? extends Header> trailers = List.of();
+
 	private volatile @Nullable HttpResponse ownerResponse;
 
 	private volatile @Nullable Watcher watcher;
@@ -57,12 +67,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	ReactiveProxiedRequest(ServerHttpRequest request, ServerHttpResponse response) {
 		this.request = request;
 		this.response = response;
-	}
-
-	/** Returns the path and the query as the client sent them. */
-	static String uri(ServerHttpRequest request) {
-		URI uri = request.getURI();
-		return uri.getRawPath() + ((uri.getRawQuery() != null) ? "?" + uri.getRawQuery() : "");
+		this.body = hasBody(request) ? new FluxBody(request) : null;
 	}
 
 	/** Whether a request has a body that the client is still sending. */
@@ -93,7 +98,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	@Override
 	public String uri() {
-		return uri(this.request);
+		return NettyRequests.uri(this.request);
 	}
 
 	@Override
@@ -109,13 +114,15 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	@Override
 	public ClientView client() {
 		URI uri = this.request.getURI();
-		int port = (uri.getPort() >= 0) ? uri.getPort() : "https".equals(uri.getScheme()) ? 443 : 80;
+		// the URI has no host if that is no valid domain name, such as 'my_host'
+		String server = PORT.matcher(Objects.requireNonNullElse(uri.getRawAuthority(), "")).replaceFirst("");
+		int port = NettyRequests.of(this.request).hostPort();
 		InetSocketAddress client = Objects.requireNonNullElseGet(this.request.getRemoteAddress(),
 				() -> new InetSocketAddress(0));
 		String address = (client.getAddress() != null) ? client.getAddress().getHostAddress() : client.getHostString();
 		SslInfo tls = this.request.getSslInfo();
 		HttpHeaders headers = this.request.getHeaders();
-		return new ClientView(uri.getScheme(), uri.getHost(), port, address, client.getHostString(), client.getPort(),
+		return new ClientView(uri.getScheme(), server, port, address, client.getHostString(), client.getPort(),
 				ClientView.encoded((tls != null) ? tls.getPeerCertificates() : null),
 				ForwardedHeaders.added(headers::containsHeader), String.join(", ", headers.getConnection()));
 	}
@@ -127,7 +134,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	@Override
 	public Source body() {
-		return new FluxBody(this.request.getBody());
+		return Objects.requireNonNull(this.body, "the request must have a body");
 	}
 
 	@Override
@@ -144,48 +151,45 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 		return body ? this : null;
 	}
 
-	private void commit(Supplier<Mono<Void>> how) {
+	private void commit(Function<HttpServerResponse, Mono<Void>> body) {
 		HttpResponse ownerResponse = this.ownerResponse;
 		if (ownerResponse != null && this.committed.compareAndSet(false, true)) {
 			this.result.tryEmitValue(Mono.defer(() -> {
-				this.response.setStatusCode(HttpStatusCode.valueOf(ownerResponse.getCode()));
 				HttpHeaders headers = new HttpHeaders();
 				long length = ForwardedHeaders.copyResponse(ownerResponse, headers::add);
 				if (length >= 0) {
 					headers.setContentLength(length);
 				}
-				headers.forEach(this.response.getHeaders()::put);
-				return how.get();
-			}));
+				HttpServerResponse response = ServerHttpResponseDecorator.getNativeResponse(this.response);
+				headers.forEach(response.responseHeaders()::set);
+				// the owner has decided about compression
+				return body.apply(response.status(ownerResponse.getCode())
+					.compression(false)
+					.trailerHeaders((trailers) -> this.trailers
+						.forEach((trailer) -> trailers.add(trailer.getName(), trailer.getValue()))));
+			}).doOnError(this::refused));
 		}
 	}
 
-	private Mono<Void> stream() {
-		// the first, empty group sends the headers
-		return watched(this.response.writeAndFlushWith(buffers().map(Mono::just).startWith(Mono.<DataBuffer>empty())));
+	/** Sends the headers at once, and asks the owner for more only after each write. */
+	private Mono<Void> stream(HttpServerResponse response) {
+		Watcher watcher = Objects.requireNonNull(this.watcher);
+		return response.sendHeaders()
+			.then()
+			.thenMany(this.chunks.asFlux())
+			.concatMap((chunk) -> response.send(Flux.just(Unpooled.wrappedBuffer(chunk)))
+				.then()
+				.doOnSuccess((done) -> watcher.written(chunk.length)))
+			.then(Mono.fromRunnable(watcher::ended));
 	}
 
-	private Mono<Void> write() {
-		return watched(this.response.writeWith(buffers()));
-	}
-
-	private Flux<DataBuffer> buffers() {
-		return this.chunks.asFlux().map((chunk) -> {
-			Watcher watcher = this.watcher;
-			if (watcher != null) {
-				watcher.written(chunk.length);
-			}
-			return this.response.bufferFactory().wrap(chunk);
-		});
-	}
-
-	private Mono<Void> watched(Mono<Void> written) {
-		return written.doOnError(this::refused).doOnSuccess((end) -> {
-			Watcher watcher = this.watcher;
-			if (watcher != null) {
-				watcher.ended();
-			}
-		});
+	/** Sends a short response with one write. */
+	private Mono<Void> whole(HttpServerResponse response) {
+		return this.chunks.asFlux()
+			.collectList()
+			.map((chunks) -> Unpooled.wrappedBuffer(chunks.toArray(byte[][]::new)))
+			.flatMap((body) -> response.send(Mono.just(body)).then())
+			.then(Mono.fromRunnable(Objects.requireNonNull(this.watcher)::ended));
 	}
 
 	@Override
@@ -193,14 +197,15 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 		this.chunks.tryEmitNext(chunk);
 		this.held += chunk.length;
 		if (this.held >= MAX_HELD_BYTES) {
-			commit(this::write);
+			commit(this::stream);
 		}
 	}
 
 	@Override
-	public synchronized void end() {
-		commit(this::write);
+	public synchronized void end(List<? extends Header> trailers) {
+		this.trailers = trailers;
 		this.chunks.tryEmitComplete();
+		commit(this::whole);
 	}
 
 	@Override
@@ -248,7 +253,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	/** Ends a response without a body, and a stream at the place that it has reached. */
 	@Override
 	public synchronized void complete() {
-		commit(this.response::setComplete);
+		commit(HttpServerResponse::send);
 		this.chunks.tryEmitComplete();
 	}
 

@@ -1,6 +1,7 @@
 package dev.sm.internal.routing.servlet;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.sm.internal.routing.forward.ProxiedRequest;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
+import org.apache.hc.core5.http.Header;
 
 /**
  * Body of a response that is streamed to the client with backpressure. No thread waits.
@@ -56,7 +58,7 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 	}
 
 	@Override
-	public void end() {
+	public void end(List<? extends Header> trailers) {
 		this.complete = true;
 		write();
 	}

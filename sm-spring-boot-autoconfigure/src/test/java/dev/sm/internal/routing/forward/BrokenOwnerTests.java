@@ -202,6 +202,39 @@ class BrokenOwnerTests {
 	}
 
 	@Test
+	void aRefusedForwardingHeaderIsSentAgainAndThenReported() throws Exception {
+		String shard = shardOfABrokenOwner();
+		serve((socket) -> {
+			String head = head(socket);
+			String signature = head.contains("POST") ? head.replaceAll("(?s).*Sm-Hop: (\\S+).*", "$1") : "another";
+			String mark = new UnverifiableException(signature, "the clocks differ").headers()
+				.get(UnverifiableException.HEADER);
+			try (socket) {
+				write(socket, "HTTP/1.1 403 Forbidden\r\nConnection: close\r\nContent-Length: 0\r\n"
+						+ UnverifiableException.HEADER + ": " + mark + "\r\n\r\n");
+			}
+		});
+		assertThat(send("GET", "/shard/" + shard).statusCode()).as("the application's own answer").isEqualTo(403);
+		assertThat(this.connections).hasValue(1);
+		HttpResponse<String> response = send("POST", "/body/" + shard);
+		assertThat(response.statusCode()).isEqualTo(503);
+		assertThat(response.body()).contains("the clocks differ", "not executed");
+		assertThat(this.connections).hasValueGreaterThan(2);
+	}
+
+	private static String head(Socket socket) throws IOException {
+		StringBuilder head = new StringBuilder();
+		for (int next = 0; next >= 0 && head.indexOf("\r\n\r\n") < 0; head.append((char) next)) {
+			next = socket.getInputStream().read();
+		}
+		return head.toString();
+	}
+
+	private static void write(Socket socket, String text) throws IOException {
+		socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+	}
+
+	@Test
 	void garbageIsABadGateway() throws Exception {
 		String shard = shardOfABrokenOwner();
 		serve((socket) -> answer(socket, "no http at all\r\n\r\n"));

@@ -85,7 +85,10 @@ class ForwardingSignerTests {
 		String later = this.signer.write(FORWARDING, BOUND);
 		this.signer.read(later, BOUND);
 		this.now.addAndGet(1);
-		assertRefused(this.signer, later, BOUND, "used before");
+		assertThatExceptionOfType(UnverifiableException.class).isThrownBy(() -> this.signer.read(later, BOUND))
+			.withMessageContaining("used before")
+			// with the mark, the sender would repeat a request that a proxy has doubled
+			.satisfies((ex) -> assertThat(ex.headers()).isEmpty());
 	}
 
 	@Test

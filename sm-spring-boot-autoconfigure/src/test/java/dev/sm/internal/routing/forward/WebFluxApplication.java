@@ -6,8 +6,10 @@ import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,10 +19,15 @@ import dev.sm.autoconfigure.routing.SmClientRoutingAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebFluxAutoConfiguration;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.routing.web.ShardKey;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.LastHttpContent;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
+import reactor.netty.http.server.HttpServerRequest;
+import reactor.netty.http.server.HttpServerResponse;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -44,7 +51,9 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.http.client.ReactorResourceFactory;
 import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
 import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
 import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -106,6 +115,8 @@ class WebFluxApplication {
 
 		final Sinks.Many<String> events = Sinks.many().multicast().directBestEffort();
 
+		final List<String> uploads = new CopyOnWriteArrayList<>();
+
 		final CountDownLatch ended = new CountDownLatch(1);
 
 		Controller(OwnershipSettings settings) {
@@ -153,6 +164,27 @@ class WebFluxApplication {
 					.body(length + " " + HexFormat.of().formatHex(digest.digest()))));
 		}
 
+		@PostMapping("/upload/{id}")
+		Mono<Void> upload(@ShardKey(shardId = true) @PathVariable String id, ServerHttpRequest request) {
+			this.uploads.add("begun");
+			ServerHttpRequestDecorator.<HttpServerRequest>getNativeRequest(request)
+				.withConnection((connection) -> connection.addHandlerLast(new ChannelInboundHandlerAdapter() {
+
+					@Override
+					public void channelRead(ChannelHandlerContext context, Object message) {
+						if (message instanceof LastHttpContent last) {
+							Controller.this.uploads.add("whole " + last.trailingHeaders().get("X-Sum"));
+						}
+						context.fireChannelRead(message);
+					}
+
+				}));
+			return request.getBody()
+				.doOnNext(DataBufferUtils::release)
+				.then()
+				.doFinally((signal) -> this.uploads.add("ended"));
+		}
+
 		@GetMapping("/stream/{id}")
 		Mono<Void> stream(@ShardKey(shardId = true) @PathVariable String id, ServerHttpResponse response) {
 			response.getHeaders().setContentType(MediaType.TEXT_EVENT_STREAM);
@@ -184,6 +216,18 @@ class WebFluxApplication {
 				ServerHttpResponse response) {
 			response.getHeaders().setContentType(MediaType.APPLICATION_OCTET_STREAM);
 			return response.writeWith(request.getBody());
+		}
+
+		@GetMapping("/headers/{id}")
+		Mono<Void> headers(@ShardKey(shardId = true) @PathVariable String id, ServerHttpResponse response) {
+			for (int number = 0; number < 300; number++) {
+				response.getHeaders().add("X-Many", "k\u00e4se " + number);
+			}
+			response.getHeaders().add("X-Long", "x".repeat(100_000));
+			response.getHeaders().setContentType(MediaType.TEXT_PLAIN);
+			ServerHttpResponseDecorator.<HttpServerResponse>getNativeResponse(response)
+				.trailerHeaders((trailers) -> trailers.add("X-Sum", "42"));
+			return response.writeWith(Flux.just(buffer("text ".repeat(2000))));
 		}
 
 		@CrossOrigin("http://shop.example")

@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.netty.ByteBufFlux;
+import reactor.netty.http.HttpProtocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -46,8 +50,10 @@ class WebFluxKindsTests {
 	@BeforeAll
 	static void start() {
 		String[] properties = { "sm.routing.forward.owner-wait=5s", "server.forward-headers-strategy=framework",
-				"server.max-http-request-header-size=10KB", "sm.routing.forward.routes.sockets.path=/socket/{id}",
-				"sm.routing.forward.routes.sockets.key=path:id", "sm.routing.forward.routes.sockets.shard-id=true" };
+				"server.http2.enabled=true", "server.netty.h2c-max-content-length=1KB",
+				"server.compression.enabled=true", "server.max-http-request-header-size=10KB",
+				"sm.routing.forward.routes.sockets.path=/socket/{id}", "sm.routing.forward.routes.sockets.key=path:id",
+				"sm.routing.forward.routes.sockets.shard-id=true" };
 		owner = WebFluxApplication.start("/webflux-kinds", "p1", properties);
 		other = WebFluxApplication.start("/webflux-kinds", "p2", properties);
 		Awaitility.await()
@@ -78,6 +84,81 @@ class WebFluxKindsTests {
 		String request = "GET /seen/" + shards.get(0) + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nCookie: c=";
 		assertThat(raw(other, request + "x".repeat(9900) + "\r\n\r\n")).startsWith("HTTP/1.1 200");
 		assertThat(raw(other, request + "x".repeat(10_300) + "\r\n\r\n")).startsWith("HTTP/1.1 431");
+		assertThat(raw(other, request.replace(" HTTP", "?" + "x".repeat(5000) + " HTTP") + "\r\n\r\n"))
+			.startsWith("HTTP/1.1 414");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "GET /seen/%s HTTP/1.1\r\nHost: my_host:81", "GET /seen/%s HTTP/1.1\r\nHost: [::1]",
+			"GET http://shop.example/seen/%s?a=\u00c3\u00a4 HTTP/1.1\r\nHost: shop.example",
+			"GET /seen/%s? HTTP/1.1\r\nHost: 1a.2" })
+	void anyHostAndTargetIsForwarded(String start) throws Exception {
+		String request = start.formatted(shards.get(0)) + "\r\nConnection: close\r\n\r\n";
+		assertThat(raw(other, request)).startsWith("HTTP/1.1 200").endsWith(body(raw(owner, request)));
+	}
+
+	@Test
+	void theResponseHasAllHeadersAndTrailersAndIsCompressedOnce() throws Exception {
+		String request = "GET /headers/" + shards.get(0) + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+		String forwarded = raw(other, request);
+		assertThat(forwarded).endsWith("X-Sum: 42\r\n\r\n");
+		assertThat(forwarded.lines().filter((line) -> line.startsWith("X-"))).hasSize(302)
+			.isEqualTo(raw(owner, request).lines().filter((line) -> line.startsWith("X-")).toList());
+		// the JDK's client accepts no trailers
+		assertThat(reactor.netty.http.client.HttpClient.newConnection()
+			.compress(true)
+			.httpResponseDecoder((spec) -> spec.maxHeaderSize(200_000))
+			.get()
+			.uri(other.url() + "/headers/" + shards.get(0))
+			.responseSingle((response, body) -> body.asString())
+			.block()).isEqualTo("text ".repeat(2000));
+	}
+
+	@Test
+	void anUploadHasItsTrailersAndEndsAtTheOwnerWhenItIsAbandoned() throws Exception {
+		List<String> uploads = owner.bean(WebFluxApplication.Controller.class).uploads;
+		String start = "POST /upload/" + shards.get(0) + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n";
+		String chunk = "Transfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n";
+		assertThat(raw(other, start + chunk + "0\r\nX-Sum: 42\r\n\r\n")).startsWith("HTTP/1.1 200");
+		Awaitility.await().untilAsserted(() -> assertThat(uploads).containsExactly("begun", "whole 42", "ended"));
+		uploads.clear();
+		URI url = URI.create(other.url());
+		for (int number = 0; number < 40; number++) {
+			int begun = Collections.frequency(uploads, "begun");
+			try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+				String rest = (number % 2 == 0) ? chunk : "Content-Length: 900\r\n\r\nabc";
+				socket.getOutputStream().write((start + rest).getBytes(StandardCharsets.ISO_8859_1));
+				socket.setSoLinger(number % 4 < 2, 0);
+				if (number < 4) {
+					Awaitility.await().until(() -> Collections.frequency(uploads, "begun") > begun);
+				}
+			}
+		}
+		Awaitility.await()
+			.during(Duration.ofMillis(500))
+			.until(() -> Collections.frequency(uploads, "begun") == Collections.frequency(uploads, "ended"));
+		assertThat(uploads).containsOnly("begun", "ended");
+	}
+
+	@Test
+	void anOrdinaryRequestThatAsksForAnUpgradeKeepsItsBody() throws Exception {
+		assertThat(raw(other,
+				"POST /body/" + shards.get(0) + " HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\n"
+						+ "Connection: Upgrade, close\r\nContent-Length: 5\r\n\r\nhello"))
+			.startsWith("HTTP/1.1 201")
+			.contains("\r\n\r\n5 ");
+	}
+
+	@Test
+	void anUploadByHttp2NeedsNoLengthAndMayHaveALongUri() {
+		String answer = reactor.netty.http.client.HttpClient.newConnection()
+			.protocol(HttpProtocol.H2C)
+			.post()
+			.uri(other.url() + "/body/" + shards.get(0) + "?" + "x".repeat(5000))
+			.send(ByteBufFlux.fromString(Flux.just("one", "two")))
+			.responseSingle((response, body) -> body.asString())
+			.block();
+		assertThat(answer).startsWith("6 ");
 	}
 
 	@Test

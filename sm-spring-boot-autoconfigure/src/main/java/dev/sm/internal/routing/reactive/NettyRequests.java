@@ -1,0 +1,48 @@
+package dev.sm.internal.routing.reactive;
+
+import java.util.regex.Pattern;
+
+import io.netty.channel.Channel;
+import reactor.netty.Connection;
+import reactor.netty.http.server.HttpServerRequest;
+
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
+
+/**
+ * Utility for what only Reactor Netty knows about a request.
+ */
+final class NettyRequests {
+
+	private static final Pattern ORIGIN = Pattern.compile("^[^/?#]*://[^/?#]*/?");
+
+	private static final Pattern SEPARATOR = Pattern.compile("[\\x00-\\x20]");
+
+	private NettyRequests() {
+	}
+
+	static HttpServerRequest of(ServerHttpRequest request) {
+		return ServerHttpRequestDecorator.getNativeRequest(request);
+	}
+
+	static Connection connection(ServerHttpRequest request) {
+		Connection[] connection = new Connection[1];
+		of(request).withConnection((found) -> connection[0] = found);
+		return connection[0];
+	}
+
+	static Channel channel(ServerHttpRequest request) {
+		return connection(request).channel();
+	}
+
+	/**
+	 * Returns the path and the query as the client sent them. Spring's URI may begin with
+	 * a forwarded prefix, which the owner would add again.
+	 */
+	static String uri(ServerHttpRequest request) {
+		String uri = ORIGIN.matcher(of(request).uri()).replaceFirst("/");
+		// HTTP/2 can carry what would end the request line of HTTP/1.1
+		return SEPARATOR.matcher(uri).replaceAll((found) -> "%%%02X".formatted((int) found.group().charAt(0)));
+	}
+
+}
