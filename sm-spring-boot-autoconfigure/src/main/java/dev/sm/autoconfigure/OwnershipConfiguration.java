@@ -5,7 +5,6 @@ import java.util.TreeSet;
 
 import dev.sm.autoconfigure.properties.ParticipantProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.autoconfigure.routing.ShardKeys;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.coordination.StoreDescription;
@@ -18,6 +17,7 @@ import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.DefaultShardRouter;
+import dev.sm.internal.routing.ShardKeys;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;

@@ -22,6 +22,7 @@ import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.RoutingChanges;
 import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.ShardKeys;
 import dev.sm.internal.routing.ShutdownGracePeriod;
 import dev.sm.internal.routing.forward.ForwardSettings;
 import dev.sm.internal.routing.forward.Forwarder;

@@ -1,4 +1,4 @@
-package dev.sm.autoconfigure.routing;
+package dev.sm.internal.routing;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.routing.web.ShardKey;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,7 @@ public record ShardKeys(Set<String> services) {
 	 * Finds the annotations.
 	 * @param own the service of annotations that name none
 	 * @param known the services of the application
-	 * @throws StartFailureException if one of them can have no effect
+	 * @throws IllegalStateException if one of them can have no effect
 	 */
 	public static ShardKeys of(ConfigurableListableBeanFactory beans, String own, Set<String> known) {
 		Set<String> services = new TreeSet<>();
@@ -100,9 +99,9 @@ public record ShardKeys(Set<String> services) {
 		}
 	}
 
-	private static StartFailureException failure(Method method, String problem, String action) {
-		return new StartFailureException(
-				"@ShardKey of " + ClassUtils.getQualifiedMethodName(method) + " " + problem + ".", action, null);
+	private static IllegalStateException failure(Method method, String problem, String action) {
+		return new IllegalStateException(
+				"@ShardKey of " + ClassUtils.getQualifiedMethodName(method) + " " + problem + ". " + action);
 	}
 
 }
