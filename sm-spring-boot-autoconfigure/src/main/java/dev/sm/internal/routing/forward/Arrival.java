@@ -27,6 +27,11 @@ public final class Arrival {
 		return this.forwarding;
 	}
 
+	/** Whether the sender may still wait for an owner with this epoch. */
+	boolean isCurrent(long epoch) {
+		return this.forwarding.epoch() == epoch && System.currentTimeMillis() <= this.forwarding.expiry();
+	}
+
 	/** Accepts the request, so that the other instance sends its body. */
 	public void accept() {
 		if (this.accepted.compareAndSet(false, true)) {

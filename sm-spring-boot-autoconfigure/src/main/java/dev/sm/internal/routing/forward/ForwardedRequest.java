@@ -39,6 +39,8 @@ final class ForwardedRequest {
 
 	private static final int BAD_REQUEST = 400;
 
+	private static final String INTERRUPTED = "the body of the request was interrupted";
+
 	private static final int GATEWAY_TIMEOUT = 504;
 
 	/** The first delay before the same owner is tried again; it doubles. */
@@ -52,15 +54,17 @@ final class ForwardedRequest {
 
 	private final TargetResolver.Target target;
 
-	private final byte @Nullable [] body;
-
 	private final ForwardObservation observation;
-
-	private final long deadline;
 
 	private final Map<String, String> added;
 
 	private final AtomicBoolean over = new AtomicBoolean();
+
+	private volatile byte @Nullable [] body;
+
+	private volatile long deadline;
+
+	private volatile boolean declined;
 
 	private volatile @Nullable Setback setback;
 
@@ -82,7 +86,6 @@ final class ForwardedRequest {
 		this.target = target;
 		this.body = body;
 		this.observation = forwarder.observe(proxied);
-		this.deadline = System.nanoTime() + forwarder.settings().ownerWait().toNanos();
 		String name = target.route().idempotencyKey();
 		this.added = name.isEmpty() ? Map.of() : Map.of(name, UUID.randomUUID().toString());
 	}
@@ -112,8 +115,47 @@ final class ForwardedRequest {
 		return this.added;
 	}
 
+	/**
+	 * Returns the time of day after which this instance may have given up an attempt that
+	 * starts now. An owner whose clock is ahead declines only the first one for that.
+	 */
+	long expiry() {
+		return this.declined ? Long.MAX_VALUE
+				: System.currentTimeMillis() + this.forwarder.settings().timeout().toMillis();
+	}
+
+	/** Starts to forward the request. */
+	void start() {
+		long length = this.proxied.length();
+		if (this.body != null || length <= 0 || length > SmallBody.MAX_LENGTH || expectsContinue()) {
+			start(this.body);
+			return;
+		}
+		try {
+			new RequestBody(this.proxied.body(), (int) length, new SmallBody(this::start),
+					(cause) -> refuse(BAD_REQUEST, INTERRUPTED))
+				.start();
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.debug("Could not read the body of a request", ex);
+			refuse(BAD_REQUEST, INTERRUPTED);
+		}
+	}
+
+	private boolean expectsContinue() {
+		boolean[] expects = { false };
+		this.proxied.headers((name, value) -> expects[0] |= name.equalsIgnoreCase("Expect"));
+		return expects[0];
+	}
+
+	private void start(byte @Nullable [] body) {
+		this.body = body;
+		this.deadline = System.nanoTime() + this.forwarder.settings().ownerWait().toNanos();
+		next();
+	}
+
 	/** Sends the request to its owner, or waits until there is one. */
-	void next() {
+	private void next() {
 		try {
 			if (this.proxied.hasClientLeft()) {
 				complete();
@@ -162,11 +204,12 @@ final class ForwardedRequest {
 
 	/** Called when the owner has asked for the body. */
 	RequestBody body(DataStreamChannel channel, Consumer<Throwable> broken) throws IOException {
-		if (this.body != null) {
-			return new RequestBody(this.body, channel, broken);
+		byte[] whole = this.body;
+		if (whole != null) {
+			return new RequestBody(whole, channel, broken);
 		}
 		this.bodyConsumed = true;
-		return new RequestBody(this.proxied.body(), channel, broken);
+		return new RequestBody(this.proxied.body(), RequestBody.BUFFER, channel, broken);
 	}
 
 	/** Called when the owner's response starts. */
@@ -210,13 +253,14 @@ final class ForwardedRequest {
 			tryLater(owner, reason);
 		}
 		else if (exchange.isDeclined()) {
+			this.declined = true;
 			tryLater(owner, "shard " + owner.shardId() + " is moving");
 		}
 		else if (!exchange.isSent()) {
 			tryLater(owner, "the owner of shard " + owner.shardId() + " did not respond");
 		}
 		else if (cause instanceof Exchange.BrokenRequestException) {
-			refuse(BAD_REQUEST, "the body of the request was interrupted");
+			refuse(BAD_REQUEST, INTERRUPTED);
 		}
 		else if (cause instanceof HttpException) {
 			refuse(Forwarder.BAD_GATEWAY, (cause instanceof TlsMistakes.ExpectsTlsException)

@@ -8,11 +8,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLContext;
 
@@ -68,6 +71,10 @@ public final class Forwarder implements AutoCloseable {
 	/** How long an owner is gone before its requests are aborted. */
 	private static final Duration LOST_OWNER_GRACE = Duration.ofSeconds(1);
 
+	private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|.*:.*");
+
+	private static final int LOOKUP_THREADS = 4;
+
 	private static final int MAX_CONNECTIONS = 65536;
 
 	private static final int BUFFER_SIZE = 16384;
@@ -99,6 +106,10 @@ public final class Forwarder implements AutoCloseable {
 	private final Map<Exchange, Flight> flights = new ConcurrentHashMap<>();
 
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Forwarder::thread);
+
+	/** For owners with a host name, whose lookup must block no event loop. */
+	private final ThreadPoolExecutor lookups = new ThreadPoolExecutor(LOOKUP_THREADS, LOOKUP_THREADS, 1,
+			TimeUnit.MINUTES, new LinkedBlockingQueue<>(), Forwarder::thread);
 
 	private final WaitingRequests waiting;
 
@@ -205,8 +216,8 @@ public final class Forwarder implements AutoCloseable {
 
 	/**
 	 * Decides about a request that has just arrived. A forwarded request is never
-	 * forwarded again. It runs only in the epoch that its sender knew, so that an owner
-	 * that wakes up does not run what was given up while it had lost the shard.
+	 * forwarded again. It runs only in the epoch that its sender knew, and before the
+	 * sender's timeout. So an owner that wakes up does not run what was given up.
 	 * @param arrival how it arrived, or {@code null} if a client has sent it
 	 * @param header returns the value of a header of the request
 	 */
@@ -214,7 +225,7 @@ public final class Forwarder implements AutoCloseable {
 			Function<String, @Nullable String> header) {
 		ServedShards.RequestPermit permit = this.served.enter(target.service(), target.shardId());
 		if (permit != null) {
-			if (arrival == null || arrival.forwarding().epoch() == permit.shard().epoch()) {
+			if (arrival == null || arrival.isCurrent(permit.shard().epoch())) {
 				return ForwardingDecision.serve(permit, ownerHeaders(target, header.apply(ShardHeaders.CLIENT)));
 			}
 			permit.close();
@@ -287,8 +298,8 @@ public final class Forwarder implements AutoCloseable {
 	/**
 	 * Signs a request for its owner. Returns {@code null} while no secret is available.
 	 */
-	private @Nullable String sign(ProxiedRequest request, ShardOwner owner, long token) {
-		return this.signer.write(new ForwardingInfo(token, owner.epoch(), request.client()),
+	private @Nullable String sign(ProxiedRequest request, ShardOwner owner, long token, long expiry) {
+		return this.signer.write(new ForwardingInfo(token, owner.epoch(), expiry, request.client()),
 				new ForwardingSigner.Bound(owner.participantId(), request.method(), request.uri()));
 	}
 
@@ -311,13 +322,13 @@ public final class Forwarder implements AutoCloseable {
 	 * @param body the body if it was read before or is empty, otherwise {@code null}
 	 */
 	public void forward(ProxiedRequest proxied, TargetResolver.Target target, byte @Nullable [] body) {
-		new ForwardedRequest(this, proxied, target, body).next();
+		new ForwardedRequest(this, proxied, target, body).start();
 	}
 
 	/** Sends a request to an owner. */
 	boolean send(ForwardedRequest forwarded, ShardOwner owner) {
 		long token = newToken();
-		String signature = sign(forwarded.proxied(), owner, token);
+		String signature = sign(forwarded.proxied(), owner, token, forwarded.expiry());
 		if (signature == null) {
 			return false;
 		}
@@ -327,13 +338,22 @@ public final class Forwarder implements AutoCloseable {
 		HttpRequest request = ForwardedHeaders.request(forwarded.proxied(), owner, signature, added);
 		Exchange exchange = new Exchange(forwarded, owner, token, request, entity(forwarded, request));
 		this.flights.put(exchange, new Flight(forwarded.target(), owner, observation));
+		if (IP_ADDRESS.matcher(host.getHostName()).matches()) {
+			connect(exchange, host);
+		}
+		else {
+			this.lookups.execute(() -> connect(exchange, host));
+		}
+		return true;
+	}
+
+	private void connect(Exchange exchange, HttpHost host) {
 		try {
 			exchange.connecting(http().connect(host, Timeout.DISABLED, null, exchange));
 		}
 		catch (RuntimeException ex) {
 			exchange.abort(ex);
 		}
-		return true;
 	}
 
 	/**
@@ -341,7 +361,7 @@ public final class Forwarder implements AutoCloseable {
 	 * not possible.
 	 */
 	@Nullable SocketHandshake openWebSocket(ProxiedRequest request, ShardOwner owner, long token) {
-		String signature = sign(request, owner, token);
+		String signature = sign(request, owner, token, Long.MAX_VALUE);
 		if (signature == null) {
 			return null;
 		}
@@ -372,8 +392,8 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	/**
-	 * The body is only sent when the owner asks for it; until then, the next owner can
-	 * get it.
+	 * A streamed body is only sent when the owner asks for it; until then, the next owner
+	 * can get it.
 	 */
 	private static @Nullable EntityDetails entity(ForwardedRequest forwarded, HttpRequest request) {
 		byte[] body = forwarded.body();
@@ -384,7 +404,9 @@ public final class Forwarder implements AutoCloseable {
 			return null;
 		}
 		long length = (body != null) ? body.length : forwarded.proxied().length();
-		request.addHeader("Expect", "100-continue");
+		if (body == null) {
+			request.addHeader("Expect", "100-continue");
+		}
 		if (length >= 0) {
 			request.addHeader("Content-Length", Long.toString(length));
 		}
@@ -430,6 +452,7 @@ public final class Forwarder implements AutoCloseable {
 	@Override
 	public synchronized void close() {
 		this.timer.shutdownNow();
+		this.lookups.shutdownNow();
 		if (this.http != null) {
 			this.http.close(CloseMode.IMMEDIATE);
 		}

@@ -5,9 +5,10 @@ package dev.sm.internal.routing.forward;
  *
  * @param token a random number for this attempt, which no client or application sees
  * @param epoch the only epoch of the shard in which the request may run
+ * @param expiry the time of day in milliseconds after which the request must not start
  * @param client the client as the first instance saw it
  */
-public record ForwardingInfo(long token, long epoch, ClientView client) {
+public record ForwardingInfo(long token, long epoch, long expiry, ClientView client) {
 
 	/** The name of the header. */
 	public static final String HEADER = "Sm-Hop";

@@ -54,7 +54,7 @@ public final class ForwardingSigner {
 			return null;
 		}
 		String fields = this.clock.getAsLong() + " " + this.nonces.incrementAndGet() + "\n" + forwarding.token() + "\n"
-				+ forwarding.epoch() + "\n" + forwarding.client().text();
+				+ forwarding.epoch() + "\n" + forwarding.expiry() + "\n" + forwarding.client().text();
 		String payload = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(fields));
 		return payload + "." + code(secrets.get(0), payload, bound);
 	}
@@ -78,7 +78,7 @@ public final class ForwardingSigner {
 			throw new UnverifiableException(signature, "no instance has signed it for this receiver, method and URI. "
 					+ "Only sm may send it, and nothing between instances may change requests");
 		}
-		String[] fields = new String(Base64.getUrlDecoder().decode(payload), StandardCharsets.UTF_8).split("\n", 4);
+		String[] fields = new String(Base64.getUrlDecoder().decode(payload), StandardCharsets.UTF_8).split("\n", 5);
 		String[] stamp = fields[0].split(" ", 2);
 		long now = this.clock.getAsLong();
 		if (Math.abs(now - Long.parseLong(stamp[0])) > VALIDITY.toMillis()) {
@@ -88,7 +88,8 @@ public final class ForwardingSigner {
 		if (!this.used.add(Long.parseLong(stamp[1]), now)) {
 			throw new UnverifiableException(null, "it was used before" + Forwarder.MAY_HAVE_RUN);
 		}
-		return new ForwardingInfo(Long.parseLong(fields[1]), Long.parseLong(fields[2]), ClientView.parse(fields[3]));
+		return new ForwardingInfo(Long.parseLong(fields[1]), Long.parseLong(fields[2]), Long.parseLong(fields[3]),
+				ClientView.parse(fields[4]));
 	}
 
 	private static String code(String secret, String payload, Bound bound) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestBody {
 
-	private static final int BUFFER = 16384;
+	static final int BUFFER = 16384;
 
 	private final ProxiedRequest.@Nullable Source in;
 
@@ -34,11 +34,11 @@ final class RequestBody {
 	private volatile boolean over;
 
 	/** Creates a body that the client is still sending. */
-	RequestBody(ProxiedRequest.Source in, DataStreamChannel out, Consumer<Throwable> failed) {
+	RequestBody(ProxiedRequest.Source in, int bufferSize, DataStreamChannel out, Consumer<Throwable> failed) {
 		this.in = in;
 		this.out = out;
 		this.failed = failed;
-		this.buffer = ByteBuffer.allocate(BUFFER).limit(0);
+		this.buffer = ByteBuffer.allocate(bufferSize).limit(0);
 	}
 
 	/** Creates a body that was read before. */

@@ -19,7 +19,6 @@ import dev.sm.internal.routing.forward.UnverifiableException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Schedulers;
 
 import org.springframework.core.io.buffer.NettyDataBufferFactory;
 import org.springframework.http.MediaType;
@@ -197,8 +196,7 @@ public final class ForwardingHandler implements HttpHandler {
 						this.response);
 			}
 			byte[] body = ReactiveProxiedRequest.hasBody(this.request) ? null : new byte[0];
-			// a new connection may look up the owner's address, which blocks
-			Schedulers.boundedElastic().schedule(() -> forwarder.forward(proxied, target, body));
+			forwarder.forward(proxied, target, body);
 			return proxied.result();
 		}
 

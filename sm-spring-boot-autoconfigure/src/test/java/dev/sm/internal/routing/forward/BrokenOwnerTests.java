@@ -132,21 +132,22 @@ class BrokenOwnerTests {
 	}
 
 	@Test
-	void aForwardedRequestRunsOnlyInItsEpochAndIsNeverForwardedAgain() throws Exception {
+	void aForwardedRequestRunsOnlyInItsEpochAndInTimeAndIsNeverForwardedAgain() throws Exception {
 		String foreign = shardOfABrokenOwner();
 		Shard own = this.instance.manager().held().iterator().next();
-		assertThat(sendForwarded(own.id(), own.epoch()).statusCode()).isEqualTo(200);
-		for (HttpResponse<String> response : List.of(sendForwarded(own.id(), own.epoch() - 1),
-				sendForwarded(foreign, 0))) {
+		assertThat(sendForwarded(own.id(), own.epoch(), Long.MAX_VALUE).statusCode()).isEqualTo(200);
+		for (HttpResponse<String> response : List.of(sendForwarded(own.id(), own.epoch() - 1, Long.MAX_VALUE),
+				sendForwarded(own.id(), own.epoch(), 1), sendForwarded(foreign, 0, Long.MAX_VALUE))) {
 			assertThat(response.statusCode()).isEqualTo(421);
 			assertThat(response.headers().firstValue(ForwardingInfo.NOT_HERE)).contains("7");
 		}
 	}
 
-	private HttpResponse<String> sendForwarded(String shard, long epoch) throws Exception {
+	private HttpResponse<String> sendForwarded(String shard, long epoch, long expiry) throws Exception {
 		ClientView client = new ClientView("http", "a", 80, "10.0.0.1", "10.0.0.1", 1, List.of(), "", "");
 		String signature = this.instance.bean(ForwardingSigner.class)
-			.write(new ForwardingInfo(7, epoch, client), new ForwardingSigner.Bound("p1", "GET", "/any/" + shard));
+			.write(new ForwardingInfo(7, epoch, expiry, client),
+					new ForwardingSigner.Bound("p1", "GET", "/any/" + shard));
 		return this.client.send(HttpRequest.newBuilder(URI.create(this.instance.url() + "/any/" + shard))
 			.header(ForwardingInfo.HEADER, signature)
 			.build(), BodyHandlers.ofString());
@@ -167,15 +168,15 @@ class BrokenOwnerTests {
 		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=1s");
 		serve((socket) -> {
 			answer(socket, "HTTP/1.1 100 Continue\r\n\r\n", false);
-			assertThat(socket.getInputStream().readNBytes(7)).hasSize(7);
+			assertThat(socket.getInputStream().readNBytes(15_999)).hasSize(15_999);
 			answer(socket, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok", true);
 		});
 		URI url = URI.create(this.instance.url());
 		try (Socket slow = new Socket(url.getHost(), url.getPort())) {
-			String begin = "POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nContent-Length: 8\r\n\r\n";
+			String begin = "POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nContent-Length: 16000\r\n\r\n";
 			slow.getOutputStream().write(begin.getBytes(StandardCharsets.US_ASCII));
 			for (int sent = 0; sent < 8; sent++) {
-				slow.getOutputStream().write('x');
+				slow.getOutputStream().write(new byte[2000]);
 				assertThat(new CountDownLatch(1).await(400, TimeUnit.MILLISECONDS)).isFalse();
 			}
 			byte[] response = new byte[4096];

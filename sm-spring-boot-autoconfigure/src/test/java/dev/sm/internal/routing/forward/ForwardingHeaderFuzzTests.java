@@ -34,7 +34,7 @@ public class ForwardingHeaderFuzzTests {
 	 */
 	public static List<FuzzTarget> targets() {
 		ForwardingSigner signer = new ForwardingSigner(() -> List.of("a secret of participants"), () -> 0);
-		String mark = String.valueOf(signer.write(new ForwardingInfo(2, 41, CLIENT), BOUND));
+		String mark = String.valueOf(signer.write(new ForwardingInfo(2, 41, 9L, CLIENT), BOUND));
 		return List.of(FuzzTarget.text("hop", Set.of(), (text) -> {
 			if (!text.equals(mark)) {
 				assertThatExceptionOfType(UnverifiableException.class).isThrownBy(() -> signer.read(text, BOUND));

@@ -16,8 +16,8 @@ class ForwardingSignerTests {
 
 	private static final Bound BOUND = new Bound("p2", "GET", "/carts/1?a=b");
 
-	private static final ForwardingInfo FORWARDING = new ForwardingInfo(2, 41, new ClientView("https", "shop.example",
-			443, "10.1.2.3", "client", 4711, List.of(), "Expect,Content-Length", "close"));
+	private static final ForwardingInfo FORWARDING = new ForwardingInfo(2, 41, 9L, new ClientView("https",
+			"shop.example", 443, "10.1.2.3", "client", 4711, List.of(), "Expect,Content-Length", "close"));
 
 	private final AtomicLong now = new AtomicLong(1_700_000_000_000L);
 
@@ -43,7 +43,7 @@ class ForwardingSignerTests {
 	void aLineBreakInWhatAClientSaysAddsNoField() throws Exception {
 		ClientView client = new ClientView("http", "a\n443\n::1\nx\n1\n\n\nforged", 80, "10.0.0.9", "10.0.0.9", 1,
 				List.of(), "", "");
-		ForwardingInfo read = this.signer.read(this.signer.write(new ForwardingInfo(1, 7, client), BOUND), BOUND);
+		ForwardingInfo read = this.signer.read(this.signer.write(new ForwardingInfo(1, 7, 9L, client), BOUND), BOUND);
 		assertThat(read.client().certificates()).isEmpty();
 		assertThat(read.client().address()).isEqualTo("10.0.0.9");
 	}
