@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import dev.sm.benchmarks.chaos.Ports;
 
 /**
- * Web application in a process of its own, on loopback, with the JVM's defaults.
+ * Web application in a process of its own, on loopback.
  */
 final class WebProcess implements AutoCloseable {
 
@@ -34,6 +34,12 @@ final class WebProcess implements AutoCloseable {
 	 * @param arguments its properties
 	 */
 	static WebProcess start(Class<?> application, String without, String... arguments) throws IOException {
+		return start(List.of(), application, without, arguments);
+	}
+
+	/** Starts an application with options for its JVM. */
+	static WebProcess start(List<String> options, Class<?> application, String without, String... arguments)
+			throws IOException {
 		int port = Ports.free();
 		Pattern left = Pattern.compile(without);
 		String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
@@ -43,6 +49,7 @@ final class WebProcess implements AutoCloseable {
 				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath,
 						application.getName(), "--server.address=127.0.0.1", "--server.port=" + port,
 						"--spring.main.banner-mode=off", "--logging.level.root=error"));
+		command.addAll(1, options);
 		command.addAll(List.of(arguments));
 		Process process = new ProcessBuilder(command).inheritIO().start();
 		Nginx.awaitOpen(port);
@@ -51,6 +58,16 @@ final class WebProcess implements AutoCloseable {
 
 	URI address() {
 		return this.address;
+	}
+
+	void signal(String name) throws IOException, InterruptedException {
+		if (new ProcessBuilder("sh", "-c", "kill -" + name + " " + this.process.pid()).start().waitFor() != 0) {
+			throw new IOException("could not send the signal " + name);
+		}
+	}
+
+	void kill() {
+		this.process.destroyForcibly().onExit().join();
 	}
 
 	@Override
