@@ -25,8 +25,9 @@ public final class ShardRequest {
 	/** Whether a standby may serve the request: {@code true} or {@code false}. */
 	public static final String STANDBY = "sm.shard.standby";
 
-	private static final Set<HttpMethod> IDEMPOTENT = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.PUT,
-			HttpMethod.DELETE, HttpMethod.OPTIONS, HttpMethod.TRACE);
+	/** Not PUT and DELETE: one of their two executions could undo a later request. */
+	private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS,
+			HttpMethod.TRACE);
 
 	private ShardRequest() {
 	}
@@ -79,7 +80,7 @@ public final class ShardRequest {
 	 * its method or its idempotency key.
 	 */
 	static boolean isRepeatable(HttpMethod method, HttpHeaders headers) {
-		return IDEMPOTENT.contains(method) || headers.containsHeader("Idempotency-Key");
+		return SAFE.contains(method) || headers.containsHeader("Idempotency-Key");
 	}
 
 	/** Returns the URI of the request at another address. */

@@ -54,8 +54,9 @@ public @interface ShardKey {
 	/**
 	 * The header that contains the idempotency key, by which the method recognizes a
 	 * request that it has already served. If it is set, a request whose response was lost
-	 * is sent again, with a generated key if it had none. Otherwise, this only happens
-	 * for requests with an idempotent HTTP method.
+	 * is sent once more, unless its body was streamed, with a generated key if it had
+	 * none. Otherwise, this only happens for GET, HEAD, OPTIONS and TRACE. The next owner
+	 * must recognize the key too.
 	 * @return the name of the header, or an empty string
 	 */
 	String idempotencyKey() default "";

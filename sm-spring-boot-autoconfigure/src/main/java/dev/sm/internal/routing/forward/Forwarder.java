@@ -256,12 +256,20 @@ public final class Forwarder implements AutoCloseable {
 			boolean hasBody) {
 		String reason = "shard " + target.shardId() + " was lost while the request was served";
 		if (!ForwardedRequest.isSafe(method)) {
-			return refuse(method, BAD_GATEWAY, reason + MAY_HAVE_RUN, Map.of());
+			return refuse(method, statusAfterLoss(method), reason + MAY_HAVE_RUN, Map.of());
 		}
 		if (hasBody || isServedHere(target) || !this.settings.enabled()) {
 			return refuse(method, UNAVAILABLE, reason, Map.of());
 		}
 		return (arrival != null) ? notHere(arrival) : ForwardingDecision.FORWARD;
+	}
+
+	/**
+	 * Returns the status for a request whose method has lost its shard; 503 would invite
+	 * a repetition.
+	 */
+	public static int statusAfterLoss(String method) {
+		return ForwardedRequest.isSafe(method) ? UNAVAILABLE : BAD_GATEWAY;
 	}
 
 	/** Not counted, because no client receives it. */

@@ -18,9 +18,8 @@ import org.springframework.web.server.WebFilterChain;
 
 /**
  * Last filter, which checks just before a controller method runs whether this instance
- * serves the shard of its key. A method that notices the loss of its shard before it does
- * anything may throw a {@link ShardNotHeldException}. The request is then forwarded to
- * the next owner if it has no body, and otherwise gets status 503. Thread-safe.
+ * serves the shard of its key. If the method throws a {@link ShardNotHeldException}, a
+ * safe request goes to the next owner. Thread-safe.
  */
 public final class OwnerFilter implements WebFilter, Ordered {
 

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.OwnerCheck;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.TargetResolver;
@@ -27,9 +28,8 @@ import org.springframework.web.servlet.ModelAndView;
 
 /**
  * Interceptor that checks, just before a controller method runs, whether this instance
- * serves the shard of its key. A method that notices the loss of its shard before it does
- * anything may throw a {@link ShardNotHeldException}. The request is then forwarded to
- * the next owner if it has no body, and otherwise gets status 503. Thread-safe.
+ * serves the shard of its key. If the method throws a {@link ShardNotHeldException}, a
+ * safe request goes to the next owner. Thread-safe.
  */
 public final class OwnerInterceptor implements HandlerInterceptor, HandlerExceptionResolver {
 
@@ -97,7 +97,7 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 				request.setAttribute(ForwardingFilter.LOST, true);
 			}
 			else {
-				Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, String.valueOf(ex.getMessage()));
+				Refusal.send(response, Forwarder.statusAfterLoss(request.getMethod()), String.valueOf(ex.getMessage()));
 			}
 			return new ModelAndView();
 		}
