@@ -148,12 +148,13 @@ final class MigrationExecutor {
 
 	private CompletableFuture<?> run(ControllerAction.Job job) {
 		Phase phase = job.phase();
+		if (job.kind() == ControllerAction.Kind.RECORDS) {
+			// it recurs for as long as the pool is stable, so it must build no continuum
+			return records(phase);
+		}
 		long migrationId = phase.migrationId();
 		Topology topology = this.context.topology().apply(new Phase.View(migrationId, true, phase.from(), phase.to()));
 		List<PoolNode> holding = MigrationJobs.holding(topology);
-		if (job.kind() == ControllerAction.Kind.RECORDS) {
-			return run(job, topology, holding);
-		}
 		// the phase may come from a backup
 		return this.records.verify(holding, phase)
 			.thenCompose((verified) -> this.support.onLoop(() -> !this.stopped && this.machine.isRunning(job)

@@ -145,11 +145,16 @@ final class RespCommands {
 
 	}
 
-	private record Name(byte[] getBytes) implements ProtocolKeyword {
+	/** Lettuce asks for the text several times for each command. */
+	private record Name(byte[] getBytes, String text) implements ProtocolKeyword {
+
+		Name(byte[] bytes) {
+			this(bytes, StepCodec.text(bytes));
+		}
 
 		@Override
 		public String toString() {
-			return StepCodec.text(this.getBytes);
+			return this.text;
 		}
 
 	}
