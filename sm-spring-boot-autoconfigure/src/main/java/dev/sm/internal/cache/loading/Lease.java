@@ -53,6 +53,8 @@ final class Lease {
 
 	private final byte[] storing;
 
+	private final int replacements;
+
 	private volatile boolean over;
 
 	/**
@@ -63,6 +65,7 @@ final class Lease {
 		this.key = key;
 		this.fence = fence;
 		this.name = nameOf(key);
+		this.replacements = pool.dispatcher().replacements();
 		String owner = pool.dispatcher().unique();
 		this.loading = bytes(LOADING + owner);
 		this.storing = bytes(STORING + owner);
@@ -115,6 +118,10 @@ final class Lease {
 	 * written the key meanwhile
 	 */
 	CompletableFuture<Boolean> store(byte @Nullable [] value, @Nullable Duration ttl) {
+		if (this.replacements != this.pool.dispatcher().replacements()) {
+			// evictions have looked for this lease on the node's replacement
+			return release().thenApply((released) -> false);
+		}
 		this.over = true;
 		if (value == null) {
 			Duration negativeTtl = this.pool.settings().load().negativeTtl();

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.cache.CacheListener;
@@ -68,6 +69,8 @@ public final class CommandDispatcher {
 	private final ReadReplicaRouter readReplicas;
 
 	private final AtomicBoolean unreadable = new AtomicBoolean();
+
+	private final AtomicInteger replacements = new AtomicInteger();
 
 	private final MultiKeyDispatcher multi = new MultiKeyDispatcher(this);
 
@@ -229,9 +232,11 @@ public final class CommandDispatcher {
 					node.bulkhead().reason());
 			this.listener.onEvent(this.pool, node.id(), Event.OPENED);
 			if (this.replicas != null) {
+				this.replacements.incrementAndGet();
 				this.replicas.left(node);
 			}
 			if (this.failover != null) {
+				this.replacements.incrementAndGet();
 				this.failover.left(node);
 			}
 			this.probes.watch(node);
@@ -251,6 +256,11 @@ public final class CommandDispatcher {
 	private boolean standsIn(PoolNode node) {
 		FailoverPool failover = this.failover;
 		return failover != null && failover.standsInFor(node);
+	}
+
+	/** Returns how often replicas or a failover pool have taken over from a node. */
+	public int replacements() {
+		return this.replacements.get();
 	}
 
 	/** Returns the replicas, if the pool is replicated. */

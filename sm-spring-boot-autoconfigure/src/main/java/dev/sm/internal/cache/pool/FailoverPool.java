@@ -149,6 +149,18 @@ public final class FailoverPool {
 				}).thenCompose((done) -> send.apply(command));
 	}
 
+	/**
+	 * Called when keys were removed from the nodes by a pattern. The failover pool may
+	 * still have them, so it is not used until its values have expired.
+	 */
+	public void cleared() {
+		long now = this.context.clock().getAsLong();
+		this.nodes.values()
+			.stream()
+			.filter((failover) -> failover.lingering(now) && !failover.unsure(now))
+			.forEach((failover) -> failover.unsureUntil = failover.lingersUntil);
+	}
+
 	/** Called when a node's circuit breaker has opened. */
 	void left(PoolNode node) {
 		of(node).replica.away();

@@ -30,6 +30,9 @@ import dev.sm.storage.ScanPage;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.QueryTimeoutException;
+import dev.sm.internal.cache.replication.Replicas;
 
 /**
  * Scan of the keys of a pool, which reads one page of one node at a time. It returns only
@@ -55,6 +58,8 @@ public final class KeyScan {
 	private Topology topology;
 
 	private int leg;
+
+	private int skipped;
 
 	private String cursor = ScanPage.START;
 
@@ -86,18 +91,17 @@ public final class KeyScan {
 	}
 
 	private void restart() {
-		boolean replicated = this.pool.dispatcher().replicas() != null;
 		this.legs.clear();
 		for (Pass pass : this.topology.isMigrating() ? List.of(Pass.values()) : List.of(Pass.OLD_PLACES)) {
 			this.topology.nodes()
 				.stream()
 				.filter((node) -> (pass == Pass.NEW_PLACES) ? this.topology.holds(node)
 						: this.topology.weight(node) > 0)
-				.filter((node) -> !(replicated && node.bulkhead().open()))
 				.sorted(Comparator.comparing(PoolNode::id))
 				.forEach((node) -> this.legs.add(new Leg(node, pass)));
 		}
 		this.leg = 0;
+		this.skipped = 0;
 		this.cursor = ScanPage.START;
 	}
 
@@ -137,14 +141,23 @@ public final class KeyScan {
 	 */
 	public List<byte[]> read(int count) {
 		Leg current = this.legs.get(this.leg);
-		ScanPage page = page(current, count);
+		ScanPage page;
+		List<byte[]> own;
+		try {
+			page = page(current, count);
+			own = own(page.keys(), current.node());
+		}
+		catch (DataAccessResourceFailureException | QueryTimeoutException ex) {
+			skip(ex);
+			return List.of();
+		}
 		Topology now = this.pool.topology();
 		if (now != this.topology) {
 			this.topology = now;
 			restart();
 			return List.of();
 		}
-		List<byte[]> keys = own(page.keys(), current.node()).stream()
+		List<byte[]> keys = own.stream()
 			.map((found) -> key(found, current))
 			.filter(Objects::nonNull)
 			.filter(this.selection.filter())
@@ -152,6 +165,17 @@ public final class KeyScan {
 		this.leg += page.more() ? 0 : 1;
 		this.cursor = page.more() ? page.cursor() : ScanPage.START;
 		return keys;
+	}
+
+	/** A replicated pool does without a node, as long as the others have every key. */
+	private void skip(DataAccessException failure) {
+		Replicas replicas = this.pool.dispatcher().replicas();
+		if (replicas == null || this.legs.size() - this.skipped <= replicas.missesNeeded()) {
+			throw failure;
+		}
+		this.skipped++;
+		this.leg++;
+		this.cursor = ScanPage.START;
 	}
 
 	private ScanPage page(Leg current, int count) {

@@ -208,7 +208,7 @@ public final class Replicas {
 	}
 
 	/** Returns the number of nodes that must lack a key before it counts as absent. */
-	int missesNeeded() {
+	public int missesNeeded() {
 		return this.context.settings().write().missesNeeded(this.all.size());
 	}
 

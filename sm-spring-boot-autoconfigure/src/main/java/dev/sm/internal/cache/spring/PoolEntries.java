@@ -22,6 +22,7 @@ import dev.sm.internal.cache.command.MultiRequest;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.loading.Evictions;
 import dev.sm.internal.cache.loading.Loads;
+import dev.sm.internal.cache.pool.FailoverPool;
 import dev.sm.internal.cache.pool.KeyScan;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.topology.KeyEncoder;
@@ -117,7 +118,12 @@ final class PoolEntries {
 	long clear(byte[] pattern) {
 		// loads come first: one that ends before it is found has stored its value by then
 		long removed = remove(KeyScan.loading(this.pool, pattern), this.evictions::await);
-		return removed + remove(KeyScan.matching(this.pool, pattern).keys(), this.pool.dispatcher().multi()::await);
+		removed += remove(KeyScan.matching(this.pool, pattern).keys(), this.pool.dispatcher().multi()::await);
+		FailoverPool failover = this.pool.dispatcher().failover();
+		if (failover != null) {
+			failover.cleared();
+		}
+		return removed;
 	}
 
 	private long remove(Stream<byte[]> found, ToLongFunction<MultiRequest<Long, Long>> delete) {

@@ -22,6 +22,8 @@ import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.cache.spring.PoolCacheWriter;
+import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.cache.template.FencedOperationsTests;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +135,37 @@ class FailoverPoolTests {
 		assertThat(template.get(mine, String.class)).isEqualTo("here");
 		leave(template, mine);
 		assertThat(template.get(mine, String.class)).isNull();
+	}
+
+	// https://github.com/google/guava/issues/1881
+	@Test
+	void deleteElsewhereCancelsALoad() {
+		ShardedTemplate template = open(TTL, UnaryOperator.identity()).get("p");
+		String mine = TestPools.keyOn(template, "n1");
+		template.getOrLoad(mine, String.class, TTL, () -> {
+			leave(template, mine);
+			template.delete(mine);
+			this.nodes.heal("n1");
+			await().until(() -> state(template) == NodeState.SERVING);
+			return "old";
+		});
+		assertThat(template.get(mine, String.class)).isNull();
+	}
+
+	// https://github.com/twitter/twemproxy/issues/604
+	@Test
+	void whatLingersElsewhereIsNotReadAfterAClear() {
+		Pools pools = open(TTL, UnaryOperator.identity());
+		ShardedTemplate template = pools.get("p");
+		String mine = TestPools.keyOn(template, "n1");
+		leave(template, mine);
+		template.set(mine, "elsewhere");
+		this.nodes.heal("n1");
+		await().until(() -> state(template) == NodeState.SERVING);
+		new PoolCacheWriter(((DefaultShardedTemplate) template).pool(), Map.of()).clear("c", new byte[] { '*' });
+		leave(template, mine);
+		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> template.get(mine, String.class))
+			.withMessageContaining("old values");
 	}
 
 	@Test

@@ -124,6 +124,35 @@ class ReplicatedPoolFailuresTests {
 	}
 
 	@Test
+	void scanNeedsAsManyNodesAsAMiss() {
+		ShardedTemplate template = open(Write.MAJORITY, 0);
+		template.set("k", "v");
+		this.nodes.down("n1");
+		assertThat(template.scan("").toList()).containsOnly("k");
+		this.nodes.down("n2");
+		this.nodes.down("n3");
+		// also once the circuit breakers are open
+		for (int i = 0; i < 8; i++) {
+			assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> template.scan("").toList());
+		}
+	}
+
+	// https://github.com/google/guava/issues/1881
+	@Test
+	void deleteCancelsALoadWhoseLeaseIsOnAFailedNode() {
+		ShardedTemplate template = open(Write.MAJORITY, 0);
+		template.getOrLoad("k", String.class, Duration.ofMinutes(1), () -> {
+			this.nodes.down("n1");
+			await().pollInterval(Duration.ofMillis(1))
+				.until(() -> !template.delete("k") && state(template) == NodeState.CIRCUIT_OPEN);
+			this.nodes.heal("n1");
+			await().until(() -> state(template) != NodeState.CIRCUIT_OPEN);
+			return "old";
+		});
+		assertThat(template.get("k", String.class)).isNull();
+	}
+
+	@Test
 	void missedDeleteIsMadeUpForBeforeTheNodeIsReadFrom() {
 		ShardedTemplate template = open(Write.MAJORITY, 0);
 		String first = first(template);
