@@ -15,6 +15,7 @@ import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.replication.Replicas;
 import dev.sm.internal.cache.topology.KeyEncoder;
 import dev.sm.internal.cache.topology.NestedPools;
 import dev.sm.internal.cache.topology.PoolNames;
@@ -32,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.QueryTimeoutException;
-import dev.sm.internal.cache.replication.Replicas;
 
 /**
  * Scan of the keys of a pool, which reads one page of one node at a time. It returns only

@@ -2,6 +2,7 @@ package dev.sm.internal.cache.replication;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -118,9 +119,37 @@ final class ReplicaCopy {
 					target.copied(absent);
 					if (absent) {
 						this.replicas.context().event(target, event);
+						verify(target, entry);
+						// by then, a delete that was under way has reached every node
+						this.replicas.context()
+							.later()
+							.run(this.replicas.context().timeout(), () -> verify(target, entry));
 					}
 				}
 			});
+	}
+
+	/**
+	 * Takes a copy back if its originals are gone. It may have arrived just after another
+	 * instance's delete.
+	 */
+	private void verify(Replica target, KeyValue copy) {
+		List<CompletableFuture<ValueWithTtl>> reads = this.replicas.all()
+			.stream()
+			.filter((other) -> other != target)
+			.map((other) -> read(other, copy.key()))
+			.toList();
+		CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)).whenComplete((all, failure) -> {
+			List<ValueWithTtl> found = reads.stream()
+				.filter((read) -> !read.isCompletedExceptionally())
+				.map(CompletableFuture::join)
+				.toList();
+			if (found.size() >= this.replicas.missesNeeded()
+					&& found.stream().noneMatch((each) -> Arrays.equals(each.value(), copy.value()))) {
+				this.replicas.send(target, Operation.REPAIR,
+						new NodeCommand.Replace(copy.key(), copy.value(), null, null, null), null);
+			}
+		});
 	}
 
 	private CompletableFuture<ValueWithTtl> read(Replica replica, byte[] key) {

@@ -71,15 +71,15 @@ class ReplicaRepairCostTests {
 		assertThat(cost()).isEqualTo(Map.of("Get", 3));
 	}
 
-	/** Two looks and a copy, once; then it is there. */
+	/** Two looks, a copy and its check, once; then it is there. */
 	@Test
-	void repairCostsOneCommandForEachNodeOnce() {
+	void repairIsPaidForOnce() {
 		open(Write.MAJORITY);
 		lose(this.template.nodeFor("k"));
 		mark();
 		assertThat(this.template.get("k", String.class)).isEqualTo("v");
-		await().until(() -> cost().containsKey("PutIfAbsent"));
-		assertThat(cost()).isEqualTo(Map.of("Get", 2, "GetWithTtl", 2, "PutIfAbsent", 1));
+		await().until(() -> cost().getOrDefault("GetWithTtl", 0) >= 4);
+		assertThat(cost()).isEqualTo(Map.of("Get", 2, "GetWithTtl", 4, "PutIfAbsent", 1));
 		mark();
 		assertThat(this.template.get("k", String.class)).isEqualTo("v");
 		assertThat(cost()).isEqualTo(Map.of("Get", 1));

@@ -206,6 +206,24 @@ class ReplicatedPoolFailuresTests {
 			.allMatch((copy) -> Duration.ofMinutes(1).equals(copy.ttl()));
 	}
 
+	// https://github.com/trinodb/trino/issues/22285
+	@Test
+	void copyThatArrivesAfterADeleteIsTakenBack() {
+		ShardedTemplate template = open(Write.ALL, 0);
+		String first = first(template);
+		template.set("k", "v");
+		this.nodes.script(first, (command) -> {
+			if (command instanceof NodeCommand.PutIfAbsent) {
+				this.nodes.heal(first);
+				template.async().delete("k");
+			}
+			return (command instanceof NodeCommand.Get)
+					? CompletableFuture.completedFuture(Collections.singletonList(null)) : null;
+		});
+		assertThat(template.get("k", String.class)).isEqualTo("v");
+		await().until(() -> template.get("k", String.class) == null);
+	}
+
 	private ShardedTemplate open(Write write, double budget) {
 		ReplicaSettings replicas = new ReplicaSettings(write, budget, true, Duration.ofMinutes(1),
 				Duration.ofMillis(300), 100, null);
