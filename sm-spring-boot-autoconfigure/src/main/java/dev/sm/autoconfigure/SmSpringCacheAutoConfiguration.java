@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.spring.PoolCacheInterceptor;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -62,6 +63,11 @@ public final class SmSpringCacheAutoConfiguration {
 		PoolCacheCustomizer poolCacheCustomizer(SmProperties properties, ShardedTemplates templates,
 				ConfigurableListableBeanFactory beans) {
 			return new PoolCacheCustomizer(properties.cache(), templates, beans);
+		}
+
+		@Bean
+		static PoolCacheInterceptor.Installer poolCacheInterceptorInstaller(ConfigurableListableBeanFactory beans) {
+			return new PoolCacheInterceptor.Installer(beans);
 		}
 
 		@Bean

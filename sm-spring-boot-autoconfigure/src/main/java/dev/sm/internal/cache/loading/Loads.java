@@ -73,11 +73,35 @@ public final class Loads {
 	}
 
 	/**
-	 * Returns what a read finds, or else loads on the pool's executor. Who cancels the
-	 * result stops waiting; a loader that has started runs on.
+	 * Starts the load of a key that was just absent on the calling thread. Waits for the
+	 * node, but not for another caller's load.
+	 * @param otherwise gives the result if another caller has the lease
 	 */
-	CompletableFuture<byte @Nullable []> async(RequestFactory requests, byte[] stored, Duration ttl,
-			CompletableFuture<byte @Nullable []> read, Supplier<byte @Nullable []> loader) {
+	public CompletableFuture<byte @Nullable []> start(RequestFactory requests, byte[] stored,
+			Supplier<CompletableFuture<Entry>> loader, Supplier<CompletableFuture<byte @Nullable []>> otherwise) {
+		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
+		List<Running> outer = running.get();
+		CompletableFuture<Turn> turn = new CompletableFuture<>();
+		// gives up where it would poll for the second time
+		new Waiters(() -> lease(key), (pause, poll) -> turn.cancel(false), (closed) -> {
+		}).add(turn);
+		Turn first = Futures.join(turn.exceptionallyCompose(
+				(failure) -> turn.isCancelled() ? CompletableFuture.completedFuture(new Turn.Load(null)) : turn));
+		if (first instanceof Turn.Loaded loaded) {
+			return CompletableFuture.completedFuture(loaded.value());
+		}
+		Lease lease = ((Turn.Load) first).lease();
+		return (lease != null || outer.contains(new Running(this.pool, key.stored())))
+				? runAsync(key, lease, outer, loader) : otherwise.get();
+	}
+
+	/**
+	 * Returns what a read finds, or else calls the loader on the pool's executor. Who
+	 * cancels the result stops waiting; a loader that has started runs on.
+	 * @param shared whether the loader's result is stored and given to other callers
+	 */
+	public CompletableFuture<byte @Nullable []> async(RequestFactory requests, byte[] stored,
+			CompletableFuture<byte @Nullable []> read, Supplier<CompletableFuture<Entry>> loader, boolean shared) {
 		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
 		List<Running> outer = running.get();
 		CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
@@ -88,7 +112,11 @@ public final class Loads {
 			return turn;
 		}).whenComplete((turn, failure) -> {
 			if (turn instanceof Turn.Load load) {
-				execute(key, load.lease(), () -> run(key, load.lease(), outer, ttl, loader), result);
+				Lease lease = shared ? load.lease() : null;
+				if (!shared) {
+					release(load.lease());
+				}
+				execute(key, lease, () -> runAsync(key, lease, outer, loader), result);
 			}
 			else if (turn instanceof Turn.Loaded loaded) {
 				result.complete(loaded.value());
@@ -100,23 +128,17 @@ public final class Loads {
 		return result;
 	}
 
-	private void execute(Key key, @Nullable Lease lease, Supplier<byte @Nullable []> load,
+	private void execute(Key key, @Nullable Lease lease, Supplier<CompletableFuture<byte @Nullable []>> load,
 			CompletableFuture<byte @Nullable []> result) {
 		try {
-			this.pool.loadExecutor().execute(() -> {
-				try {
-					result.complete(load.get());
-				}
-				catch (Throwable ex) {
-					result.completeExceptionally(ex);
-				}
-			});
+			this.pool.loadExecutor()
+				.execute(() -> load.get()
+					.thenApply(result::complete)
+					.exceptionally((failure) -> result.completeExceptionally(Futures.unwrap(failure))));
 		}
 		// the error says that no thread could be started
 		catch (RejectedExecutionException | OutOfMemoryError ex) {
-			if (lease != null) {
-				lease.release();
-			}
+			release(lease);
 			result.completeExceptionally(
 					new DataAccessResourceFailureException("the executor rejected " + describe(key), ex));
 		}
@@ -148,30 +170,56 @@ public final class Loads {
 	}
 
 	private Waiters waiters(Key key) {
-		return new Waiters(() -> new Lease(this.pool, key.stored().array(), key.fence()), this.pool.dispatcher()::later,
+		return new Waiters(() -> lease(key), this.pool.dispatcher()::later,
 				(closed) -> this.waiting.remove(key, closed));
+	}
+
+	private Lease lease(Key key) {
+		return new Lease(this.pool, key.stored().array(), key.fence());
 	}
 
 	private byte @Nullable [] run(Key key, @Nullable Lease lease, List<Running> outer, @Nullable Duration ttl,
 			Supplier<byte @Nullable []> loader) {
-		List<Running> before = running.get();
-		running.set(Stream.concat(outer.stream(), Stream.of(new Running(this.pool, key.stored()))).toList());
 		try {
-			byte[] value = loader.get();
+			byte[] value = inside(key, outer, loader);
 			if (lease != null) {
 				Futures.join(store(key, lease, value, ttl));
 			}
 			return value;
 		}
 		catch (Throwable ex) {
-			if (lease != null) {
-				lease.release();
-			}
+			release(lease);
 			throw ex;
+		}
+	}
+
+	private CompletableFuture<byte @Nullable []> runAsync(Key key, @Nullable Lease lease, List<Running> outer,
+			Supplier<CompletableFuture<Entry>> loader) {
+		CompletableFuture<Entry> loaded = CompletableFuture.completedFuture(loader)
+			.thenCompose((call) -> inside(key, outer, call));
+		CompletableFuture<?> stored = (lease == null) ? loaded
+				: loaded.thenCompose((entry) -> store(key, lease, entry.value(), entry.ttl()));
+		// the failure comes after the release, so that a retry finds the lease free
+		return stored.handle((done, failure) -> release((failure != null) ? lease : null))
+			.thenCompose((released) -> released)
+			.thenCompose((released) -> stored)
+			.thenCompose((done) -> loaded)
+			.thenApply(Entry::value);
+	}
+
+	private <T extends @Nullable Object> T inside(Key key, List<Running> outer, Supplier<T> loader) {
+		List<Running> before = running.get();
+		running.set(Stream.concat(outer.stream(), Stream.of(new Running(this.pool, key.stored()))).toList());
+		try {
+			return loader.get();
 		}
 		finally {
 			running.set(before);
 		}
+	}
+
+	private static CompletableFuture<Boolean> release(@Nullable Lease lease) {
+		return (lease != null) ? lease.release() : CompletableFuture.completedFuture(false);
 	}
 
 	/**
@@ -191,6 +239,15 @@ public final class Loads {
 	private String describe(Key key) {
 		return "the load of key '" + KeyText.abbreviate(KeyText.of(key.stored().array())) + "' in pool '"
 				+ this.pool.name() + "'";
+	}
+
+	/**
+	 * Result of an asynchronous loader.
+	 *
+	 * @param ttl the TTL, or {@code null} if the value does not expire
+	 */
+	@SuppressWarnings("ArrayRecordComponent")
+	public record Entry(byte @Nullable [] value, @Nullable Duration ttl) {
 	}
 
 	/** Key, with the ownership under which it is loaded, if any. */
