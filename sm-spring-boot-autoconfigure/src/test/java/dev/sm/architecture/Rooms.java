@@ -48,6 +48,7 @@ final class Rooms {
 			entry("io.micrometer.core..", List.of("internal.operations..")),
 			entry("org.springframework.cloud..", List.of("internal.routing..", "internal.services..")),
 			entry("org.apache.catalina..", List.of("internal.routing.servlet")),
+			entry("org.eclipse.jetty..", List.of("internal.routing.servlet")),
 			entry("jakarta.servlet..",
 					List.of("internal.routing..", "internal.state", "internal.services..", "internal.operations..")),
 			entry("reactor..",
