@@ -30,7 +30,7 @@ final class SmRuntimeHints implements RuntimeHintsRegistrar {
 					"org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory",
 					MemberCategory.ACCESS_DECLARED_FIELDS);
 		// Tomcat creates them
-		for (String socket : new String[] { "ShardSocket", "SocketTunnel" }) {
+		for (String socket : new String[] { "TomcatSocket", "TomcatTunnel" }) {
 			hints.reflection()
 				.registerTypeIfPresent(classLoader, "dev.sm.internal.routing.servlet." + socket,
 						MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS);

@@ -58,8 +58,6 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 class ForwardingConfiguration {
 
-	private static final int MAX_HANDSHAKES = 32;
-
 	private static final Duration MAX_IDLE_TIMEOUT = Duration.ofSeconds(10);
 
 	private final RoutingProperties.Forward properties;
@@ -140,11 +138,8 @@ class ForwardingConfiguration {
 			Environment environment, ObjectProvider<SslBundles> sslBundles,
 			ObjectProvider<ObservationRegistry> observations) {
 		RoutingProperties.Forward forward = this.properties;
-		// leaves most threads of the web server free
-		int threads = environment.getProperty("server.tomcat.threads.max", Integer.class, 200);
-		int handshakes = Math.max(1, Math.min(MAX_HANDSHAKES, threads / 4));
 		ForwardSettings settings = new ForwardSettings(forward.enabled(), forward.ownerWait(), forward.timeout(),
-				forward.connectTimeout(), idleTimeout(environment), handshakes, forward.exposeOwner());
+				forward.connectTimeout(), idleTimeout(environment), forward.exposeOwner());
 		return new Forwarder(targets, served, this.changes, signer, settings, tls(sslBundles),
 				observations.getIfUnique(() -> ObservationRegistry.NOOP));
 	}

@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure.routing;
 
+import dev.sm.internal.routing.servlet.OriginalClientCustomizer;
+import org.springframework.boot.jetty.servlet.JettyServletWebServerFactory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -132,14 +134,26 @@ public final class SmWebRoutingAutoConfiguration {
 				List<Valve> valves = new ArrayList<>(factory.getEngineValves());
 				valves.add(0, valve);
 				factory.setEngineValves(valves);
-				factory.addConnectorCustomizers((connector) -> {
-					if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
-						int limit = http.getMaxHttpRequestHeaderSize();
-						valve.limitClients(limit);
-						http.setMaxHttpRequestHeaderSize(limit + ForwardingInfo.MARGIN);
-					}
-				});
+				factory.addConnectorCustomizers(valve::raiseLimits);
 			};
+		}
+
+	}
+
+	/** Configuration of Jetty that restores the original request at the owner. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(JettyServletWebServerFactory.class)
+	static class JettyConfiguration {
+
+		/**
+		 * Without an order, so that it follows the customizers for the application's own
+		 * settings.
+		 */
+		@Bean
+		WebServerFactoryCustomizer<JettyServletWebServerFactory> originalClientJettyCustomizer(
+				ForwardingHeaderReader reader) {
+			return (factory) -> factory
+				.addServerCustomizers((server) -> OriginalClientCustomizer.install(server, reader));
 		}
 
 	}

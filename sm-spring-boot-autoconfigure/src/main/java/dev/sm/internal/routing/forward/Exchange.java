@@ -236,6 +236,16 @@ final class Exchange
 		}
 	}
 
+	/** Called when the owner has accepted a WebSocket. The relay has the connection. */
+	void upgraded(SocketRelay relay) {
+		if (this.over.compareAndSet(false, true)) {
+			this.forwarded.upgraded(this, relay);
+		}
+		else {
+			relay.close();
+		}
+	}
+
 	@Override
 	public void updateCapacity(CapacityChannel channel) throws IOException {
 		this.capacity = channel;

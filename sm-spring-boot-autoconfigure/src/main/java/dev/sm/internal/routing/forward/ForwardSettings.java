@@ -11,10 +11,9 @@ import java.time.Duration;
  * @param timeout the maximum time without any data before the owner's response starts
  * @param connectTimeout the timeout for connecting to the owner
  * @param idleTimeout how long a connection to an owner stays open without a request
- * @param handshakes the maximum number of threads that wait for the owners of WebSockets
  * @param exposeOwner whether responses name the owner for clients that ask for it
  */
 public record ForwardSettings(boolean enabled, Duration ownerWait, Duration timeout, Duration connectTimeout,
-		Duration idleTimeout, int handshakes, boolean exposeOwner) {
+		Duration idleTimeout, boolean exposeOwner) {
 
 }

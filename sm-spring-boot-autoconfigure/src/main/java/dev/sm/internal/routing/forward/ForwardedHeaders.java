@@ -1,5 +1,7 @@
 package dev.sm.internal.routing.forward;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.util.StringUtils;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Map;
@@ -29,8 +31,18 @@ public final class ForwardedHeaders {
 	private ForwardedHeaders() {
 	}
 
-	static boolean isHopByHop(String name) {
-		return HOP_BY_HOP.contains(name);
+	/** Whether a request without a body asks for a WebSocket. */
+	public static boolean isHandshake(ProxiedRequest request) {
+		AtomicBoolean socket = new AtomicBoolean();
+		if (request.method().equals("GET") && has(request.client().connection(), "upgrade")) {
+			request.headers(
+					(name, value) -> socket.compareAndSet(false, name.equalsIgnoreCase("Upgrade") && has(value, "websocket")));
+		}
+		return socket.get();
+	}
+
+	private static boolean has(String list, String token) {
+		return Stream.of(StringUtils.tokenizeToStringArray(list, ",")).anyMatch(token::equalsIgnoreCase);
 	}
 
 	/**
@@ -60,6 +72,13 @@ public final class ForwardedHeaders {
 	static HttpRequest request(ProxiedRequest request, ShardOwner owner, String signature, Map<String, String> more) {
 		HttpRequest sent = new BasicHttpRequest(request.method(), host(owner), prefix(owner) + request.uri());
 		request.headers((name, value) -> {
+			if (name.equalsIgnoreCase("TE")) {
+				// other codings would be for this connection only
+				if (has(value, "trailers")) {
+					sent.addHeader(name, "trailers");
+				}
+				return;
+			}
 			// the owner would read the client's header instead of the one that this
 			// instance has signed
 			if (!HOP_BY_HOP.contains(name.toLowerCase(Locale.ROOT)) && !name.equalsIgnoreCase(ForwardingInfo.HEADER)) {

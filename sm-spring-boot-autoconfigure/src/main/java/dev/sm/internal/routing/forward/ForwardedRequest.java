@@ -94,6 +94,11 @@ final class ForwardedRequest {
 		return SAFE.contains(method);
 	}
 
+	/** Whether it asks for a WebSocket. Any other request loses its {@code Upgrade}. */
+	boolean isHandshake() {
+		return this.body != null && this.body.length == 0 && ForwardedHeaders.isHandshake(this.proxied);
+	}
+
 	ProxiedRequest proxied() {
 		return this.proxied;
 	}
@@ -223,6 +228,15 @@ final class ForwardedRequest {
 	void ended(Exchange exchange) {
 		this.forwarder.ended(exchange, "answered");
 		complete();
+	}
+
+	/** Called when the owner has accepted a WebSocket. */
+	void upgraded(Exchange exchange, SocketRelay relay) {
+		this.forwarder.upgraded(exchange, relay);
+		if (this.over.compareAndSet(false, true)) {
+			this.observation.answered(relay.response().getCode());
+			this.proxied.upgrade(relay);
+		}
 	}
 
 	/** Called when an attempt has failed, or its receiver has said "not here". */

@@ -82,8 +82,14 @@ public final class Forwarder implements AutoCloseable {
 	/** The limit for the headers of responses, far above those of the web servers. */
 	static final int MAX_HEAD = 1 << 20;
 
-	/** Many clients may reconnect at once, and each handshake takes some time. */
-	private static final Duration HANDSHAKE_SLOT_TIMEOUT = Duration.ofMillis(200);
+	static final Http1Config HTTP = Http1Config.custom()
+		.setBufferSize(BUFFER_SIZE)
+		.setMaxHeaderCount(MAX_HEAD)
+		.setMaxLineLength(MAX_HEAD)
+		.setWaitForContinueTimeout(Timeout.DISABLED)
+		.build();
+
+	static final CharCodingConfig CODING = CharCodingConfig.custom().setCharset(StandardCharsets.ISO_8859_1).build();
 
 	private final TargetResolver targets;
 
@@ -101,8 +107,6 @@ public final class Forwarder implements AutoCloseable {
 
 	private volatile @Nullable HttpAsyncRequester http;
 
-	private final Semaphore handshakes;
-
 	private final Map<Exchange, Flight> flights = new ConcurrentHashMap<>();
 
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Forwarder::thread);
@@ -115,7 +119,7 @@ public final class Forwarder implements AutoCloseable {
 
 	private final SecureRandom tokens = new SecureRandom();
 
-	private final Set<SocketRelay> relays = ConcurrentHashMap.newKeySet();
+	private final Map<SocketRelay, Flight> relays = new ConcurrentHashMap<>();
 
 	private volatile boolean leaving;
 
@@ -132,7 +136,6 @@ public final class Forwarder implements AutoCloseable {
 		this.changes = changes;
 		this.signer = signer;
 		this.settings = settings;
-		this.handshakes = new Semaphore(settings.handshakes(), true);
 		this.observations = observations;
 		this.tls = tls;
 		this.waiting = new WaitingRequests(changes, this.timer, MAX_WAITING);
@@ -169,13 +172,8 @@ public final class Forwarder implements AutoCloseable {
 		return AsyncRequesterBootstrap.bootstrap()
 			// all headers come from the original request
 			.setHttpProcessor(HttpProcessorBuilder.create().build())
-			.setHttp1Config(Http1Config.custom()
-				.setBufferSize(BUFFER_SIZE)
-				.setMaxHeaderCount(MAX_HEAD)
-				.setMaxLineLength(MAX_HEAD)
-				.setWaitForContinueTimeout(Timeout.DISABLED)
-				.build())
-			.setCharCodingConfig(CharCodingConfig.custom().setCharset(StandardCharsets.ISO_8859_1).build())
+			.setHttp1Config(HTTP)
+			.setCharCodingConfig(CODING)
 			.setPoolConcurrencyPolicy(PoolConcurrencyPolicy.LAX)
 			.setDefaultMaxPerRoute(MAX_CONNECTIONS)
 			.setTlsStrategy((tls != null) ? new BasicClientTlsStrategy(tls) : null)
@@ -335,7 +333,7 @@ public final class Forwarder implements AutoCloseable {
 
 	/** Sends a request to an owner. */
 	boolean send(ForwardedRequest forwarded, ShardOwner owner) {
-		long token = newToken();
+		long token = this.tokens.nextLong();
 		String signature = sign(forwarded.proxied(), owner, token, forwarded.expiry());
 		if (signature == null) {
 			return false;
@@ -344,59 +342,35 @@ public final class Forwarder implements AutoCloseable {
 		Map<String, String> added = new HashMap<>(forwarded.added());
 		Observation observation = forwarded.observation().attempt(String.valueOf(owner.address()), added);
 		HttpRequest request = ForwardedHeaders.request(forwarded.proxied(), owner, signature, added);
+		boolean handshake = forwarded.isHandshake();
+		if (handshake) {
+			request.addHeader("Connection", "Upgrade");
+			request.addHeader("Upgrade", "websocket");
+		}
 		Exchange exchange = new Exchange(forwarded, owner, token, request, entity(forwarded, request));
 		this.flights.put(exchange, new Flight(forwarded.target(), owner, observation));
 		if (IP_ADDRESS.matcher(host.getHostName()).matches()) {
-			connect(exchange, host);
+			connect(exchange, host, handshake);
 		}
 		else {
-			this.lookups.execute(() -> connect(exchange, host));
+			this.lookups.execute(() -> connect(exchange, host, handshake));
 		}
 		return true;
 	}
 
-	private void connect(Exchange exchange, HttpHost host) {
+	private void connect(Exchange exchange, HttpHost host, boolean handshake) {
 		try {
-			exchange.connecting(http().connect(host, Timeout.DISABLED, null, exchange));
+			if (handshake) {
+				exchange.connecting(http().requestSession(host, Timeout.DISABLED, new EndpointParameters(host, null),
+						SocketHandshake.starting(exchange)));
+			}
+			else {
+				exchange.connecting(http().connect(host, Timeout.DISABLED, null, exchange));
+			}
 		}
 		catch (RuntimeException ex) {
 			exchange.abort(ex);
 		}
-	}
-
-	/**
-	 * Sends a WebSocket handshake to an owner. Returns {@code null} if that is currently
-	 * not possible.
-	 */
-	@Nullable SocketHandshake openWebSocket(ProxiedRequest request, ShardOwner owner, long token) {
-		String signature = sign(request, owner, token, Long.MAX_VALUE);
-		if (signature == null) {
-			return null;
-		}
-		HttpHost host = ForwardedHeaders.host(owner);
-		HttpRequest sent = ForwardedHeaders.request(request, owner, signature, Map.of());
-		sent.addHeader("Connection", "Upgrade");
-		sent.addHeader("Upgrade", "websocket");
-		SocketHandshake handshake = new SocketHandshake(sent, this.relays);
-		http().requestSession(host, Timeout.of(this.settings.connectTimeout()), new EndpointParameters(host, null),
-				handshake);
-		return handshake;
-	}
-
-	long newToken() {
-		return this.tokens.nextLong();
-	}
-
-	/**
-	 * Limits the threads that wait for a handshake; {@code false} if none gets free in
-	 * time.
-	 */
-	boolean acquireHandshakeSlot() throws InterruptedException {
-		return this.handshakes.tryAcquire(HANDSHAKE_SLOT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-	}
-
-	void releaseHandshakeSlot() {
-		this.handshakes.release();
 	}
 
 	/**
@@ -432,9 +406,19 @@ public final class Forwarder implements AutoCloseable {
 		}
 	}
 
+	/** Records that an exchange has become a WebSocket. */
+	void upgraded(Exchange exchange, SocketRelay relay) {
+		Flight flight = this.flights.get(exchange);
+		if (flight != null) {
+			this.relays.put(relay, flight);
+		}
+		ended(exchange, "answered");
+	}
+
 	private void checkStalls() {
 		long now = System.nanoTime();
 		this.flights.forEach((exchange, flight) -> guarded(() -> flight.check(exchange, now)));
+		this.relays.forEach((relay, flight) -> guarded(() -> flight.check(relay)));
 		guarded(() -> http().closeIdle(TimeValue.of(this.settings.idleTimeout())));
 	}
 
@@ -454,7 +438,7 @@ public final class Forwarder implements AutoCloseable {
 	 */
 	public void leave() {
 		this.leaving = true;
-		this.relays.forEach(SocketRelay::leave);
+		this.relays.keySet().forEach(SocketRelay::leave);
 	}
 
 	@Override
@@ -515,6 +499,16 @@ public final class Forwarder implements AutoCloseable {
 			}
 			else if (!exchange.isResponseStarted() && now - this.lastProgressAt > settings.timeout().toNanos()) {
 				exchange.abort(new TimeoutException());
+			}
+		}
+
+		/** An owner that hangs does not close its WebSockets. */
+		private void check(SocketRelay relay) {
+			if (relay.isOver()) {
+				Forwarder.this.relays.remove(relay);
+			}
+			else if (Forwarder.this.leaving || this.target.owner().filter(this::isLater).isPresent()) {
+				relay.leave();
 			}
 		}
 

@@ -1,5 +1,7 @@
 package dev.sm.internal.routing.forward;
 
+import java.util.List;
+import org.apache.hc.core5.http.Header;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -52,6 +54,12 @@ public interface ProxiedRequest {
 	 */
 	@Nullable Sink startResponse(HttpResponse ownerResponse, boolean body, Watcher watcher) throws IOException;
 
+	/**
+	 * Sends the owner's response to a WebSocket handshake, and joins the connection with
+	 * a relay. This ends the request.
+	 */
+	void upgrade(SocketRelay relay);
+
 	/** Whether the client may have received a part of the response. */
 	boolean isCommitted();
 
@@ -87,7 +95,7 @@ public interface ProxiedRequest {
 		 */
 		int read(byte[] buffer) throws IOException;
 
-		/** Returns the trailers, once the body was read to its end. */
+		/** Returns the trailers, after the end of the body. */
 		default List<Header> trailers() {
 			return List.of();
 		}

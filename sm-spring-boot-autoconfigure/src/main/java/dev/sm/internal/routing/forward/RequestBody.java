@@ -113,7 +113,7 @@ final class RequestBody {
 			}
 			else if (this.complete) {
 				this.over = true;
-				this.out.endStream((this.in != null) ? this.in.trailers() : List.of());
+				this.out.endStream((this.in != null) ? this.in.trailers() : null);
 			}
 			else {
 				int read = (this.in != null) ? this.in.read(this.buffer.array()) : -1;

@@ -1,5 +1,8 @@
 package dev.sm.internal.routing.forward;
 
+import java.io.ByteArrayOutputStream;
+import java.util.Objects;
+import org.apache.hc.core5.http.HttpResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -24,38 +27,62 @@ public final class SocketRelay implements IOEventHandler {
 
 	private static final byte[] GOING_AWAY = { (byte) 0x88, 2, 0x03, (byte) 0xe9 };
 
-	private static final int BUFFER = 8192;
+	/** The size of reads, in bytes. */
+	public static final int BUFFER = 8192;
 
-	private final Client client;
+	/** If the client leaves during the upgrade, a web server may never join. */
+	private static final Timeout JOIN_TIMEOUT = Timeout.ofSeconds(30);
+
+	private final IOSession owner;
+
+	private final HttpResponse response;
 
 	private final FrameEnds frames = new FrameEnds();
 
 	private final Deque<ByteBuffer> unsent = new ArrayDeque<>();
 
+	/** What the owner has sent before the client joined. */
+	private final ByteArrayOutputStream early = new ByteArrayOutputStream(0);
+
+	private byte @Nullable [] earlyEnd;
+
 	private boolean paused;
 
-	private volatile @Nullable IOSession owner;
-
-	private volatile @Nullable Set<SocketRelay> open;
+	private volatile @Nullable Client client;
 
 	private volatile boolean over;
 
-	public SocketRelay(Client client) {
-		this.client = client;
+	/**
+	 * Takes over a connection.
+	 * @param response the owner's response to the handshake
+	 * @param received the data that came with the response
+	 */
+	SocketRelay(IOSession owner, HttpResponse response, byte[] received) {
+		this.owner = owner;
+		this.response = response;
+		this.early.writeBytes(received);
+		owner.clearEvent(SelectionKey.OP_READ);
+		owner.setSocketTimeout(JOIN_TIMEOUT);
+		owner.upgrade(this);
 	}
 
-	/**
-	 * Connects the client with the owner, after the client has received the owner's
-	 * response.
-	 */
-	public void join(SocketHandshake handshake) {
-		IOSession owner = handshake.session();
-		this.owner = owner;
-		this.open = handshake.relays();
-		handshake.relays().add(this);
-		toClient(handshake.rest());
-		owner.upgrade(this);
-		owner.setEvent(SelectionKey.OP_READ);
+	/** Returns the owner's response to the handshake. */
+	public HttpResponse response() {
+		return this.response;
+	}
+
+	/** Connects the client, after it has received the owner's response. */
+	public synchronized void join(Client client) {
+		this.client = client;
+		this.owner.setSocketTimeout(Timeout.DISABLED);
+		writable();
+		toClient(this.early.toByteArray());
+		if (this.over) {
+			client.end();
+		}
+		else if (this.earlyEnd != null) {
+			end(this.earlyEnd);
+		}
 	}
 
 	/**
@@ -69,13 +96,12 @@ public final class SocketRelay implements IOEventHandler {
 			if (data.hasRemaining()) {
 				this.unsent.add(data);
 			}
-			IOSession owner = this.owner;
-			for (ByteBuffer next = this.unsent.peek(); next != null && owner != null; next = this.unsent.peek()) {
-				owner.write(next);
+			for (ByteBuffer next = this.unsent.peek(); next != null; next = this.unsent.peek()) {
+				this.owner.write(next);
 				if (next.hasRemaining()) {
-					owner.setEvent(SelectionKey.OP_WRITE);
+					this.owner.setEvent(SelectionKey.OP_WRITE);
 					this.paused = true;
-					this.client.pause();
+					Objects.requireNonNull(this.client).pause();
 					return false;
 				}
 				this.unsent.remove();
@@ -86,43 +112,45 @@ public final class SocketRelay implements IOEventHandler {
 
 	/** If the client does not accept all data, reading from the owner pauses. */
 	private synchronized void toClient(byte[] bytes) {
-		IOSession owner = this.owner;
-		if (owner == null || this.over) {
+		Client client = this.client;
+		if (client == null) {
+			this.early.writeBytes(bytes);
 			return;
 		}
 		try {
 			this.frames.pass(bytes);
-			if (!this.client.send(bytes)) {
-				owner.clearEvent(SelectionKey.OP_READ);
+			if (!this.over && !client.send(bytes)) {
+				this.owner.clearEvent(SelectionKey.OP_READ);
 			}
 		}
 		catch (IOException ex) {
 			close();
+			client.end();
 		}
 	}
 
 	/** Called when the client accepts data again. */
 	public synchronized void writable() {
-		IOSession owner = this.owner;
-		if (owner != null) {
-			owner.setEvent(SelectionKey.OP_READ);
-		}
+		this.owner.setEvent(SelectionKey.OP_READ);
 	}
 
-	/** Asks the client to reconnect, because this instance stops. */
+	/** Asks the client to reconnect, because this instance stops or the shard has moved. */
 	public void leave() {
 		end(GOING_AWAY);
 	}
 
 	private synchronized void end(byte[] reason) {
-		if (this.over) {
-			return;
+		Client client = this.client;
+		if (client == null) {
+			this.earlyEnd = reason;
 		}
-		if (this.frames.canFollow()) {
-			toClient(reason);
+		else if (!this.over) {
+			if (this.frames.canFollow()) {
+				toClient(reason);
+			}
+			this.over = true;
+			client.end();
 		}
-		this.over = true;
-		this.client.close();
 	}
 
 	public boolean isOver() {
@@ -132,12 +160,7 @@ public final class SocketRelay implements IOEventHandler {
 	/** Called when the client has disconnected. */
 	public void close() {
 		this.over = true;
-		IOSession owner = this.owner;
-		Set<SocketRelay> open = this.open;
-		if (owner != null && open != null) {
-			open.remove(this);
-			owner.close(CloseMode.IMMEDIATE);
-		}
+		this.owner.close(CloseMode.IMMEDIATE);
 	}
 
 	@Override
@@ -167,7 +190,7 @@ public final class SocketRelay implements IOEventHandler {
 				session.clearEvent(SelectionKey.OP_WRITE);
 				if (this.paused) {
 					this.paused = false;
-					this.client.resume();
+					Objects.requireNonNull(this.client).resume();
 				}
 			}
 		}
@@ -175,7 +198,7 @@ public final class SocketRelay implements IOEventHandler {
 
 	@Override
 	public void timeout(IOSession session, Timeout timeout) {
-		// a silent WebSocket is not broken
+		close();
 	}
 
 	@Override
@@ -205,7 +228,7 @@ public final class SocketRelay implements IOEventHandler {
 		void resume();
 
 		/** Closes the connection, once all data was sent. */
-		void close();
+		void end();
 
 	}
 

@@ -1,5 +1,10 @@
 package dev.sm.internal.routing.servlet;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.sm.internal.routing.forward.ForwardedHeaders;
+import dev.sm.internal.routing.forward.ShardHeaders;
 import java.io.IOException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -43,6 +48,10 @@ public final class ForwardingFilter implements Filter {
 	 * Attribute that a controller method sets if it has lost its shard.
 	 */
 	static final String LOST = ForwardingFilter.class.getName() + ".LOST";
+
+	private static final Logger logger = LoggerFactory.getLogger(ForwardingFilter.class);
+
+	private final AtomicBoolean warned = new AtomicBoolean();
 
 	private final Supplier<KeyFinder> keys;
 
@@ -96,6 +105,7 @@ public final class ForwardingFilter implements Filter {
 			route(new OriginalClientRequest(request, forwarding), response, chain);
 		}
 		catch (UnverifiableException ex) {
+			this.forwarder.get().countRefusal(request.getMethod(), UnverifiableException.STATUS);
 			Refusal.send(response, ex);
 		}
 	}
@@ -103,6 +113,9 @@ public final class ForwardingFilter implements Filter {
 	private void route(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
 			throws IOException, ServletException {
 		Arrival arrival = ServletProxiedRequest.arrival(request);
+		if (arrival != null) {
+			checkSession(request);
+		}
 		KeyRoute.Found found = this.keys.get().find(new LookupRequest(request));
 		request.setAttribute(ServletView.ORIGINAL_PATH, request.getRequestURI());
 		if (found == null) {
@@ -134,6 +147,15 @@ public final class ForwardingFilter implements Filter {
 		}
 	}
 
+	/** The session may be in the memory of another instance. */
+	private void checkSession(HttpServletRequest request) {
+		if (request.getRequestedSessionId() != null && !request.isRequestedSessionIdValid()
+				&& this.warned.compareAndSet(false, true)) {
+			logger.warn("A forwarded request has a session id that this instance does not know. If instances keep "
+					+ "sessions in memory, users are logged out. Share sessions with Spring Session");
+		}
+	}
+
 	private static void accept(@Nullable Arrival arrival) {
 		if (arrival != null) {
 			arrival.accept();
@@ -146,9 +168,14 @@ public final class ForwardingFilter implements Filter {
 			chain.doFilter(request, response);
 			return;
 		}
-		boolean upgrades = request.getHeader("Upgrade") != null;
 		try {
-			chain.doFilter(upgrades ? new SocketRequest(request, permit.shard(), this.streams) : request, response);
+			if (request.getHeader("Upgrade") != null) {
+				ServletContainer.of(request.getServletContext())
+					.serveSocket(request, response, chain, permit.shard(), this.streams);
+			}
+			else {
+				chain.doFilter(request, response);
+			}
 		}
 		finally {
 			if (request.isAsyncStarted()) {
@@ -161,35 +188,19 @@ public final class ForwardingFilter implements Filter {
 	}
 
 	private void forward(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target)
-			throws IOException, ServletException {
-		Forwarder forwarder = this.forwarder.get();
+			throws IOException {
 		this.beforeForward.accept(request, response);
-		if ("websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
-			openSocket(new ForwardedSocket(forwarder, new ServletProxiedRequest(request, response, null), target),
-					request, response);
-			return;
-		}
+		ServletContainer container = ServletContainer.of(request.getServletContext());
+		ServletProxiedRequest proxied = new ServletProxiedRequest(request, response, container);
 		byte[] body = ServletProxiedRequest.hasBody(request) ? null : new byte[0];
-		AsyncContext context = request.startAsync(request, response);
-		context.setTimeout(0);
-		forwarder.forward(new ServletProxiedRequest(request, response, context), target, body);
-	}
-
-	private static void openSocket(ForwardedSocket socket, HttpServletRequest request, HttpServletResponse response)
-			throws IOException, ServletException {
-		SocketHandshake handshake = socket.awaitHandshake();
-		if (handshake == null) {
-			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, socket.failureReason());
+		if (!container.forwardsSockets() && body != null && ForwardedHeaders.isHandshake(proxied)) {
+			this.forwarder.get().countRefusal(request.getMethod(), ShardHeaders.MISDIRECTED);
+			Refusal.send(response, ShardHeaders.MISDIRECTED, "shard " + target.shardId()
+					+ " is owned by another instance, and a WAR in Jetty cannot forward WebSockets; embed Jetty");
 			return;
 		}
-		response.setStatus(handshake.status());
-		handshake.headers(response::addHeader);
-		if (handshake.isUpgraded()) {
-			request.upgrade(SocketTunnel.class).join(handshake);
-		}
-		else {
-			handshake.close();
-		}
+		proxied.startAsync();
+		this.forwarder.get().forward(proxied, target, body);
 	}
 
 	/** Asynchronous request that keeps its shard until it completes. */

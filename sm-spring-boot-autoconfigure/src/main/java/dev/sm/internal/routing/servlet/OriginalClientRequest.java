@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Forwarded request that shows the original client, for containers that do not support
- * {@link OriginalClientValve}.
+ * Forwarded request that shows the original client in a WAR, where sm cannot configure
+ * the container.
  */
 final class OriginalClientRequest extends HttpServletRequestWrapper {
 

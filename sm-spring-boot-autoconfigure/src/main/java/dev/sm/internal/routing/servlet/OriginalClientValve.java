@@ -1,5 +1,10 @@
 package dev.sm.internal.routing.servlet;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import jakarta.servlet.DispatcherType;
+import org.apache.catalina.connector.Connector;
+import org.apache.coyote.http11.AbstractHttp11Protocol;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,22 +33,27 @@ import org.springframework.util.StringUtils;
  */
 public final class OriginalClientValve extends ValveBase {
 
-	private static final Logger logger = LoggerFactory.getLogger(OriginalClientValve.class);
+	/** How many more headers an instance may send than a client. */
+	private static final int MORE_HEADERS = 16;
 
 	private final ForwardingHeaderReader reader;
 
-	private final AtomicBoolean warned = new AtomicBoolean();
-
-	private volatile int limit = Integer.MAX_VALUE;
+	private final Map<Connector, Limits> limits = new ConcurrentHashMap<>();
 
 	public OriginalClientValve(ForwardingHeaderReader reader) {
 		super(true);
 		this.reader = reader;
 	}
 
-	/** Limits the size of clients' headers. */
-	public void limitClients(int bytes) {
-		this.limit = bytes;
+	/** Lets instances send more headers than clients, whose limits the valve checks. */
+	public void raiseLimits(Connector connector) {
+		if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
+			int count = http.getMaxHeaderCount();
+			this.limits.put(connector,
+					new Limits(http.getMaxHttpRequestHeaderSize(), (count > 0) ? count : Integer.MAX_VALUE));
+			http.setMaxHttpRequestHeaderSize(http.getMaxHttpRequestHeaderSize() + ForwardingInfo.MARGIN);
+			http.setMaxHeaderCount((count > 0) ? count + MORE_HEADERS : count);
+		}
 	}
 
 	@Override
@@ -56,46 +66,32 @@ public final class OriginalClientValve extends ValveBase {
 			response.setSuspended(true);
 			return;
 		}
-		if (request.getMethod() == null) {
-			// the request is malformed
+		if (request.getMethod() == null || request.isAsync()) {
+			// the request is malformed, or was here before
 			getNext().invoke(request, response);
 			return;
 		}
 		String signature = request.getHeader(ForwardingInfo.HEADER);
-		ForwardingInfo forwarding = null;
 		if (signature != null) {
-			request.getCoyoteRequest().getMimeHeaders().removeHeader(ForwardingInfo.HEADER);
 			try {
-				forwarding = ServletProxiedRequest.verify(this.reader, request, signature);
+				restore(request, response, ServletProxiedRequest.verify(this.reader, request, signature));
 			}
 			catch (UnverifiableException ex) {
-				Refusal.send(response, ex);
-				return;
+				// the filter finds the header, and refuses the request without its body
+				request.getCoyoteRequest().setExpectation(false);
 			}
 		}
-		if (forwarding != null) {
-			restore(request, response, forwarding);
-			checkSession(request);
-		}
-		else if (length(request) > this.limit) {
+		else if (exceedsLimits(request)) {
 			response.sendError(400, "the headers are too long");
 			return;
 		}
 		getNext().invoke(request, response);
 	}
 
-	/** The session may be in the memory of another instance. */
-	private void checkSession(Request request) {
-		if (request.getRequestedSessionId() != null && !request.isRequestedSessionIdValid()
-				&& this.warned.compareAndSet(false, true)) {
-			logger.warn("A forwarded request has a session id that this instance does not know. If instances keep "
-					+ "sessions in memory, users are logged out. Share sessions with Spring Session");
-		}
-	}
-
 	private static void restore(Request request, Response response, ForwardingInfo forwarding) throws ServletException {
 		ClientView client = forwarding.client();
 		org.apache.coyote.Request coyote = request.getCoyoteRequest();
+		coyote.getMimeHeaders().removeHeader(ForwardingInfo.HEADER);
 		coyote.scheme().setString(client.scheme());
 		coyote.serverName().setString(client.server());
 		coyote.setServerPort(client.port());
@@ -140,13 +136,20 @@ public final class OriginalClientValve extends ValveBase {
 		}
 	}
 
-	private static int length(Request request) {
+	private boolean exceedsLimits(Request request) {
 		MimeHeaders headers = request.getCoyoteRequest().getMimeHeaders();
-		int length = request.getMethod().length() + ServletProxiedRequest.uri(request).length() + 14;
+		int length = request.getMethod().length() + ServletProxiedRequest.uri(request).length() + ServletProxiedRequest.REQUEST_OVERHEAD;
 		for (int i = 0; i < headers.size(); i++) {
 			length += headers.getName(i).getLength() + headers.getValue(i).getLength() + 4;
 		}
-		return length;
+		Limits limits = this.limits.get(request.getConnector());
+		// HTTP/2 has its own limit for the number
+		return limits != null
+				&& (length > limits.bytes || (headers.size() > limits.count && request.getProtocol().startsWith("HTTP/1")));
+	}
+
+	private record Limits(int bytes, int count) {
+
 	}
 
 }

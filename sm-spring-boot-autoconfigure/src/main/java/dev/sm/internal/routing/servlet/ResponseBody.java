@@ -1,5 +1,9 @@
 package dev.sm.internal.routing.servlet;
 
+import java.util.List;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import org.apache.hc.core5.http.Header;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
@@ -35,6 +39,8 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 
 	private boolean unsent;
 
+	private volatile List<? extends Header> trailers = List.of();
+
 	/**
 	 * Creates a body.
 	 * @param out the output stream of the client
@@ -59,8 +65,16 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 
 	@Override
 	public void end(List<? extends Header> trailers) {
+		this.trailers = trailers;
 		this.complete = true;
 		write();
+	}
+
+	/** Returns the trailers, after the end. */
+	Map<String, String> trailers() {
+		Map<String, String> fields = new LinkedHashMap<>();
+		this.trailers.forEach((field) -> fields.merge(field.getName(), field.getValue(), (a, b) -> a + ", " + b));
+		return fields;
 	}
 
 	@Override
@@ -72,6 +86,13 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 	@Override
 	public void onError(Throwable failure) {
 		fail(failure);
+	}
+
+	/** Called when the request has ended for the container. */
+	void abandon() {
+		if (!this.over) {
+			fail(new IOException("the request has ended"));
+		}
 	}
 
 	private void fail(Throwable failure) {

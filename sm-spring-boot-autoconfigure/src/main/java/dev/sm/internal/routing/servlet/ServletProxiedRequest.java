@@ -1,5 +1,16 @@
 package dev.sm.internal.routing.servlet;
 
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.message.BasicHeader;
+import jakarta.servlet.ServletException;
+import dev.sm.internal.routing.forward.SocketRelay;
+import org.springframework.util.function.ThrowingConsumer;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.function.BiConsumer;
@@ -48,27 +59,62 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	 */
 	static final String FORWARDED = "org.apache.tomcat.request.forwarded";
 
+	/** The bytes of a request's head besides its method, its URI and its headers. */
+	static final int REQUEST_OVERHEAD = 14;
+
+	/** Tomcat and Jetty put a write of this size into their buffers, and do not block. */
+	private static final int SMALL_BODY = 4096;
+
 	private static final Logger logger = LoggerFactory.getLogger(ServletProxiedRequest.class);
 
 	private final HttpServletRequest request;
 
 	private final HttpServletResponse response;
 
-	private final @Nullable AsyncContext context;
+	private final ServletContainer container;
+
+	private final String method;
+
+	private final String uri;
+
+	private final long length;
+
+	private final List<Header> headers = new ArrayList<>();
+
+	private final ClientView client;
+
+	private volatile @Nullable AsyncContext context;
+
+	private volatile @Nullable ResponseBody stream;
+
+	private volatile boolean lengthIsUnknown;
 
 	private volatile boolean clientLeft;
 
-	/**
-	 * Wraps a request.
-	 * @param context its asynchronous processing, or {@code null} if its thread waits
-	 */
-	ServletProxiedRequest(HttpServletRequest request, HttpServletResponse response, @Nullable AsyncContext context) {
+	/** Copies the head, because the container reuses a request whose client has left. */
+	ServletProxiedRequest(HttpServletRequest request, HttpServletResponse response, ServletContainer container) {
 		this.request = request;
 		this.response = response;
-		this.context = context;
-		if (context != null) {
-			context.addListener(new Departure());
+		this.container = container;
+		this.method = request.getMethod();
+		this.uri = uri(request);
+		this.length = request.getContentLengthLong();
+		for (String name : Collections.list(request.getHeaderNames())) {
+			Collections.list(request.getHeaders(name)).forEach((value) -> this.headers.add(new BasicHeader(name, value)));
 		}
+		this.client = new ClientView(request.getScheme(), request.getServerName(), request.getServerPort(),
+				request.getRemoteAddr(), request.getRemoteHost(), request.getRemotePort(),
+				ClientView.encoded(request.getAttribute(CERTIFICATES)),
+				ForwardedHeaders.added((name) -> request.getHeader(name) != null),
+				String.join(", ", Collections.list(request.getHeaders("Connection"))));
+	}
+
+	/** Lets the request outlast its thread. */
+	void startAsync() {
+		AsyncContext context = this.request.startAsync(this.request, this.response);
+		context.setTimeout(0);
+		context.addListener(new Departure());
+		this.context = context;
 	}
 
 	/** Returns the arrival of a request that another instance has forwarded. */
@@ -78,8 +124,13 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	/** Returns the path and the query as the client sent them. */
 	static String uri(HttpServletRequest request) {
-		String query = request.getQueryString();
-		return request.getRequestURI() + ((query != null) ? "?" + query : "");
+		return uri(request.getRequestURI(), request.getQueryString());
+	}
+
+	/** Returns a character for each byte: Jetty decodes what a client did not escape. */
+	static String uri(@Nullable String path, @Nullable String query) {
+		return new String((path + ((query != null) ? "?" + query : "")).getBytes(StandardCharsets.UTF_8),
+				StandardCharsets.ISO_8859_1);
 	}
 
 	/** Verifies the forwarding header of a request. */
@@ -96,33 +147,27 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	@Override
 	public String method() {
-		return this.request.getMethod();
+		return this.method;
 	}
 
 	@Override
 	public String uri() {
-		return uri(this.request);
+		return this.uri;
 	}
 
 	@Override
 	public void headers(BiConsumer<String, String> action) {
-		for (String name : Collections.list(this.request.getHeaderNames())) {
-			Collections.list(this.request.getHeaders(name)).forEach((value) -> action.accept(name, value));
-		}
+		this.headers.forEach((header) -> action.accept(header.getName(), header.getValue()));
 	}
 
 	@Override
 	public long length() {
-		return this.request.getContentLengthLong();
+		return this.length;
 	}
 
 	@Override
 	public ClientView client() {
-		return new ClientView(this.request.getScheme(), this.request.getServerName(), this.request.getServerPort(),
-				this.request.getRemoteAddr(), this.request.getRemoteHost(), this.request.getRemotePort(),
-				ClientView.encoded(this.request.getAttribute(CERTIFICATES)),
-				ForwardedHeaders.added((name) -> this.request.getHeader(name) != null),
-				String.join(", ", Collections.list(this.request.getHeaders("Connection"))));
+		return this.client;
 	}
 
 	@Override
@@ -132,32 +177,80 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	@Override
 	public Source body() throws IOException {
+		requireClient();
 		return new Body(this.request.getInputStream());
+	}
+
+	private void requireClient() throws IOException {
+		if (this.clientLeft) {
+			throw new IOException("the client has gone");
+		}
 	}
 
 	@Override
 	public @Nullable Sink startResponse(HttpResponse ownerResponse, boolean body, Watcher watcher) throws IOException {
-		this.response.setStatus(ownerResponse.getCode());
-		long length = ForwardedHeaders.copyResponse(ownerResponse, this.response::addHeader);
+		requireClient();
+		long length = copyHead(ownerResponse);
+		if (body && length >= 0 && length <= SMALL_BODY) {
+			return new SmallBody(watcher);
+		}
 		if (length >= 0) {
 			this.response.setContentLengthLong(length);
 		}
 		if (!body) {
+			this.lengthIsUnknown = length < 0 && this.method.equals("HEAD");
 			return null;
 		}
-		ResponseBody sink = new ResponseBody(this.response.getOutputStream(), length < 0, watcher);
-		sink.start();
-		return sink;
+		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), length < 0, watcher);
+		// HTTP/2 would send empty trailers, which some clients refuse
+		if (length < 0 && (this.request.getProtocol().equals("HTTP/1.1") || (this.request.getProtocol().startsWith("HTTP/2")
+				&& (ownerResponse.containsHeader("Trailer") || this.request.getHeader("TE") != null)))) {
+			this.response.setTrailerFields(stream::trailers);
+		}
+		this.stream = stream;
+		stream.start();
+		return stream;
+	}
+
+	/** The owner's headers replace those that the container has set, such as its date. */
+	private long copyHead(HttpResponse ownerResponse) {
+		this.response.setStatus(ownerResponse.getCode());
+		Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+		return ForwardedHeaders.copyResponse(ownerResponse, (name, value) -> {
+			if (names.add(name)) {
+				this.response.setHeader(name, value);
+			}
+			else {
+				this.response.addHeader(name, value);
+			}
+		});
 	}
 
 	@Override
+	public void upgrade(SocketRelay relay) {
+		try {
+			requireClient();
+			copyHead(relay.response());
+			this.response.setHeader("Connection", "Upgrade");
+			this.response.setHeader("Upgrade", "websocket");
+			this.container.tunnel(this.request, relay);
+		}
+		catch (IOException | ServletException | RuntimeException ex) {
+			logger.debug("Could not open a WebSocket", ex);
+			relay.close();
+		}
+		complete();
+	}
+
+	/** A stream cannot be started twice. */
+	@Override
 	public boolean isCommitted() {
-		return this.response.isCommitted();
+		return this.stream != null || this.response.isCommitted();
 	}
 
 	@Override
 	public boolean isEventStream() {
-		return String.valueOf(this.response.getContentType()).startsWith("text/event-stream");
+		return !this.clientLeft && String.valueOf(this.response.getContentType()).startsWith("text/event-stream");
 	}
 
 	@Override
@@ -167,35 +260,71 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	@Override
 	public void refuse(int status, String reason) {
-		try {
-			Refusal.send(this.response, status, reason);
-		}
-		catch (IOException | IllegalStateException ex) {
-			logger.debug("The client has gone", ex);
-		}
+		unlessGone((context) -> Refusal.send(this.response, status, reason));
 		complete();
 	}
 
 	@Override
 	public void complete() {
-		end(AsyncContext::complete);
+		if (!this.lengthIsUnknown) {
+			unlessGone(AsyncContext::complete);
+			return;
+		}
+		// otherwise Jetty says that the length is 0; a flush may block
+		unlessGone((context) -> context.start(() -> {
+			unlessGone((same) -> this.response.flushBuffer());
+			unlessGone(AsyncContext::complete);
+		}));
 	}
 
 	@Override
 	public void breakOff(Exception cause) {
-		this.request.setAttribute(BROKEN, cause);
-		end(AsyncContext::dispatch);
+		unlessGone((context) -> {
+			if (this.container == ServletContainer.JETTY) {
+				// its way to close the connection
+				this.response.sendError(-1);
+			}
+			else {
+				this.request.setAttribute(BROKEN, cause);
+				context.dispatch();
+			}
+		});
 	}
 
-	private void end(Consumer<AsyncContext> how) {
+	private void unlessGone(ThrowingConsumer<AsyncContext> action) {
+		AsyncContext context = this.context;
 		try {
-			if (this.context != null) {
-				how.accept(this.context);
+			if (context != null && !this.clientLeft) {
+				action.acceptWithException(context);
 			}
 		}
-		catch (IllegalStateException ex) {
+		catch (Exception ex) {
 			logger.debug("The client has gone", ex);
 		}
+	}
+
+	/** Body that is written at once. The container adds its length. */
+	private final class SmallBody implements Sink {
+
+		private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+		private final Watcher watcher;
+
+		private SmallBody(Watcher watcher) {
+			this.watcher = watcher;
+		}
+
+		@Override
+		public void add(byte[] chunk) {
+			this.bytes.writeBytes(chunk);
+		}
+
+		@Override
+		public void end(List<? extends Header> trailers) {
+			unlessGone((context) -> this.bytes.writeTo(ServletProxiedRequest.this.response.getOutputStream()));
+			this.watcher.ended();
+		}
+
 	}
 
 	/** Listener for the end of the request, after which the container reuses it. */
@@ -204,11 +333,16 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		@Override
 		public void onComplete(AsyncEvent event) {
 			ServletProxiedRequest.this.clientLeft = true;
+			ResponseBody stream = ServletProxiedRequest.this.stream;
+			if (stream != null) {
+				stream.abandon();
+			}
 		}
 
 		@Override
 		public void onError(AsyncEvent event) {
-			// its completion follows
+			// otherwise the container would run the error page
+			unlessGone(AsyncContext::complete);
 		}
 
 		@Override
@@ -224,7 +358,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	}
 
 	/** Body that the container receives without a thread that waits. */
-	private static final class Body implements Source, ReadListener {
+	private final class Body implements Source, ReadListener {
 
 		private final ServletInputStream in;
 
@@ -256,6 +390,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 		@Override
 		public int read(byte[] buffer) throws IOException {
+			requireClient();
 			while (!this.complete && this.readable && this.in.isReady()) {
 				int read = this.in.read(buffer);
 				if (read != 0) {
@@ -263,6 +398,16 @@ final class ServletProxiedRequest implements ProxiedRequest {
 				}
 			}
 			return this.complete ? -1 : 0;
+		}
+
+		@Override
+		public List<Header> trailers() {
+			HttpServletRequest request = ServletProxiedRequest.this.request;
+			List<Header> trailers = new ArrayList<>();
+			if (length() < 0 && request.isTrailerFieldsReady()) {
+				request.getTrailerFields().forEach((name, value) -> trailers.add(new BasicHeader(name, value)));
+			}
+			return trailers;
 		}
 
 		@Override

@@ -25,12 +25,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ClientCertificateTests {
 
 	@ParameterizedTest
-	@ValueSource(strings = { "tomcat", "without-valve", "webflux" })
+	@ValueSource(strings = { "tomcat", "jetty", "without-valve", "webflux" })
 	void theCertificateOfAnInstanceIsNeverTheClients(String server, @TempDir Path directory) throws Exception {
 		SelfSignedCertificate certificate = SelfSignedCertificate.create(directory);
 		String bundle = "spring.ssl.bundle.pem.instances.";
 		String[] properties = { "server.ssl.bundle=instances", "server.ssl.client-auth=want",
-				"sm.routing.forward.ssl.bundle=instances", "server.servlet.session.tracking-modes=ssl",
+				"sm.routing.forward.ssl.bundle=instances", "server.servlet.session.tracking-modes=" + (server.equals("jetty") ? "cookie" : "ssl"),
+				"server.forward-headers-strategy=" + (server.equals("webflux") ? "none" : "native"),
 				"test.without-valve=" + server.equals("without-valve"),
 				bundle + "keystore.certificate=file:" + certificate.certificateFile(),
 				bundle + "keystore.private-key=file:" + certificate.keyFile(),
@@ -49,6 +50,12 @@ class ClientCertificateTests {
 				assertThat(get(client, first, "/certificate/" + shard)).isEqualTo("p2 none");
 				assertThat(get(certified, first, "/certificate/" + shard)).isEqualTo("p2 CN=127.0.0.1");
 			}
+			if (!server.equals("webflux")) {
+				String path = "/client/" + second.handler().added.iterator().next();
+				assertThat(get(client, first, path, "X-Forwarded-For", "203.0.113.7", "X-Forwarded-Proto", "http",
+						"X-Forwarded-Host", "shop.example", "X-Forwarded-Port", "81"))
+					.isEqualTo("203.0.113.7 http://shop.example:81" + path + " false");
+			}
 			if (server.equals("tomcat")) {
 				String shard = second.handler().added.iterator().next();
 				HttpClient stranger = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
@@ -59,14 +66,18 @@ class ClientCertificateTests {
 		}
 	}
 
-	private static String get(HttpClient client, RoutedApplication at, String path) throws Exception {
+	private static String get(HttpClient client, RoutedApplication at, String path, String... headers) throws Exception {
 		URI uri = URI.create(at.url().replace("http:", "https:") + path);
-		return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+		HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+		return client.send(((headers.length > 0) ? request.headers(headers) : request).build(), BodyHandlers.ofString()).body();
 	}
 
 	private static RoutedApplication start(String server, String prefix, String id, String... properties) {
-		return server.equals("webflux") ? WebFluxApplication.start(prefix, id, properties)
-				: RoutedApplication.start(prefix, id, properties);
+		return switch (server) {
+			case "webflux" -> WebFluxApplication.start(prefix, id, properties);
+			case "jetty" -> RoutedApplication.startOnJetty(prefix, id, properties);
+			default -> RoutedApplication.start(prefix, id, properties);
+		};
 	}
 
 }

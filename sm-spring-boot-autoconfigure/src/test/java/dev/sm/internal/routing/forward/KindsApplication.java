@@ -1,5 +1,20 @@
 package dev.sm.internal.routing.forward;
 
+import org.eclipse.jetty.websocket.core.CloseStatus;
+import org.eclipse.jetty.websocket.core.CoreSession;
+import org.eclipse.jetty.websocket.core.Frame;
+import org.eclipse.jetty.websocket.core.FrameHandler;
+import org.eclipse.jetty.websocket.core.OpCode;
+import org.eclipse.jetty.websocket.core.server.WebSocketMappings;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.FutureCallback;
+import org.eclipse.jetty.ee11.servlet.ServletContextRequest;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import java.util.stream.IntStream;
+import java.nio.charset.StandardCharsets;
+import org.apache.coyote.http11.AbstractHttp11Protocol;
+import org.springframework.boot.tomcat.TomcatProtocolHandlerCustomizer;
+import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -46,7 +61,7 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration(MultipartAutoConfiguration.class)
-@Import({ KindsApplication.Kinds.class, KindsApplication.Each.class })
+@Import({ KindsApplication.Kinds.class, KindsApplication.Each.class, KindsApplication.JettyEcho.class })
 class KindsApplication {
 
 	static final String[] PROPERTIES = { "spring.servlet.multipart.enabled=true",
@@ -67,9 +82,17 @@ class KindsApplication {
 	}
 
 	@Bean
+	TomcatProtocolHandlerCustomizer<AbstractHttp11Protocol<?>> trailers() {
+		return (protocol) -> protocol.setAllowedTrailerHeaders("x-sum");
+	}
+
+	@Bean
 	ApplicationRunner echo(ServletContext context, OwnershipSettings settings) {
 		return (arguments) -> {
 			ServerContainer container = (ServerContainer) context.getAttribute(ServerContainer.class.getName());
+			if (container == null) {
+				return;
+			}
 			ServerEndpointConfig config = ServerEndpointConfig.Builder.create(Echo.class, "/socket/{id}").build();
 			config.getUserProperties().put("self", settings.participantId());
 			try {
@@ -92,6 +115,68 @@ class KindsApplication {
 		@OnMessage
 		public String echo(String message) {
 			return message;
+		}
+
+	}
+
+	/**
+	 * The same in Jetty, with the part that all its APIs for WebSockets use. Those would
+	 * change which server and client Spring chooses in other tests.
+	 */
+	@RestController
+	@ConditionalOnProperty("test.jetty")
+	static class JettyEcho {
+
+		private final WebSocketMappings mappings = new WebSocketMappings();
+
+		private final String self;
+
+		JettyEcho(OwnershipSettings settings) {
+			this.self = settings.participantId();
+		}
+
+		@GetMapping("/socket/{id}")
+		void socket(HttpServletRequest request, HttpServletResponse response) throws Exception {
+			ServletContextRequest jetty = ServletContextRequest.getServletContextRequest(request);
+			FutureCallback sent = new FutureCallback();
+			assertThat(this.mappings.upgrade((handshake, answer, callback) -> new Frames(), jetty,
+					jetty.getServletContextResponse(), sent, null))
+				.isTrue();
+			sent.get();
+		}
+
+		private final class Frames implements FrameHandler {
+
+			private CoreSession session;
+
+			@Override
+			public void onOpen(CoreSession session, Callback callback) {
+				this.session = session;
+				callback.succeeded();
+				session.sendFrame(new Frame(OpCode.TEXT, "at " + JettyEcho.this.self), Callback.NOOP, false);
+				session.demand();
+			}
+
+			@Override
+			public void onFrame(Frame frame, Callback callback) {
+				if (frame.isControlFrame()) {
+					callback.succeeded();
+					return;
+				}
+				this.session.sendFrame(new Frame(frame.getOpCode(), frame.isFin(), frame.getPayload()),
+						Callback.from(callback, this.session::demand), false);
+			}
+
+			@Override
+			public void onError(Throwable cause, Callback callback) {
+				callback.succeeded();
+			}
+
+			@Override
+			public void onClosed(CloseStatus status, Callback callback) {
+				callback.succeeded();
+			}
+
 		}
 
 	}
@@ -126,6 +211,44 @@ class KindsApplication {
 				throws IOException {
 			response.setContentType("application/octet-stream");
 			body.transferTo(response.getOutputStream());
+		}
+
+		/** Answers as the query says. */
+		@RequestMapping("/answer/{id}")
+		void answer(@ShardKey(shardId = true) @PathVariable String id, @RequestParam(defaultValue = "200") int status,
+				@RequestParam(defaultValue = "0") int size, @RequestParam(defaultValue = "") String how,
+				HttpServletResponse response) throws IOException {
+			if (how.equals("hints")) {
+				response.sendError(103);
+			}
+			response.setStatus(status);
+			response.setContentType("text/plain; charset=utf-8; a=\"b\"");
+			response.addHeader("Set-Cookie", "a=1; Expires=Thu, 01 Jan 2099 00:00:00 GMT");
+			response.addHeader("Set-Cookie", "b=2");
+			response.addHeader("Vary", "Origin");
+			response.addHeader("X-Name", "k\u00e4se");
+			if (how.equals("many")) {
+				IntStream.range(0, 200).forEach((number) -> response.addHeader("X-Many", "" + number));
+				response.addHeader("X-Long", "x".repeat(20_000));
+			}
+			if (how.equals("flushed")) {
+				response.flushBuffer();
+			}
+			else {
+				response.setContentLength(size);
+			}
+			if (status != 304) {
+				response.getOutputStream().write("x".repeat(size).getBytes(StandardCharsets.US_ASCII));
+			}
+		}
+
+		@RequestMapping("/trailers/{id}")
+		void trailers(@ShardKey(shardId = true) @PathVariable String id, HttpServletRequest request,
+				HttpServletResponse response) throws IOException {
+			byte[] body = request.getInputStream().readAllBytes();
+			String sum = String.valueOf(request.getTrailerFields().get("x-sum"));
+			response.setTrailerFields(() -> Map.of("x-got", sum));
+			response.getOutputStream().write(body);
 		}
 
 		@CrossOrigin("http://shop.example")

@@ -1,5 +1,13 @@
 package dev.sm.internal.routing.forward;
 
+import org.junit.jupiter.api.TestInstance;
+import java.io.ByteArrayInputStream;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.util.concurrent.CountDownLatch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -36,133 +44,252 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
  * request that proxies are known to break.
  */
 @Timeout(60)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KindsOfRequestTests {
 
 	private static final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-	private static RoutedApplication owner;
+	private final HttpClient http2 = HttpClient.newHttpClient();
 
-	private static RoutedApplication other;
+	private RoutedApplication owner;
 
-	private static List<String> shards;
+	private RoutedApplication other;
+
+	private List<String> shards;
+
+	/** Overridden by other kinds of web server. */
+	RoutedApplication start(String prefix, String id, String... properties) {
+		return RoutedApplication.start(prefix, id, properties);
+	}
 
 	@BeforeAll
-	static void start() {
+	void start() {
 		String[] properties = Stream
 			.concat(Arrays.stream(KindsApplication.PROPERTIES),
-					Stream.of("sm.routing.forward.owner-wait=5s", "server.http2.enabled=true"))
+					Stream.of("sm.routing.forward.owner-wait=5s", "server.http2.enabled=true", "server.compression.enabled=true", "server.server-header=shop",
+"server.tomcat.max-http-response-header-size=32KB", "server.jetty.max-http-response-header-size=32KB",
+"server.tomcat.threads.max=8", "server.tomcat.threads.min-spare=1", "server.jetty.threads.max=12", "server.jetty.threads.min=1"))
 			.toArray(String[]::new);
-		owner = RoutedApplication.start("/kinds", "p1", properties);
-		other = RoutedApplication.start("/kinds", "p2", properties);
+		this.owner = start("/kinds", "p1", properties);
+		this.other = start("/kinds", "p2", properties);
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.until(() -> owner.handler().added.size() == 4 && other.handler().added.size() == 4
-					&& owner.manager().assignment().owners().equals(other.manager().assignment().owners()));
-		shards = List.copyOf(owner.handler().added);
+			.until(() -> this.owner.handler().added.size() == 4 && this.other.handler().added.size() == 4
+					&& this.owner.manager().assignment().owners().equals(this.other.manager().assignment().owners()));
+		this.shards = List.copyOf(this.owner.handler().added);
 	}
 
 	@AfterAll
-	static void stop() {
-		other.close();
-		owner.close();
+	void stop() {
+		this.other.close();
+		this.owner.close();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "?discount=10%", "?a=%zz&b=1%" })
 	void theOwnerSeesTheSame(String query) throws Exception {
-		String request = "GET /seen/" + shards.get(0) + query + " HTTP/1.1\r\nHost: shop.example:81\r\n"
+		String request = "GET /seen/" + this.shards.get(0) + query + " HTTP/1.1\r\nHost: shop.example:81\r\n"
 				+ "X-Name: k\u00e4se\r\nAccept: */*\r\nX-Forwarded-Prefix: /shop\r\nX-Forwarded-Proto: https\r\n"
 				+ "Cookie: c=" + "x".repeat(7500) + "\r\nConnection: close\r\n\r\n";
-		assertThat(body(raw(other, request))).isEqualTo(body(raw(owner, request))).contains("https://shop.example");
+		assertThat(body(raw(this.other, request))).isEqualTo(body(raw(this.owner, request))).contains("https://shop.example");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "GET size=0", "GET size=4096", "GET size=4097", "GET size=100000", "GET size=9&how=flushed",
+			"GET size=9&how=many", "GET size=9&how=hints", "GET status=204", "GET status=304&size=9", "GET status=404",
+			"GET status=500&size=9", "GET status=599&size=9", "HEAD size=9", "HEAD size=100000", "HEAD size=9&how=flushed" })
+	void theResponseIsTheOwners(String asked) throws Exception {
+		String[] parts = asked.split(" ", 2);
+		for (HttpClient.Version version : HttpClient.Version.values()) {
+			if (version == HttpClient.Version.HTTP_2 && asked.contains("many")) {
+				// more than this client's frame
+				continue;
+			}
+			for (String encoding : List.of("identity", "gzip")) {
+				List<List<Object>> responses = new ArrayList<>();
+				for (RoutedApplication instance : List.of(this.owner, this.other)) {
+					HttpResponse<byte[]> response = ((version == HttpClient.Version.HTTP_2) ? this.http2 : client)
+						.send(request(instance, "/answer/" + this.shards.get(0) + "?" + parts[1])
+							.header("Accept-Encoding", encoding)
+							.method(parts[0], BodyPublishers.noBody())
+							.build(), BodyHandlers.ofByteArray());
+					Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
+					assertThat(headers.remove("date")).hasSize(1);
+					headers.keySet().removeAll(List.of("connection", "keep-alive"));
+					responses.add(List.of(response.version(), response.statusCode(), headers, Arrays.hashCode(response.body())));
+				}
+				assertThat(responses.get(1)).as("%s %s", version, encoding).isEqualTo(responses.get(0));
+			}
+		}
+	}
+
+	@Test
+	void trailersPassBothWays() throws Exception {
+		assertThat(raw(this.other, "POST /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nTE: gzip, trailers\r\n"
+				+ "Transfer-Encoding: chunked\r\nConnection: close\r\n\r\n2\r\nhi\r\n0\r\nX-Sum: 7\r\n\r\n"))
+			.endsWith("hi\r\n0\r\nx-got: 7\r\n\r\n");
+	}
+
+	@Test
+	void allInstancesAcceptTheSameHeaders() throws Exception {
+		String start = "POST /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 1\r\n";
+		String many = start + IntStream.range(0, 97).mapToObj((i) -> "X-" + i + ": a\r\n").collect(Collectors.joining());
+		String full = start + "X-Long: " + "x".repeat(8192 - start.length() - 12);
+		for (RoutedApplication instance : List.of(this.owner, this.other)) {
+			assertThat(raw(instance, many + "\r\nx")).startsWith("HTTP/1.1 200");
+			assertThat(raw(instance, full + "\r\n\r\nx")).startsWith("HTTP/1.1 200");
+			assertThat(raw(instance, full + "x\r\n\r\nx")).matches("(?s)HTTP/1.1 (400|431).*");
+		}
+	}
+
+	@Test
+	void anUploadOverHttp2NeedsNoLength() throws Exception {
+		byte[] body = new byte[300_000];
+		// upgrades the connection
+		this.http2.send(request(this.other, "/seen/" + this.shards.get(0)).build(), BodyHandlers.discarding());
+		HttpResponse<String> response = this.http2.send(request(this.other, "/body/" + this.shards.get(0))
+			.POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))
+			.build(), BodyHandlers.ofString());
+		assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
+		assertThat(response.body()).startsWith("300000 ");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "POST websocket", "GET websocket", "POST other" })
+	void aRequestWithAnUpgradeHeaderKeepsItsBody(String asked) throws Exception {
+		String[] parts = asked.split(" ", 2);
+		assertThat(raw(this.other, parts[0] + " /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nUpgrade: " + parts[1]
+				+ "\r\nConnection: Upgrade, close\r\nContent-Length: 5\r\n\r\nhello"))
+			.startsWith("HTTP/1.1 200")
+			.contains("hello");
+	}
+
+	@Test
+	void aRefusedHandshakeHasItsBody() throws Exception {
+		assertThat(raw(this.other, handshake("/answer/" + this.shards.get(0) + "?status=403&size=5000", "Upgrade, close")))
+			.startsWith("HTTP/1.1 403")
+			.endsWith("\r\n" + "x".repeat(5000));
+	}
+
+	/** There are more of them than threads. */
+	@Test
+	void handshakesWaitForAnOwnerWithoutThreads() throws Exception {
+		String shard = this.shards.get(3);
+		CountDownLatch mayAdd = new CountDownLatch(1);
+		this.other.handler().mayAdd = mayAdd;
+		List<Socket> sockets = new ArrayList<>();
+		try {
+			this.owner.manager().move(shard, "p2");
+			Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> this.owner.handler().dropped.contains(shard));
+			for (int i = 0; i < 20; i++) {
+				sockets.add(new Socket("127.0.0.1", URI.create(this.owner.url()).getPort()));
+				sockets.get(i).getOutputStream().write(handshake("/socket/" + shard, "Upgrade").getBytes(StandardCharsets.ISO_8859_1));
+			}
+			assertThat(get(this.owner, "/seen/" + this.shards.get(0)).statusCode()).isEqualTo(200);
+			mayAdd.countDown();
+			for (Socket socket : sockets) {
+				assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 101");
+			}
+		}
+		finally {
+			mayAdd.countDown();
+			for (Socket socket : sockets) {
+				socket.close();
+			}
+		}
+	}
+
+	private static String handshake(String path, String connection) {
+		return "GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: " + connection + "\r\nUpgrade: websocket\r\n"
+				+ "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
 	}
 
 	@Test
 	void redirectsLeadToWhereTheClientIs() throws Exception {
-		String request = "GET /go/" + shards.get(0) + " HTTP/1.1\r\nHost: shop.example\r\nConnection: close\r\n\r\n";
-		assertThat(raw(other, request)).containsIgnoringCase("location: ")
+		String request = "GET /go/" + this.shards.get(0) + " HTTP/1.1\r\nHost: shop.example\r\nConnection: close\r\n\r\n";
+		assertThat(raw(this.other, request)).containsIgnoringCase("location: ")
 			.doesNotContain("127.0.0.1")
 			.doesNotContain("localhost");
 	}
 
 	@Test
 	void pagesOfAnotherSiteMayReadTheAnswer() throws Exception {
-		String request = "GET /cors/" + shards.get(0)
+		String request = "GET /cors/" + this.shards.get(0)
 				+ " HTTP/1.1\r\nHost: a\r\nOrigin: http://shop.example\r\nConnection: close\r\n\r\n";
-		assertThat(raw(other, request).toLowerCase()).containsOnlyOnce("access-control-allow-origin");
+		assertThat(raw(this.other, request).toLowerCase()).containsOnlyOnce("access-control-allow-origin");
 	}
 
 	@Test
 	void aMethodMayAnswerWhileItReads() throws Exception {
 		byte[] body = new byte[10_000_000];
 		HttpResponse<InputStream> response = client.send(
-				request(other, "/copy/" + shards.get(0)).POST(BodyPublishers.ofByteArray(body)).build(),
+				request(this.other, "/copy/" + this.shards.get(0)).POST(BodyPublishers.ofByteArray(body)).build(),
 				BodyHandlers.ofInputStream());
 		assertThat(response.body().readAllBytes()).hasSameSizeAs(body);
 	}
 
 	@Test
 	void aFormWithItsKeyInTheQueryIsServedByItsOwner() throws Exception {
-		for (RoutedApplication instance : List.of(owner, other)) {
-			assertThat(post(instance, "/form?id=" + shards.get(0), "text=Käse"))
-				.isEqualTo("p1 " + shards.get(0) + " Käse");
+		for (RoutedApplication instance : List.of(this.owner, this.other)) {
+			assertThat(post(instance, "/form?id=" + this.shards.get(0), "text=Käse"))
+				.isEqualTo("p1 " + this.shards.get(0) + " Käse");
 		}
 	}
 
 	@Test
 	void aKeyIsWhatTheMethodGets() throws Exception {
-		String three = String.valueOf(owner.manager().assignment().owners().get("3").participantId());
-		for (RoutedApplication instance : List.of(owner, other)) {
+		String three = String.valueOf(this.owner.manager().assignment().owners().get("3").participantId());
+		for (RoutedApplication instance : List.of(this.owner, this.other)) {
 			for (String query : List.of("", "?id=3", "?id=03", "?id=", "?id=%2B3")) {
 				assertThat(get(instance, "/number" + query).body()).as(query).isEqualTo(three + " 3");
 			}
 			// the method would get "0,1", which is no shard
-			assertThat(get(instance, "/seen/" + shards.get(0) + ";x=1").body()).contains("\"at\":\"p1\"");
-			assertThat(get(instance, "/legacy/" + shards.get(0) + ";x/x").body()).isEqualTo("p1");
+			assertThat(get(instance, "/seen/" + this.shards.get(0) + ";x=1").body()).contains("\"at\":\"p1\"");
+			assertThat(get(instance, "/legacy/" + this.shards.get(0) + ";x/x").body()).isEqualTo("p1");
 		}
 	}
 
 	@Test
 	void aKeyInAPartOfAFormIsRefusedByOthers() throws Exception {
-		String body = "--b\r\nContent-Disposition: form-data; name=\"id\"\r\n\r\n" + shards.get(0) + "\r\n--b--\r\n";
-		for (RoutedApplication instance : List.of(owner, other)) {
+		String body = "--b\r\nContent-Disposition: form-data; name=\"id\"\r\n\r\n" + this.shards.get(0) + "\r\n--b--\r\n";
+		for (RoutedApplication instance : List.of(this.owner, this.other)) {
 			HttpResponse<String> response = client
 				.send(request(instance, "/form").header("Content-Type", "multipart/form-data; boundary=b")
 					.POST(BodyPublishers.ofString(body))
 					.build(), BodyHandlers.ofString());
-			assertThat(response.statusCode()).as(response.body()).isEqualTo((instance == owner) ? 200 : 421);
+			assertThat(response.statusCode()).as(response.body()).isEqualTo((instance == this.owner) ? 200 : 421);
 		}
 	}
 
 	@Test
 	void nobodyMakesAControllerToFindAKey() throws Exception {
 		long before = KindsApplication.Each.made.getCount();
-		assertThat(get(other, "/each/" + shards.get(0)).body()).isEqualTo("each");
+		assertThat(get(this.other, "/each/" + this.shards.get(0)).body()).isEqualTo("each");
 		assertThat(before - KindsApplication.Each.made.getCount()).isEqualTo(1);
 	}
 
 	@Test
 	void anAnswerThatBreaksIsNotComplete() {
-		assertThatIOException().isThrownBy(() -> get(other, "/broken/" + shards.get(0)));
+		assertThatIOException().isThrownBy(() -> get(this.other, "/broken/" + this.shards.get(0)));
 	}
 
 	@Test
 	void eventStreamsAreOpenBeforeTheirFirstEventAndEndWhenTheShardMoves() throws Exception {
-		String shard = shards.get(1);
-		HttpResponse<InputStream> events = client.send(request(other, "/events/" + shard).build(),
+		String shard = this.shards.get(1);
+		HttpResponse<InputStream> events = client.send(request(this.other, "/events/" + shard).build(),
 				BodyHandlers.ofInputStream());
 		assertThat(events.statusCode()).isEqualTo(200);
-		KindsApplication.Kinds kinds = owner.bean(KindsApplication.Kinds.class);
+		KindsApplication.Kinds kinds = this.owner.bean(KindsApplication.Kinds.class);
 		kinds.emitters.get(0).send("first");
 		assertThat(new String(events.body().readNBytes(16), StandardCharsets.UTF_8)).isEqualTo(":open\n\ndata:firs");
-		owner.manager().move(shard, "p2");
+		this.owner.manager().move(shard, "p2");
 		assertThat(events.body().readAllBytes()).hasSizeLessThan(10);
 		assertThat(kinds.ended.await(20, TimeUnit.SECONDS)).isTrue();
 	}
 
-	/** Each would hold a thread until there is an owner. */
 	@Test
 	void aSocketOfAShardThatDoesNotExistIsRefusedAtOnce() throws Exception {
-		URI url = URI.create(other.url());
+		URI url = URI.create(this.other.url());
 		try (Socket socket = new Socket(url.getHost(), url.getPort())) {
 			socket.setSoTimeout(3000);
 			socket.getOutputStream()
@@ -176,7 +303,7 @@ class KindsOfRequestTests {
 
 	@Test
 	void socketsAreJoinedWithTheirOwnerAndClosedWhenTheShardMoves() throws Exception {
-		checkSockets(owner, other, shards.get(2));
+		checkSockets(this.owner, this.other, this.shards.get(2));
 	}
 
 	/** Also for other kinds of web server. */
@@ -192,6 +319,13 @@ class KindsOfRequestTests {
 				assertThat(listener.said.poll(20, TimeUnit.SECONDS)).isEqualTo(text);
 			}
 			if (instance == other) {
+				// more than the buffers hold, in both directions
+				for (int sent = 0; sent < 1000; sent++) {
+					socket.sendText("y".repeat(8000), true).get(20, TimeUnit.SECONDS);
+				}
+				for (int received = 0; received < 1000; received++) {
+					assertThat(listener.said.poll(20, TimeUnit.SECONDS)).hasSize(8000);
+				}
 				owner.manager().move(shard, "p2");
 				assertThat(listener.said.poll(20, TimeUnit.SECONDS)).isEqualTo("closed 1001");
 			}

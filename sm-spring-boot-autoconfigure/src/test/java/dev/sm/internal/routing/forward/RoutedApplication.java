@@ -1,5 +1,9 @@
 package dev.sm.internal.routing.forward;
 
+import dev.sm.fixture.JettyOnRequest;
+import org.springframework.boot.jetty.JettyWebServer;
+import org.springframework.boot.jetty.autoconfigure.servlet.JettyServletWebServerAutoConfiguration;
+import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +83,13 @@ final class RoutedApplication implements AutoCloseable {
 		return start(Application.class, prefix, id, properties);
 	}
 
+	static RoutedApplication startOnJetty(String prefix, String id, String... properties) {
+		RoutedApplication started = start(prefix + "-jetty", id,
+				Stream.concat(Stream.of(properties), Stream.of(JettyOnRequest.PROPERTY)).toArray(String[]::new));
+		assertThat(((WebServerApplicationContext) started.context).getWebServer()).isInstanceOf(JettyWebServer.class);
+		return started;
+	}
+
 	static RoutedApplication start(Class<?> application, String prefix, String id, String... properties) {
 		return new RoutedApplication(
 				new SpringApplicationBuilder(application).bannerMode(org.springframework.boot.Banner.Mode.OFF)
@@ -124,7 +135,7 @@ final class RoutedApplication implements AutoCloseable {
 
 	@Configuration(proxyBeanMethods = false)
 	@ImportAutoConfiguration({ SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
-			SmClientRoutingAutoConfiguration.class, TomcatServletWebServerAutoConfiguration.class,
+			SmClientRoutingAutoConfiguration.class, JettyServletWebServerAutoConfiguration.class, TomcatServletWebServerAutoConfiguration.class,
 			DispatcherServletAutoConfiguration.class, WebMvcAutoConfiguration.class, JacksonAutoConfiguration.class,
 			HttpMessageConvertersAutoConfiguration.class, HttpEncodingAutoConfiguration.class,
 			SslAutoConfiguration.class })
@@ -302,6 +313,11 @@ final class RoutedApplication implements AutoCloseable {
 			Object chain = request.getAttribute("jakarta.servlet.request.X509Certificate");
 			return this.self + " "
 					+ ((chain != null) ? ((X509Certificate[]) chain)[0].getSubjectX500Principal() : "none");
+		}
+
+		@GetMapping("/client/{id}")
+		String client(@ShardKey(shardId = true) @PathVariable String id, HttpServletRequest request) {
+			return request.getRemoteAddr() + " " + request.getRequestURL() + " " + request.isSecure();
 		}
 
 		@GetMapping("/session/{id}")

@@ -12,7 +12,7 @@ import jakarta.servlet.http.HttpUpgradeHandler;
 /**
  * Request that may be upgraded to a WebSocket, which closes when its shard leaves.
  */
-final class SocketRequest extends HttpServletRequestWrapper {
+final class TomcatSocketRequest extends HttpServletRequestWrapper {
 
 	private static final String TOMCAT = "org.apache.tomcat.websocket.server.WsHttpUpgradeHandler";
 
@@ -20,7 +20,7 @@ final class SocketRequest extends HttpServletRequestWrapper {
 
 	private final OpenStreams streams;
 
-	SocketRequest(HttpServletRequest request, Shard shard, OpenStreams streams) {
+	TomcatSocketRequest(HttpServletRequest request, Shard shard, OpenStreams streams) {
 		super(request);
 		this.shard = shard;
 		this.streams = streams;
@@ -31,7 +31,7 @@ final class SocketRequest extends HttpServletRequestWrapper {
 		if (!type.getName().equals(TOMCAT)) {
 			return super.upgrade(type);
 		}
-		ShardSocket socket = super.upgrade(ShardSocket.class);
+		TomcatSocket socket = super.upgrade(TomcatSocket.class);
 		socket.open(this.shard, this.streams);
 		return type.cast(socket);
 	}

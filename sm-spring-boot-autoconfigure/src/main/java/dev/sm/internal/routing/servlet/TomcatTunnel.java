@@ -1,5 +1,8 @@
 package dev.sm.internal.routing.servlet;
 
+import java.util.Objects;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -18,18 +21,18 @@ import org.jspecify.annotations.Nullable;
  * Tomcat upgrade handler for a WebSocket whose owner is another instance. Tomcat creates
  * it.
  */
-public final class SocketTunnel implements InternalHttpUpgradeHandler, SocketRelay.Client {
+public final class TomcatTunnel implements InternalHttpUpgradeHandler, SocketRelay.Client {
 
-	private static final int BUFFER = 8192;
-
-	private final SocketRelay relay = new SocketRelay(this);
-
-	private volatile @Nullable SocketHandshake handshake;
+	private volatile @Nullable SocketRelay relay;
 
 	private volatile @Nullable SocketWrapperBase<?> client;
 
-	void join(SocketHandshake handshake) {
-		this.handshake = handshake;
+	static void open(HttpServletRequest request, SocketRelay relay) throws IOException, ServletException {
+		request.upgrade(TomcatTunnel.class).relay = relay;
+	}
+
+	private SocketRelay relay() {
+		return Objects.requireNonNull(this.relay, "the tunnel must be open");
 	}
 
 	@Override
@@ -39,10 +42,7 @@ public final class SocketTunnel implements InternalHttpUpgradeHandler, SocketRel
 
 	@Override
 	public void init(WebConnection connection) {
-		SocketHandshake handshake = this.handshake;
-		if (handshake != null) {
-			this.relay.join(handshake);
-		}
+		relay().join(this);
 	}
 
 	@Override
@@ -56,7 +56,7 @@ public final class SocketTunnel implements InternalHttpUpgradeHandler, SocketRel
 				return flush(client);
 			}
 			if (event == SocketEvent.STOP) {
-				this.relay.leave();
+				relay().leave();
 			}
 		}
 		catch (IOException ex) {
@@ -66,16 +66,16 @@ public final class SocketTunnel implements InternalHttpUpgradeHandler, SocketRel
 	}
 
 	private SocketState read(SocketWrapperBase<?> client) throws IOException {
-		byte[] buffer = new byte[BUFFER];
-		while (!this.relay.isOver()) {
-			int read = client.read(false, buffer, 0, BUFFER);
+		byte[] buffer = new byte[SocketRelay.BUFFER];
+		while (!relay().isOver()) {
+			int read = client.read(false, buffer, 0, buffer.length);
 			if (read < 0) {
 				return SocketState.CLOSED;
 			}
 			if (read == 0) {
 				return SocketState.UPGRADED;
 			}
-			if (!this.relay.toOwner(ByteBuffer.wrap(buffer, 0, read))) {
+			if (!relay().toOwner(ByteBuffer.wrap(buffer, 0, read))) {
 				return SocketState.SUSPENDED;
 			}
 		}
@@ -84,13 +84,13 @@ public final class SocketTunnel implements InternalHttpUpgradeHandler, SocketRel
 
 	/** The relay must not write at the same time. */
 	private SocketState flush(SocketWrapperBase<?> client) throws IOException {
-		synchronized (this.relay) {
+		synchronized (relay()) {
 			if (client.flush(false)) {
 				client.registerWriteInterest();
 				return SocketState.UPGRADED;
 			}
-			this.relay.writable();
-			return this.relay.isOver() ? SocketState.CLOSED : SocketState.UPGRADED;
+			relay().writable();
+			return relay().isOver() ? SocketState.CLOSED : SocketState.UPGRADED;
 		}
 	}
 
@@ -120,7 +120,7 @@ public final class SocketTunnel implements InternalHttpUpgradeHandler, SocketRel
 
 	/** Tomcat only closes a connection on one of its own threads. */
 	@Override
-	public void close() {
+	public void end() {
 		dispatch(SocketEvent.OPEN_WRITE);
 	}
 
@@ -133,7 +133,7 @@ public final class SocketTunnel implements InternalHttpUpgradeHandler, SocketRel
 
 	@Override
 	public void destroy() {
-		this.relay.close();
+		relay().close();
 	}
 
 	@Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Tomcat upgrade handler for a WebSocket that closes it with "going away" (1001) when its
  * shard leaves. Tomcat creates it.
  */
-public final class ShardSocket extends WsHttpUpgradeHandler implements Runnable {
+public final class TomcatSocket extends WsHttpUpgradeHandler implements Runnable {
 
 	private volatile @Nullable Shard shard;
 

@@ -1,0 +1,157 @@
+package dev.sm.internal.routing.servlet;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+
+import dev.sm.internal.routing.forward.Arrival;
+import dev.sm.internal.routing.forward.ClientView;
+import dev.sm.internal.routing.forward.ForwardingHeaderReader;
+import dev.sm.internal.routing.forward.ForwardingInfo;
+import dev.sm.internal.routing.forward.UnverifiableException;
+import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.HttpURI;
+import org.eclipse.jetty.io.EndPoint.SslSessionData;
+import org.eclipse.jetty.server.ConnectionMetaData;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Server;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * Jetty customizer that restores the original client of a forwarded request, before
+ * handlers and filters see it. So redirects, session cookies and the access log are
+ * correct as well.
+ */
+public final class OriginalClientCustomizer implements HttpConfiguration.Customizer {
+
+	private final ForwardingHeaderReader reader;
+
+	private final int limit;
+
+	private OriginalClientCustomizer(ForwardingHeaderReader reader, int limit) {
+		this.reader = reader;
+		this.limit = limit;
+	}
+
+	/** Adds it to all connectors, and lets instances send more headers than clients. */
+	public static void install(Server server, ForwardingHeaderReader reader) {
+		Arrays.stream(server.getConnectors())
+			.flatMap((connector) -> connector.getConnectionFactories().stream())
+			.filter(HttpConfiguration.ConnectionFactory.class::isInstance)
+			.map((factory) -> ((HttpConfiguration.ConnectionFactory) factory).getHttpConfiguration())
+			.distinct()
+			.forEach((http) -> {
+				http.addCustomizer(new OriginalClientCustomizer(reader, http.getRequestHeaderSize()));
+				http.setRequestHeaderSize(http.getRequestHeaderSize() + ForwardingInfo.MARGIN);
+			});
+	}
+
+	@Override
+	public Request customize(Request request, HttpFields.Mutable responseHeaders) {
+		String signature = request.getHeaders().get(ForwardingInfo.HEADER);
+		String uri = ServletProxiedRequest.uri(request.getHttpURI().getPath(), request.getHttpURI().getQuery());
+		if (signature == null) {
+			int length = request.getMethod().length() + uri.length() + ServletProxiedRequest.REQUEST_OVERHEAD;
+			for (HttpField header : request.getHeaders()) {
+				length += header.getName().length() + header.getValue().length() + 4;
+			}
+			if (length > this.limit) {
+				throw new HttpException.RuntimeException(HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431);
+			}
+			return request;
+		}
+		try {
+			ForwardingInfo forwarding = this.reader.read(signature, request.getMethod(), uri);
+			request.setAttribute(ServletProxiedRequest.ARRIVAL, new Arrival(forwarding, () -> {
+				// Jetty asks for the body when the application reads it
+			}));
+			return new Original(request, forwarding.client());
+		}
+		catch (UnverifiableException ex) {
+			// the filter finds the header, and refuses the request
+			return request;
+		}
+		catch (GeneralSecurityException ex) {
+			throw new HttpException.RuntimeException(HttpStatus.BAD_REQUEST_400, ex);
+		}
+	}
+
+	/** Request as the first instance saw it. */
+	private static final class Original extends Request.Wrapper {
+
+		private final HttpURI uri;
+
+		private final HttpFields headers;
+
+		private final ConnectionMetaData connection;
+
+		private final @Nullable SslSessionData tls;
+
+		private Original(Request request, ClientView client) throws GeneralSecurityException {
+			super(request);
+			this.uri = HttpURI.build(request.getHttpURI())
+				.scheme(client.scheme())
+				.host(client.server())
+				.port(client.port())
+				.asImmutable();
+			HttpFields.Mutable headers = HttpFields.build(request.getHeaders()).remove(ForwardingInfo.HEADER);
+			StringUtils.commaDelimitedListToSet(client.added()).forEach(headers::remove);
+			if (!client.connection().isEmpty()) {
+				headers.put(HttpHeader.CONNECTION, client.connection());
+			}
+			this.headers = headers.asImmutable();
+			this.connection = new ConnectionMetaData.Wrapper(request.getConnectionMetaData()) {
+
+				@Override
+				public SocketAddress getRemoteSocketAddress() {
+					return InetSocketAddress.createUnresolved(client.address(), Math.max(client.remotePort(), 0));
+				}
+
+				@Override
+				public boolean isSecure() {
+					return client.scheme().equals("https");
+				}
+
+			};
+			// not the TLS session of the instance between, which all its clients share
+			X509Certificate[] chain = client.chain();
+			this.tls = (chain != null) ? SslSessionData.from(null, null, "", chain) : null;
+		}
+
+		@Override
+		public HttpURI getHttpURI() {
+			return this.uri;
+		}
+
+		@Override
+		public HttpFields getHeaders() {
+			return this.headers;
+		}
+
+		@Override
+		public ConnectionMetaData getConnectionMetaData() {
+			return this.connection;
+		}
+
+		@Override
+		public boolean isSecure() {
+			return this.connection.isSecure();
+		}
+
+		@Override
+		public @Nullable Object getAttribute(String name) {
+			return SslSessionData.ATTRIBUTE.equals(name) ? this.tls : super.getAttribute(name);
+		}
+
+	}
+
+}
