@@ -30,7 +30,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
+import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -143,6 +145,25 @@ public final class SmWebFluxAutoConfiguration {
 	private static boolean isEndpoint(ServerWebExchange exchange) {
 		return exchange.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE) instanceof HandlerMethod method
 				&& BootEndpoints.isOne(method.getBeanType());
+	}
+
+	/** Configuration of an embedded server. Tests with mocks start none. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(WebServerApplicationContext.class)
+	static class ServerConfiguration {
+
+		@Bean
+		SmartInitializingSingleton smServerCheck(ShardKeys keys, SmProperties properties, ApplicationContext context) {
+			return () -> {
+				WebServer server = (context instanceof WebServerApplicationContext web) ? web.getWebServer() : null;
+				// by name, because its class may be absent
+				if (server != null && !server.getClass().getSimpleName().contains("Netty")) {
+					SupportedServers.refuse(keys, properties, "Spring WebFlux",
+							server.getClass().getSimpleName().replace("WebServer", ""));
+				}
+			};
+		}
+
 	}
 
 	/** Configuration of Reactor Netty. */

@@ -1,7 +1,5 @@
 package dev.sm.autoconfigure.routing;
 
-import dev.sm.internal.routing.servlet.OriginalClientCustomizer;
-import org.springframework.boot.jetty.servlet.JettyServletWebServerFactory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +9,6 @@ import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.ShardKeys;
 import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
-import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShutdownNotice;
@@ -20,12 +17,14 @@ import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
 import dev.sm.internal.routing.servlet.ForwardingFilter;
 import dev.sm.internal.routing.servlet.KeyArgumentResolver;
 import dev.sm.internal.routing.servlet.KeyFinder;
+import dev.sm.internal.routing.servlet.OriginalClientCustomizer;
 import dev.sm.internal.routing.servlet.OriginalClientValve;
 import dev.sm.internal.routing.servlet.OwnerInterceptor;
 import dev.sm.internal.routing.servlet.OwnerRoutingStep;
+import dev.sm.internal.routing.servlet.ServletContainer;
 import jakarta.servlet.DispatcherType;
+import jakarta.servlet.ServletContext;
 import org.apache.catalina.Valve;
-import org.apache.coyote.http11.AbstractHttp11Protocol;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -35,6 +34,7 @@ import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.jetty.servlet.JettyServletWebServerFactory;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.ApplicationContext;
@@ -44,6 +44,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.filter.HiddenHttpMethodFilter;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.HandlerMapping;
@@ -65,6 +66,16 @@ public final class SmWebRoutingAutoConfiguration {
 	@Lazy
 	KeyRoutes smKeyRoutes(ConfigurableListableBeanFactory beans) {
 		return new KeyRoutes(beans, "mvcConversionService");
+	}
+
+	@Bean
+	SmartInitializingSingleton smServerCheck(ShardKeys keys, SmProperties properties, ApplicationContext context) {
+		return () -> {
+			ServletContext servlets = (context instanceof WebApplicationContext web) ? web.getServletContext() : null;
+			if (servlets != null && ServletContainer.of(servlets) == ServletContainer.OTHER) {
+				SupportedServers.refuse(keys, properties, "Spring MVC", servlets.getServerInfo());
+			}
+		};
 	}
 
 	@Bean

@@ -1,12 +1,11 @@
 package dev.sm.internal.routing.forward;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.springframework.util.StringUtils;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,6 +17,8 @@ import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.HttpRequest;
 import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.http.message.BasicHttpRequest;
+
+import org.springframework.util.StringUtils;
 
 /**
  * Utility that copies the headers of forwarded requests and their responses, except for
@@ -35,8 +36,8 @@ public final class ForwardedHeaders {
 	public static boolean isHandshake(ProxiedRequest request) {
 		AtomicBoolean socket = new AtomicBoolean();
 		if (request.method().equals("GET") && has(request.client().connection(), "upgrade")) {
-			request.headers(
-					(name, value) -> socket.compareAndSet(false, name.equalsIgnoreCase("Upgrade") && has(value, "websocket")));
+			request.headers((name, value) -> socket.compareAndSet(false,
+					name.equalsIgnoreCase("Upgrade") && has(value, "websocket")));
 		}
 		return socket.get();
 	}

@@ -1,7 +1,5 @@
 package dev.sm.internal.routing.forward;
 
-import java.util.List;
-import org.apache.hc.core5.http.Header;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -1,15 +1,14 @@
 package dev.sm.internal.routing.forward;
 
 import java.io.ByteArrayOutputStream;
-import java.util.Objects;
-import org.apache.hc.core5.http.HttpResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Set;
+import java.util.Objects;
 
+import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.reactor.IOEventHandler;
 import org.apache.hc.core5.reactor.IOSession;
@@ -134,7 +133,9 @@ public final class SocketRelay implements IOEventHandler {
 		this.owner.setEvent(SelectionKey.OP_READ);
 	}
 
-	/** Asks the client to reconnect, because this instance stops or the shard has moved. */
+	/**
+	 * Asks the client to reconnect, because this instance stops or the shard has moved.
+	 */
 	public void leave() {
 		end(GOING_AWAY);
 	}

@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.forward.Arrival;
-import dev.sm.internal.routing.forward.ForwardedSocket;
 import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingDecision;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
@@ -191,10 +190,6 @@ public final class ForwardingHandler implements HttpHandler {
 			Forwarder forwarder = ForwardingHandler.this.forwarder.get();
 			ForwardingHandler.this.beforeForward.accept(this.request, this.response);
 			ReactiveProxiedRequest proxied = new ReactiveProxiedRequest(this.request, this.response);
-			if (NettySockets.isRequested(this.request)) {
-				return NettySockets.forward(new ForwardedSocket(forwarder, proxied, target), this.request,
-						this.response);
-			}
 			byte[] body = ReactiveProxiedRequest.hasBody(this.request) ? null : new byte[0];
 			forwarder.forward(proxied, target, body);
 			return proxied.result();

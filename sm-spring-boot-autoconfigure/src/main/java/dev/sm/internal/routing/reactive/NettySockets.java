@@ -1,7 +1,6 @@
 package dev.sm.internal.routing.reactive;
 
-import dev.sm.internal.routing.forward.ForwardedSocket;
-import dev.sm.internal.routing.forward.SocketHandshake;
+import dev.sm.internal.routing.forward.SocketRelay;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,49 +10,15 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
-import org.springframework.http.HttpMethod;
-import org.springframework.http.HttpStatusCode;
 import org.springframework.http.server.reactive.ServerHttpRequest;
-import org.springframework.http.server.reactive.ServerHttpResponse;
 
 /**
  * Utility for WebSockets of shards.
  */
 final class NettySockets {
 
-	private static final int UNAVAILABLE = 503;
-
 	private NettySockets() {
-	}
-
-	static boolean isRequested(ServerHttpRequest request) {
-		return HttpMethod.GET.equals(request.getMethod()) && !ReactiveProxiedRequest.hasBody(request)
-				&& "websocket".equalsIgnoreCase(request.getHeaders().getUpgrade());
-	}
-
-	/**
-	 * Forwards a WebSocket to its owner. The result never completes after the upgrade.
-	 */
-	static Mono<Void> forward(ForwardedSocket socket, ServerHttpRequest request, ServerHttpResponse response) {
-		return Mono.fromCallable(socket::awaitHandshake)
-			.subscribeOn(Schedulers.boundedElastic())
-			.singleOptional()
-			.flatMap((handshake) -> handshake.map((completed) -> respond(completed, request, response))
-				.orElseGet(() -> ReactiveProxiedRequest.refuse(response, UNAVAILABLE, socket.failureReason())))
-			.doOnCancel(socket::close);
-	}
-
-	private static Mono<Void> respond(SocketHandshake handshake, ServerHttpRequest request,
-			ServerHttpResponse response) {
-		if (handshake.isUpgraded()) {
-			return join(handshake, request);
-		}
-		handshake.close();
-		response.setStatusCode(HttpStatusCode.valueOf(handshake.status()));
-		handshake.headers(response.getHeaders()::add);
-		return response.setComplete();
 	}
 
 	/**
@@ -80,14 +45,15 @@ final class NettySockets {
 		}
 	}
 
-	private static Mono<Void> join(SocketHandshake handshake, ServerHttpRequest request) {
+	/** Joins the connection of a request with a relay. The result never completes. */
+	static Mono<Void> join(SocketRelay relay, ServerHttpRequest request) {
 		ChannelPipeline pipeline = NettyRequests.channel(request).pipeline();
 		ChannelHandlerContext codec = pipeline.context(HttpServerCodec.class);
 		if (codec == null) {
-			handshake.close();
+			relay.close();
 			return Mono.error(new IllegalStateException("the connection cannot become a WebSocket"));
 		}
-		pipeline.addBefore(codec.name(), null, new NettyTunnel(handshake));
+		pipeline.addBefore(codec.name(), null, new NettyTunnel(relay));
 		return Mono.never();
 	}
 

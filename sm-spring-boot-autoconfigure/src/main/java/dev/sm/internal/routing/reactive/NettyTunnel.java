@@ -2,8 +2,8 @@ package dev.sm.internal.routing.reactive;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
-import dev.sm.internal.routing.forward.SocketHandshake;
 import dev.sm.internal.routing.forward.SocketRelay;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.hc.core5.http.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,25 +20,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class NettyTunnel extends ChannelInboundHandlerAdapter implements SocketRelay.Client {
 
-	private final SocketRelay relay = new SocketRelay(this);
-
-	private final SocketHandshake handshake;
+	private final SocketRelay relay;
 
 	private volatile @Nullable ChannelHandlerContext client;
 
-	NettyTunnel(SocketHandshake handshake) {
-		this.handshake = handshake;
+	NettyTunnel(SocketRelay relay) {
+		this.relay = relay;
 	}
 
 	@Override
 	public void handlerAdded(ChannelHandlerContext context) {
 		this.client = context;
 		if (!context.channel().isActive()) {
-			this.handshake.close();
+			this.relay.close();
 			return;
 		}
-		send(this.handshake.head());
-		this.relay.join(this.handshake);
+		StringBuilder head = new StringBuilder("HTTP/1.1 101 Switching Protocols\r\n");
+		for (Header header : this.relay.response().getHeaders()) {
+			head.append(header.getName()).append(": ").append(header.getValue()).append("\r\n");
+		}
+		send(head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
+		this.relay.join(this);
 		resume();
 	}
 
@@ -103,7 +106,7 @@ final class NettyTunnel extends ChannelInboundHandlerAdapter implements SocketRe
 	}
 
 	@Override
-	public void close() {
+	public void end() {
 		ChannelHandlerContext client = this.client;
 		if (client != null) {
 			client.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);

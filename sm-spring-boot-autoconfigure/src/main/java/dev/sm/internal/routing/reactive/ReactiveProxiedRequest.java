@@ -14,6 +14,7 @@ import dev.sm.internal.routing.forward.ClientView;
 import dev.sm.internal.routing.forward.ForwardedHeaders;
 import dev.sm.internal.routing.forward.ProxiedRequest;
 import dev.sm.internal.routing.forward.ShardHeaders;
+import dev.sm.internal.routing.forward.SocketRelay;
 import io.netty.buffer.Unpooled;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpResponse;
@@ -206,6 +207,16 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 		this.trailers = trailers;
 		this.chunks.tryEmitComplete();
 		commit(this::whole);
+	}
+
+	@Override
+	public void upgrade(SocketRelay relay) {
+		if (this.clientLeft) {
+			relay.close();
+		}
+		else if (this.committed.compareAndSet(false, true)) {
+			this.result.tryEmitValue(Mono.defer(() -> NettySockets.join(relay, this.request)));
+		}
 	}
 
 	@Override

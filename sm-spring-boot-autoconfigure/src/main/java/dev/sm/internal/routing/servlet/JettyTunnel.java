@@ -35,8 +35,8 @@ final class JettyTunnel extends AbstractConnection implements SocketRelay.Client
 	}
 
 	static void open(HttpServletRequest request, SocketRelay relay) {
-		request.setAttribute(UPGRADE,
-				new JettyTunnel(ServletContextRequest.getServletContextRequest(request).getConnectionMetaData(), relay));
+		request.setAttribute(UPGRADE, new JettyTunnel(
+				ServletContextRequest.getServletContextRequest(request).getConnectionMetaData(), relay));
 	}
 
 	@Override

@@ -1,13 +1,9 @@
 package dev.sm.internal.routing.servlet;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import jakarta.servlet.DispatcherType;
-import org.apache.catalina.connector.Connector;
-import org.apache.coyote.http11.AbstractHttp11Protocol;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ClientView;
@@ -15,14 +11,14 @@ import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.UnverifiableException;
 import jakarta.servlet.ServletException;
+import org.apache.catalina.connector.Connector;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.ActionCode;
 import org.apache.coyote.ContinueResponseTiming;
+import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.tomcat.util.http.MimeHeaders;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.util.StringUtils;
 
@@ -138,14 +134,15 @@ public final class OriginalClientValve extends ValveBase {
 
 	private boolean exceedsLimits(Request request) {
 		MimeHeaders headers = request.getCoyoteRequest().getMimeHeaders();
-		int length = request.getMethod().length() + ServletProxiedRequest.uri(request).length() + ServletProxiedRequest.REQUEST_OVERHEAD;
+		int length = request.getMethod().length() + ServletProxiedRequest.uri(request).length()
+				+ ServletProxiedRequest.REQUEST_OVERHEAD;
 		for (int i = 0; i < headers.size(); i++) {
 			length += headers.getName(i).getLength() + headers.getValue(i).getLength() + 4;
 		}
 		Limits limits = this.limits.get(request.getConnector());
 		// HTTP/2 has its own limit for the number
-		return limits != null
-				&& (length > limits.bytes || (headers.size() > limits.count && request.getProtocol().startsWith("HTTP/1")));
+		return limits != null && (length > limits.bytes
+				|| (headers.size() > limits.count && request.getProtocol().startsWith("HTTP/1")));
 	}
 
 	private record Limits(int bytes, int count) {

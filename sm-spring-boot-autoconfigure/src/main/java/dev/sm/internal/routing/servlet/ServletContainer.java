@@ -65,7 +65,9 @@ public enum ServletContainer {
 		}
 	}
 
-	/** Serves a request whose WebSocket, if it becomes one, closes when its shard leaves. */
+	/**
+	 * Serves a request whose WebSocket, if it becomes one, closes when its shard leaves.
+	 */
 	void serveSocket(HttpServletRequest request, HttpServletResponse response, FilterChain chain, Shard shard,
 			OpenStreams streams) throws IOException, ServletException {
 		chain.doFilter((this == TOMCAT) ? new TomcatSocketRequest(request, shard, streams) : request, response);

@@ -1,18 +1,13 @@
 package dev.sm.internal.routing.servlet;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.hc.core5.http.Header;
-import org.apache.hc.core5.http.message.BasicHeader;
-import jakarta.servlet.ServletException;
-import dev.sm.internal.routing.forward.SocketRelay;
-import org.springframework.util.function.ThrowingConsumer;
-import java.io.IOException;
-import java.util.Collections;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -22,18 +17,24 @@ import dev.sm.internal.routing.forward.ForwardedHeaders;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.ProxiedRequest;
+import dev.sm.internal.routing.forward.SocketRelay;
 import dev.sm.internal.routing.forward.UnverifiableException;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
 import jakarta.servlet.ReadListener;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.message.BasicHeader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.function.ThrowingConsumer;
 
 /**
  * Request in a servlet container that this instance forwards.
@@ -100,7 +101,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		this.uri = uri(request);
 		this.length = request.getContentLengthLong();
 		for (String name : Collections.list(request.getHeaderNames())) {
-			Collections.list(request.getHeaders(name)).forEach((value) -> this.headers.add(new BasicHeader(name, value)));
+			Collections.list(request.getHeaders(name))
+				.forEach((value) -> this.headers.add(new BasicHeader(name, value)));
 		}
 		this.client = new ClientView(request.getScheme(), request.getServerName(), request.getServerPort(),
 				request.getRemoteAddr(), request.getRemoteHost(), request.getRemotePort(),
@@ -203,8 +205,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		}
 		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), length < 0, watcher);
 		// HTTP/2 would send empty trailers, which some clients refuse
-		if (length < 0 && (this.request.getProtocol().equals("HTTP/1.1") || (this.request.getProtocol().startsWith("HTTP/2")
-				&& (ownerResponse.containsHeader("Trailer") || this.request.getHeader("TE") != null)))) {
+		if (length < 0
+				&& (this.request.getProtocol().equals("HTTP/1.1") || (this.request.getProtocol().startsWith("HTTP/2")
+						&& (ownerResponse.containsHeader("Trailer") || this.request.getHeader("TE") != null)))) {
 			this.response.setTrailerFields(stream::trailers);
 		}
 		this.stream = stream;

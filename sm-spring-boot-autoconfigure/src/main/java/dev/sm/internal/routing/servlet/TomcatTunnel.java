@@ -1,13 +1,12 @@
 package dev.sm.internal.routing.servlet;
 
-import java.util.Objects;
-import jakarta.servlet.ServletException;
-import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
-import dev.sm.internal.routing.forward.SocketHandshake;
 import dev.sm.internal.routing.forward.SocketRelay;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.WebConnection;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
 import org.apache.coyote.http11.upgrade.UpgradeInfo;

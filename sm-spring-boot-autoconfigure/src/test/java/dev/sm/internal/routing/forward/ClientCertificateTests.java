@@ -30,7 +30,8 @@ class ClientCertificateTests {
 		SelfSignedCertificate certificate = SelfSignedCertificate.create(directory);
 		String bundle = "spring.ssl.bundle.pem.instances.";
 		String[] properties = { "server.ssl.bundle=instances", "server.ssl.client-auth=want",
-				"sm.routing.forward.ssl.bundle=instances", "server.servlet.session.tracking-modes=" + (server.equals("jetty") ? "cookie" : "ssl"),
+				"sm.routing.forward.ssl.bundle=instances",
+				"server.servlet.session.tracking-modes=" + (server.equals("jetty") ? "cookie" : "ssl"),
 				"server.forward-headers-strategy=" + (server.equals("webflux") ? "none" : "native"),
 				"test.without-valve=" + server.equals("without-valve"),
 				bundle + "keystore.certificate=file:" + certificate.certificateFile(),
@@ -66,10 +67,12 @@ class ClientCertificateTests {
 		}
 	}
 
-	private static String get(HttpClient client, RoutedApplication at, String path, String... headers) throws Exception {
+	private static String get(HttpClient client, RoutedApplication at, String path, String... headers)
+			throws Exception {
 		URI uri = URI.create(at.url().replace("http:", "https:") + path);
 		HttpRequest.Builder request = HttpRequest.newBuilder(uri);
-		return client.send(((headers.length > 0) ? request.headers(headers) : request).build(), BodyHandlers.ofString()).body();
+		return client.send(((headers.length > 0) ? request.headers(headers) : request).build(), BodyHandlers.ofString())
+			.body();
 	}
 
 	private static RoutedApplication start(String server, String prefix, String id, String... properties) {

@@ -1,13 +1,6 @@
 package dev.sm.internal.routing.forward;
 
-import org.junit.jupiter.api.TestInstance;
 import java.io.ByteArrayInputStream;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.util.concurrent.CountDownLatch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -20,18 +13,25 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,10 +65,11 @@ class KindsOfRequestTests {
 	@BeforeAll
 	void start() {
 		String[] properties = Stream
-			.concat(Arrays.stream(KindsApplication.PROPERTIES),
-					Stream.of("sm.routing.forward.owner-wait=5s", "server.http2.enabled=true", "server.compression.enabled=true", "server.server-header=shop",
-"server.tomcat.max-http-response-header-size=32KB", "server.jetty.max-http-response-header-size=32KB",
-"server.tomcat.threads.max=8", "server.tomcat.threads.min-spare=1", "server.jetty.threads.max=12", "server.jetty.threads.min=1"))
+			.concat(Arrays.stream(KindsApplication.PROPERTIES), Stream.of("sm.routing.forward.owner-wait=5s",
+					"server.http2.enabled=true", "server.compression.enabled=true", "server.server-header=shop",
+					"server.tomcat.max-http-response-header-size=32KB",
+					"server.jetty.max-http-response-header-size=32KB", "server.tomcat.threads.max=8",
+					"server.tomcat.threads.min-spare=1", "server.jetty.threads.max=12", "server.jetty.threads.min=1"))
 			.toArray(String[]::new);
 		this.owner = start("/kinds", "p1", properties);
 		this.other = start("/kinds", "p2", properties);
@@ -91,13 +92,15 @@ class KindsOfRequestTests {
 		String request = "GET /seen/" + this.shards.get(0) + query + " HTTP/1.1\r\nHost: shop.example:81\r\n"
 				+ "X-Name: k\u00e4se\r\nAccept: */*\r\nX-Forwarded-Prefix: /shop\r\nX-Forwarded-Proto: https\r\n"
 				+ "Cookie: c=" + "x".repeat(7500) + "\r\nConnection: close\r\n\r\n";
-		assertThat(body(raw(this.other, request))).isEqualTo(body(raw(this.owner, request))).contains("https://shop.example");
+		assertThat(body(raw(this.other, request))).isEqualTo(body(raw(this.owner, request)))
+			.contains("https://shop.example");
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "GET size=0", "GET size=4096", "GET size=4097", "GET size=100000", "GET size=9&how=flushed",
-			"GET size=9&how=many", "GET size=9&how=hints", "GET status=204", "GET status=304&size=9", "GET status=404",
-			"GET status=500&size=9", "GET status=599&size=9", "HEAD size=9", "HEAD size=100000", "HEAD size=9&how=flushed" })
+	@ValueSource(strings = { "GET size=0", "GET size=4096", "GET size=4097", "GET size=100000",
+			"GET size=9&how=flushed", "GET size=9&how=many", "GET size=9&how=hints", "GET status=204",
+			"GET status=304&size=9", "GET status=404", "GET status=500&size=9", "GET status=599&size=9", "HEAD size=9",
+			"HEAD size=100000", "HEAD size=9&how=flushed" })
 	void theResponseIsTheOwners(String asked) throws Exception {
 		String[] parts = asked.split(" ", 2);
 		for (HttpClient.Version version : HttpClient.Version.values()) {
@@ -116,7 +119,8 @@ class KindsOfRequestTests {
 					Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
 					assertThat(headers.remove("date")).hasSize(1);
 					headers.keySet().removeAll(List.of("connection", "keep-alive"));
-					responses.add(List.of(response.version(), response.statusCode(), headers, Arrays.hashCode(response.body())));
+					responses.add(List.of(response.version(), response.statusCode(), headers,
+							Arrays.hashCode(response.body())));
 				}
 				assertThat(responses.get(1)).as("%s %s", version, encoding).isEqualTo(responses.get(0));
 			}
@@ -125,15 +129,18 @@ class KindsOfRequestTests {
 
 	@Test
 	void trailersPassBothWays() throws Exception {
-		assertThat(raw(this.other, "POST /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nTE: gzip, trailers\r\n"
-				+ "Transfer-Encoding: chunked\r\nConnection: close\r\n\r\n2\r\nhi\r\n0\r\nX-Sum: 7\r\n\r\n"))
+		assertThat(raw(this.other,
+				"POST /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nTE: gzip, trailers\r\n"
+						+ "Transfer-Encoding: chunked\r\nConnection: close\r\n\r\n2\r\nhi\r\n0\r\nX-Sum: 7\r\n\r\n"))
 			.endsWith("hi\r\n0\r\nx-got: 7\r\n\r\n");
 	}
 
 	@Test
 	void allInstancesAcceptTheSameHeaders() throws Exception {
-		String start = "POST /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 1\r\n";
-		String many = start + IntStream.range(0, 97).mapToObj((i) -> "X-" + i + ": a\r\n").collect(Collectors.joining());
+		String start = "POST /trailers/" + this.shards.get(0)
+				+ " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 1\r\n";
+		String many = start
+				+ IntStream.range(0, 97).mapToObj((i) -> "X-" + i + ": a\r\n").collect(Collectors.joining());
 		String full = start + "X-Long: " + "x".repeat(8192 - start.length() - 12);
 		for (RoutedApplication instance : List.of(this.owner, this.other)) {
 			assertThat(raw(instance, many + "\r\nx")).startsWith("HTTP/1.1 200");
@@ -158,15 +165,17 @@ class KindsOfRequestTests {
 	@ValueSource(strings = { "POST websocket", "GET websocket", "POST other" })
 	void aRequestWithAnUpgradeHeaderKeepsItsBody(String asked) throws Exception {
 		String[] parts = asked.split(" ", 2);
-		assertThat(raw(this.other, parts[0] + " /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nUpgrade: " + parts[1]
-				+ "\r\nConnection: Upgrade, close\r\nContent-Length: 5\r\n\r\nhello"))
+		assertThat(raw(this.other,
+				parts[0] + " /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nUpgrade: " + parts[1]
+						+ "\r\nConnection: Upgrade, close\r\nContent-Length: 5\r\n\r\nhello"))
 			.startsWith("HTTP/1.1 200")
 			.contains("hello");
 	}
 
 	@Test
 	void aRefusedHandshakeHasItsBody() throws Exception {
-		assertThat(raw(this.other, handshake("/answer/" + this.shards.get(0) + "?status=403&size=5000", "Upgrade, close")))
+		assertThat(
+				raw(this.other, handshake("/answer/" + this.shards.get(0) + "?status=403&size=5000", "Upgrade, close")))
 			.startsWith("HTTP/1.1 403")
 			.endsWith("\r\n" + "x".repeat(5000));
 	}
@@ -180,10 +189,14 @@ class KindsOfRequestTests {
 		List<Socket> sockets = new ArrayList<>();
 		try {
 			this.owner.manager().move(shard, "p2");
-			Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> this.owner.handler().dropped.contains(shard));
+			Awaitility.await()
+				.pollInterval(Duration.ofMillis(10))
+				.until(() -> this.owner.handler().dropped.contains(shard));
 			for (int i = 0; i < 20; i++) {
 				sockets.add(new Socket("127.0.0.1", URI.create(this.owner.url()).getPort()));
-				sockets.get(i).getOutputStream().write(handshake("/socket/" + shard, "Upgrade").getBytes(StandardCharsets.ISO_8859_1));
+				sockets.get(i)
+					.getOutputStream()
+					.write(handshake("/socket/" + shard, "Upgrade").getBytes(StandardCharsets.ISO_8859_1));
 			}
 			assertThat(get(this.owner, "/seen/" + this.shards.get(0)).statusCode()).isEqualTo(200);
 			mayAdd.countDown();
@@ -206,7 +219,8 @@ class KindsOfRequestTests {
 
 	@Test
 	void redirectsLeadToWhereTheClientIs() throws Exception {
-		String request = "GET /go/" + this.shards.get(0) + " HTTP/1.1\r\nHost: shop.example\r\nConnection: close\r\n\r\n";
+		String request = "GET /go/" + this.shards.get(0)
+				+ " HTTP/1.1\r\nHost: shop.example\r\nConnection: close\r\n\r\n";
 		assertThat(raw(this.other, request)).containsIgnoringCase("location: ")
 			.doesNotContain("127.0.0.1")
 			.doesNotContain("localhost");
@@ -251,7 +265,8 @@ class KindsOfRequestTests {
 
 	@Test
 	void aKeyInAPartOfAFormIsRefusedByOthers() throws Exception {
-		String body = "--b\r\nContent-Disposition: form-data; name=\"id\"\r\n\r\n" + this.shards.get(0) + "\r\n--b--\r\n";
+		String body = "--b\r\nContent-Disposition: form-data; name=\"id\"\r\n\r\n" + this.shards.get(0)
+				+ "\r\n--b--\r\n";
 		for (RoutedApplication instance : List.of(this.owner, this.other)) {
 			HttpResponse<String> response = client
 				.send(request(instance, "/form").header("Content-Type", "multipart/form-data; boundary=b")

@@ -1,9 +1,5 @@
 package dev.sm.internal.routing.forward;
 
-import dev.sm.fixture.JettyOnRequest;
-import org.springframework.boot.jetty.JettyWebServer;
-import org.springframework.boot.jetty.autoconfigure.servlet.JettyServletWebServerAutoConfiguration;
-import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +20,7 @@ import java.util.stream.Stream;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmClientRoutingAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
+import dev.sm.fixture.JettyOnRequest;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
@@ -47,6 +44,8 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.http.converter.autoconfigure.HttpMessageConvertersAutoConfiguration;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.jetty.JettyWebServer;
+import org.springframework.boot.jetty.autoconfigure.servlet.JettyServletWebServerAutoConfiguration;
 import org.springframework.boot.servlet.autoconfigure.HttpEncodingAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
@@ -67,6 +66,8 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * One instance of an application whose controller wants its requests at the owner.
@@ -135,10 +136,10 @@ final class RoutedApplication implements AutoCloseable {
 
 	@Configuration(proxyBeanMethods = false)
 	@ImportAutoConfiguration({ SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
-			SmClientRoutingAutoConfiguration.class, JettyServletWebServerAutoConfiguration.class, TomcatServletWebServerAutoConfiguration.class,
-			DispatcherServletAutoConfiguration.class, WebMvcAutoConfiguration.class, JacksonAutoConfiguration.class,
-			HttpMessageConvertersAutoConfiguration.class, HttpEncodingAutoConfiguration.class,
-			SslAutoConfiguration.class })
+			SmClientRoutingAutoConfiguration.class, JettyServletWebServerAutoConfiguration.class,
+			TomcatServletWebServerAutoConfiguration.class, DispatcherServletAutoConfiguration.class,
+			WebMvcAutoConfiguration.class, JacksonAutoConfiguration.class, HttpMessageConvertersAutoConfiguration.class,
+			HttpEncodingAutoConfiguration.class, SslAutoConfiguration.class })
 	@Import({ Handler.class, Controller.class })
 	static class Application {
 
