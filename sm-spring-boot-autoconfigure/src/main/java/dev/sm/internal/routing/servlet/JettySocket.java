@@ -5,6 +5,7 @@ import dev.sm.shard.Shard;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.websocket.core.CloseStatus;
+import org.eclipse.jetty.websocket.core.OutgoingEntry;
 import org.eclipse.jetty.websocket.core.WebSocketConnection;
 
 /**
@@ -30,7 +31,7 @@ record JettySocket(WebSocketConnection socket, Shard shard,
 
 	@Override
 	public void run() {
-		this.socket.getCoreSession().close(CloseStatus.SHUTDOWN, "", Callback.NOOP);
+		this.socket.enqueueFrame(new OutgoingEntry.Builder(CloseStatus.toFrame(CloseStatus.SHUTDOWN), Callback.from(this.socket::close)).build());
 	}
 
 	@Override
