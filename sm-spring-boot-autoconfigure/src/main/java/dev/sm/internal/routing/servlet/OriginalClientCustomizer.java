@@ -1,5 +1,8 @@
 package dev.sm.internal.routing.servlet;
 
+import java.util.List;
+import java.util.ArrayList;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.GeneralSecurityException;
@@ -50,7 +53,10 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 			.map((factory) -> ((HttpConfiguration.ConnectionFactory) factory).getHttpConfiguration())
 			.distinct()
 			.forEach((http) -> {
-				http.addCustomizer(new OriginalClientCustomizer(reader, http.getRequestHeaderSize()));
+				List<HttpConfiguration.Customizer> customizers = new ArrayList<>(http.getCustomizers());
+				customizers.replaceAll((each) -> (each instanceof SecureRequestCustomizer tls) ? new ForClients(tls) : each);
+				customizers.add(0, new OriginalClientCustomizer(reader, http.getRequestHeaderSize()));
+				http.setCustomizers(customizers);
 				http.setRequestHeaderSize(http.getRequestHeaderSize() + ForwardingInfo.MARGIN);
 			});
 	}
@@ -83,6 +89,26 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 		catch (GeneralSecurityException ex) {
 			throw new HttpException.RuntimeException(HttpStatus.BAD_REQUEST_400, ex);
 		}
+	}
+
+	/**
+	 * Leaves out forwarded requests, whose TLS connection is not the client's: their host
+	 * need not be in the certificate of this instance. A subclass, or Jetty adds another.
+	 */
+	private static final class ForClients extends SecureRequestCustomizer {
+
+		private final SecureRequestCustomizer tls;
+
+		private ForClients(SecureRequestCustomizer tls) {
+			this.tls = tls;
+		}
+
+		@Override
+		public Request customize(Request request, HttpFields.Mutable responseHeaders) {
+			return (request.getAttribute(ServletProxiedRequest.ARRIVAL) != null) ? request
+					: this.tls.customize(request, responseHeaders);
+		}
+
 	}
 
 	/** Request as the first instance saw it. */
