@@ -2,6 +2,7 @@ package dev.sm.autoconfigure.routing;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.routing.ShardKeys;
 
 /** Check that an application with a keyed route runs on a server that can forward. */
 final class SupportedServers {

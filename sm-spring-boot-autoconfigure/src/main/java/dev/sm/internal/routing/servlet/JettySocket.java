@@ -31,7 +31,9 @@ record JettySocket(WebSocketConnection socket, Shard shard,
 
 	@Override
 	public void run() {
-		this.socket.enqueueFrame(new OutgoingEntry.Builder(CloseStatus.toFrame(CloseStatus.SHUTDOWN), Callback.from(this.socket::close)).build());
+		this.socket.enqueueFrame(
+				new OutgoingEntry.Builder(CloseStatus.toFrame(CloseStatus.SHUTDOWN), Callback.from(this.socket::close))
+					.build());
 	}
 
 	@Override

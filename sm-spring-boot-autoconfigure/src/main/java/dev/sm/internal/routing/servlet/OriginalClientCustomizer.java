@@ -1,13 +1,12 @@
 package dev.sm.internal.routing.servlet;
 
-import java.util.List;
-import java.util.ArrayList;
-import org.eclipse.jetty.server.SecureRequestCustomizer;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ClientView;
@@ -24,6 +23,7 @@ import org.eclipse.jetty.io.EndPoint.SslSessionData;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,8 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 			.distinct()
 			.forEach((http) -> {
 				List<HttpConfiguration.Customizer> customizers = new ArrayList<>(http.getCustomizers());
-				customizers.replaceAll((each) -> (each instanceof SecureRequestCustomizer tls) ? new ForClients(tls) : each);
+				customizers
+					.replaceAll((each) -> (each instanceof SecureRequestCustomizer tls) ? new ForClients(tls) : each);
 				customizers.add(0, new OriginalClientCustomizer(reader, http.getRequestHeaderSize()));
 				http.setCustomizers(customizers);
 				http.setRequestHeaderSize(http.getRequestHeaderSize() + ForwardingInfo.MARGIN);

@@ -88,8 +88,6 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	private volatile @Nullable ResponseBody stream;
 
-	private volatile boolean lengthIsUnknown;
-
 	private volatile boolean clientLeft;
 
 	/** Copies the head, because the container reuses a request whose client has left. */
@@ -194,13 +192,12 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		requireClient();
 		long length = copyHead(ownerResponse);
 		if (body && length >= 0 && length <= SMALL_BODY) {
-			return new SmallBody(watcher);
+			return new SmallResponse(watcher);
 		}
 		if (length >= 0) {
 			this.response.setContentLengthLong(length);
 		}
 		if (!body) {
-			this.lengthIsUnknown = length < 0 && this.method.equals("HEAD");
 			return null;
 		}
 		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), length < 0, watcher);
@@ -269,11 +266,12 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	@Override
 	public void complete() {
-		if (!this.lengthIsUnknown) {
+		if (!this.method.equals("HEAD")) {
 			unlessGone(AsyncContext::complete);
 			return;
 		}
-		// otherwise Jetty says that the length is 0; a flush may block
+		// without a flush, which may block, Jetty says that an unknown length is 0, and
+		// Tomcat does not answer over HTTP/2
 		unlessGone((context) -> context.start(() -> {
 			unlessGone((same) -> this.response.flushBuffer());
 			unlessGone(AsyncContext::complete);
@@ -307,13 +305,13 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	}
 
 	/** Body that is written at once. The container adds its length. */
-	private final class SmallBody implements Sink {
+	private final class SmallResponse implements Sink {
 
 		private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
 		private final Watcher watcher;
 
-		private SmallBody(Watcher watcher) {
+		private SmallResponse(Watcher watcher) {
 			this.watcher = watcher;
 		}
 

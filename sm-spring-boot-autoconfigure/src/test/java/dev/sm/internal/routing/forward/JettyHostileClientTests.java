@@ -10,7 +10,7 @@ class JettyHostileClientTests extends HostileClientTests {
 
 	@Override
 	RoutedApplication start(String prefix, String id, String... properties) {
-		return RoutedApplication.startOnJetty(prefix, id, properties);
+		return RoutedApplication.startOnJetty(prefix + "-jetty", id, properties);
 	}
 
 }

@@ -37,7 +37,6 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.servlet.autoconfigure.MultipartAutoConfiguration;
-import org.springframework.boot.tomcat.TomcatProtocolHandlerCustomizer;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
@@ -83,8 +82,10 @@ class KindsApplication {
 	}
 
 	@Bean
-	TomcatProtocolHandlerCustomizer<AbstractHttp11Protocol<?>> trailers() {
-		return (protocol) -> protocol.setAllowedTrailerHeaders("x-sum");
+	WebServerFactoryCustomizer<TomcatServletWebServerFactory> allowedTrailers() {
+		return (factory) -> factory
+			.addConnectorCustomizers((connector) -> ((AbstractHttp11Protocol<?>) connector.getProtocolHandler())
+				.setAllowedTrailerHeaders("x-sum"));
 	}
 
 	@Bean

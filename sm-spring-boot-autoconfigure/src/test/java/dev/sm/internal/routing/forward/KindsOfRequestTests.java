@@ -112,14 +112,15 @@ class KindsOfRequestTests {
 				List<List<Object>> responses = new ArrayList<>();
 				for (RoutedApplication instance : List.of(this.owner, this.other)) {
 					HttpResponse<byte[]> response = ((version == HttpClient.Version.HTTP_2) ? this.http2 : client)
-						.send(request(instance, "/answer/" + this.shards.get(0) + "?" + parts[1]).timeout(tmp(asked + version + encoding + (instance == this.owner)))
+						.send(request(instance, "/answer/" + this.shards.get(0) + "?" + parts[1])
 							.header("Accept-Encoding", encoding)
 							.method(parts[0], BodyPublishers.noBody())
 							.build(), BodyHandlers.ofByteArray());
 					Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
 					assertThat(headers.remove("date")).hasSize(1);
 					headers.keySet().removeAll(List.of("connection", "keep-alive"));
-					if (version == HttpClient.Version.HTTP_2 && headers.containsKey("content-encoding")) {
+					if (version == HttpClient.Version.HTTP_2
+							&& (headers.containsKey("content-encoding") || asked.contains("flushed"))) {
 						// Tomcat adds it if the whole body is there in time
 						headers.remove("content-length");
 					}
@@ -131,15 +132,15 @@ class KindsOfRequestTests {
 		}
 	}
 
-	static Duration tmp(String s) { System.out.println("TMP " + s); return Duration.ofSeconds(2); }
-
 	@Test
 	void trailersPassBothWays() throws Exception {
-for (RoutedApplication instance : List.of(this.owner, this.other)) {
-		assertThat(raw(instance, "POST /trailers/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nTE: gzip, trailers\r\n"
-						+ "Transfer-Encoding: chunked\r\nConnection: close\r\n\r\n2\r\nhi\r\n0\r\nX-Sum: 7\r\n\r\n"))
-			.as(instance.url().equals(this.owner.url()) ? "owner" : "other").endsWith("hi\r\n0\r\nx-got: 7\r\n\r\n");
-}
+		for (RoutedApplication instance : List.of(this.owner, this.other)) {
+			assertThat(raw(instance, "POST /trailers/" + this.shards.get(0)
+					+ " HTTP/1.1\r\nHost: a\r\nTE: gzip, trailers\r\n"
+					+ "Transfer-Encoding: chunked\r\nConnection: close\r\n\r\n2\r\nhi\r\n0\r\nX-Sum: 7\r\n\r\n"))
+				.as(instance.url().equals(this.owner.url()) ? "owner" : "other")
+				.endsWith("hi\r\n0\r\nx-got: 7\r\n\r\n");
+		}
 	}
 
 	@Test

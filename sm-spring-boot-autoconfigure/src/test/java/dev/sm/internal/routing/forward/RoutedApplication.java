@@ -85,7 +85,7 @@ final class RoutedApplication implements AutoCloseable {
 	}
 
 	static RoutedApplication startOnJetty(String prefix, String id, String... properties) {
-		RoutedApplication started = start(prefix + "-jetty", id,
+		RoutedApplication started = start(prefix, id,
 				Stream.concat(Stream.of(properties), Stream.of(JettyOnRequest.PROPERTY)).toArray(String[]::new));
 		assertThat(((WebServerApplicationContext) started.context).getWebServer()).isInstanceOf(JettyWebServer.class);
 		return started;
