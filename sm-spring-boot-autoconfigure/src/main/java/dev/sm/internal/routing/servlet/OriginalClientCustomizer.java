@@ -7,12 +7,14 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ClientView;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.UnverifiableException;
+import org.eclipse.jetty.http.HostPortHttpField;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
@@ -25,6 +27,8 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.util.HostPort;
+import org.eclipse.jetty.util.URIUtil;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
@@ -134,6 +138,12 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 			StringUtils.commaDelimitedListToSet(client.added()).forEach(headers::remove);
 			if (!client.connection().isEmpty()) {
 				headers.put(HttpHeader.CONNECTION, client.connection());
+			}
+			HostPort host = new HostPort(Objects.requireNonNullElse(headers.get(HttpHeader.HOST), client.server()));
+			if (!host.getHost().equalsIgnoreCase(this.uri.getHost())
+					|| host.getPort(URIUtil.getDefaultPortForScheme(client.scheme())) != client.port()) {
+				// Jetty refuses a request whose header differs from its URI
+				headers.put(new HostPortHttpField(client.server(), client.port()));
 			}
 			this.headers = headers.asImmutable();
 			this.connection = new ConnectionMetaData.Wrapper(request.getConnectionMetaData()) {

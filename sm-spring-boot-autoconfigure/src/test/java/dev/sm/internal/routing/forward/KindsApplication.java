@@ -248,7 +248,7 @@ class KindsApplication {
 		void trailers(@ShardKey(shardId = true) @PathVariable String id, HttpServletRequest request,
 				HttpServletResponse response) throws IOException {
 			byte[] body = request.getInputStream().readAllBytes();
-			String sum = String.valueOf(request.getTrailerFields().get("x-sum"));
+			String sum = String.join(",", request.getTrailerFields().values());
 			response.setTrailerFields(() -> Map.of("x-got", sum));
 			response.getOutputStream().write(body);
 		}
