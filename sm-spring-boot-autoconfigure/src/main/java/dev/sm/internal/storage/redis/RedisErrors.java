@@ -17,12 +17,15 @@ import io.lettuce.core.RedisCommandTimeoutException;
  */
 final class RedisErrors {
 
+	private static final Pattern READ_ONLY = Pattern.compile("READONLY (You can't write|Can not run script)");
+
 	/**
 	 * Temporary states of a server: the command was not executed, and a retry may
-	 * succeed.
+	 * succeed. A script may write and then return an error of its own, such as "BUSY try
+	 * later". So a common word counts only with the server's text.
 	 */
-	private static final Pattern TEMPORARY = Pattern
-		.compile("(^|-)(LOADING|READONLY|MASTERDOWN|BUSY|CLUSTERDOWN|TRYAGAIN|UNKILLABLE)( |$)");
+	private static final Pattern TEMPORARY = Pattern.compile("(^|-)(LOADING \\S+ is loading|BUSY \\S+ is busy|"
+			+ READ_ONLY.pattern() + "|TRYAGAIN Multiple keys|(MASTERDOWN|CLUSTERDOWN|UNKILLABLE)( |$))");
 
 	/** Lack of memory, disk or replicas: writes fail, and reads still work. */
 	private static final Pattern FULL = Pattern.compile("(^|-)(OOM|MISCONF|NOREPLICAS) ");
@@ -60,7 +63,7 @@ final class RedisErrors {
 	static boolean isReadOnly(Throwable error) {
 		String message = Futures.unwrap(error).getMessage();
 		return Futures.unwrap(error) instanceof RedisCommandExecutionException && message != null
-				&& message.contains("READONLY ");
+				&& READ_ONLY.matcher(message).find();
 	}
 
 	/** Whether the server rejects commands only temporarily. */

@@ -47,6 +47,7 @@ import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.core.RedisCallback;
 import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.data.redis.core.script.RedisScript;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -98,6 +99,20 @@ class ConnectionFactoryTests {
 			assertThatExceptionOfType(InvalidDataAccessApiUsageException.class)
 				.isThrownBy(() -> command.accept(connection))
 				.withMessageContaining(reason);
+		}
+	}
+
+	@Test
+	void anErrorOfAScriptIsNotTakenForAStateOfTheServer() {
+		StringRedisTemplate redis = redis(servers.open(UnaryOperator.identity()));
+		RedisScript<Long> script = RedisScript.of("redis.call('INCR', KEYS[1]) return redis.error_reply(ARGV[1])",
+				Long.class);
+
+		for (String error : List.of("BUSY try later", "LOADING the cart", "READONLY account", "TRYAGAIN soon",
+				"ERR seat-BUSY")) {
+			assertThat(catchThrowable(() -> redis.execute(script, List.of(error), error))).rootCause()
+				.hasMessage(error);
+			assertThat(redis.opsForValue().get(error)).as("runs that end with " + error).isEqualTo("1");
 		}
 	}
 
