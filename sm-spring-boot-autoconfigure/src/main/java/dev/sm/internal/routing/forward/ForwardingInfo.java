@@ -25,4 +25,9 @@ public record ForwardingInfo(long token, long epoch, long expiry, ClientView cli
 	 */
 	public static final int MARGIN = 8192;
 
+	@Override
+	public String toString() {
+		return "ForwardingInfo[epoch=" + this.epoch + ", expiry=" + this.expiry + "]";
+	}
+
 }
