@@ -13,6 +13,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmClientRoutingAutoConfiguration;
@@ -58,6 +60,8 @@ import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.reactive.handler.SimpleUrlHandlerMapping;
 import org.springframework.web.reactive.socket.WebSocketHandler;
@@ -167,21 +171,10 @@ class WebFluxApplication {
 		@PostMapping("/upload/{id}")
 		Mono<Void> upload(@ShardKey(shardId = true) @PathVariable String id, ServerHttpRequest request) {
 			this.uploads.add("begun");
-			ServerHttpRequestDecorator.<HttpServerRequest>getNativeRequest(request)
-				.withConnection((connection) -> connection.addHandlerLast(new ChannelInboundHandlerAdapter() {
-
-					@Override
-					public void channelRead(ChannelHandlerContext context, Object message) {
-						if (message instanceof LastHttpContent last) {
-							Controller.this.uploads.add("whole " + last.trailingHeaders().get("X-Sum"));
-						}
-						context.fireChannelRead(message);
-					}
-
-				}));
 			return request.getBody()
 				.doOnNext(DataBufferUtils::release)
 				.then()
+				.doOnSuccess((end) -> this.uploads.add("whole"))
 				.doFinally((signal) -> this.uploads.add("ended"));
 		}
 
@@ -218,16 +211,46 @@ class WebFluxApplication {
 			return response.writeWith(request.getBody());
 		}
 
-		@GetMapping("/headers/{id}")
-		Mono<Void> headers(@ShardKey(shardId = true) @PathVariable String id, ServerHttpResponse response) {
-			for (int number = 0; number < 300; number++) {
-				response.getHeaders().add("X-Many", "k\u00e4se " + number);
+		/** Answers as the query says. */
+		@RequestMapping("/answer/{id}")
+		Mono<Void> answer(@ShardKey(shardId = true) @PathVariable String id,
+				@RequestParam(defaultValue = "200") int status, @RequestParam(defaultValue = "0") int size,
+				@RequestParam(defaultValue = "") String how, ServerHttpResponse response) {
+			response.setRawStatusCode(status);
+			HttpHeaders headers = response.getHeaders();
+			headers.add("Date", "Thu, 01 Jan 2099 00:00:00 GMT");
+			headers.add("Content-Type", "text/plain; charset=utf-8; a=\"b\"");
+			headers.addAll("Set-Cookie", List.of("a=1; Expires=Thu, 01 Jan 2099 00:00:00 GMT", "b=2"));
+			headers.add("X-Name", "k\u00e4se");
+			if (how.equals("many")) {
+				IntStream.range(0, 200).forEach((number) -> headers.add("X-Many", "" + number));
+				headers.add("X-Long", "x".repeat(20_000));
 			}
-			response.getHeaders().add("X-Long", "x".repeat(100_000));
-			response.getHeaders().setContentType(MediaType.TEXT_PLAIN);
+			if (!how.equals("flushed") && status != 204) {
+				headers.setContentLength(size);
+			}
+			return response.writeWith(Flux.just(buffer("x".repeat(size))));
+		}
+
+		@RequestMapping("/trailers/{id}")
+		Mono<Void> trailers(@ShardKey(shardId = true) @PathVariable String id, ServerHttpRequest request,
+				ServerHttpResponse response) {
+			AtomicReference<String> sum = new AtomicReference<>();
+			ServerHttpRequestDecorator.<HttpServerRequest>getNativeRequest(request)
+				.withConnection((connection) -> connection.addHandlerLast(new ChannelInboundHandlerAdapter() {
+
+					@Override
+					public void channelRead(ChannelHandlerContext context, Object message) {
+						if (message instanceof LastHttpContent last) {
+							sum.set(last.trailingHeaders().get("X-Sum"));
+						}
+						context.fireChannelRead(message);
+					}
+
+				}));
 			ServerHttpResponseDecorator.<HttpServerResponse>getNativeResponse(response)
-				.trailerHeaders((trailers) -> trailers.add("X-Sum", "42"));
-			return response.writeWith(Flux.just(buffer("text ".repeat(2000))));
+				.trailerHeaders((trailers) -> trailers.add("x-got", String.valueOf(sum.get())));
+			return response.writeWith(request.getBody());
 		}
 
 		@CrossOrigin("http://shop.example")
