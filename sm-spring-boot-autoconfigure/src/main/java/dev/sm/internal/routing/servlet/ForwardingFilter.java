@@ -116,7 +116,7 @@ public final class ForwardingFilter implements Filter {
 		KeyRoute.Found found = this.keys.get().find(new LookupRequest(request));
 		request.setAttribute(ServletView.ORIGINAL_PATH, request.getRequestURI());
 		if (found == null) {
-			accept(arrival);
+			accept(request, arrival);
 			chain.doFilter(request, response);
 			return;
 		}
@@ -125,7 +125,7 @@ public final class ForwardingFilter implements Filter {
 			.decide(request.getMethod(), target, arrival, request::getHeader);
 		if (decision.action() == ForwardingDecision.Action.SERVE) {
 			decision.headers().forEach(response::setHeader);
-			accept(arrival);
+			accept(request, arrival);
 			request.setAttribute(TARGET, target);
 			serve(request, response, chain, decision.permit());
 			if (request.getAttribute(LOST) == null || response.isCommitted()) {
@@ -153,9 +153,9 @@ public final class ForwardingFilter implements Filter {
 		}
 	}
 
-	private static void accept(@Nullable Arrival arrival) {
+	private static void accept(HttpServletRequest request, @Nullable Arrival arrival) {
 		if (arrival != null) {
-			arrival.accept();
+			ServletContainer.of(request.getServletContext()).accept(request, arrival);
 		}
 	}
 
@@ -189,15 +189,15 @@ public final class ForwardingFilter implements Filter {
 		this.beforeForward.accept(request, response);
 		ServletContainer container = ServletContainer.of(request.getServletContext());
 		ServletProxiedRequest proxied = new ServletProxiedRequest(request, response, container);
-		byte[] body = ServletProxiedRequest.hasBody(request) ? null : new byte[0];
-		if (!container.forwardsSockets() && body != null && ForwardedHeaders.isHandshake(proxied)) {
+		if (!container.forwardsSockets() && !ServletProxiedRequest.hasBody(request)
+				&& ForwardedHeaders.isHandshake(proxied)) {
 			this.forwarder.get().countRefusal(request.getMethod(), ShardHeaders.MISDIRECTED);
 			Refusal.send(response, ShardHeaders.MISDIRECTED, "shard " + target.shardId()
 					+ " is owned by another instance, and a WAR in Jetty cannot forward WebSockets; embed Jetty");
 			return;
 		}
-		proxied.startAsync();
-		this.forwarder.get().forward(proxied, target, body);
+		Forwarder forwarder = this.forwarder.get();
+		proxied.start((empty) -> forwarder.forward(proxied, target, empty ? new byte[0] : null));
 	}
 
 	/** Asynchronous request that keeps its shard until it completes. */

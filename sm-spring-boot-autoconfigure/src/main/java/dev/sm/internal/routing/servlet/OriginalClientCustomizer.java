@@ -14,6 +14,8 @@ import dev.sm.internal.routing.forward.ClientView;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.UnverifiableException;
+import jakarta.servlet.http.HttpServletRequest;
+import org.eclipse.jetty.ee11.servlet.ServletContextRequest;
 import org.eclipse.jetty.http.HostPortHttpField;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpField;
@@ -66,6 +68,17 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 			});
 	}
 
+	/**
+	 * Sends {@code 100 Continue} if a request expects it. Otherwise Jetty resets the
+	 * connection, with the response on its way, if the application ignores the body.
+	 */
+	static void askForBody(HttpServletRequest request) {
+		ServletContextRequest.getServletContextRequest(request)
+			.getServletChannel()
+			.getResponse()
+			.writeInterim(HttpStatus.CONTINUE_100, HttpFields.EMPTY);
+	}
+
 	@Override
 	public Request customize(Request request, HttpFields.Mutable responseHeaders) {
 		String signature = request.getHeaders().get(ForwardingInfo.HEADER);
@@ -83,7 +96,7 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 		try {
 			ForwardingInfo forwarding = this.reader.read(signature, request.getMethod(), uri);
 			request.setAttribute(ServletProxiedRequest.ARRIVAL, new Arrival(forwarding, () -> {
-				// Jetty asks for the body when the application reads it
+				// needs the response, so the filter calls askForBody
 			}));
 			return new Original(request, forwarding.client());
 		}

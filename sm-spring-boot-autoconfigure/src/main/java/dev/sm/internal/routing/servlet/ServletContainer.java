@@ -2,6 +2,7 @@ package dev.sm.internal.routing.servlet;
 
 import java.io.IOException;
 
+import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.SocketRelay;
 import dev.sm.shard.Shard;
@@ -49,6 +50,14 @@ public enum ServletContainer {
 			}
 		}
 		return OTHER;
+	}
+
+	/** Accepts a request that another instance has forwarded. */
+	void accept(HttpServletRequest request, Arrival arrival) {
+		arrival.accept();
+		if (this == JETTY && JETTY_VISIBLE) {
+			OriginalClientCustomizer.askForBody(request);
+		}
 	}
 
 	boolean forwardsSockets() {

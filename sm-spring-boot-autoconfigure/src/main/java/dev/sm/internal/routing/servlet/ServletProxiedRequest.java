@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -66,6 +67,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	/** Tomcat and Jetty put a write of this size into their buffers, and do not block. */
 	private static final int SMALL_BODY = 4096;
 
+	private static final Set<String> UPLOADS = Set.of("POST", "PUT", "PATCH");
+
 	private static final Logger logger = LoggerFactory.getLogger(ServletProxiedRequest.class);
 
 	private final HttpServletRequest request;
@@ -85,6 +88,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	private final ClientView client;
 
 	private volatile @Nullable AsyncContext context;
+
+	private volatile @Nullable Body body;
 
 	private volatile @Nullable ResponseBody stream;
 
@@ -109,12 +114,28 @@ final class ServletProxiedRequest implements ProxiedRequest {
 				String.join(", ", Collections.list(request.getHeaders("Connection"))));
 	}
 
-	/** Lets the request outlast its thread. */
-	void startAsync() {
+	/**
+	 * Lets the request outlast its thread.
+	 * @param forward called with whether the request has no body
+	 */
+	void start(Consumer<Boolean> forward) throws IOException {
 		AsyncContext context = this.request.startAsync(this.request, this.response);
 		context.setTimeout(0);
 		context.addListener(new Departure());
 		this.context = context;
+		if (!hasBody(this.request) || this.length > 0 || UPLOADS.contains(this.method)) {
+			forward.accept(!hasBody(this.request));
+			return;
+		}
+		// with HTTP/2, only reading tells whether a request without a length has a body
+		Body body = new Body(this.request.getInputStream());
+		this.body = body;
+		AtomicBoolean known = new AtomicBoolean();
+		body.start(() -> {
+			if (known.compareAndSet(false, true)) {
+				forward.accept(!body.readable);
+			}
+		}, (failure) -> complete());
 	}
 
 	/** Returns the arrival of a request that another instance has forwarded. */
@@ -178,7 +199,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	@Override
 	public Source body() throws IOException {
 		requireClient();
-		return new Body(this.request.getInputStream());
+		Body begun = this.body;
+		return (begun != null) ? begun : new Body(this.request.getInputStream());
 	}
 
 	private void requireClient() throws IOException {
@@ -363,10 +385,10 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 		private final ServletInputStream in;
 
-		private Runnable ready = () -> {
+		private volatile Runnable ready = () -> {
 		};
 
-		private Consumer<Throwable> failed = (cause) -> {
+		private volatile Consumer<Throwable> failed = (cause) -> {
 		};
 
 		private volatile boolean readable;
@@ -381,7 +403,11 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		public void start(Runnable ready, Consumer<Throwable> failed) {
 			this.ready = ready;
 			this.failed = failed;
-			if (this.in.isFinished()) {
+			if (this.readable) {
+				// it was started before
+				ready.run();
+			}
+			else if (this.in.isFinished()) {
 				onAllDataRead();
 			}
 			else {

@@ -136,11 +136,13 @@ abstract class KindsOfRequestContract {
 		byte[] body = new byte[300_000];
 		// upgrades the connection
 		this.http2.send(request(this.other, "/seen/" + this.shards.get(0)).build(), BodyHandlers.discarding());
-		HttpResponse<String> response = this.http2.send(request(this.other, "/body/" + this.shards.get(0))
-			.POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))
-			.build(), BodyHandlers.ofString());
-		assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
-		assertThat(response.body()).startsWith("300000 ");
+		for (String method : List.of("POST", "GET", "DELETE")) {
+			HttpResponse<byte[]> response = this.http2.send(request(this.other, "/trailers/" + this.shards.get(0))
+				.method(method, BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))
+				.build(), BodyHandlers.ofByteArray());
+			assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
+			assertThat(response.body()).as(method).hasSameSizeAs(body);
+		}
 	}
 
 	@ParameterizedTest
