@@ -51,7 +51,7 @@ public final class ForwardedHeaders {
 	 * @param sent whether the client has sent a header
 	 */
 	public static String added(Predicate<String> sent) {
-		return Stream.of("Expect", "Transfer-Encoding", "Content-Length")
+		return Stream.of("Host", "Expect", "Transfer-Encoding", "Content-Length")
 			.filter(sent.negate())
 			.collect(Collectors.joining(","));
 	}

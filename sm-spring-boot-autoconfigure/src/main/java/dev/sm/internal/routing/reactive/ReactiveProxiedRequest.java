@@ -104,7 +104,10 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	@Override
 	public void headers(BiConsumer<String, String> action) {
-		this.request.getHeaders().forEach((name, values) -> values.forEach((value) -> action.accept(name, value)));
+		// forEach() would repeat all values for each spelling of a name
+		this.request.getHeaders()
+			.headerSet()
+			.forEach((header) -> header.getValue().forEach((value) -> action.accept(header.getKey(), value)));
 	}
 
 	@Override

@@ -127,7 +127,10 @@ public final class ForwardingFilter implements Filter {
 			decision.headers().forEach(response::setHeader);
 			accept(request, arrival);
 			request.setAttribute(TARGET, target);
-			serve(request, response, chain, decision.permit());
+			boolean chunked = arrival != null && request.getProtocol().equals("HTTP/1.1")
+					&& request.getHeader("Upgrade") == null
+					&& ServletContainer.of(request.getServletContext()) == ServletContainer.TOMCAT;
+			serve(request, chunked ? new ChunkedResponse(response) : response, chain, decision.permit());
 			if (request.getAttribute(LOST) == null || response.isCommitted()) {
 				return;
 			}

@@ -2,6 +2,7 @@ package dev.sm.internal.routing.servlet;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -23,12 +24,15 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpURI;
+import org.eclipse.jetty.http.MetaData;
 import org.eclipse.jetty.io.EndPoint.SslSessionData;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpStream;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.HostPort;
 import org.eclipse.jetty.util.URIUtil;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +102,7 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 			request.setAttribute(ServletProxiedRequest.ARRIVAL, new Arrival(forwarding, () -> {
 				// needs the response, so the filter calls askForBody
 			}));
+			request.addHttpStreamWrapper(Chunked::new);
 			return new Original(request, forwarding.client());
 		}
 		catch (UnverifiableException ex) {
@@ -125,6 +130,31 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 		public Request customize(Request request, HttpFields.Mutable responseHeaders) {
 			return (request.getAttribute(ServletProxiedRequest.ARRIVAL) != null) ? request
 					: this.tls.customize(request, responseHeaders);
+		}
+
+	}
+
+	/**
+	 * Sends each response without a length in chunks. If the connection will not be used
+	 * again, Jetty would end the body by closing it. The first instance could not tell
+	 * that from a failure, and would pass on a part as the whole.
+	 */
+	private static final class Chunked extends HttpStream.Wrapper {
+
+		private Chunked(HttpStream stream) {
+			super(stream);
+		}
+
+		@Override
+		public void send(MetaData.Request request, MetaData.@Nullable Response response, boolean last,
+				ByteBuffer content, Callback callback) {
+			if (response != null && !last && response.getStatus() >= HttpStatus.OK_200
+					&& response.getContentLength() < 0 && response.getTrailersSupplier() == null) {
+				// the chance of trailers makes Jetty use chunks
+				response = new MetaData.Response(response.getStatus(), response.getReason(), response.getHttpVersion(),
+						response.getHttpFields(), -1, () -> null);
+			}
+			super.send(request, response, last, content, callback);
 		}
 
 	}

@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 import dev.sm.internal.routing.forward.ProxiedRequest;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import org.apache.hc.core5.http.Header;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Body of a response that is streamed to the client with backpressure. No thread waits.
@@ -33,21 +36,21 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 
 	private volatile boolean over;
 
-	private final boolean streams;
+	private final Consumer<Map<String, String>> beforeTrailers;
 
-	private boolean unsent;
+	private boolean unsent = true;
 
 	private volatile List<? extends Header> trailers = List.of();
 
 	/**
 	 * Creates a body.
 	 * @param out the output stream of the client
-	 * @param streams whether to flush after each chunk, and to flush the headers first
+	 * @param beforeTrailers called at the end, if there are trailers
 	 */
-	ResponseBody(ServletOutputStream out, boolean streams, ProxiedRequest.Watcher watcher) {
+	ResponseBody(ServletOutputStream out, ProxiedRequest.Watcher watcher,
+			Consumer<Map<String, String>> beforeTrailers) {
 		this.out = out;
-		this.streams = streams;
-		this.unsent = streams;
+		this.beforeTrailers = beforeTrailers;
 		this.watcher = watcher;
 	}
 
@@ -68,11 +71,11 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 		write();
 	}
 
-	/** Returns the trailers, after the end. */
-	Map<String, String> trailers() {
+	/** Returns the trailers after the end, or {@code null} if there are none. */
+	@Nullable Map<String, String> trailers() {
 		Map<String, String> fields = new LinkedHashMap<>();
 		this.trailers.forEach((field) -> fields.merge(field.getName(), field.getValue(), (a, b) -> a + ", " + b));
-		return fields;
+		return fields.isEmpty() ? null : fields;
 	}
 
 	@Override
@@ -123,10 +126,11 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 			byte[] chunk = this.chunks.poll();
 			if (chunk != null) {
 				this.out.write(chunk);
-				this.unsent = this.streams;
+				this.unsent = true;
 				this.watcher.written(chunk.length);
 			}
 			else if (last) {
+				Optional.ofNullable(trailers()).ifPresent(this.beforeTrailers);
 				this.over = true;
 				this.watcher.ended();
 			}

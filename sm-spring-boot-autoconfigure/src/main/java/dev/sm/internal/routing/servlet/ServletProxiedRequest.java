@@ -222,11 +222,15 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		if (!body) {
 			return null;
 		}
-		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), length < 0, watcher);
-		// HTTP/2 would send empty trailers, which some clients refuse
-		if (length < 0
-				&& (this.request.getProtocol().equals("HTTP/1.1") || (this.request.getProtocol().startsWith("HTTP/2")
-						&& (ownerResponse.containsHeader("Trailer") || this.request.getHeader("TE") != null)))) {
+		boolean http2 = this.request.getProtocol().startsWith("HTTP/2");
+		// Tomcat would send empty trailers over HTTP/2, which some clients refuse
+		boolean late = http2 && this.container == ServletContainer.TOMCAT;
+		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), watcher, (trailers) -> {
+			if (late) {
+				this.response.setTrailerFields(() -> trailers);
+			}
+		});
+		if (length < 0 && !late && (http2 || this.request.getProtocol().equals("HTTP/1.1"))) {
 			this.response.setTrailerFields(stream::trailers);
 		}
 		this.stream = stream;

@@ -289,8 +289,11 @@ class KindsApplication {
 		}
 
 		@GetMapping("/broken/{id}")
-		void broken(@ShardKey(shardId = true) @PathVariable String id, HttpServletResponse response)
-				throws IOException {
+		void broken(@ShardKey(shardId = true) @PathVariable String id, HttpServletRequest request,
+				HttpServletResponse response) throws IOException {
+			if (request.getParameter("close") != null) {
+				response.setHeader("Connection", "close");
+			}
 			response.getOutputStream().write(new byte[100_000]);
 			response.flushBuffer();
 			throw new IOException("broken on purpose");

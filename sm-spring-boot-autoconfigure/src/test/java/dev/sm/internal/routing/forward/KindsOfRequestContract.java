@@ -226,9 +226,23 @@ abstract class KindsOfRequestContract {
 		assertThat(response.body().readAllBytes()).hasSameSizeAs(body);
 	}
 
+	/** https://github.com/aether-lang-dev/aether/issues/1837 */
 	@Test
-	void anAnswerThatBreaksIsNotComplete() {
+	void aHeaderInTwoSpellingsHasEachValueOnce() throws Exception {
+		assertThat(
+				raw(this.other,
+						"GET /values/" + this.shards.get(0)
+								+ " HTTP/1.1\r\nHost: a\r\nX-A: 1\r\nx-a: 2\r\nConnection: close\r\n\r\n"))
+			.contains("[1, 2]");
+	}
+
+	/** https://github.com/envoyproxy/envoy/issues/17186 */
+	@Test
+	void anAnswerThatBreaksIsNotComplete() throws Exception {
 		assertThatIOException().isThrownBy(() -> get(this.other, "/broken/" + this.shards.get(0)));
+		assertThat(raw(this.other,
+				"GET /broken/" + this.shards.get(0) + "?close HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"))
+			.doesNotEndWith("\r\n0\r\n\r\n");
 	}
 
 	@Test

@@ -218,6 +218,11 @@ final class RoutedApplication implements AutoCloseable {
 			return this.self;
 		}
 
+		@GetMapping("/values/{id}")
+		String values(@ShardKey(shardId = true) @PathVariable String id, @RequestHeader("X-A") List<String> values) {
+			return values.toString();
+		}
+
 		@GetMapping("/param")
 		String param(@ShardKey @RequestParam String key) {
 			return this.self;
