@@ -3,11 +3,14 @@ package dev.sm.autoconfigure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import dev.sm.cache.AsyncShardedOperations;
+import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.RedisServers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +22,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.RedisCacheManagerBuilderCustomizer;
@@ -26,8 +30,10 @@ import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfigurat
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -67,7 +73,8 @@ class AsyncCacheableTests {
 		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 		TestPropertyValues
 			.of("sm.cache.spring.enabled=true", "sm.cache.pools.default.nodes.n1.url=" + url,
-					"sm.cache.pools.default.timeout=10s", "spring.cache.redis.key-prefix=shop:")
+					"sm.cache.pools.default.timeout=10s", "sm.cache.pools.default.load.deadline=2s",
+					"spring.cache.redis.key-prefix=shop:")
 			.applyTo(context);
 		context.register(Application.class);
 		context.refresh();
@@ -138,6 +145,66 @@ class AsyncCacheableTests {
 		assertThat(waiting.join()).isEqualTo("value");
 	}
 
+	// https://github.com/jetlinks/jetlinks-core/pull/19
+	@Test
+	void loadThatHangsFreesTheKeyAfterItsCallerGaveUp() {
+		this.here.future("hung", CompletableFuture::new).cancel(true);
+		this.here.future("late", CompletableFuture::new).orTimeout(1, TimeUnit.MILLISECONDS);
+		this.here.flux("many", CompletableFuture::new).subscribe().dispose();
+		CompletableFuture<String> gate = new CompletableFuture<>();
+		Mono<String> recursive = this.here.recursive("self", Mono.fromFuture(gate), this.here);
+		gate.complete("open");
+		recursive.timeout(Duration.ofMillis(1)).onErrorComplete().block();
+		CompletableFuture<Boolean> started = new CompletableFuture<>();
+		CompletableFuture<String> looping = onEventLoop(() -> this.here.future("looping", () -> {
+			started.complete(true);
+			return new CompletableFuture<>();
+		}));
+		started.join();
+		looping.cancel(true);
+		AsyncShardedOperations async = first.getBean(ShardedTemplate.class).async();
+		CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+		CompletableFuture<String> loading = async.getOrLoad("blocked", String.class, Duration.ofHours(1), () -> {
+			blocked.complete(true);
+			return this.slow.join();
+		});
+		blocked.join();
+		loading.orTimeout(1, TimeUnit.MILLISECONDS);
+		assertThat(List.of("hung", "late", "many", "self", "looping"))
+			.allSatisfy((key) -> assertThat(this.there.future(key, () -> done("next"))).as(key)
+				.succeedsWithin(Duration.ofSeconds(10))
+				.isEqualTo("next"));
+		assertThat(async.getOrLoad("blocked", String.class, Duration.ofHours(1), () -> "next"))
+			.succeedsWithin(Duration.ofSeconds(10))
+			.isEqualTo("next");
+		this.slow.complete("too late");
+	}
+
+	@Test
+	void methodThatThrowsFailsItsCallerAsWithSpringsInterceptor() {
+		CacheInterceptor interceptor = new CacheInterceptor();
+		interceptor.setCacheOperationSource(new AnnotationCacheOperationSource());
+		interceptor.setBeanFactory(first);
+		interceptor.afterSingletonsInstantiated();
+		ProxyFactory proxy = new ProxyFactory(new Books());
+		proxy.addAdvice(interceptor);
+		assertThat(failures(this.here)).isEqualTo(failures((Books) proxy.getProxy()));
+	}
+
+	private static List<String> failures(Books books) {
+		Source source = () -> {
+			throw new IllegalStateException("no such book");
+		};
+		return Stream.of(books.future("thrown", source), books.recursive("thrown too", null, books).toFuture())
+			.map((result) -> result
+				.handle((value, failure) -> Stream.iterate(failure, (ex) -> ex != null, Throwable::getCause)
+					.map((ex) -> ex.getClass().getName())
+					.toList()
+					.toString())
+				.join())
+			.toList();
+	}
+
 	@Test
 	void waiterThatTakesOverWithoutItsThreadLocalsStoresNothing() {
 		CompletableFuture<String> loading = this.here.future("failed", () -> this.slow);
@@ -187,6 +254,11 @@ class AsyncCacheableTests {
 		@Cacheable(cacheNames = "books", key = "#p0", sync = true)
 		public Flux<String> flux(String key, Source source) {
 			return Mono.fromFuture(source).flux();
+		}
+
+		@Cacheable(cacheNames = "books", key = "#p0", sync = true)
+		public Mono<String> recursive(String key, Mono<String> gate, Books self) {
+			return gate.flatMap((open) -> self.recursive(key, Mono.never(), self));
 		}
 
 	}

@@ -92,12 +92,12 @@ public final class Loads {
 		}
 		Lease lease = ((Turn.Load) first).lease();
 		return (lease != null || outer.contains(new Running(this.pool, key.stored())))
-				? runAsync(key, lease, outer, loader) : otherwise.get();
+				? runAsync(key, lease, outer, loader, new CompletableFuture<>()) : otherwise.get();
 	}
 
 	/**
 	 * Returns what a read finds, or else calls the loader on the pool's executor. Who
-	 * cancels the result stops waiting; a loader that has started runs on.
+	 * cancels the result stops waiting; a load that has started gets one more term.
 	 * @param shared whether the loader's result is stored and given to other callers
 	 */
 	public CompletableFuture<byte @Nullable []> async(RequestFactory requests, byte[] stored,
@@ -116,7 +116,7 @@ public final class Loads {
 				if (!shared) {
 					release(load.lease());
 				}
-				execute(key, lease, () -> runAsync(key, lease, outer, loader), result);
+				execute(key, lease, () -> runAsync(key, lease, outer, loader, result), result);
 			}
 			else if (turn instanceof Turn.Loaded loaded) {
 				result.complete(loaded.value());
@@ -128,13 +128,9 @@ public final class Loads {
 		return result;
 	}
 
-	private void execute(Key key, @Nullable Lease lease, Supplier<CompletableFuture<byte @Nullable []>> load,
-			CompletableFuture<byte @Nullable []> result) {
+	private void execute(Key key, @Nullable Lease lease, Runnable load, CompletableFuture<byte @Nullable []> result) {
 		try {
-			this.pool.loadExecutor()
-				.execute(() -> load.get()
-					.thenApply(result::complete)
-					.exceptionally((failure) -> result.completeExceptionally(Futures.unwrap(failure))));
+			this.pool.loadExecutor().execute(load);
 		}
 		// the error says that no thread could be started
 		catch (RejectedExecutionException | OutOfMemoryError ex) {
@@ -193,18 +189,36 @@ public final class Loads {
 		}
 	}
 
+	/**
+	 * Completes and returns the result. If its caller ends it first, the load is
+	 * cancelled one term later. Not at once: impatient callers would never fill the
+	 * cache.
+	 */
 	private CompletableFuture<byte @Nullable []> runAsync(Key key, @Nullable Lease lease, List<Running> outer,
-			Supplier<CompletableFuture<Entry>> loader) {
-		CompletableFuture<Entry> loaded = CompletableFuture.completedFuture(loader)
-			.thenCompose((call) -> inside(key, outer, call));
+			Supplier<CompletableFuture<Entry>> loader, CompletableFuture<byte @Nullable []> result) {
+		CompletableFuture<Entry> loaded = new CompletableFuture<>();
+		result.whenComplete((value, failure) -> {
+			if (!loaded.isDone()) {
+				this.pool.dispatcher()
+					.later(this.pool.settings().load().deadline().toNanos(), () -> loaded.cancel(false));
+			}
+		});
 		CompletableFuture<?> stored = (lease == null) ? loaded
 				: loaded.thenCompose((entry) -> store(key, lease, entry.value(), entry.ttl()));
 		// the failure comes after the release, so that a retry finds the lease free
-		return stored.handle((done, failure) -> release((failure != null) ? lease : null))
+		stored.handle((done, failure) -> release((failure != null) ? lease : null))
 			.thenCompose((released) -> released)
 			.thenCompose((released) -> stored)
 			.thenCompose((done) -> loaded)
-			.thenApply(Entry::value);
+			.thenApply((entry) -> result.complete(entry.value()))
+			.exceptionally((failure) -> result.completeExceptionally(Futures.unwrap(failure)));
+		// last, because the loader may block
+		Futures.relay(CompletableFuture.completedFuture(loader).thenCompose((call) -> {
+			CompletableFuture<Entry> source = inside(key, outer, call);
+			Futures.cancelling(source, loaded);
+			return source;
+		}), loaded);
+		return result;
 	}
 
 	private <T extends @Nullable Object> T inside(Key key, List<Running> outer, Supplier<T> loader) {

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
+import dev.sm.internal.concurrent.Futures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -59,14 +60,28 @@ public final class PoolCacheInterceptor extends CacheInterceptor {
 			TtlFunction ttl = getCacheConfiguration().getTtlFunction();
 			Duration idle = getCacheConfiguration().isTimeToIdleEnabled() ? ttl.getTimeToLive(key, null) : null;
 			AtomicReference<@Nullable Object> own = new AtomicReference<>();
-			return this.writer.retrieve(getName(), binaryKey, idle, () -> loader.get().thenApply((loaded) -> {
-				Object value = toStoreValue(loaded);
-				own.set(value);
-				return this.writer.loaded(getName(), binaryKey, serializeCacheValue(value),
-						ttl.getTimeToLive(key, value));
-			}))
-				.thenApply((found) -> (T) fromStoreValue(
-						(own.get() != null) ? own.get() : deserializeCacheValue(Objects.requireNonNull(found))));
+			CompletableFuture<byte @Nullable []> read = this.writer.retrieve(getName(), binaryKey, idle, () -> {
+				CompletableFuture<T> source = loader.get();
+				return Futures.cancelling(source, source.thenApply((loaded) -> {
+					Object value = toStoreValue(loaded);
+					own.set(value);
+					return this.writer.loaded(getName(), binaryKey, serializeCacheValue(value),
+							ttl.getTimeToLive(key, value));
+				}));
+			});
+			CompletableFuture<T> result = read.thenApply((found) -> (T) fromStoreValue(
+					(own.get() != null) ? own.get() : deserializeCacheValue(Objects.requireNonNull(found))));
+			return Futures.cancelling(read, Futures.relay(result, new CancelledByDependent<>()));
+		}
+
+	}
+
+	/** Spring gives the caller a dependent future, whose end must reach the load. */
+	private static final class CancelledByDependent<T> extends CompletableFuture<T> {
+
+		@Override
+		public <U> CompletableFuture<U> newIncompleteFuture() {
+			return Futures.cancelling(this, new CompletableFuture<>());
 		}
 
 	}

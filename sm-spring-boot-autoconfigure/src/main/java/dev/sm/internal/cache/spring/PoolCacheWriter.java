@@ -118,19 +118,24 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 	 */
 	CompletableFuture<byte @Nullable []> retrieve(String name, byte[] key, @Nullable Duration idle,
 			Supplier<CompletableFuture<Entry>> loader) {
+		CompletableFuture<byte @Nullable []> found = load(name, key, idle, loader);
+		return Futures.cancelling(found, forCaller(found));
+	}
+
+	private CompletableFuture<byte @Nullable []> load(String name, byte[] key, @Nullable Duration idle,
+			Supplier<CompletableFuture<Entry>> loader) {
 		PoolEntries entries = entries(name);
 		if (onEventLoop()) {
 			// an event loop serves many callers, so none has thread locals there to lose
-			return forCaller(entries.loadAsync(key,
-					entries.getAsync(key).thenApply((found) -> afterRead(name, key, idle, found)), withContext(loader),
-					true));
+			return entries.loadAsync(key, entries.getAsync(key).thenApply((found) -> afterRead(name, key, idle, found)),
+					withContext(loader), true);
 		}
-		return forCaller(Futures.send(() -> {
+		return Futures.send(() -> {
 			CompletableFuture<byte @Nullable []> read = CompletableFuture.completedFuture(get(name, key, idle));
 			// a value that was loaded without the caller's tenant must reach nobody else
 			return (read.join() != null) ? read : entries.startLoad(key, loader,
 					() -> entries.loadAsync(key, read, withContext(loader), CONTEXT_PROPAGATION != null));
-		}).toCompletableFuture());
+		}).toCompletableFuture();
 	}
 
 	/** Returns the entry for a loaded value, and counts it. */
