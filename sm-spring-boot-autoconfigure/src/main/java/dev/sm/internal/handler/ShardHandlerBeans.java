@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.ownership.ApplicationClasses;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +61,11 @@ final class ShardHandlerBeans {
 	private static void refuse(Class<?> type, Method method) {
 		for (HandlerEvent event : HandlerEvent.values()) {
 			if (event.isDirectlyOn(method)) {
-				throw new InvalidShardHandlerException(type, null, "must have @ShardHandler, or sm never calls its "
-						+ event + " method '" + method.getName() + "'");
+				boolean hasJobs = ReflectionUtils.getUniqueDeclaredMethods(type,
+						(other) -> AnnotatedElementUtils.hasAnnotation(other, ShardScheduled.class)).length > 0;
+				throw new InvalidShardHandlerException(type, null,
+						"must have @ShardHandler, or sm never calls its " + event + " method '" + method.getName() + "'"
+								+ (hasJobs ? ", and its @ShardScheduled methods would run without it" : ""));
 			}
 		}
 	}
