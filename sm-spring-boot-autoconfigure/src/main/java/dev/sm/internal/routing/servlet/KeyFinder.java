@@ -1,21 +1,27 @@
 package dev.sm.internal.routing.servlet;
 
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.forward.PathRoute;
 import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletMapping;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.MappingMatch;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.http.server.PathContainer;
+import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.method.HandlerMethod;
@@ -30,6 +36,8 @@ import org.springframework.web.util.ServletRequestPathUtils;
  * request. It neither creates controllers nor changes the request. Thread-safe.
  */
 public final class KeyFinder {
+
+	private static final String DISPATCHER_SERVLET = "dispatcherServlet";
 
 	private final List<HandlerMapping> mappings;
 
@@ -66,9 +74,12 @@ public final class KeyFinder {
 	 */
 	KeyRoute.@Nullable Found find(LookupRequest request) {
 		try {
-			ServletRequestPathUtils.parseAndCache(request);
-			KeyRoute route = annotated(request);
-			return (route != null) ? route.find(ServletView.of(request)) : configured(request);
+			KeyRoute route = parse(request) ? annotated(request) : null;
+			if (route != null) {
+				return route.find(ServletView.of(request));
+			}
+			KeyRoute.Found found = this.configured.isEmpty() ? null : inContainer(request);
+			return (found != null) ? found : configured(request);
 		}
 		catch (RuntimeException ex) {
 			// Spring MVC evaluates the expression again, and its handlers report the
@@ -96,17 +107,76 @@ public final class KeyFinder {
 				&& route.find(ServletView.of(request)) != null;
 	}
 
+	/** Spring cannot parse a path that spells the path of its servlet in another way. */
+	private static boolean parse(LookupRequest request) {
+		try {
+			ServletRequestPathUtils.parseAndCache(request);
+			return true;
+		}
+		catch (RuntimeException ex) {
+			return false;
+		}
+	}
+
+	/** Finds a configured key in the path as Spring MVC reads it. */
 	private KeyRoute.@Nullable Found configured(HttpServletRequest request) {
-		if (ServletRequestPathUtils.hasParsedRequestPath(request)) {
-			PathContainer sent = ServletRequestPathUtils.getParsedRequestPath(request).pathWithinApplication();
-			for (PathRoute path : this.configured) {
-				Map<String, String> variables = path.match(sent);
-				if (variables != null) {
-					return path.route().find(new ServletView(request, variables));
-				}
+		return ServletRequestPathUtils.hasParsedRequestPath(request)
+				? configured(request, ServletRequestPathUtils.getParsedRequestPath(request).pathWithinApplication())
+				: null;
+	}
+
+	private KeyRoute.@Nullable Found configured(HttpServletRequest request, PathContainer path) {
+		for (PathRoute each : this.configured) {
+			Map<String, String> variables = each.match(path);
+			if (variables != null) {
+				return each.route().find(new ServletView(request, variables));
 			}
 		}
 		return null;
+	}
+
+	/**
+	 * Finds a configured key in the path as other servlets and WebSocket endpoints get
+	 * it. Nothing checks their key again, so routing must agree with the container.
+	 */
+	private KeyRoute.@Nullable Found inContainer(HttpServletRequest request) {
+		HttpServletMapping servlet = request.getHttpServletMapping();
+		boolean mvc = DISPATCHER_SERVLET.equals(servlet.getServletName());
+		if (mvc && request.getHeader("Upgrade") == null) {
+			return null;
+		}
+		// the path of Spring MVC's own servlet is no part of a route
+		boolean prefixed = mvc && servlet.getMappingMatch() == MappingMatch.PATH;
+		String prefix = request.getServletContext().getContextPath() + (prefixed ? request.getServletPath() : "");
+		List<String> segments = resolve(request.getRequestURI());
+		// an expression and a numbered segment read the same path
+		request.setAttribute(ServletView.ORIGINAL_PATH, "/" + String.join("/", segments));
+		KeyRoute.Found found = configured(request,
+				PathContainer.parsePath(segments.stream()
+					.skip(StringUtils.countOccurrencesOf(prefix, "/"))
+					.collect(Collectors.joining("/", "/", ""))));
+		request.removeAttribute(ServletView.ORIGINAL_PATH);
+		return found;
+	}
+
+	/** Returns the segments of a path, still escaped, without dots and double slashes. */
+	private static List<String> resolve(String path) {
+		Deque<String> segments = new ArrayDeque<>();
+		for (PathContainer.Element element : PathContainer.parsePath(path).elements()) {
+			if (element instanceof PathContainer.PathSegment segment) {
+				String name = segment.valueToMatch();
+				if (name.equals("..")) {
+					segments.pollLast();
+				}
+				else if (!name.isEmpty() && !name.equals(".")) {
+					segments.add(segment.value());
+				}
+			}
+		}
+		if (path.endsWith("/")) {
+			segments.add("");
+		}
+		return List.copyOf(segments);
 	}
 
 	private @Nullable KeyRoute annotated(LookupRequest request) {

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.routing.web.ShardKey;
 import jakarta.servlet.ServletContext;
+import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.websocket.DeploymentException;
@@ -39,6 +40,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.servlet.autoconfigure.MultipartAutoConfiguration;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -68,7 +70,23 @@ class KindsApplication {
 			"spring.main.sources=" + KindsApplication.class.getName(),
 			"sm.routing.forward.routes.sockets.path=/socket/{id}", "sm.routing.forward.routes.sockets.key=path:id",
 			"sm.routing.forward.routes.sockets.shard-id=true", "sm.routing.forward.routes.legacy.path=/legacy/{id}/x",
-			"sm.routing.forward.routes.legacy.key=path:2", "sm.routing.forward.routes.legacy.shard-id=true" };
+			"sm.routing.forward.routes.legacy.key=path:2", "sm.routing.forward.routes.legacy.shard-id=true",
+			"sm.routing.forward.routes.plain.path=/plain/{id}", "sm.routing.forward.routes.plain.key=path:2",
+			"sm.routing.forward.routes.plain.shard-id=true" };
+
+	@Bean
+	ServletRegistrationBean<HttpServlet> plain(OwnershipSettings settings) {
+		return new ServletRegistrationBean<>(new HttpServlet() {
+
+			private static final long serialVersionUID = 1;
+
+			@Override
+			protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
+				response.getWriter().print(settings.participantId() + request.getPathInfo());
+			}
+
+		}, "/plain/*");
+	}
 
 	@Bean
 	ForwardedHeaderFilter forwardedHeaders() {

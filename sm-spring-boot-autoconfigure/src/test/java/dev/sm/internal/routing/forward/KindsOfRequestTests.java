@@ -76,6 +76,22 @@ class KindsOfRequestTests extends KindsOfRequestContract {
 		}
 	}
 
+	/** See https://github.com/envoyproxy/envoy/issues/6435. */
+	@Test
+	void aRouteReadsThePathAsTheContainerDoes() throws Exception {
+		String shard = this.shards.get(0);
+		String others = this.other.handler().added.iterator().next();
+		for (String path : List.of("/plain/", "/x/../plain/", "/plain/./", "/plain/" + others + "/../")) {
+			assertThat(raw(this.other, "GET " + path + shard + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"))
+				.as(path)
+				.contains("p1/" + shard);
+		}
+		// a socket of an unknown shard shows whether its key was found
+		assertThat(raw(this.other,
+				"GET /x/../socket/none HTTP/1.1\r\nHost: a\r\nConnection: Upgrade, close\r\nUpgrade: websocket\r\n\r\n"))
+			.contains(TargetResolver.UNKNOWN);
+	}
+
 	@Test
 	void aKeyInAPartOfAFormIsRefusedByOthers() throws Exception {
 		String body = "--b\r\nContent-Disposition: form-data; name=\"id\"\r\n\r\n" + this.shards.get(0)
