@@ -321,7 +321,8 @@
             <forkCount>${test.forks}</forkCount>
             <!-- the longest classes come early, so that no process works alone at the end -->
             <runOrder>alphabetical</runOrder>
-            <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms512m -Xmx1g</argLine>
+            <!-- an assertion in the HTTP client of Java 17 fails on an empty DATA frame, which HTTP/2 allows -->
+            <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms512m -Xmx1g -da:jdk.internal.net.http...</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <!-- after a wrong password, H2 would delay the next login of any other test by up to 4 s -->
