@@ -8,8 +8,6 @@ import org.jetbrains.lincheck.LincheckAssertionError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-
 /**
  * Runs a few threads in schedules that a model checker chooses: it switches between them
  * at accesses to what they share, in every way that it has not tried yet, up to
@@ -36,8 +34,7 @@ public final class Races {
 	public static void holds(String name, Runnable scenario) {
 		AtomicInteger tried = new AtomicInteger();
 		long begun = System.nanoTime();
-		// The checker calls a schedule hung after 30 s. In the first, it would also have
-		// to
+		// The checker calls a schedule hung after 30 s. The first would also have to
 		// load the classes and link the lambdas, with instrumented code.
 		scenario.run();
 		Lincheck.runConcurrentTest(SCHEDULES, counted(scenario, tried));
@@ -51,9 +48,27 @@ public final class Races {
 	 */
 	public static void breaks(String name, Runnable scenario) {
 		AtomicInteger tried = new AtomicInteger();
-		assertThatExceptionOfType(LincheckAssertionError.class)
-			.isThrownBy(() -> Lincheck.runConcurrentTest(PLANTED, counted(scenario, tried)));
-		logger.info("{}: breaks, found after {} schedules at most", name, tried);
+		AtomicInteger failed = new AtomicInteger();
+		try {
+			Lincheck.runConcurrentTest(PLANTED, counted(() -> {
+				try {
+					scenario.run();
+				}
+				catch (AssertionError ex) {
+					failed.incrementAndGet();
+					throw ex;
+				}
+			}, tried));
+		}
+		catch (LincheckAssertionError | RuntimeException ex) {
+			// The checker may fail itself. That is harmless once it has found the fault.
+			if (ex instanceof RuntimeException && failed.get() == 0) {
+				throw ex;
+			}
+			logger.info("{}: breaks, found after {} schedules at most", name, tried);
+			return;
+		}
+		throw new AssertionError(name + ": holds in " + tried + " schedules, although a fault is planted");
 	}
 
 	private static Runnable counted(Runnable scenario, AtomicInteger tried) {
