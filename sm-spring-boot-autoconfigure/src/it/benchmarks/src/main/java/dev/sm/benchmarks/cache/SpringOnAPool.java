@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -57,7 +58,7 @@ public final class SpringOnAPool {
 				for (String call : onOne.keySet()) {
 					double[] pair = new double[2];
 					for (int side : new int[] { turn % 2, 1 - turn % 2 }) {
-						pair[side] = micros(((side == 0) ? onOne : onPool).get(call));
+						pair[side] = micros(Objects.requireNonNull(((side == 0) ? onOne : onPool).get(call)));
 					}
 					times.computeIfAbsent(call, (first) -> new ArrayList<>()).add(pair);
 				}
