@@ -1,6 +1,6 @@
 sm:
   shards:
-    # a directory or the name of a pool will do as well
+    # a directory will do as well
     state-store: database
     # left out: only when the last instance stops
     snapshot-interval: 1m

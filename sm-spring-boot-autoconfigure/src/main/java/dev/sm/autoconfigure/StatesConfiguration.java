@@ -10,8 +10,6 @@ import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.properties.RoutingProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.cache.CacheCodec;
-import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.SslBundleCheck;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
@@ -19,13 +17,11 @@ import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.state.DatabaseStates;
 import dev.sm.internal.state.DirectoryStates;
-import dev.sm.internal.state.PoolStates;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateFilter;
 import dev.sm.internal.state.StateRepository;
 import dev.sm.internal.state.StateServer;
 import dev.sm.internal.state.StateStore;
-import dev.sm.internal.state.StateValues;
 import jakarta.servlet.http.HttpServlet;
 import org.jspecify.annotations.Nullable;
 
@@ -53,11 +49,9 @@ class StatesConfiguration {
 	private static final String FILTER = "shardStateFilter";
 
 	@Bean
-	ShardStates shardStates(SmProperties properties, ObjectProvider<SslBundles> sslBundles,
-			ObjectProvider<CacheCodec> codec, ListableBeanFactory beans) {
+	ShardStates shardStates(SmProperties properties, ObjectProvider<SslBundles> sslBundles, ListableBeanFactory beans) {
 		String place = properties.shards().stateStore();
 		return new ShardStates(() -> client(properties.routing().forward(), sslBundles.getIfAvailable()),
-				new StateValues(codec::getObject),
 				new StateRepository(StringUtils.hasText(place)
 						? SingletonSupplier.of(() -> store(place, properties, beans)) : () -> null,
 						properties.shards().snapshotInterval()));
@@ -71,19 +65,15 @@ class StatesConfiguration {
 			if (dataSource == null) {
 				throw new InvalidPropertyException(STORE,
 						"'" + STORE + "' is 'database', and the application has no DataSource, or several.",
-						"Add one, mark one of them @Primary, or set '" + STORE + "' to a directory or a pool.");
+						"Add one, mark one of them @Primary, or set '" + STORE + "' to a directory.");
 			}
 			return new DatabaseStates(dataSource, beans.getBean(Schema.class));
 		}
 		if (place.contains("/") || place.contains(File.separator)) {
 			return new DirectoryStates(Path.of(place.replaceFirst("^file:(//)?", "")));
 		}
-		ShardedTemplates pools = beans.getBean(ShardedTemplates.class);
-		if (!pools.names().contains(place)) {
-			throw InvalidPropertyException.of(STORE, place,
-					"'database', a directory such as '/var/lib/states', or one of the pools " + pools.names());
-		}
-		return new PoolStates(() -> pools.get(place));
+		throw InvalidPropertyException.of(STORE, place,
+				"'database', or a directory such as '/var/lib/states'. A cache pool cannot keep state, because it may evict keys");
 	}
 
 	/**

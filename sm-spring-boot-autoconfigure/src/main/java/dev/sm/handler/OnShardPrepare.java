@@ -16,12 +16,6 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * It takes a {@link dev.sm.shard.Shard}, its id as a {@code String}, {@code long} or
  * {@code UUID}, or nothing, and must not be private.
- * <p>
- * After the shard, it may take the owner's {@linkplain OnShardSnapshot snapshot}, or
- * {@code null} if there is none. Then {@link OnShardDrop} leaves only the changes since
- * the latest snapshot, and {@link OnShardAdd} takes them. sm calls the method before
- * every add, and again if the snapshot has been replaced. If it fails for a snapshot, the
- * shard stays with its owner.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,7 +17,7 @@ final class Rooms {
 	 */
 	static final List<List<String>> FLOORS = List.of(List.of("operations"), List.of("services"),
 			List.of("routing", "handler", "job"), List.of("cache", "state"), List.of("ownership"),
-			List.of("coordination", "storage"), List.of("concurrent", "schema"));
+			List.of("coordination", "storage"), List.of("concurrent", "schema", "json"));
 
 	/** Packages with one adapter each. Only the wiring uses them. */
 	static final List<String> ADAPTERS = List.of("internal.coordination.local", "internal.coordination.etcd",
@@ -43,8 +43,8 @@ final class Rooms {
 			entry("org.springframework.jdbc..", List.of("internal.*.jdbc", "internal.handler.fence", "internal.state")),
 			entry("com.github.benmanes..", List.of("internal.cache.near")),
 			entry("tools.jackson..",
-					List.of("internal.cache.json", "internal.coordination.consul", "internal.services..",
-							"internal.operations..")),
+					List.of("internal.json", "internal.cache.json", "internal.coordination.consul",
+							"internal.services..", "internal.operations..")),
 			entry("io.micrometer.core..", List.of("internal.operations..")),
 			entry("org.springframework.cloud..", List.of("internal.routing..", "internal.services..")),
 			entry("org.apache.catalina..", List.of("internal.routing.servlet")),

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -29,7 +28,6 @@ import dev.sm.internal.simulation.TestSettings;
 import dev.sm.internal.simulation.Timeline;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateRepository;
-import dev.sm.internal.state.StateValues;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -82,7 +80,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	/** One for all participants, so that none has to ask another. */
 	private final ShardStates states = new ShardStates(() -> {
 		throw new IllegalStateException("there is no network");
-	}, new StateValues(() -> new JsonCacheCodec()), new StateRepository(() -> null, Duration.ZERO));
+	}, new StateRepository(() -> null, Duration.ZERO));
 
 	private String asked;
 

@@ -31,8 +31,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * may remove, from 0 to 1. Removing up to ten shards is always allowed, but not the last
  * one.
  * @param stateStore Where to keep the state of shards when all instances stop: 'database'
- * for the application's database, a shared directory such as '/var/lib/carts', or the
- * name of a cache pool. Without it, the state is lost when the last instance stops.
+ * for the application's database, or a shared directory such as '/var/lib/carts'. Without
+ * it, the state is lost when the last instance stops.
  * @param snapshotInterval Interval at which the state of owned shards is saved in the
  * state store (@OnShardSnapshot). With 0s, it is saved only when the last instance stops.
  * @param services Further services that this application takes part in, by name.

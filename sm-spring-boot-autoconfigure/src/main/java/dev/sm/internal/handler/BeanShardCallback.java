@@ -64,7 +64,7 @@ final class BeanShardCallback implements ShardCallback {
 	private byte[] offer(String shardId, boolean download) throws Exception {
 		AddedShard added = this.added.get(shardId);
 		ShardSnapshots snapshots = (added != null) ? added.snapshots() : null;
-		return (snapshots != null) ? snapshots.offer(download && this.stateMethods.isIncremental()) : new byte[0];
+		return (snapshots != null) ? snapshots.offer(false) : new byte[0];
 	}
 
 	@Override

@@ -67,7 +67,7 @@ enum HandlerEvent {
 		if (this == IDS) {
 			return "nothing";
 		}
-		return "a dev.sm.shard.Shard, its id as a String, long or UUID, or nothing" + ((this == ADD || this == PREPARE)
+		return "a dev.sm.shard.Shard, its id as a String, long or UUID, or nothing" + ((this == ADD)
 				? "; after the shard, the last owner's state as an InputStream, a byte[], a String or a value"
 				: (this == DROP || this == SNAPSHOT) ? "; after the shard, an OutputStream for its state" : "");
 	}
@@ -105,9 +105,9 @@ enum HandlerEvent {
 
 	private boolean takesState(Class<?> type) {
 		return switch (this) {
-			case ADD, PREPARE -> type != OutputStream.class && !type.isPrimitive();
+			case ADD -> type != OutputStream.class && !type.isPrimitive();
 			case DROP, SNAPSHOT -> type == OutputStream.class;
-			case LOAD, IDS -> false;
+			case PREPARE, LOAD, IDS -> false;
 		};
 	}
 

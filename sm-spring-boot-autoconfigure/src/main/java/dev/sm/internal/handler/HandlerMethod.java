@@ -5,10 +5,12 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.UUID;
 
+import dev.sm.internal.state.StateValues;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.GenericTypeResolver;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -36,7 +38,21 @@ record HandlerMethod(Object bean, Method method) {
 
 	/** The type of the state parameter, or {@code null} if there is none. */
 	@Nullable Type stateType() {
-		return (this.method.getParameterCount() > 1) ? this.method.getGenericParameterTypes()[1] : null;
+		return (this.method.getParameterCount() > 1) ? resolve(this.method.getGenericParameterTypes()[1]) : null;
+	}
+
+	Type returnType() {
+		return resolve(this.method.getGenericReturnType());
+	}
+
+	/** Whether the method returns something other than text or bytes. */
+	boolean returnsValue() {
+		return this.method.getReturnType() != void.class && StateValues.isValue(returnType());
+	}
+
+	/** Fills in the type variables of a handler's superclass. */
+	private Type resolve(Type type) {
+		return GenericTypeResolver.resolveType(type, AopUtils.getTargetClass(this.bean));
 	}
 
 	/** Whether the method returns or writes a state. */

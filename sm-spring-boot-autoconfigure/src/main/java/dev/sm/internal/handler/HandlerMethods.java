@@ -1,13 +1,17 @@
 package dev.sm.internal.handler;
 
+import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+
+import dev.sm.internal.state.StateValues;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodIntrospector;
@@ -33,19 +37,30 @@ final class HandlerMethods {
 		this.type = type;
 		this.bean = bean;
 		this.byEvent = findByEvent();
-		checkIncremental();
+		checkValues();
 	}
 
-	/** A handler that takes a snapshot and misses the changes since would lose them. */
-	private void checkIncremental() {
-		HandlerMethod prepare = this.byEvent.get(HandlerEvent.PREPARE);
+	private void checkValues() {
 		HandlerMethod add = this.byEvent.get(HandlerEvent.ADD);
-		HandlerMethod drop = this.byEvent.get(HandlerEvent.DROP);
-		boolean complete = this.byEvent.containsKey(HandlerEvent.SNAPSHOT) && drop != null && drop.leavesState()
-				&& add != null && add.stateType() != null;
-		if (prepare != null && prepare.stateType() != null && !complete) {
-			throw invalid(prepare.method(), "takes a snapshot, so the handler must have @OnShardSnapshot, "
-					+ "@OnShardDrop must leave the changes since, and @OnShardAdd must take them");
+		Type taken = (add != null) ? add.stateType() : null;
+		boolean takesValue = taken != null && taken != InputStream.class && StateValues.isValue(taken);
+		if (add != null && taken != null && takesValue) {
+			require(add, taken);
+		}
+		for (HandlerEvent event : List.of(HandlerEvent.DROP, HandlerEvent.SNAPSHOT)) {
+			HandlerMethod method = this.byEvent.get(event);
+			if (method != null && method.returnsValue() && !takesValue) {
+				require(method, method.returnType());
+			}
+		}
+	}
+
+	private void require(HandlerMethod method, Type state) {
+		try {
+			StateValues.require(state, "it");
+		}
+		catch (IllegalStateException ex) {
+			throw invalid(method.method(), String.valueOf(ex.getMessage()));
 		}
 	}
 
@@ -81,6 +96,10 @@ final class HandlerMethods {
 
 	private HandlerMethod checked(HandlerEvent event, Method method) {
 		HandlerMethod callable = callable(method);
+		if (event == HandlerEvent.PREPARE && method.getParameterCount() == 2) {
+			throw invalid(method, "must not take a state. For a snapshot that moves before its changes, use "
+					+ "KeyedStates.inMemory. Or take the whole state in @OnShardAdd");
+		}
 		if (!event.takes(method.getParameterTypes())) {
 			throw invalid(method, "must take " + event.expectedParameters());
 		}

@@ -1,23 +1,25 @@
 package dev.sm.internal.handler;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateBuffer;
 import dev.sm.internal.state.StateParts;
+import dev.sm.internal.state.StateValues;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caller of the handler methods that take or leave state. If the prepare method takes a
- * state, the handler is incremental: that method gets a snapshot, and drop and add pass
- * the changes since. Thread-safe for different shards.
+ * Caller of the handler methods that take or leave state. Thread-safe for different
+ * shards.
  */
 final class StateMethods {
 
@@ -27,10 +29,8 @@ final class StateMethods {
 
 	private final boolean leavesState;
 
-	/**
-	 * The checksums of the snapshots that were prepared and not changed since, by shard.
-	 */
-	private final Map<String, String> prepared = new ConcurrentHashMap<>();
+	/** The shards that were prepared, and not added or dropped since. */
+	private final Set<String> prepared = ConcurrentHashMap.newKeySet();
 
 	StateMethods(HandlerMethods methods, ShardStates states) {
 		this.methods = methods.byEvent();
@@ -46,42 +46,20 @@ final class StateMethods {
 		return stateType(HandlerEvent.ADD) != null;
 	}
 
-	boolean isIncremental() {
-		return stateType(HandlerEvent.PREPARE) != null;
-	}
-
 	void prepare(Shard shard) throws Exception {
 		try {
-			StateBuffer snapshot = takesState() ? this.states.offers().ask(shard, isIncremental()) : null;
-			if (snapshot != null) {
-				prepareOrBlock(shard, snapshot);
-			}
-			this.states.report().clear(shard);
-			if (snapshot == null) {
-				prepareWith(shard, null);
+			if (takesState()) {
+				this.states.offers().ask(shard, false);
 			}
 		}
 		catch (HandoffBlockedException ex) {
 			this.states.report().blocked(shard, String.valueOf(ex.getMessage()), ex.getCause());
 			throw ex;
 		}
-	}
-
-	private void prepareOrBlock(Shard shard, StateBuffer snapshot) throws HandoffBlockedException {
-		try {
-			prepareWith(shard, StateParts.whole(snapshot));
-		}
-		catch (Exception ex) {
-			throw new HandoffBlockedException(
-					"@OnShardPrepare fails with " + ex.getClass().getSimpleName() + " for its snapshot", ex);
-		}
-	}
-
-	private void prepareWith(Shard shard, @Nullable StateParts parts) throws Exception {
+		this.states.report().clear(shard);
 		if (this.methods.containsKey(HandlerEvent.PREPARE)) {
-			this.prepared.put(shard.id(), "");
-			read(HandlerEvent.PREPARE, shard, (parts != null && parts.snapshotLength() > 0) ? parts.snapshot() : null);
-			this.prepared.put(shard.id(), (parts != null) ? parts.snapshotChecksum() : "");
+			this.prepared.add(shard.id());
+			read(HandlerEvent.PREPARE, shard, null);
 		}
 	}
 
@@ -89,7 +67,7 @@ final class StateMethods {
 	 * Whether the handler may have loaded something for a shard that it has not added.
 	 */
 	boolean isPrepared(Shard shard) {
-		return this.prepared.containsKey(shard.id());
+		return this.prepared.contains(shard.id());
 	}
 
 	/** Adds a shard, and returns the result of the handler. */
@@ -114,16 +92,9 @@ final class StateMethods {
 	}
 
 	private @Nullable Object addWith(Shard shard, @Nullable StateParts parts) throws Exception {
-		InputStream changes = (parts != null) ? parts.changes() : null;
-		if (isIncremental()) {
-			if (parts == null || !parts.snapshotChecksum().equals(this.prepared.get(shard.id()))) {
-				prepareWith(shard, parts);
-			}
-			return read(HandlerEvent.ADD, shard, changes);
-		}
-		if (changes != null) {
-			throw new IllegalStateException("the state of shard '" + shard.id()
-					+ "' is a snapshot with changes, so @OnShardPrepare must take the snapshot");
+		if (parts != null && parts.changes() != null) {
+			throw new IllegalStateException(
+					"the state of shard '" + shard.id() + "' is a snapshot with changes, which a handler cannot take");
 		}
 		return read(HandlerEvent.ADD, shard, (parts != null) ? parts.snapshot() : null);
 	}
@@ -184,7 +155,7 @@ final class StateMethods {
 	private @Nullable StateParts writeAll(Shard shard, StateBuffer state) throws Exception {
 		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
 		boolean returned;
-		if (drop != null && drop.leavesState() && !isIncremental()) {
+		if (drop != null && drop.leavesState()) {
 			returned = write(HandlerEvent.DROP, shard, state);
 		}
 		else {
@@ -212,16 +183,31 @@ final class StateMethods {
 	boolean write(HandlerEvent event, Shard shard, OutputStream target) throws Exception {
 		HandlerMethod method = this.methods.get(event);
 		Object returned = (method != null) ? method.invoke(shard, target) : null;
-		if (returned != null) {
-			this.states.values().write(returned, target);
+		if (method != null && returned != null) {
+			target.write(encode(returned, method.returnType()));
 		}
 		return returned != null;
+	}
+
+	private byte[] encode(Object value, Type declared) {
+		Type taken = takenValue();
+		if (taken != null) {
+			return StateValues.encode(value, declared, taken);
+		}
+		return StateValues.encode(value, StateValues.isValue(value.getClass()) ? declared : value.getClass());
+	}
+
+	/** The type that the add method takes, unless that is text, bytes or a stream. */
+	private @Nullable Type takenValue() {
+		Type type = stateType(HandlerEvent.ADD);
+		return (type != null && type != InputStream.class && StateValues.isValue(type)) ? type : null;
 	}
 
 	private @Nullable Object read(HandlerEvent event, Shard shard, @Nullable InputStream state) throws Exception {
 		HandlerMethod method = this.methods.get(event);
 		Type type = stateType(event);
-		Object value = (type != null) ? this.states.values().read(state, type) : null;
+		Object value = (type == null || state == null) ? null : (type == InputStream.class)
+				? new BufferedInputStream(state) : StateValues.decode(state.readAllBytes(), type);
 		return (method != null) ? method.invoke(shard, value) : null;
 	}
 

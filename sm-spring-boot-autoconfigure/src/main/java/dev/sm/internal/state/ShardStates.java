@@ -42,8 +42,6 @@ public final class ShardStates {
 
 	private final StateClient client;
 
-	private final StateValues values;
-
 	private final StateRepository repository;
 
 	/**
@@ -64,9 +62,8 @@ public final class ShardStates {
 
 	private volatile Supplier<@Nullable URI> source = () -> null;
 
-	public ShardStates(Supplier<HttpClient> client, StateValues values, StateRepository repository) {
+	public ShardStates(Supplier<HttpClient> client, StateRepository repository) {
 		this.client = new StateClient(client);
-		this.values = values;
 		this.repository = repository;
 		this.downloads = new StateDownloads(this.client, repository, this.report);
 		this.offers = new StateOffers(this, this.client);
@@ -74,10 +71,6 @@ public final class ShardStates {
 
 	public StateRepository repository() {
 		return this.repository;
-	}
-
-	public StateValues values() {
-		return this.values;
 	}
 
 	/**

@@ -1,39 +1,78 @@
 package dev.sm.internal.state;
 
-import java.io.BufferedInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Supplier;
 
-import dev.sm.cache.CacheCodec;
-import org.jspecify.annotations.Nullable;
+import dev.sm.internal.json.StateJson;
+
+import org.springframework.util.ClassUtils;
 
 /**
- * Converter between the values of handlers and the bytes of a state. Bytes and text stay
- * unchanged; other values use the codec.
- *
- * @param codec supplies the codec when a value needs it
+ * Converter between values and the bytes of a state. Bytes stay unchanged, text is UTF-8,
+ * and other values are JSON. Only these need Jackson. Thread-safe.
  */
-public record StateValues(Supplier<CacheCodec> codec) {
+public final class StateValues {
 
-	public void write(Object value, OutputStream target) throws IOException {
-		target.write((value instanceof byte[] bytes) ? bytes : (value instanceof String text)
-				? text.getBytes(StandardCharsets.UTF_8) : this.codec.get().encode(value));
+	private StateValues() {
 	}
 
-	public @Nullable Object read(@Nullable InputStream source, Type type) throws IOException {
-		if (source == null) {
-			return null;
+	/**
+	 * Returns the bytes of a value. Those of an empty text or array are empty.
+	 * @throws IllegalArgumentException if the value would not come back equal
+	 */
+	public static byte[] encode(Object value, Type type) {
+		return encode(value, type, type);
+	}
+
+	/**
+	 * Returns the bytes of a value that is declared as one type, and read as another.
+	 * @throws IllegalArgumentException if the value would not come back equal
+	 */
+	public static byte[] encode(Object value, Type writtenAs, Type readAs) {
+		if (isValue(writtenAs)) {
+			return StateJson.write(value, writtenAs, readAs);
 		}
-		if (type == InputStream.class) {
-			return new BufferedInputStream(source);
+		if (value instanceof String text) {
+			if (text.codePoints()
+				.anyMatch((each) -> each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE)) {
+				throw new IllegalArgumentException("a text would not come back equal: it has half a surrogate pair. "
+						+ "Do not cut it inside a character, or put it into a record");
+			}
+			return text.getBytes(StandardCharsets.UTF_8);
 		}
-		byte[] bytes = source.readAllBytes();
-		return (type == byte[].class) ? bytes : (type == String.class) ? new String(bytes, StandardCharsets.UTF_8)
-				: this.codec.get().decode(bytes, type);
+		return (byte[]) value;
+	}
+
+	/**
+	 * Returns the value of some bytes.
+	 * @throws IllegalArgumentException if they cannot be read as this type
+	 */
+	public static Object decode(byte[] bytes, Type type) {
+		return isValue(type) ? StateJson.read(bytes, type)
+				: (type == String.class) ? new String(bytes, StandardCharsets.UTF_8) : bytes;
+	}
+
+	/**
+	 * Checks that a type can be a state.
+	 * @param usedBy who uses the type, for the message
+	 * @throws IllegalStateException if Jackson is missing, or no value of it can be read
+	 */
+	public static void require(Type type, String usedBy) {
+		if (!isValue(type)) {
+			return;
+		}
+		String flaw = ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", StateValues.class.getClassLoader())
+				? StateJson.flaw(type)
+				: "Jackson 3 is not on the class path. Add org.springframework.boot:spring-boot-starter-jackson "
+						+ "to the dependencies, or use a String or a byte[]";
+		if (flaw != null) {
+			throw new IllegalStateException(usedBy + " cannot keep a " + type.getTypeName() + " as state: " + flaw);
+		}
+	}
+
+	/** Whether sm converts a type, so that it is neither text nor bytes. */
+	public static boolean isValue(Type type) {
+		return type != String.class && type != byte[].class;
 	}
 
 }

@@ -16,11 +16,9 @@ import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
-import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateRepository;
-import dev.sm.internal.state.StateValues;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -92,9 +90,9 @@ class HandedOverStateTests {
 	}
 
 	@Test
-	void snapshotWithoutChangesIsRefused() {
+	void prepareMethodTakesNoState() {
 		assertThatExceptionOfType(InvalidShardHandlerException.class).isThrownBy(() -> callback(new OnlyPrepares()))
-			.withMessageContaining("@OnShardDrop must leave the changes since");
+			.withMessageContaining("KeyedStates.inMemory");
 	}
 
 	private static ShardCallback callback(Object handler) {
@@ -103,7 +101,7 @@ class HandedOverStateTests {
 			context.refresh();
 			ShardStates states = new ShardStates(() -> {
 				throw new IllegalStateException("nobody else is there");
-			}, new StateValues(() -> new JsonCacheCodec()), new StateRepository(() -> null, Duration.ZERO));
+			}, new StateRepository(() -> null, Duration.ZERO));
 			return ShardHandlers.of(context, "orders", () -> {
 				throw new IllegalStateException("nothing is scheduled");
 			}, states).callbacks().get("orders");

@@ -4,7 +4,6 @@ import java.time.Duration;
 
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateRepository;
-import dev.sm.internal.state.StateValues;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 
@@ -27,9 +26,7 @@ final class TestHandlers {
 	static ShardStates states() {
 		return new ShardStates(() -> {
 			throw new IllegalStateException("there are no other instances");
-		}, new StateValues(() -> {
-			throw new IllegalStateException("there is no codec for values");
-		}), new StateRepository(() -> null, Duration.ZERO));
+		}, new StateRepository(() -> null, Duration.ZERO));
 	}
 
 }

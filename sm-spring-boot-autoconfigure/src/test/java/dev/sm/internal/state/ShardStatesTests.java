@@ -217,9 +217,7 @@ class ShardStatesTests {
 
 	private static ShardStates states() {
 		return new ShardStates(() -> HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build(),
-				new StateValues(() -> {
-					throw new IllegalStateException("no values here");
-				}), new StateRepository(() -> null, Duration.ZERO));
+				new StateRepository(() -> null, Duration.ZERO));
 	}
 
 	static byte[] bytes(int count) {

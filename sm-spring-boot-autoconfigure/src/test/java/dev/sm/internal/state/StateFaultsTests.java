@@ -212,9 +212,7 @@ class StateFaultsTests {
 
 	private static ShardStates states(StateStore store) {
 		return new ShardStates(() -> HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build(),
-				new StateValues(() -> {
-					throw new IllegalStateException("no values here");
-				}), new StateRepository(() -> store, Duration.ZERO));
+				new StateRepository(() -> store, Duration.ZERO));
 	}
 
 	private static byte[] read(StateBuffer state) throws IOException {

@@ -11,8 +11,6 @@ import java.util.UUID;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.DatabaseServerFixture;
-import dev.sm.internal.cache.TestPools;
-import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.AwkwardIds;
@@ -57,13 +55,6 @@ class StateStoresTests {
 				writesTwoShardsAtOnce(new DatabaseStates(dataSource, new Schema("SM_", true)));
 				keepsTheLatest(new DatabaseStates(dataSource, new Schema("SM_", true)));
 			}
-		}
-	}
-
-	@Test
-	void poolKeepsTheLatest() throws IOException {
-		try (Pools pools = TestPools.open(TestPools.memory(1, (pool) -> pool))) {
-			keepsTheLatest(new PoolStates(() -> pools.get("p")));
 		}
 	}
 

@@ -18,9 +18,6 @@ public final class KeyEncoder {
 	/** The maximum length of a stored key in bytes. */
 	public static final int MAX_BYTES = 64 * 1024;
 
-	/** The start of the keys with states of shards. They move, but scans hide them. */
-	private static final byte[] STATE = "sm:state:".getBytes(StandardCharsets.UTF_8);
-
 	private final byte[] prefix;
 
 	private volatile NestedPools nested = NestedPools.NONE;
@@ -74,10 +71,7 @@ public final class KeyEncoder {
 	public byte @Nullable [] decode(byte[] stored) {
 		int start = this.prefix.length;
 		boolean prefixed = stored.length >= start && Arrays.equals(stored, 0, start, this.prefix, 0, start);
-		boolean state = Arrays.equals(stored, Math.min(start, stored.length),
-				Math.min(start + STATE.length, stored.length), STATE, 0, STATE.length);
-		return (prefixed && !state && !ReservedKeys.contains(stored)) ? Arrays.copyOfRange(stored, start, stored.length)
-				: null;
+		return (prefixed && !ReservedKeys.contains(stored)) ? Arrays.copyOfRange(stored, start, stored.length) : null;
 	}
 
 	/** Returns a key as text, or {@code null} if it is not UTF-8. */

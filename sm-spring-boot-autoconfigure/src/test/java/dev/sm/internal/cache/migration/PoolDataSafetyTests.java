@@ -72,12 +72,10 @@ class PoolDataSafetyTests {
 		Map<String, String> values = fill(pools, "v");
 		values.put("shop:sm:{coordination}:mine", "v");
 		pools.get("p").multiSet(values, null);
-		pools.get("p").set("sm:state:shop/1", "state");
 		assertThatIllegalArgumentException().isThrownBy(() -> pools.get("p").delete("other:{coordination}:head"));
 		assertScan(pools, values);
 		migrate(pools, OTHERS);
 		assertReads(pools, values);
-		assertThat(pools.get("p").get("sm:state:shop/1", String.class)).isEqualTo("state");
 		assertThat(RedisServers.values(servers.get(0))).isEqualTo(7);
 	}
 

@@ -1,4 +1,4 @@
-package dev.sm.internal.cache.json;
+package dev.sm.internal.json;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -19,19 +19,19 @@ import org.springframework.util.ReflectionUtils;
  * decoded copy differs. It does not use {@code equals}, which may compare only an id. The
  * kind and order of collections do not count.
  */
-final class Fingerprint {
+public final class Fingerprint {
 
 	private final IdentityHashMap<Object, Long> known = new IdentityHashMap<>();
 
 	private Fingerprint() {
 	}
 
-	static long of(Object value) {
+	public static long of(Object value) {
 		return new Fingerprint().hash(value);
 	}
 
 	/** Whether a compiler or a library added a field, as Kotlin does for a lazy value. */
-	static boolean isGenerated(@Nullable Member member) {
+	public static boolean isGenerated(@Nullable Member member) {
 		return member instanceof Field && member.getName().contains("$");
 	}
 
@@ -76,12 +76,12 @@ final class Fingerprint {
 		return hash[0];
 	}
 
-	private static boolean isState(Field field) {
+	static boolean isState(Field field) {
 		return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && !isGenerated(field)
 				&& field.trySetAccessible();
 	}
 
-	private static boolean isOfJdk(Class<?> type) {
+	static boolean isOfJdk(Class<?> type) {
 		return type.getName().startsWith("java.") || type.getName().startsWith("sun.");
 	}
 

@@ -1,0 +1,175 @@
+package dev.sm.internal.json;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.PriorityBlockingQueue;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Search for the first part in which a copy differs from its value. It compares fields,
+ * because {@code equals} may compare only an id. Its result names fields and types, and
+ * never contents.
+ */
+final class Difference {
+
+	private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+
+		@Override
+		protected List<Field> computeValue(Class<?> type) {
+			List<Field> fields = new ArrayList<>();
+			ReflectionUtils.doWithFields(type, fields::add,
+					(field) -> !Fingerprint.isOfJdk(field.getDeclaringClass()) && Fingerprint.isState(field));
+			return fields;
+		}
+
+	};
+
+	private final IdentityHashMap<Object, Object> compared = new IdentityHashMap<>(4);
+
+	private Difference() {
+	}
+
+	/** Returns a text such as {@code .items[].price changes}, or {@code null}. */
+	static @Nullable String between(Object value, @Nullable Object copy) {
+		return new Difference().find(value, copy);
+	}
+
+	private @Nullable String find(@Nullable Object value, @Nullable Object copy) {
+		if (value == null || copy == null) {
+			return (value == null && copy == null) ? null : becomes(value, copy);
+		}
+		if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
+			return inContainer(value, copy, inEntries(map, other));
+		}
+		if (value instanceof Collection<?> all && copy instanceof Collection<?> other
+				&& (value instanceof Set) == (copy instanceof Set)) {
+			return inContainer(value, copy, inElements(all, other));
+		}
+		return (value.getClass() == copy.getClass()) ? inContent(value, copy) : becomes(value, copy);
+	}
+
+	private @Nullable String inContent(Object value, Object copy) {
+		if (value instanceof Optional<?> optional) {
+			return find(optional.orElse(null), ((Optional<?>) copy).orElse(null));
+		}
+		if (value instanceof Object[] elements) {
+			return inElements(Arrays.asList(elements), Arrays.asList((Object[]) copy));
+		}
+		if (value.getClass().isArray() || value instanceof Enum<?>) {
+			return Objects.deepEquals(value, copy) ? null : " changes";
+		}
+		if (Fingerprint.isOfJdk(value.getClass())) {
+			// some, such as AtomicLong, have no equals of their own
+			return (value.equals(copy) || (value.hashCode() == System.identityHashCode(value)
+					&& Fingerprint.of(value) == Fingerprint.of(copy))) ? null : " changes";
+		}
+		return inFields(value, copy);
+	}
+
+	@SuppressWarnings("ReferenceEquality") // an object may be inside itself
+	private @Nullable String inFields(Object value, Object copy) {
+		if (this.compared.put(value, copy) == copy) {
+			return null;
+		}
+		for (Field field : FIELDS.get(value.getClass())) {
+			String found = find(ReflectionUtils.getField(field, value), ReflectionUtils.getField(field, copy));
+			if (found != null) {
+				return "." + field.getName() + found;
+			}
+		}
+		return null;
+	}
+
+	/** Compares what a container has besides its elements. */
+	private @Nullable String inContainer(Object value, Object copy, @Nullable String inElements) {
+		if (isSorted(copy) && comparator(value) != null && comparator(copy) == null) {
+			return " loses its comparator";
+		}
+		if (inElements != null || value.getClass() != copy.getClass()) {
+			return inElements;
+		}
+		// a class of the application that extends a collection may add fields
+		Class<?> parent = value.getClass().getSuperclass();
+		boolean extended = !Fingerprint.isOfJdk(value.getClass()) && parent != null && Fingerprint.isOfJdk(parent)
+				&& parent != Object.class && !parent.getSimpleName().startsWith("Abstract");
+		return extended ? inFields(value, copy) : null;
+	}
+
+	private @Nullable String inElements(Collection<?> all, Collection<?> copy) {
+		if (all.size() != copy.size()) {
+			return " changes its size";
+		}
+		Iterator<?> others = copy.iterator();
+		for (Object element : all) {
+			String found = others.hasNext() ? find(element, others.next()) : " changes";
+			if (found != null) {
+				return ((all instanceof Set || isSorted(all)) && isReordered(all, copy)) ? null : "[]" + found;
+			}
+		}
+		return null;
+	}
+
+	private @Nullable String inEntries(Map<?, ?> map, Map<?, ?> copy) {
+		if (map.size() != copy.size()) {
+			return " changes its size";
+		}
+		Iterator<? extends Map.Entry<?, ?>> others = copy.entrySet().iterator();
+		for (Map.Entry<?, ?> entry : map.entrySet()) {
+			Map.Entry<?, ?> other = others.next();
+			String found = find(entry.getKey(), other.getKey());
+			if (found != null) {
+				return isReordered(map, copy) ? null : " changes a key or a value";
+			}
+			found = find(entry.getValue(), other.getValue());
+			if (found != null) {
+				return "[]" + found;
+			}
+		}
+		return null;
+	}
+
+	private static boolean isReordered(Object value, Object copy) {
+		return Fingerprint.of(value) == Fingerprint.of(copy);
+	}
+
+	private static boolean isSorted(Object value) {
+		return value instanceof SortedMap || value instanceof SortedSet || value instanceof PriorityQueue
+				|| value instanceof PriorityBlockingQueue;
+	}
+
+	private static @Nullable Comparator<?> comparator(Object value) {
+		if (value instanceof SortedMap<?, ?> map) {
+			return map.comparator();
+		}
+		if (value instanceof SortedSet<?> set) {
+			return set.comparator();
+		}
+		return (value instanceof PriorityQueue<?> queue) ? queue.comparator()
+				: (value instanceof PriorityBlockingQueue<?> queue) ? queue.comparator() : null;
+	}
+
+	private static String becomes(@Nullable Object value, @Nullable Object copy) {
+		return " changes from " + type(value) + " to " + type(copy);
+	}
+
+	private static String type(@Nullable Object value) {
+		return (value != null) ? value.getClass().getTypeName() : "null";
+	}
+
+}

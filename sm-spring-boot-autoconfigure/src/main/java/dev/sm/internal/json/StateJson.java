@@ -1,0 +1,238 @@
+package dev.sm.internal.json;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonFilter;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonGetter;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonView;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleKeyDeserializers;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * JSON of a state: the fields of its objects under their Java names, whatever the web API
+ * shows of them. Messages name types and fields, and never contents. Thread-safe.
+ */
+public final class StateJson {
+
+	private static final String FIX = ". Use records, or classes with a constructor without parameters. "
+			+ "Declare the exact type of each part, or an interface. Make fields that are no state transient";
+
+	private static final JsonMapper MAPPER = ExactMappers.builder(factory())
+		.annotationIntrospector(new FieldsOnly())
+		.changeDefaultVisibility((visibility) -> visibility.withGetterVisibility(Visibility.NONE)
+			.withIsGetterVisibility(Visibility.NONE)
+			.withSetterVisibility(Visibility.NONE)
+			.withCreatorVisibility(Visibility.ANY))
+		.setDefaultTyping(new Subtypes())
+		.addModule(
+				new SimpleModule("keys").setSerializerModifier(new KeyWriters()).setKeyDeserializers(new KeyReaders()))
+		// another release may have more fields, but must not round one
+		.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+		.build();
+
+	private StateJson() {
+	}
+
+	/** Without the limits that protect a server from its clients. */
+	private static JsonFactory factory() {
+		return JsonFactory.builder()
+			.streamReadConstraints(StreamReadConstraints.builder()
+				.maxStringLength(Integer.MAX_VALUE)
+				.maxNameLength(Integer.MAX_VALUE)
+				.maxNumberLength(Integer.MAX_VALUE)
+				.build())
+			.disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+			// an escape also keeps half a surrogate pair
+			.disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+			.build();
+	}
+
+	/**
+	 * Writes a value, and reads it back once.
+	 * @throws IllegalArgumentException if it does not come back equal
+	 */
+	public static byte[] write(Object value, Type writtenAs, Type readAs) {
+		String difference;
+		try {
+			byte[] json = MAPPER.writerFor(MAPPER.constructType(writtenAs)).writeValueAsBytes(value);
+			difference = Difference.between(value, MAPPER.readValue(json, MAPPER.constructType(readAs)));
+			if (difference == null) {
+				return json;
+			}
+		}
+		catch (JacksonException ex) {
+			difference = describe(ex);
+		}
+		throw new IllegalArgumentException(
+				"a " + readAs.getTypeName() + " would not come back equal: value" + difference + FIX);
+	}
+
+	/**
+	 * Reads a value.
+	 * @throws IllegalArgumentException if the JSON does not fit the type
+	 */
+	public static Object read(byte[] json, Type type) {
+		String problem = " is null";
+		try {
+			Object value = MAPPER.readValue(json, MAPPER.constructType(type));
+			if (value != null) {
+				return value;
+			}
+		}
+		catch (JacksonException ex) {
+			problem = describe(ex);
+		}
+		throw new IllegalArgumentException("a state cannot be read as " + type.getTypeName() + ": value" + problem
+				+ ". A release may add and remove fields, but must accept null for a new one, and keep the types of "
+				+ "the others, the names of subtypes, and the constants of enums");
+	}
+
+	/** Returns why no value of a type can be read and what to do, or {@code null}. */
+	public static @Nullable String flaw(Type type) {
+		for (JavaType part = MAPPER.constructType(type); part != null; part = part.getContentType()) {
+			try {
+				MAPPER.readValue("{}", part);
+			}
+			catch (JacksonException ex) {
+				// any other failure is about this text, and not about the type
+				if (ex instanceof InvalidDefinitionException) {
+					return ex.getOriginalMessage() + FIX;
+				}
+			}
+		}
+		return null;
+	}
+
+	private static String describe(JacksonException ex) {
+		return ex.getPath()
+			.stream()
+			.limit(20)
+			.map((step) -> (step.getPropertyName() == null || step.from() instanceof Map) ? "[]"
+					: "." + step.getPropertyName())
+			.collect(Collectors.joining()) + " fails with " + ex.getClass().getSimpleName()
+				+ ((ex instanceof InvalidDefinitionException) ? " (" + ex.getOriginalMessage() + ")" : "");
+	}
+
+	/** Whether a key of a map is an object, which becomes JSON inside the key's text. */
+	private static boolean isComposite(JavaType key) {
+		return !Fingerprint.isOfJdk(key.getRawClass()) && !Enum.class.isAssignableFrom(key.getRawClass());
+	}
+
+	/** Introspector that ignores the annotations that shape a value for the web. */
+	@SuppressWarnings("serial")
+	private static final class FieldsOnly extends JacksonAnnotationIntrospector {
+
+		private static final Set<Class<?>> IGNORED = Set.of(JsonAnyGetter.class, JsonAnySetter.class,
+				JsonAutoDetect.class, JsonFilter.class, JsonFormat.class, JsonGetter.class, JsonIgnore.class,
+				JsonIgnoreProperties.class, JsonIgnoreType.class, JsonInclude.class, JsonIncludeProperties.class,
+				JsonNaming.class, JsonProperty.class, JsonRawValue.class, JsonSetter.class, JsonUnwrapped.class,
+				JsonView.class);
+
+		@Override
+		protected <A extends Annotation> @Nullable A _findAnnotation(Annotated annotated, Class<A> type) {
+			return IGNORED.contains(type) ? null : super._findAnnotation(annotated, type);
+		}
+
+		/** Else any of those annotations would make a getter or a setter count. */
+		@Override
+		protected boolean _hasOneOf(Annotated annotated, Class<? extends Annotation>[] types) {
+			return false;
+		}
+
+		@Override
+		public @Nullable String findImplicitPropertyName(MapperConfig<?> config, AnnotatedMember member) {
+			JsonProperty named = (member instanceof AnnotatedParameter) ? member.getAnnotation(JsonProperty.class)
+					: null;
+			return (named != null && ReflectionUtils.findField(member.getDeclaringClass(), named.value()) != null)
+					? named.value() : super.findImplicitPropertyName(config, member);
+		}
+
+		@Override
+		public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
+			return Fingerprint.isGenerated(member.getMember());
+		}
+
+	}
+
+	@SuppressWarnings("serial")
+	private static final class KeyWriters extends ValueSerializerModifier {
+
+		@Override
+		public ValueSerializer<?> modifyKeySerializer(SerializationConfig config, JavaType type,
+				BeanDescription.Supplier bean, ValueSerializer<?> standard) {
+			return !isComposite(type) ? standard : new ValueSerializer<Object>() {
+
+				@Override
+				public void serialize(Object key, JsonGenerator json, SerializationContext context) {
+					json.writeName(MAPPER.writerFor(type).writeValueAsString(key));
+				}
+
+			};
+		}
+
+	}
+
+	@SuppressWarnings("serial")
+	private static final class KeyReaders extends SimpleKeyDeserializers {
+
+		@Override
+		public @Nullable KeyDeserializer findKeyDeserializer(JavaType type, DeserializationConfig config,
+				BeanDescription.Supplier bean) {
+			return !isComposite(type) ? null : new KeyDeserializer() {
+
+				@Override
+				public Object deserializeKey(String key, DeserializationContext context) {
+					return MAPPER.readValue(key, type);
+				}
+
+			};
+		}
+
+	}
+
+}

@@ -1,0 +1,273 @@
+package dev.sm.internal.state;
+
+import java.io.InputStream;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import org.springframework.core.ParameterizedTypeReference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+/** A value comes back equal, or it is refused. */
+class StateValuesTests {
+
+	static List<Object> values() {
+		return List.of("", "läuft 😀", 7L, new Box(new BigDecimal("12345678901234567.890")), new Box(7L), new Box(1.5f),
+				new Box(Map.of("since", Instant.EPOCH, "all", List.of(UUID.randomUUID(), Set.of('c')))),
+				new Box(new TreeMap<>(Map.of("a", List.of()))), new Box(DayOfWeek.MONDAY), new Box(new Card("1")),
+				new Box(ZonedDateTime.parse("2026-07-01T10:00+02:00[Europe/Paris]")), new Card("half \ud83d"),
+				new Wallet(new Cash(1), List.of(new Card("1"), new Cash(2)), Optional.of(new Cash(3)), new Dog("Rex")),
+				new Login("hash", "pin", "Ada", LocalDateTime.parse("2026-01-01T00:00:00.000000005"), "note"),
+				new Index(Map.of(new Card("a"), 1, new Card("b"), 2), Map.of(new Id("x"), new Id("y")),
+						Map.of(new Cash(1), 1), new EnumMap<>(Map.of(DayOfWeek.MONDAY, 1L)),
+						EnumSet.of(DayOfWeek.FRIDAY), ZoneId.of("Europe/Paris"), Double.NaN),
+				new Nothing());
+	}
+
+	@ParameterizedTest
+	@MethodSource("values")
+	void valueComesBackEqual(Object value) {
+		StateValues.require(value.getClass(), "a test");
+		assertThat(copy(value, value.getClass())).isEqualTo(value);
+	}
+
+	@Test
+	void declaredTypeKeepsSubtypes() {
+		assertThat(copy(new Cash(1), Payment.class)).isEqualTo(new Cash(1));
+		Type type = new ParameterizedTypeReference<Map<String, Animal>>() {
+		}.getType();
+		StateValues.require(type, "a test");
+		assertThat(copy(Map.of("a", new Dog("Rex")), type)).isEqualTo(Map.of("a", new Dog("Rex")));
+	}
+
+	@Test
+	void fieldsCountAndNotAccessors() {
+		Account account = new Account();
+		account.number = "12345678";
+		account.views.set(3);
+		for (int i = 0; i < 100; i++) {
+			account.tags.add("tag" + i);
+			account.limits.put("limit" + i, i);
+		}
+		assertThat(copy(account, Account.class)).usingRecursiveComparison().isEqualTo(account);
+		assertThat(((Price) copy(new Price(5), Price.class)).cents).isEqualTo(5);
+		assertThat(((Range) copy(new Range(1, 2), Range.class)).to).isEqualTo(2);
+	}
+
+	@Test
+	void fieldsComeAndGo() {
+		assertThat(StateValues.decode(StateValues.encode(new StockOne("nails", 5, "gone"), StockOne.class),
+				StockTwo.class))
+			.isEqualTo(new StockTwo("nails", 5, 0, false));
+		assertThatIllegalArgumentException().isThrownBy(() -> decode("{\"amount\":1.5}", StockOne.class))
+			.withMessageContaining("value.amount");
+	}
+
+	@Test
+	void refusalNamesThePartAndNoContent() {
+		SortedSet<String> reversed = new TreeSet<>(Comparator.reverseOrder());
+		reversed.add("secret");
+		List<Object> cycle = new ArrayList<>();
+		cycle.add(cycle);
+		Basket basket = new Basket();
+		basket.owner = "secret";
+		Map<Object, String> refused = new IdentityHashMap<>();
+		refused.put(new Box(Map.of("secret", new Account())), "value.content[]");
+		refused.put(new Box(Map.of(1, "secret")), "value.content changes");
+		refused.put(new Box(cycle), "fails");
+		refused.put(new Parts(reversed, List.of(), new Account()), "value.sorted loses its comparator");
+		refused.put(new Parts(new TreeSet<>(), Set.of("secret"), new Account()), "value.any changes from");
+		refused.put(new Parts(new TreeSet<>(), List.of(), new Savings()), "value.account changes from");
+		refused.put(basket, "value.owner");
+		refused.put("secret \ud83d", "surrogate");
+		refused.forEach((value, part) -> assertThatIllegalArgumentException().as(part)
+			.isThrownBy(() -> StateValues.encode(value, value.getClass()))
+			.withMessageContaining(part)
+			.withMessageNotContaining("secret"));
+	}
+
+	@Test
+	void nameOfAClassCreatesOnlyData() {
+		assertThat(decode("{\"content\":[\"java.net.URI\",\"http://a\"]}", Box.class)).isNotNull();
+		for (String content : List.of("[\"java.net.URL\",\"http://a\"]", "[\"[Ljava.net.URL;\",[\"http://a\"]]",
+				"[\"java.util.ArrayList<java.net.URL>\",[\"http://a\"]]", "[\"" + Account.class.getName() + "\",{}]")) {
+			assertThatIllegalArgumentException().isThrownBy(() -> decode("{\"content\":" + content + "}", Box.class));
+		}
+	}
+
+	@Test
+	void typeThatCanNeverWorkIsRefused() {
+		for (Type type : List.of(InputStream.class, Inner.class, new ParameterizedTypeReference<List<Runnable>>() {
+		}.getType())) {
+			assertThatIllegalStateException().as(type.getTypeName())
+				.isThrownBy(() -> StateValues.require(type, "state 'carts'"))
+				.withMessageContainingAll("state 'carts'", "Use records");
+		}
+		List.of(Payment.class, Object.class, Account.class, Price.class, Range.class, Id.class, Instant.class,
+				int[].class)
+			.forEach((type) -> StateValues.require(type, "a test"));
+	}
+
+	private static Object copy(Object value, Type type) {
+		return StateValues.decode(StateValues.encode(value, type), type);
+	}
+
+	private static Object decode(String json, Type type) {
+		return StateValues.decode(json.getBytes(StandardCharsets.UTF_8), type);
+	}
+
+	record Box(Object content) {
+	}
+
+	record Nothing() {
+	}
+
+	sealed interface Payment {
+
+	}
+
+	record Card(String number) implements Payment {
+	}
+
+	record Cash(long cents) implements Payment {
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+	@JsonSubTypes(@JsonSubTypes.Type(value = Dog.class, name = "dog"))
+	interface Animal {
+
+	}
+
+	record Dog(String name) implements Animal {
+	}
+
+	record Wallet(Payment first, List<Payment> all, Optional<Payment> last, Animal owner) {
+	}
+
+	@JsonIgnoreProperties("note")
+	record Login(@JsonIgnore String hash, @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String pin,
+			@JsonProperty("user_name") String name, @JsonFormat(pattern = "yyyy") LocalDateTime seen, String note) {
+
+		@JsonProperty
+		public boolean isValid() {
+			throw new IllegalStateException("only for the web");
+		}
+
+	}
+
+	record Id(@JsonValue String text) {
+	}
+
+	record Index(Map<Card, Integer> cards, Map<Id, Id> ids, Map<Payment, Integer> payments, Map<DayOfWeek, Long> days,
+			EnumSet<DayOfWeek> open, ZoneId zone, double rate) {
+	}
+
+	record StockOne(String article, int amount, String note) {
+	}
+
+	record StockTwo(@JsonAlias("article") String name, int amount, int reserved, boolean sold) {
+	}
+
+	record Parts(SortedSet<String> sorted, Collection<String> any, Account account) {
+	}
+
+	static class Account {
+
+		private String number = "";
+
+		private final AtomicLong views = new AtomicLong();
+
+		private final HashSet<String> tags = new HashSet<>(4096);
+
+		private final HashMap<String, Integer> limits = new HashMap<>(4096);
+
+		public String getNumber() {
+			return "****";
+		}
+
+		public void setNumber(String number) {
+			throw new IllegalStateException("only for the web");
+		}
+
+	}
+
+	static class Savings extends Account {
+
+	}
+
+	@SuppressWarnings("serial")
+	static class Basket extends ArrayList<String> {
+
+		String owner = "";
+
+	}
+
+	static final class Price {
+
+		final long cents;
+
+		@JsonCreator
+		Price(@JsonProperty("cents") long amount) {
+			this.cents = amount;
+		}
+
+	}
+
+	static final class Range {
+
+		final int from;
+
+		final int to;
+
+		Range(int from, int to) {
+			this.from = from;
+			this.to = to;
+		}
+
+	}
+
+	class Inner {
+
+		int count = StateValuesTests.this.hashCode();
+
+	}
+
+}
