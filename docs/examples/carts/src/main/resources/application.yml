@@ -8,11 +8,6 @@ spring:
   session:
     jdbc:
       initialize-schema: always
-  sql:
-    init:
-      mode: always
-      # instances may start at the same time
-      continue-on-error: true
 management:
   endpoints:
     web:

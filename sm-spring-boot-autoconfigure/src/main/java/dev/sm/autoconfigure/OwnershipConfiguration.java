@@ -37,7 +37,7 @@ import org.springframework.core.env.Environment;
 
 /** Configuration of shard ownership and of the router to the owners. */
 @Configuration(proxyBeanMethods = false)
-@Import(StatesConfiguration.class)
+@Import({ StatesConfiguration.class, KeyedStatesConfiguration.class })
 class OwnershipConfiguration {
 
 	private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);

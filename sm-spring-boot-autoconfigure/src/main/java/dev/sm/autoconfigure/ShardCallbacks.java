@@ -4,6 +4,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.internal.handler.ShardHandlers;
@@ -69,14 +70,18 @@ final class ShardCallbacks {
 				throw new DuplicateShardHandlerException(service, List.of(handler.toString(), program.toString()));
 			}
 		});
-		this.jobs.addTo(callbacks, runtime);
+		ShardCallback keyed = ShardHandlers.withoutHandler(this.beanFactory, this.defaultService, this.snapshots,
+				this.states);
+		Function<String, ShardCallback> withoutHandler = (service) -> service.equals(this.defaultService) ? keyed
+				: ShardCallback.NONE;
+		this.jobs.addTo(callbacks, withoutHandler, runtime);
 		for (OwnedWithoutHandler owned : this.beanFactory.getBeansOfType(OwnedWithoutHandler.class).values()) {
-			owned.services().forEach((service) -> callbacks.putIfAbsent(service, ShardCallback.NONE));
+			owned.services().forEach((service) -> callbacks.computeIfAbsent(service, withoutHandler));
 		}
 		runtime.services()
 			.stream()
 			.filter((service) -> !callbacks.containsKey(service))
-			.filter((service) -> callbacks.isEmpty() || !service.equals(this.defaultService))
+			.filter((service) -> (callbacks.isEmpty() && !runtime.mayOwn()) || !service.equals(this.defaultService))
 			.forEach((service) -> logger.info("Service '{}' has no @ShardHandler bean in this application, so "
 					+ "this instance owns none of its shards", service));
 		callbacks.forEach((service, callback) -> {
@@ -90,7 +95,8 @@ final class ShardCallbacks {
 			}
 			runtime.register(service, intercepted(callback));
 		});
-		return !callbacks.isEmpty();
+		runtime.registerOnDemand(this.defaultService, intercepted(keyed));
+		return runtime.mayOwn();
 	}
 
 	private ShardCallback intercepted(ShardCallback callback) {

@@ -16,10 +16,11 @@ public class ShardNotHeldException extends IllegalStateException {
 	 * Creates an exception.
 	 * @param service the name of the service
 	 * @param shardId the shard
-	 * @param epoch the epoch at which the shard is not held
+	 * @param epoch the epoch at which the shard is not held; 0 if there is none
 	 */
 	public ShardNotHeldException(String service, String shardId, long epoch) {
-		super("shard '" + shardId + "' of service '" + service + "' is not held here at epoch " + epoch);
+		super("shard '" + shardId + "' of service '" + service + "' is not held here"
+				+ ((epoch != 0) ? " at epoch " + epoch : ""));
 		this.service = service;
 		this.shardId = shardId;
 		this.epoch = epoch;

@@ -20,15 +20,20 @@ import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.simulation.Timeline;
+import dev.sm.internal.state.keyed.DefaultKeyedStates;
+import dev.sm.internal.state.keyed.KeyShards;
+import dev.sm.internal.state.keyed.MemoryStates;
 import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
+import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.Assert;
 
 /**
  * The application context of one simulated participant, and its handler.
@@ -44,6 +49,8 @@ final class ParticipantBeans implements AutoCloseable {
 	private final JobRuntime jobs;
 
 	private SimulatedParticipant participant;
+
+	private boolean keyed;
 
 	ParticipantBeans(OwnershipSettings settings, SimulatedCluster cluster, ApplicationContext parent,
 			List<Class<?>> classes) {
@@ -67,12 +74,24 @@ final class ParticipantBeans implements AutoCloseable {
 				settings, new VirtualPlatform(cluster.site().time()),
 				(name) -> Optional.ofNullable(this.participant).map((known) -> known.describe(name)));
 		this.context.registerBean("smJobs", Jobs.class, this.jobs::jobs);
+		KeyShards keys = new KeyShards(manager, () -> this.context.getBean(ShardRouter.class), () -> {
+			Assert.state(cluster.settings().count() > 0, "A KeyedState needs fixed shards");
+			this.keyed = true;
+		});
+		MemoryStates memory = new MemoryStates(() -> cluster.states().repository().use(service));
+		this.context.registerBean("smMemoryStates", MemoryStates.class, () -> memory);
+		this.context.registerBean("keyedStates", KeyedStates.class, () -> new DefaultKeyedStates(keys, memory, null));
 		this.context.register(classes.toArray(Class<?>[]::new));
 		this.context.refresh();
 		VirtualScheduler scheduler = new VirtualScheduler(cluster.site().time(), cluster.clock(),
 				(task) -> this.participant.run(task));
 		Map<String, ShardCallback> callbacks = new TreeMap<>(
 				ShardHandlers.of(this.context, service, () -> scheduler, cluster.states()).callbacks());
+		ShardCallback withoutHandler = ShardHandlers.withoutHandler(this.context, service, () -> scheduler,
+				cluster.states());
+		if (this.keyed) {
+			callbacks.putIfAbsent(service, withoutHandler);
+		}
 		this.jobs.find(List.of(this.context.getBeanFactory()), service)
 			.stream()
 			.map(JobMethod::service)
@@ -82,9 +101,9 @@ final class ParticipantBeans implements AutoCloseable {
 		if (!callbacks.containsKey(service) && (singleJobs == null || !callbacks.isEmpty())) {
 			this.context.close();
 			throw new IllegalArgumentException("one of " + classes + " must be a @ShardHandler of service '" + service
-					+ "', or have a job (there are handlers of " + callbacks.keySet() + ")");
+					+ "', or have a job or a keyed state (there are handlers of " + callbacks.keySet() + ")");
 		}
-		this.callback = raisingEpochs(callbacks.getOrDefault(service, ShardCallback.NONE));
+		this.callback = raisingEpochs(keys.around(callbacks.getOrDefault(service, withoutHandler)));
 		this.singleJobs = (singleJobs != null) ? raisingEpochs(singleJobs) : null;
 	}
 

@@ -34,6 +34,7 @@ import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardState;
+import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 
@@ -264,6 +265,19 @@ public final class SimulatedCluster implements AutoCloseable {
 	 */
 	public Optional<SimulatedParticipant> holderOf(String shardId) {
 		return this.all.stream().filter((participant) -> participant.held().contains(shardId)).findFirst();
+	}
+
+	/**
+	 * Who holds the fixed shard of a key at this instant.
+	 * @param key the key
+	 * @return the participant
+	 * @throws IllegalStateException if nobody does
+	 */
+	public SimulatedParticipant ownerOfKey(String key) {
+		return this.all.stream()
+			.filter((participant) -> participant.running() && participant.bean(ShardRouter.class).isOwner(key))
+			.findFirst()
+			.orElseThrow(() -> new IllegalStateException("nobody owns the key '" + key + "'; call settle() first"));
 	}
 
 	/**

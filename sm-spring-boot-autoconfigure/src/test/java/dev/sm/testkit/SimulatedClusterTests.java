@@ -169,7 +169,7 @@ class SimulatedClusterTests {
 		try (SimulatedCluster other = SimulatedCluster.builder().beans(null, OfAnother.class).build()) {
 			assertThatIllegalArgumentException().isThrownBy(() -> other.start("p1"))
 				.withMessageContaining(
-						"must be a @ShardHandler of service 'test', or have a job (there are handlers of [another])");
+						"must be a @ShardHandler of service 'test', or have a job or a keyed state (there are handlers of [another])");
 		}
 	}
 

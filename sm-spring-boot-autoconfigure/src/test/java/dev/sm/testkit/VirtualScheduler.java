@@ -52,27 +52,37 @@ final class VirtualScheduler implements TaskScheduler {
 
 	@Override
 	public ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-		throw new UnsupportedOperationException("only single runs are simulated");
+		throw new UnsupportedOperationException("only single runs and fixed delays are simulated");
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant startTime, Duration period) {
-		throw new UnsupportedOperationException("only single runs are simulated");
+		throw new UnsupportedOperationException("only single runs and fixed delays are simulated");
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
-		throw new UnsupportedOperationException("only single runs are simulated");
+		throw new UnsupportedOperationException("only single runs and fixed delays are simulated");
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant startTime, Duration delay) {
-		throw new UnsupportedOperationException("only single runs are simulated");
+		Scheduled scheduled = new Scheduled(task, startTime, this.clock);
+		repeat(scheduled, startTime, delay);
+		return scheduled;
+	}
+
+	private void repeat(Scheduled scheduled, Instant due, Duration delay) {
+		schedule(() -> {
+			if (scheduled.runAgain()) {
+				repeat(scheduled, this.clock.instant().plus(delay), delay);
+			}
+		}, due);
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
-		throw new UnsupportedOperationException("only single runs are simulated");
+		return scheduleWithFixedDelay(task, this.clock.instant(), delay);
 	}
 
 	private static final class Scheduled extends FutureTask<Void> implements ScheduledFuture<Void> {
@@ -85,6 +95,11 @@ final class VirtualScheduler implements TaskScheduler {
 			super(task, null);
 			this.due = due;
 			this.clock = clock;
+		}
+
+		/** Returns whether it has run, and may run again. */
+		private boolean runAgain() {
+			return runAndReset();
 		}
 
 		@Override

@@ -36,12 +36,15 @@ final class BeanShardCallback implements ShardCallback {
 
 	private final ShardResources resources;
 
+	private final KeyedPart keyed;
+
 	private final @Nullable ShardIdsMethod ids;
 
 	private final Map<String, AddedShard> added = new ConcurrentHashMap<>();
 
 	BeanShardCallback(String service, String description, HandlerMethods methods, Supplier<TaskScheduler> scheduler,
-			ShardStates states, ShardResources resources) {
+			ShardStates states, ShardResources resources, KeyedPart keyed) {
+		this.keyed = keyed;
 		this.description = description;
 		this.methods = methods.byEvent();
 		this.scheduler = scheduler;
@@ -50,7 +53,7 @@ final class BeanShardCallback implements ShardCallback {
 		this.resources = resources;
 		HandlerMethod ids = this.methods.get(HandlerEvent.IDS);
 		this.ids = (ids != null) ? new ShardIdsMethod(service, ids) : null;
-		this.stateMethods = new StateMethods(methods, states);
+		this.stateMethods = new StateMethods(methods, states, keyed);
 	}
 
 	/** Opens no port for a handler whose state may never need one. */
@@ -64,7 +67,7 @@ final class BeanShardCallback implements ShardCallback {
 	private byte[] offer(String shardId, boolean download) throws Exception {
 		AddedShard added = this.added.get(shardId);
 		ShardSnapshots snapshots = (added != null) ? added.snapshots() : null;
-		return (snapshots != null) ? snapshots.offer(false) : new byte[0];
+		return (snapshots != null) ? snapshots.offer(download) : new byte[0];
 	}
 
 	@Override
@@ -90,16 +93,17 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	private boolean hasSnapshots() {
-		return this.methods.containsKey(HandlerEvent.SNAPSHOT);
+		return this.methods.containsKey(HandlerEvent.SNAPSHOT) || this.keyed.isUsed();
 	}
 
 	private void begin(Shard shard, @Nullable Object returned) throws Exception {
 		this.resources.start(shard, returned);
 		try {
-			ShardSnapshots snapshots = hasSnapshots()
-					? new ShardSnapshots(shard,
-							(target) -> this.stateMethods.write(HandlerEvent.SNAPSHOT, shard, target), this.states)
-					: null;
+			// a keyed state may be declared later
+			boolean saves = this.keyed.isPossible() && !this.states.repository().snapshotInterval().isZero();
+			ShardSnapshots snapshots = (hasSnapshots() || saves) ? new ShardSnapshots(shard,
+					(target) -> this.stateMethods.snapshot(shard, target), this.keyed.entries(shard),
+					() -> !hasSnapshots() && this.keyed.entries(shard).isEmpty(), this.states) : null;
 			this.added.put(shard.id(), new AddedShard(snapshots));
 			if (snapshots != null) {
 				snapshots.start(this.scheduler.get());
@@ -142,7 +146,7 @@ final class BeanShardCallback implements ShardCallback {
 		if (this.stateMethods.isPrepared(shard)) {
 			this.stateMethods.drop(shard);
 		}
-		this.states.forgetIncoming(shard);
+		this.stateMethods.discard(shard);
 	}
 
 	@Override

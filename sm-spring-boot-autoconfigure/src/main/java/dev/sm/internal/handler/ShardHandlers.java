@@ -12,6 +12,7 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.keyed.MemoryStates;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
@@ -45,6 +46,7 @@ public final class ShardHandlers {
 			Supplier<TaskScheduler> scheduler, ShardStates states) {
 		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
 		Map<String, ShardCallback> callbacks = new TreeMap<>();
+		MemoryStates memory = beanFactory.getBeanProvider(MemoryStates.class).getIfAvailable();
 		Set<String> names = beans.names();
 		beans.refuseStrayMethods(names);
 		for (String name : names) {
@@ -54,7 +56,7 @@ public final class ShardHandlers {
 			String service = beans.service(name, type, defaultService);
 			HandlerMethods methods = new HandlerMethods(type, bean);
 			ShardCallback callback = new BeanShardCallback(service, description, methods, scheduler, states,
-					new ShardResources(beans.factory()));
+					new ShardResources(beans.factory()), new KeyedPart(service.equals(defaultService) ? memory : null));
 			ShardCallback other = callbacks.put(service, callback);
 			if (other != null) {
 				throw new DuplicateShardHandlerException(service, List.of(other.toString(), description));
@@ -64,6 +66,17 @@ public final class ShardHandlers {
 			}
 		}
 		return new ShardHandlers(callbacks);
+	}
+
+	/**
+	 * Creates the callback for a default service without a handler. It only hands over
+	 * the keyed states.
+	 */
+	public static ShardCallback withoutHandler(ListableBeanFactory beanFactory, String defaultService,
+			Supplier<TaskScheduler> scheduler, ShardStates states) {
+		return new BeanShardCallback(defaultService, "of keyed states", new HandlerMethods(Object.class, new Object()),
+				scheduler, states, new ShardResources(new ShardHandlerBeans(beanFactory).factory()),
+				new KeyedPart(beanFactory.getBeanProvider(MemoryStates.class).getIfAvailable()));
 	}
 
 	/**

@@ -5,11 +5,13 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ScheduledFuture;
+import java.util.function.BooleanSupplier;
 
 import dev.sm.handler.OnShardSnapshot;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateBuffer;
 import dev.sm.internal.state.StateParts;
+import dev.sm.internal.state.keyed.KeyedEntries;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,11 +38,16 @@ final class ShardSnapshots {
 
 	private final Writer writer;
 
+	private final KeyedEntries entries;
+
+	/** Whether there is nothing to save, because no keyed state is declared yet. */
+	private final BooleanSupplier idle;
+
 	private final ShardStates states;
 
 	private @Nullable ScheduledFuture<?> runs;
 
-	/** The handler's latest snapshot, if it was offered to a next owner. */
+	/** The snapshot of the entries that was offered to a next owner. */
 	private @Nullable StateBuffer offered;
 
 	private Instant offeredUntil = Instant.MIN;
@@ -49,7 +56,9 @@ final class ShardSnapshots {
 
 	private boolean stopped;
 
-	ShardSnapshots(Shard shard, Writer writer, ShardStates states) {
+	ShardSnapshots(Shard shard, Writer writer, KeyedEntries entries, BooleanSupplier idle, ShardStates states) {
+		this.idle = idle;
+		this.entries = entries;
 		this.shard = shard;
 		this.writer = writer;
 		this.states = states;
@@ -68,7 +77,10 @@ final class ShardSnapshots {
 			if (!isActive()) {
 				return;
 			}
-			if (save) {
+			if (!isOffered()) {
+				withdraw();
+			}
+			if (save && !this.idle.getAsBoolean()) {
 				save();
 			}
 			else if (!isOffered()) {
@@ -83,7 +95,6 @@ final class ShardSnapshots {
 	private void save() throws Exception {
 		StateBuffer state = writeToBuffer();
 		try {
-			StateParts.whole(state).finish();
 			this.states.repository().put(this.shard, state);
 		}
 		catch (IOException | RuntimeException ex) {
@@ -97,24 +108,28 @@ final class ShardSnapshots {
 
 	/**
 	 * Checks for a next owner that the state can be written.
-	 * @param download whether the next owner wants the snapshot
+	 * @param download whether the next owner wants a snapshot of the entries
 	 * @return the reference to the snapshot, or no bytes
 	 */
 	synchronized byte[] offer(boolean download) throws Exception {
-		if (isActive() && download) {
-			if (this.offered == null || !isOffered()) {
-				this.offered = writeToBuffer();
-				this.offeredUntil = Instant.now().plus(CHECK_INTERVAL);
-			}
-			return this.states.offer(this.shard, this.offered);
+		if (!isActive()) {
+			return new byte[0];
 		}
-		// this next owner could not apply changes
-		withdraw();
-		if (isActive() && Instant.now().isAfter(this.checkedUntil)) {
+		if (Instant.now().isAfter(this.checkedUntil)) {
 			check();
 			this.checkedUntil = Instant.now().plus(CHECK_VALIDITY);
 		}
-		return new byte[0];
+		if (!download || this.entries.isEmpty()) {
+			return new byte[0];
+		}
+		if (this.offered == null || !isOffered()) {
+			withdraw();
+			StateBuffer snapshot = new StateBuffer();
+			this.entries.writeSnapshot(snapshot);
+			this.offered = snapshot;
+			this.offeredUntil = Instant.now().plus(CHECK_INTERVAL);
+		}
+		return this.states.offer(this.shard, this.offered);
 	}
 
 	private boolean isActive() {
@@ -128,13 +143,15 @@ final class ShardSnapshots {
 	private void check() throws Exception {
 		Counter counter = new Counter();
 		write(counter);
-		this.states.report().measured(this.shard, counter.bytes);
+		this.states.report().measured(this.shard, counter.bytes + this.entries.bytes());
 	}
 
 	private StateBuffer writeToBuffer() throws Exception {
 		StateBuffer state = new StateBuffer();
 		try {
-			write(state);
+			StateParts parts = StateParts.afterSnapshot(state).afterHandler(write(state) || state.length() > 0);
+			this.entries.write(state);
+			parts.finish();
 		}
 		catch (Exception ex) {
 			state.delete();
@@ -144,11 +161,9 @@ final class ShardSnapshots {
 		return state;
 	}
 
-	private void write(OutputStream target) throws Exception {
-		// from now on, the handler's changes refer to the new snapshot
-		withdraw();
+	private boolean write(OutputStream target) throws Exception {
 		try {
-			this.writer.write(target);
+			return this.writer.write(target);
 		}
 		catch (Exception ex) {
 			this.states.report()
@@ -162,19 +177,21 @@ final class ShardSnapshots {
 		if (this.offered != null) {
 			this.states.withdraw(this.offered);
 			this.offered = null;
+			this.entries.forgetSnapshot();
 		}
 	}
 
 	/**
 	 * Waits for a snapshot in progress, and takes no further one.
-	 * @return the handler's latest snapshot if a next owner may have it, or {@code null}
+	 * @return the latest snapshot of the entries if a next owner may have it, or
+	 * {@code null}
 	 */
 	synchronized @Nullable StateBuffer stop() {
 		this.stopped = true;
 		if (this.runs != null) {
 			this.runs.cancel(false);
 		}
-		if (!isOffered()) {
+		if (this.offered != null && this.offered.isDeleted()) {
 			withdraw();
 		}
 		StateBuffer latest = this.offered;
@@ -182,10 +199,11 @@ final class ShardSnapshots {
 		return latest;
 	}
 
-	/** Callback that takes one snapshot. */
+	/** Callback that takes one snapshot of the handler's own state. */
 	interface Writer {
 
-		void write(OutputStream target) throws Exception;
+		/** Returns whether the handler has returned a value. */
+		boolean write(OutputStream target) throws Exception;
 
 	}
 

@@ -14,14 +14,19 @@ import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateBuffer;
 import dev.sm.internal.state.StateParts;
 import dev.sm.internal.state.StateValues;
+import dev.sm.internal.state.keyed.KeyedEntries;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Caller of the handler methods that take or leave state. Thread-safe for different
- * shards.
+ * Caller of the handler methods that take or leave state. It joins their state with the
+ * keyed entries of the shard, and parts them again. Thread-safe for different shards.
  */
 final class StateMethods {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardStates.class);
 
 	private final Map<HandlerEvent, HandlerMethod> methods;
 
@@ -32,24 +37,27 @@ final class StateMethods {
 	/** The shards that were prepared, and not added or dropped since. */
 	private final Set<String> prepared = ConcurrentHashMap.newKeySet();
 
-	StateMethods(HandlerMethods methods, ShardStates states) {
+	private final KeyedPart keyed;
+
+	StateMethods(HandlerMethods methods, ShardStates states, KeyedPart keyed) {
+		this.keyed = keyed;
 		this.methods = methods.byEvent();
 		this.leavesState = methods.leaveState();
 		this.states = states;
 	}
 
 	boolean leavesState() {
-		return this.leavesState;
+		return this.leavesState || this.keyed.isUsed();
 	}
 
 	boolean takesState() {
-		return stateType(HandlerEvent.ADD) != null;
+		return stateType(HandlerEvent.ADD) != null || this.keyed.isUsed();
 	}
 
 	void prepare(Shard shard) throws Exception {
 		try {
 			if (takesState()) {
-				this.states.offers().ask(shard, false);
+				this.keyed.prepare(shard, this.states.offers().ask(shard, this.keyed.isUsed()));
 			}
 		}
 		catch (HandoffBlockedException ex) {
@@ -72,15 +80,20 @@ final class StateMethods {
 
 	/** Adds a shard, and returns the result of the handler. */
 	@Nullable Object add(Shard shard, byte @Nullable [] handed) throws Exception {
-		StateBuffer state = takesState() ? this.states.take(shard, handed) : null;
+		boolean carries = this.keyed.isPossible() && (handed != null || this.states.repository().hasStore());
+		StateBuffer state = (takesState() || carries) ? this.states.take(shard, handed) : null;
 		try {
-			Object result = addWith(shard, (state != null) ? StateParts.of(state) : null);
+			StateParts parts = (state != null) ? StateParts.of(state) : null;
+			this.keyed.add(shard, parts);
+			Object result = read(HandlerEvent.ADD, shard, (parts != null) ? parts.handler() : null);
+			this.keyed.open(shard);
 			if (takesState()) {
 				this.states.report().measured(shard, (state != null) ? state.length() : 0);
 			}
 			return result;
 		}
 		catch (Exception ex) {
+			this.keyed.remove(shard);
 			if (state != null && handed != null) {
 				rescue(shard, state, ex);
 			}
@@ -89,14 +102,6 @@ final class StateMethods {
 		finally {
 			this.prepared.remove(shard.id());
 		}
-	}
-
-	private @Nullable Object addWith(Shard shard, @Nullable StateParts parts) throws Exception {
-		if (parts != null && parts.changes() != null) {
-			throw new IllegalStateException(
-					"the state of shard '" + shard.id() + "' is a snapshot with changes, which a handler cannot take");
-		}
-		return read(HandlerEvent.ADD, shard, (parts != null) ? parts.snapshot() : null);
 	}
 
 	/** Saves a state that could not be added, because all instances may fail alike. */
@@ -119,19 +124,27 @@ final class StateMethods {
 
 	/**
 	 * Drops a shard that was added.
-	 * @param offered the latest snapshot, if a next owner may have it
+	 * @param offered the latest snapshot of its entries, if a next owner may have it
 	 * @return the bytes for the next owner, or {@code null}
 	 */
 	byte @Nullable [] release(Shard shard, @Nullable StateBuffer offered) throws Exception {
-		if (!this.leavesState) {
+		KeyedEntries entries = this.keyed.entries(shard);
+		if (!leavesState() && entries.isEmpty()) {
 			drop(shard);
 			return null;
 		}
 		StateBuffer state = (offered != null) ? offered : new StateBuffer();
 		try {
-			StateParts parts = (offered != null) ? appendChanges(shard, state) : writeAll(shard, state);
-			if (parts == null) {
+			StateParts parts = StateParts.afterSnapshot(state).afterHandler(dropBeside(entries, shard, state));
+			if (!parts.hasHandler() && entries.isEmpty()) {
+				this.states.withdraw(state);
 				return null;
+			}
+			if (offered != null) {
+				entries.writeChanges(state);
+			}
+			else {
+				entries.write(state);
 			}
 			parts.finish();
 			return this.states.handOver(shard, state);
@@ -146,41 +159,70 @@ final class StateMethods {
 		}
 	}
 
-	private StateParts appendChanges(Shard shard, StateBuffer snapshot) throws Exception {
-		StateParts parts = StateParts.whole(snapshot);
-		write(HandlerEvent.DROP, shard, snapshot);
-		return parts;
+	/**
+	 * Calls the handler, and then ends all updates. A failure of the handler does not
+	 * take the entries with it.
+	 * @return whether the handler has left a state
+	 */
+	private boolean dropBeside(KeyedEntries entries, Shard shard, StateBuffer state) throws Exception {
+		long before = state.length();
+		try {
+			return writeAndDrop(shard, state) || state.length() > before;
+		}
+		catch (Exception ex) {
+			entries.close();
+			if (entries.isEmpty() && this.leavesState) {
+				throw ex;
+			}
+			logger.warn("The handler failed to drop shard '{}' of service '{}'", shard.id(), shard.service(), ex);
+			if (this.leavesState) {
+				this.states.report()
+					.lost(shard, "its handler failed with " + ex.getClass().getSimpleName()
+							+ ". Only the keyed states reach the next owner");
+			}
+			return false;
+		}
+		finally {
+			this.keyed.remove(shard);
+		}
 	}
 
-	private @Nullable StateParts writeAll(Shard shard, StateBuffer state) throws Exception {
+	private boolean writeAndDrop(Shard shard, StateBuffer state) throws Exception {
 		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
-		boolean returned;
 		if (drop != null && drop.leavesState()) {
-			returned = write(HandlerEvent.DROP, shard, state);
+			return write(HandlerEvent.DROP, shard, state);
 		}
-		else {
-			try {
-				returned = write(HandlerEvent.SNAPSHOT, shard, state);
-			}
-			finally {
-				drop(shard);
-			}
+		try {
+			return snapshot(shard, state);
 		}
-		return (returned || state.length() > 0) ? StateParts.whole(state) : null;
+		finally {
+			write(HandlerEvent.DROP, shard, state);
+		}
 	}
 
 	/** Drops a shard, and ignores the state that the handler leaves. */
 	void drop(Shard shard) throws Exception {
 		this.prepared.remove(shard.id());
-		this.states.forgetIncoming(shard);
+		discard(shard);
 		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
 		if (drop != null) {
 			drop.invoke(shard, OutputStream.nullOutputStream());
 		}
 	}
 
+	/** Forgets what was downloaded or loaded for a shard. */
+	void discard(Shard shard) {
+		this.keyed.remove(shard);
+		this.states.forgetIncoming(shard);
+	}
+
+	/** Writes the handler's snapshot, and returns whether it returned a value. */
+	boolean snapshot(Shard shard, OutputStream target) throws Exception {
+		return write(HandlerEvent.SNAPSHOT, shard, target);
+	}
+
 	/** Calls a method that leaves state, and returns whether it returned a value. */
-	boolean write(HandlerEvent event, Shard shard, OutputStream target) throws Exception {
+	private boolean write(HandlerEvent event, Shard shard, OutputStream target) throws Exception {
 		HandlerMethod method = this.methods.get(event);
 		Object returned = (method != null) ? method.invoke(shard, target) : null;
 		if (method != null && returned != null) {

@@ -8,59 +8,85 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * View of a state as a snapshot and the changes since. The changes are appended to the
- * snapshot, so a next owner that has the snapshot only resumes its download. A trailer
- * marks the end of the snapshot; a state without it has no changes.
+ * View of a shard's state as its parts: a snapshot of the keyed states, the handler's own
+ * bytes, and the keyed changes since the snapshot. So a next owner that has the snapshot
+ * only resumes its download. A trailer tells where the parts end. A state without it is
+ * all the handler's.
  *
- * @param snapshotLength the size of the snapshot in bytes
+ * @param snapshotEnd the size of the snapshot in bytes
  * @param snapshotChecksum the SHA-256 of the snapshot
+ * @param hasHandler whether the bytes after the snapshot are a state of the handler
+ * @param handlerEnd the position at which the changes begin
+ * @param changesEnd the position at which they end
  */
-public record StateParts(StateBuffer state, long snapshotLength, String snapshotChecksum) {
+public record StateParts(StateBuffer state, long snapshotEnd, String snapshotChecksum, boolean hasHandler,
+		long handlerEnd, long changesEnd) {
 
-	private static final String MARK = "\u0000sm-state-changes\u0000";
+	private static final String MARK = "\u0000sm-keyed-state\u0000";
+
+	private static final int NUMBERS = 2 * Long.BYTES + 1;
 
 	private static final int CHECKSUM = 64;
 
-	private static final int TRAILER = Long.BYTES + CHECKSUM + MARK.length();
+	private static final int TRAILER = NUMBERS + CHECKSUM + MARK.length();
 
 	/** Finds the parts of a state. */
 	public static StateParts of(StateBuffer state) throws IOException {
-		if (state.length() >= TRAILER) {
-			byte[] trailer = state.open(state.length() - TRAILER).readNBytes(TRAILER);
-			String text = new String(trailer, Long.BYTES, TRAILER - Long.BYTES, StandardCharsets.ISO_8859_1);
+		long end = state.length() - TRAILER;
+		if (end >= 0) {
+			byte[] trailer = state.open(end).readNBytes(TRAILER);
+			String text = new String(trailer, NUMBERS, TRAILER - NUMBERS, StandardCharsets.ISO_8859_1);
 			if (text.endsWith(MARK)) {
-				return new StateParts(state, ByteBuffer.wrap(trailer).getLong(), text.substring(0, CHECKSUM));
+				ByteBuffer numbers = ByteBuffer.wrap(trailer);
+				return new StateParts(state, numbers.getLong(), text.substring(0, CHECKSUM), numbers.get() != 0,
+						numbers.getLong(), end);
 			}
 		}
-		return whole(state);
+		return new StateParts(state, 0, "", true, state.length(), state.length());
 	}
 
-	/** Takes all bytes so far as the snapshot. */
-	public static StateParts whole(StateBuffer state) {
-		return new StateParts(state, state.length(), state.checksum());
+	/** Begins to write a state, and takes all its bytes so far as the snapshot. */
+	public static StateParts afterSnapshot(StateBuffer state) {
+		return new StateParts(state, state.length(), state.checksum(), false, state.length(), state.length());
 	}
 
 	/**
-	 * Writes the trailer if changes were appended, or if the snapshot seems to have one.
+	 * Takes the bytes since the snapshot as the handler's.
+	 * @param valid whether the handler has left a state, and completed it
+	 */
+	public StateParts afterHandler(boolean valid) {
+		return new StateParts(this.state, this.snapshotEnd, this.snapshotChecksum, valid, this.state.length(),
+				this.state.length());
+	}
+
+	/**
+	 * Takes the remaining bytes as the changes, and writes the trailer unless the state
+	 * is plainly the handler's.
 	 */
 	public void finish() throws IOException {
-		if (this.state.length() > this.snapshotLength || !of(this.state).equals(this)) {
-			this.state.write(ByteBuffer.allocate(TRAILER)
-				.putLong(this.snapshotLength)
-				.put((this.snapshotChecksum + MARK).getBytes(StandardCharsets.ISO_8859_1))
-				.array());
+		if (this.hasHandler && this.snapshotEnd == 0 && this.handlerEnd == this.state.length()
+				&& of(this.state).snapshotChecksum.isEmpty()) {
+			return;
 		}
+		this.state.write(ByteBuffer.allocate(TRAILER)
+			.putLong(this.snapshotEnd)
+			.put((byte) (this.hasHandler ? 1 : 0))
+			.putLong(this.handlerEnd)
+			.put((this.snapshotChecksum + MARK).getBytes(StandardCharsets.ISO_8859_1))
+			.array());
 	}
 
-	/** Reads the snapshot. */
 	public InputStream snapshot() {
-		return this.state.open(0, this.snapshotLength);
+		return this.state.open(0, this.snapshotEnd);
 	}
 
-	/** Reads the changes, or returns {@code null} if there are none. */
-	public @Nullable InputStream changes() {
-		long end = this.state.length() - TRAILER;
-		return (end > this.snapshotLength) ? this.state.open(this.snapshotLength, end) : null;
+	/** Reads the handler's state, or returns {@code null} if it has left none. */
+	public @Nullable InputStream handler() {
+		return this.hasHandler ? this.state.open(this.snapshotEnd, this.handlerEnd) : null;
+	}
+
+	public InputStream changes() {
+		return this.state.open(this.handlerEnd, this.changesEnd);
 	}
 
 }

@@ -119,7 +119,7 @@ class StateFaultsTests {
 			owner.serveAt(server::get);
 			StateBuffer state = ShardStatesTests.buffer(STATE);
 			StateReference offer = StateReference.decode(owner.offer(SHARD, state));
-			StateParts parts = StateParts.whole(state);
+			StateParts parts = StateParts.afterSnapshot(state);
 			state.write(new byte[] { 1, 2, 3 });
 			parts.finish();
 			StateBuffer snapshot = next.download(SHARD, offer);
@@ -137,13 +137,16 @@ class StateFaultsTests {
 	@Test
 	void stateThatEndsLikeChangesStaysWhole() throws Exception {
 		StateBuffer state = ShardStatesTests.buffer(STATE);
-		StateParts parts = StateParts.whole(state);
+		StateParts parts = StateParts.afterSnapshot(state);
 		state.write(1);
 		parts.finish();
 		byte[] tricky = read(state);
-		StateParts.whole(state).finish();
-		assertThat(StateParts.of(state).snapshot().readAllBytes()).isEqualTo(tricky);
-		assertThat(StateParts.of(state).changes()).isNull();
+		StateBuffer handlers = new StateBuffer();
+		StateParts begun = StateParts.afterSnapshot(handlers);
+		handlers.write(tricky);
+		begun.afterHandler(true).finish();
+		assertThat(StateParts.of(handlers).handler()).hasBinaryContent(tricky);
+		assertThat(StateParts.of(handlers).changes()).isEmpty();
 	}
 
 	@Test

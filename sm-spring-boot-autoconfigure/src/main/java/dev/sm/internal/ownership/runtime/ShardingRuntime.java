@@ -4,6 +4,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,6 +65,12 @@ public final class ShardingRuntime implements AutoCloseable {
 	private final Map<String, DefaultShardManager> managers = new TreeMap<>();
 
 	private final Map<String, ShardCallback> callbacks = new ConcurrentHashMap<>();
+
+	/** The callbacks for services without a handler, should this instance join them. */
+	private final Map<String, ShardCallback> onDemand = new ConcurrentHashMap<>();
+
+	/** The services whose shards the application has asked to own. */
+	private final Set<String> demanded = new HashSet<>();
 
 	private final List<ChangeNotifier> listeners = new CopyOnWriteArrayList<>();
 
@@ -158,6 +165,19 @@ public final class ShardingRuntime implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Registers a callback that counts only once the application asks to
+	 * {@linkplain ShardManager#participate() participate}.
+	 */
+	public void registerOnDemand(String service, ShardCallback callback) {
+		this.onDemand.put(service, callback);
+	}
+
+	/** Whether this instance may own shards of any service. */
+	public synchronized boolean mayOwn() {
+		return !this.callbacks.isEmpty() || !this.demanded.isEmpty();
+	}
+
 	private @Nullable Collection<ShardSpec> shards(String service) throws Exception {
 		ShardCallback callback = this.callbacks.get(service);
 		return (callback != null) ? callback.shards() : null;
@@ -198,6 +218,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		}
 		this.started = true;
 		this.address = address;
+		this.demanded.forEach(this::registerDemanded);
 		Map<String, ServiceDriver> drivers = new TreeMap<>();
 		this.services.keySet().forEach((name) -> drivers.put(name, driver(name)));
 		this.running = drivers;
@@ -231,7 +252,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	/** Replaces a driver that only observes a service by one that participates. */
 	private synchronized void participate(String service) {
 		ServiceDriver observer = this.running.get(service);
-		if (this.stopped || this.callbacks.putIfAbsent(service, ShardCallback.NONE) != null || observer == null) {
+		if (this.stopped || !this.demanded.add(service) || observer == null || !registerDemanded(service)) {
 			return;
 		}
 		Map<String, ServiceDriver> drivers = new TreeMap<>(this.running);
@@ -241,6 +262,10 @@ public final class ShardingRuntime implements AutoCloseable {
 		observer.stop(Duration.ZERO).thenRun(observer::close);
 		this.sessionDriver.addListener(driver);
 		driver.start();
+	}
+
+	private boolean registerDemanded(String service) {
+		return this.callbacks.putIfAbsent(service, this.onDemand.getOrDefault(service, ShardCallback.NONE)) == null;
 	}
 
 	/**

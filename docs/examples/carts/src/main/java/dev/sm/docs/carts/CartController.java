@@ -3,13 +3,15 @@ package dev.sm.docs.carts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
-import dev.sm.handler.ShardHandler;
 import dev.sm.routing.web.ShardKey;
+import dev.sm.state.KeyedState;
+import dev.sm.state.KeyedStates;
 
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.security.web.csrf.CsrfToken;
 import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -26,23 +28,19 @@ import org.springframework.web.servlet.view.RedirectView;
  */
 @RestController
 @CrossOrigin("https://partner.example")
-@ShardHandler
 class CartController {
 
 	private final Map<String, Set<SseEmitter>> watchers = new ConcurrentHashMap<>();
 
-	private final JdbcClient jdbc;
+	private final KeyedState<Cart> carts;
 
-	CartController(JdbcClient jdbc) {
-		this.jdbc = jdbc;
+	CartController(KeyedStates states) {
+		this.carts = states.inMemory("carts", Cart.class);
 	}
 
 	@GetMapping("/carts/{cart}")
 	String show(@ShardKey @PathVariable String cart, CsrfToken token) {
-		List<String> items = this.jdbc.sql("select item from cart_items where cart = ?")
-			.param(cart)
-			.query(String.class)
-			.list();
+		List<String> items = Objects.requireNonNullElse(this.carts.get(cart), Cart.EMPTY).items();
 		return """
 				<p>%s</p>
 				<form method="post"><input name="_csrf" type="hidden" value="%s"/><input name="item"/></form>
@@ -51,7 +49,7 @@ class CartController {
 
 	@PostMapping("/carts/{cart}")
 	RedirectView add(@ShardKey @PathVariable String cart, @RequestParam String item) {
-		this.jdbc.sql("insert into cart_items(cart, item) values (?, ?)").params(cart, item).update();
+		this.carts.update(cart, (old) -> Objects.requireNonNullElse(old, Cart.EMPTY).with(item));
 		watchers(cart).forEach((watcher) -> send(watcher, item));
 		return new RedirectView("/carts/" + cart, true);
 	}
@@ -81,6 +79,16 @@ class CartController {
 		catch (IOException | IllegalStateException ex) {
 			// the browser has gone, and asks again
 		}
+	}
+
+	record Cart(List<String> items) {
+
+		static final Cart EMPTY = new Cart(List.of());
+
+		Cart with(String item) {
+			return new Cart(Stream.concat(this.items.stream(), Stream.of(item)).toList());
+		}
+
 	}
 
 }

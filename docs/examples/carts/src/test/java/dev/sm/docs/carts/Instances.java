@@ -57,7 +57,7 @@ final class Instances implements AutoCloseable {
 		this.database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", folder.toString()).start();
 	}
 
-	String database() {
+	private String database() {
 		return "jdbc:h2:" + this.database.getURL() + "/./carts;USER=SA";
 	}
 

@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -21,9 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -86,7 +82,6 @@ class RollingRestartTests {
 				}
 			}
 			leave();
-			checkItems(instances.database());
 			reporter.publishEntry(
 					Map.of("requests", String.valueOf(this.visitors.stream().mapToInt(Visitor::requests).sum()),
 							"reconnects", this.streams.stream().map(Reconnecting::ended).toList().toString()));
@@ -142,20 +137,6 @@ class RollingRestartTests {
 			Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> stream.heard().contains(last));
 		}
 		assertThat(this.failures).isEmpty();
-	}
-
-	private void checkItems(String database) {
-		JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(database));
-		for (Visitor visitor : this.visitors) {
-			List<String> items = jdbc.sql("select item from cart_items where cart = ?")
-				.param(visitor.cart())
-				.query(String.class)
-				.list();
-			assertThat(items).containsExactlyInAnyOrderElementsOf(Stream.iterate(0, (item) -> item + 1)
-				.limit(visitor.items())
-				.map((item) -> "item-" + item)
-				.toList());
-		}
 	}
 
 }

@@ -12,8 +12,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -84,8 +86,9 @@ final class Visitor {
 		redirected(send(path, "application/x-www-form-urlencoded", form("item=" + item + "&_csrf=", token)), path);
 		this.items++;
 		String page = expect(200, send(path, null, null));
-		if (!page.contains(item)) {
-			throw new IllegalStateException(item + " is not in " + page);
+		List<String> all = IntStream.range(0, this.items).mapToObj((each) -> "item-" + each).toList();
+		if (!page.contains(all.toString())) {
+			throw new IllegalStateException("the " + this.items + " items are not exactly those in " + page);
 		}
 	}
 

@@ -3,8 +3,6 @@ package dev.sm.docs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,33 +12,6 @@ import dev.sm.handler.OnShardSnapshot;
 import dev.sm.handler.ShardHandler;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
-
-// tag::value[]
-@ShardHandler
-class CartShards {
-
-	private final Map<String, Map<String, List<String>>> carts = new ConcurrentHashMap<>();
-
-	@OnShardAdd // null: there was no owner before
-	void add(Shard shard, @Nullable Map<String, List<String>> state) {
-		this.carts.put(shard.id(), new ConcurrentHashMap<>((state != null) ? state : Map.of()));
-	}
-
-	@OnShardDrop
-	Map<String, List<String>> drop(Shard shard) {
-		return this.carts.remove(shard.id());
-	}
-
-	void put(String shard, String cart, String item) {
-		this.carts.get(shard).computeIfAbsent(cart, (id) -> new ArrayList<>()).add(item);
-	}
-
-	List<String> items(String shard, String cart) {
-		return this.carts.get(shard).getOrDefault(cart, List.of());
-	}
-
-}
-// end::value[]
 
 // tag::stream[]
 @ShardHandler

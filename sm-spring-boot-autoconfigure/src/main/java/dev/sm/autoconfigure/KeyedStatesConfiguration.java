@@ -1,0 +1,82 @@
+package dev.sm.autoconfigure;
+
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.keyed.DefaultKeyedStates;
+import dev.sm.internal.state.keyed.KeyShards;
+import dev.sm.internal.state.keyed.MemoryStates;
+import dev.sm.manager.OwnershipMode;
+import dev.sm.routing.ShardRouter;
+import dev.sm.state.KeyedState;
+import dev.sm.state.KeyedStates;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Configuration of state for each key. */
+@Configuration(proxyBeanMethods = false)
+class KeyedStatesConfiguration {
+
+	private final String service;
+
+	KeyedStatesConfiguration(SmProperties properties, Environment environment) {
+		this.service = properties.determineService(environment);
+	}
+
+	@Bean
+	KeyShards smKeyShards(ShardingRuntime runtime, OwnedServices services, ObjectProvider<ShardRouter> router) {
+		return new KeyShards(runtime.manager(this.service), SingletonSupplier.of(router::getObject), () -> {
+			if (settings(services).count() == 0) {
+				throw new StartFailureException(
+						"A KeyedState needs fixed shards, and the service '" + this.service + "' has none.",
+						"Set 'sm.shards.count' above 0, and give a handler with @ShardIds a service of its own: "
+								+ "@ShardHandler(\"name\").",
+						null);
+			}
+		});
+	}
+
+	@Bean
+	MemoryStates smMemoryStates(OwnedServices services, ShardStates states) {
+		return new MemoryStates(() -> {
+			if (settings(services).ownership() != OwnershipMode.EXCLUSIVE) {
+				throw new StartFailureException(
+						"A KeyedState in memory needs one owner for each key, and 'sm.shards.ownership' allows two.",
+						"Remove 'sm.shards.ownership'.", null);
+			}
+			if (services.programs().containsKey(this.service)) {
+				throw new StartFailureException(
+						"A KeyedState in memory cannot move with shards that 'sm.shards.program.url' handles.",
+						"Give the program a service of its own below 'sm.shards.services'.", null);
+			}
+			states.repository().use(this.service);
+		});
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	KeyedStates keyedStates(KeyShards shards, MemoryStates memory) {
+		return new DefaultKeyedStates(shards, memory, new DefaultKeyedStates.Durable() {
+			@Override
+			public <V> KeyedState<V> create(String name, Class<V> type) {
+				throw new UnsupportedOperationException("durable states are not available");
+			}
+		});
+	}
+
+	private ServiceSettings settings(OwnedServices services) {
+		return services.settings()
+			.stream()
+			.filter((each) -> each.service().equals(this.service))
+			.findFirst()
+			.orElseThrow();
+	}
+
+}

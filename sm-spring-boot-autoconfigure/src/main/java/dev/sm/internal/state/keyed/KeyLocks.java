@@ -1,0 +1,130 @@
+package dev.sm.internal.state.keyed;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locks that let one update at a time change a key, in the order of arrival. A lock takes
+ * memory only while it is in use. Messages name no key, because keys may be secrets.
+ * Thread-safe.
+ */
+public final class KeyLocks {
+
+	private final Map<Id, Turns> keys = new ConcurrentHashMap<>();
+
+	/** What each thread waits for. Guarded by itself. */
+	private final Map<Thread, Turns> waiting = new HashMap<>();
+
+	/**
+	 * Waits until no other update has a key.
+	 * @throws IllegalStateException if this thread has the key, if waiting would be a
+	 * deadlock, after the timeout, or if the thread is interrupted while it waits
+	 */
+	public Lock lock(String state, String key, Duration timeout) {
+		Id id = new Id(state, key);
+		Turns turns = this.keys.compute(id, (same, known) -> ((known != null) ? known : new Turns()).join());
+		try {
+			if (turns.permit.hasQueuedThreads() || !turns.permit.tryAcquire()) {
+				await(state, turns, timeout);
+			}
+		}
+		catch (RuntimeException ex) {
+			leave(id);
+			throw ex;
+		}
+		turns.holder = Thread.currentThread();
+		AtomicBoolean closed = new AtomicBoolean();
+		return () -> {
+			if (closed.compareAndSet(false, true)) {
+				turns.holder = null;
+				turns.permit.release();
+				leave(id);
+			}
+		};
+	}
+
+	private void await(String state, Turns turns, Duration timeout) {
+		announce(state, turns);
+		try {
+			if (!turns.permit.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+				throw new IllegalStateException("A key of state '" + state + "' was busy with other updates for "
+						+ timeout.toMillis() + " ms. Keep changes and their transactions short");
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new IllegalStateException("Interrupted while waiting for a key of state '" + state + "'", ex);
+		}
+		finally {
+			synchronized (this.waiting) {
+				this.waiting.remove(Thread.currentThread());
+			}
+		}
+	}
+
+	/** Notes that this thread waits, unless that would close a circle. */
+	private void announce(String state, Turns wanted) {
+		Thread self = Thread.currentThread();
+		synchronized (this.waiting) {
+			Turns turns = wanted;
+			for (int steps = 0; turns != null && steps <= this.waiting.size(); steps++) {
+				Thread holder = turns.holder;
+				if (self.equals(holder)) {
+					throw new IllegalStateException((steps == 0)
+							? "An update of state '" + state + "' updates its own key. Return the new value instead"
+							: "Updates of state '" + state
+									+ "' wait for each other's keys. Update several keys always in the same order");
+				}
+				turns = this.waiting.get(holder);
+			}
+			this.waiting.put(self, wanted);
+		}
+	}
+
+	private void leave(Id id) {
+		this.keys.compute(id, (same, turns) -> Objects.requireNonNull(turns).leave());
+	}
+
+	/** Lock of one key. Any thread may close it, also twice. */
+	public interface Lock extends AutoCloseable {
+
+		@Override
+		void close();
+
+	}
+
+	private record Id(String state, String key) {
+
+	}
+
+	/** The updates that have or want one key. */
+	private static final class Turns {
+
+		private final Semaphore permit = new Semaphore(1, true);
+
+		private volatile @Nullable Thread holder;
+
+		/** Guarded by the entry of the map. */
+		private int users;
+
+		Turns join() {
+			this.users++;
+			return this;
+		}
+
+		@Nullable Turns leave() {
+			this.users--;
+			return (this.users > 0) ? this : null;
+		}
+
+	}
+
+}

@@ -1,0 +1,88 @@
+package dev.sm.internal.state.keyed;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardNotHeldException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.Assert;
+
+/**
+ * The fixed shards of the application's own service, as keyed states see them.
+ * Thread-safe.
+ */
+public final class KeyShards implements ShardCallInterceptor {
+
+	private final ShardManager manager;
+
+	private final Supplier<ShardRouter> router;
+
+	private final KeyLocks locks = new KeyLocks();
+
+	private final List<Consumer<Shard>> dropListeners = new CopyOnWriteArrayList<>();
+
+	private final Runnable check;
+
+	/**
+	 * @param router supplies the router, for each key
+	 * @param check throws if the service cannot have keyed states
+	 */
+	public KeyShards(ShardManager manager, Supplier<ShardRouter> router, Runnable check) {
+		this.check = check;
+		this.manager = manager;
+		this.router = router;
+	}
+
+	public String service() {
+		return this.manager.service();
+	}
+
+	public KeyLocks locks() {
+		return this.locks;
+	}
+
+	public String shardFor(String key) {
+		Assert.notNull(key, "The key of a keyed state must not be null");
+		return this.router.get().shardFor(key);
+	}
+
+	/**
+	 * Returns the shard of a key. Each ownership has another instance.
+	 * @throws ShardNotHeldException if this instance does not hold it
+	 */
+	public Shard require(String key) {
+		String id = shardFor(key);
+		return this.manager.held(id).orElseThrow(() -> new ShardNotHeldException(service(), id, 0));
+	}
+
+	/** Adds a listener that is called after the handler has dropped a shard. */
+	public void whenDropped(Consumer<Shard> listener) {
+		this.dropListeners.add(listener);
+	}
+
+	/** Lets this instance own shards, also without a handler. */
+	void use() {
+		this.check.run();
+		this.manager.participate();
+	}
+
+	@Override
+	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+		try {
+			return call.proceed();
+		}
+		finally {
+			if (event == Event.DROP && shard.service().equals(service())) {
+				this.dropListeners.forEach((listener) -> listener.accept(shard));
+			}
+		}
+	}
+
+}

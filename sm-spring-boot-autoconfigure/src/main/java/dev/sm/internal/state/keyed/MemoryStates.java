@@ -1,0 +1,88 @@
+package dev.sm.internal.state.keyed;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of the shards that this instance has added, for all states in memory.
+ * Thread-safe.
+ */
+public final class MemoryStates {
+
+	private final Map<String, Added> shards = new ConcurrentHashMap<>();
+
+	private final Runnable use;
+
+	private volatile boolean used;
+
+	/**
+	 * @param use called before the first state is declared; throws if states cannot work
+	 */
+	public MemoryStates(Runnable use) {
+		this.use = use;
+	}
+
+	synchronized void use() {
+		if (!this.used) {
+			this.use.run();
+			this.used = true;
+		}
+	}
+
+	/** Whether the application has declared a state in memory so far. */
+	public boolean isUsed() {
+		return this.used;
+	}
+
+	/**
+	 * Begins to add a shard. Until it is {@linkplain #open open}, only this thread may
+	 * change it, because the changes are gone if the add fails.
+	 */
+	public void add(Shard shard, KeyedEntries entries) {
+		this.shards.put(shard.id(), new Added(shard, entries, Thread.currentThread()));
+	}
+
+	/** Lets all threads change a shard. */
+	public void open(Shard shard) {
+		this.shards.computeIfPresent(shard.id(), (id, added) -> new Added(shard, added.entries(), null));
+	}
+
+	/** Returns the entries of this ownership of a shard, or {@code null}. */
+	public @Nullable KeyedEntries entries(Shard shard) {
+		Added added = this.shards.get(shard.id());
+		return (added != null && added.shard().epoch() == shard.epoch()) ? added.entries() : null;
+	}
+
+	/** Ends all reads and changes of a shard. */
+	public void remove(Shard shard) {
+		Added added = this.shards.remove(shard.id());
+		if (added != null) {
+			added.entries().close();
+		}
+	}
+
+	@Nullable Added find(String shardId) {
+		return this.shards.get(shardId);
+	}
+
+	/**
+	 * Shard with its entries.
+	 *
+	 * @param adder the thread that still adds the shard, or {@code null}
+	 */
+	record Added(Shard shard, KeyedEntries entries, @Nullable Thread adder) {
+
+		boolean isReadable() {
+			return !this.entries.isClosed() && this.shard.held();
+		}
+
+		boolean isWritable() {
+			return this.adder == null || this.adder.equals(Thread.currentThread());
+		}
+
+	}
+
+}

@@ -1,0 +1,194 @@
+package dev.sm.autoconfigure;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import dev.sm.handler.OnShardPrepare;
+import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardIds;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateServer;
+import dev.sm.manager.ShardManager;
+import dev.sm.shard.ShardNotHeldException;
+import dev.sm.state.KeyedState;
+import dev.sm.state.KeyedStates;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Keyed state in memory between real applications with one shard. */
+@Timeout(120)
+class MemoryStateHandoffTests {
+
+	private static final String LARGE = "x".repeat(600_000);
+
+	private final String prefix = "/" + UUID.randomUUID();
+
+	private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
+
+	@AfterEach
+	void stop() {
+		this.contexts.forEach(ConfigurableApplicationContext::close);
+	}
+
+	@Test
+	void changesFollowTheSnapshotAndALateUpdateFails() {
+		ConfigurableApplicationContext first = owner();
+		KeyedState<String> old = notes(first);
+		old.update("removed", (none) -> "1");
+		ConfigurableApplicationContext next = start("b", List.of(Notes.class, Preparing.class));
+		next.getBean(Preparing.class).action = () -> {
+			old.update("added", (none) -> "2");
+			old.update("removed", (one) -> null);
+		};
+		assertThatThrownBy(() -> old.update("late", (none) -> {
+			first.getBean(ShardManager.class).drain("a");
+			awaitLarge(next);
+			return "3";
+		})).isInstanceOf(ShardNotHeldException.class);
+		assertThat(notes(next).get("added")).isEqualTo("2");
+		assertThat(notes(next).get("removed")).isNull();
+		assertThat(notes(next).get("late")).isNull();
+	}
+
+	@Test
+	void aReleaseWithoutTheStatePassesItOnAndALateDeclarationFindsIt(@TempDir Path directory) {
+		String store = "--sm.shards.state-store=" + directory;
+		ConfigurableApplicationContext first = owner(store);
+		ConfigurableApplicationContext without = start("b", List.of(Preparing.class), store);
+		first.close();
+		await().until(() -> !without.getBean(ShardManager.class).held().isEmpty());
+		without.close();
+		awaitLarge(start("c", List.of(), store));
+	}
+
+	@Test
+	@Tag("full")
+	void anUnreachableOwnerKeepsTheShardAndLeavesItsStateInTheStoreWhenItStops(@TempDir Path directory) {
+		String store = "--sm.shards.state-store=" + directory;
+		ConfigurableApplicationContext first = owner(store, "--sm.shards.handler-timeout=10s");
+		ConfigurableApplicationContext next = start("b", List.of(Notes.class), store);
+		first.getBean(StateServer.class).close();
+		first.getBean(ShardManager.class).drain("a");
+		await().untilAsserted(
+				() -> assertThat(details(next).get("blockedStates").toString()).contains("its owner is not reachable"));
+		assertThat(notes(first).get("large")).isEqualTo(LARGE);
+		first.close();
+		awaitLarge(next);
+		assertThat(details(next)).containsEntry("lostStates", List.of());
+	}
+
+	@Test
+	void onlyInstancesGetASnapshot() throws Exception {
+		URI states = owner().getBean(StateServer.class).get();
+		for (String token : List.of("x", "00", "00".repeat(60))) {
+			HttpRequest request = HttpRequest.newBuilder(states)
+				.header("Authorization", "Bearer " + token)
+				.POST(HttpRequest.BodyPublishers.noBody())
+				.build();
+			assertThat(HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).statusCode())
+				.isEqualTo(404);
+		}
+	}
+
+	@Test
+	void whatCannotWorkFailsTheStart() {
+		assertThatThrownBy(() -> start("a", List.of(Notes.class), "--sm.shards.ownership=affinity"))
+			.hasStackTraceContaining("needs one owner for each key");
+		assertThatThrownBy(() -> start("a", List.of(Notes.class, Named.class)))
+			.hasStackTraceContaining("needs fixed shards");
+	}
+
+	private ConfigurableApplicationContext owner(String... arguments) {
+		ConfigurableApplicationContext context = start("a", List.of(Notes.class), arguments);
+		await().until(() -> notes(context).update("large", (none) -> LARGE) != null);
+		return context;
+	}
+
+	private ConfigurableApplicationContext start(String id, List<Class<?>> beans, String... arguments) {
+		ConfigurableApplicationContext context = new SpringApplicationBuilder(Worker.class)
+			.sources(beans.toArray(Class<?>[]::new))
+			.web(WebApplicationType.NONE)
+			.properties("server.address=127.0.0.1", "spring.application.name=notes", "spring.main.banner-mode=off",
+					"sm.shards.count=1", "sm.participant.id=" + id, "sm.coordination.prefix=" + this.prefix)
+			.run(arguments);
+		this.contexts.add(context);
+		return context;
+	}
+
+	private static void awaitLarge(ConfigurableApplicationContext context) {
+		await().until(() -> LARGE.equals(notes(context).get("large")));
+	}
+
+	private static KeyedState<String> notes(ConfigurableApplicationContext context) {
+		return context.getBean(KeyedStates.class).inMemory("notes", String.class);
+	}
+
+	private static Map<String, Object> details(ConfigurableApplicationContext context) {
+		return context.getBean(ShardStates.class).details();
+	}
+
+	private static ConditionFactory await() {
+		return Awaitility.await().atMost(Duration.ofSeconds(60)).ignoreException(ShardNotHeldException.class);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ImportAutoConfiguration(SmAutoConfiguration.class)
+	static class Worker {
+
+	}
+
+	static class Notes {
+
+		Notes(KeyedStates states) {
+			states.inMemory("notes", String.class);
+		}
+
+	}
+
+	/** Runs after the snapshot was loaded. */
+	@ShardHandler
+	static class Preparing {
+
+		volatile Runnable action = () -> {
+		};
+
+		@OnShardPrepare
+		void prepare() {
+			this.action.run();
+		}
+
+	}
+
+	@ShardHandler
+	static class Named {
+
+		@ShardIds
+		List<String> ids() {
+			return List.of("one");
+		}
+
+	}
+
+}
