@@ -89,6 +89,7 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 		// reports an invalid state store during the start
 		this.states.repository().hasStore();
 		this.states.serveAt(StatesConfiguration.source(address, this.context));
+		this.states.recordOwnersIn(this.runtime.store(), this.runtime.prefix());
 		this.states.trust(this.runtime.witness(), () -> this.runtime.status().sessionId());
 		this.states.offers()
 			.connect(this.runtime::stateSource, StatesConfiguration.usesWebServer(address, this.context));

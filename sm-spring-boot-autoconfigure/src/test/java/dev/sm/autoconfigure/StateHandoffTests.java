@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +104,24 @@ class StateHandoffTests {
 		}
 	}
 
+	@Test
+	@Tag("full")
+	void addThatReturnsAfterItsTimeoutIsRepeatedWithTheState() {
+		ConfigurableApplicationContext first = start("a", false);
+		fill(first);
+		try (ConfigurableApplicationContext second = start("b", false, "--sm.shards.handler-timeout=3s",
+				"--sm.routing.forward.drain-timeout=1s")) {
+			Memory memory = second.getBean(Memory.class);
+			memory.slow.set(true);
+			first.close();
+			Awaitility.await()
+				.atMost(Duration.ofSeconds(40))
+				.untilAsserted(() -> assertThat(memory.states.values()).hasSize(SHARDS)
+					.allMatch((state) -> state.length() == SIZE));
+			assertThat(memory.slow).isFalse();
+		}
+	}
+
 	private static void fill(ConfigurableApplicationContext context) {
 		Awaitility.await().until(() -> memory(context).size() == SHARDS);
 		char[] state = new char[SIZE];
@@ -136,8 +156,17 @@ class StateHandoffTests {
 
 		final Map<String, String> states = new ConcurrentHashMap<>();
 
+		/** Whether the next add returns only when it is interrupted, without a result. */
+		final AtomicBoolean slow = new AtomicBoolean();
+
 		@OnShardAdd
 		void add(Shard shard, @Nullable String state) {
+			if (this.slow.getAndSet(false)) {
+				while (!Thread.interrupted()) {
+					LockSupport.park();
+				}
+				return;
+			}
 			this.states.put(shard.id(), (state != null) ? state : "");
 		}
 

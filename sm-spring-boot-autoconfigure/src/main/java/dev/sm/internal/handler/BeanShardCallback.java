@@ -1,5 +1,7 @@
 package dev.sm.internal.handler;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +23,8 @@ import org.springframework.scheduling.TaskScheduler;
  * has returned start after it has added the shard, and stop before it drops the shard.
  */
 final class BeanShardCallback implements ShardCallback {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardStates.class);
 
 	private final String service;
 
@@ -84,30 +88,12 @@ final class BeanShardCallback implements ShardCallback {
 	public void add(Shard shard, byte @Nullable [] state) throws Exception {
 		// an add that has returned after its timeout is repeated without a drop
 		end(shard, this.added.remove(shard.id()));
-		begin(shard, this.stateMethods.add(shard, state));
-		this.states.taken(shard, state);
-		if (this.stateMethods.takesState()
-				&& (!hasSnapshots() || this.states.repository().snapshotInterval().isZero())) {
-			this.states.repository().outdate(shard);
-		}
-	}
-
-	private boolean hasSnapshots() {
-		return this.methods.containsKey(HandlerEvent.SNAPSHOT) || this.keyed.isUsed();
-	}
-
-	private void begin(Shard shard, @Nullable Object returned) throws Exception {
+		Object returned = this.stateMethods.add(shard, state);
+		// first, so that a failure leaves no resource open
 		this.resources.start(shard, returned);
 		try {
-			// a keyed state may be declared later
-			boolean saves = this.keyed.isPossible() && !this.states.repository().snapshotInterval().isZero();
-			ShardSnapshots snapshots = (hasSnapshots() || saves) ? new ShardSnapshots(shard,
-					(target) -> this.stateMethods.snapshot(shard, target), this.keyed.entries(shard),
-					() -> !hasSnapshots() && this.keyed.entries(shard).isEmpty(), this.states) : null;
-			this.added.put(shard.id(), new AddedShard(snapshots));
-			if (snapshots != null) {
-				snapshots.start(this.scheduler.get());
-			}
+			this.states.taken(shard, state, this.stateMethods.leavesState() || !this.keyed.entries(shard).isEmpty());
+			begin(shard);
 		}
 		catch (Throwable ex) {
 			this.resources.stop(shard);
@@ -115,14 +101,43 @@ final class BeanShardCallback implements ShardCallback {
 		}
 	}
 
+	private boolean hasSnapshots() {
+		return this.methods.containsKey(HandlerEvent.SNAPSHOT) || this.keyed.isUsed();
+	}
+
+	private void begin(Shard shard) {
+		// a keyed state may be declared later
+		boolean saves = this.keyed.isPossible() && !this.states.repository().snapshotInterval().isZero();
+		ShardSnapshots snapshots = (hasSnapshots() || saves) ? new ShardSnapshots(shard,
+				(target) -> this.stateMethods.snapshot(shard, target), this.keyed.entries(shard),
+				() -> !hasSnapshots() && this.keyed.entries(shard).isEmpty(), this.states) : null;
+		this.added.put(shard.id(), new AddedShard(snapshots));
+		if (snapshots != null) {
+			snapshots.start(this.scheduler.get());
+		}
+	}
+
 	@Override
 	public byte @Nullable [] drop(Shard shard) throws Exception {
 		AddedShard added = this.added.remove(shard.id());
-		if (added == null) {
-			this.stateMethods.drop(shard);
-			return null;
+		byte[] unused = this.states.passOn(shard);
+		if (added != null && unused == null) {
+			return this.stateMethods.release(shard, end(shard, added));
 		}
-		return this.stateMethods.release(shard, end(shard, added));
+		try {
+			StateBuffer offered = (added != null) ? end(shard, added) : null;
+			if (offered != null) {
+				this.states.withdraw(offered);
+			}
+			this.stateMethods.drop(shard);
+		}
+		catch (Exception ex) {
+			if (unused == null) {
+				throw ex;
+			}
+			logger.warn("The handler failed to drop shard '{}', which it has not added", shard.id(), ex);
+		}
+		return unused;
 	}
 
 	/** Stops everything, and returns the snapshot that a next owner may have. */
@@ -137,7 +152,8 @@ final class BeanShardCallback implements ShardCallback {
 
 	@Override
 	public boolean keep(Shard shard, byte[] state) throws Exception {
-		return this.states.keep(shard, state);
+		this.states.keep(shard, state);
+		return true;
 	}
 
 	/** Calls the handler only if it was called to prepare the shard. */

@@ -1,5 +1,6 @@
 package dev.sm.internal.handler;
 
+import dev.sm.internal.ownership.Tenure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -74,7 +75,8 @@ final class ShardSnapshots {
 
 	private synchronized void run(boolean save) {
 		try {
-			if (!isActive()) {
+			// an add that does not count may have loaded only a part
+			if (!isActive() || !Tenure.isAccepted(this.shard)) {
 				return;
 			}
 			if (!isOffered()) {

@@ -80,7 +80,7 @@ final class StateMethods {
 
 	/** Adds a shard, and returns the result of the handler. */
 	@Nullable Object add(Shard shard, byte @Nullable [] handed) throws Exception {
-		boolean carries = this.keyed.isPossible() && (handed != null || this.states.repository().hasStore());
+		boolean carries = this.keyed.isPossible() && (handed != null || this.states.mayHave(shard));
 		StateBuffer state = (takesState() || carries) ? this.states.take(shard, handed) : null;
 		try {
 			StateParts parts = (state != null) ? StateParts.of(state) : null;
@@ -94,8 +94,8 @@ final class StateMethods {
 		}
 		catch (Exception ex) {
 			this.keyed.remove(shard);
-			if (state != null && handed != null) {
-				rescue(shard, state, ex);
+			if (state != null) {
+				rescue(shard, ex);
 			}
 			throw ex;
 		}
@@ -105,7 +105,7 @@ final class StateMethods {
 	}
 
 	/** Saves a state that could not be added, because all instances may fail alike. */
-	private void rescue(Shard shard, StateBuffer state, Exception failure) {
+	private void rescue(Shard shard, Exception failure) {
 		this.states.report()
 			.blocked(shard,
 					"@OnShardAdd fails with " + failure.getClass().getSimpleName()
@@ -113,9 +113,7 @@ final class StateMethods {
 									: ". Without 'sm.shards.state-store', it is lost if all instances fail"),
 					null);
 		try {
-			if (shard.held()) {
-				this.states.repository().put(shard, state);
-			}
+			this.states.rescue(shard);
 		}
 		catch (IOException ex) {
 			failure.addSuppressed(ex);
@@ -138,7 +136,7 @@ final class StateMethods {
 			StateParts parts = StateParts.afterSnapshot(state).afterHandler(dropBeside(entries, shard, state));
 			if (!parts.hasHandler() && entries.isEmpty()) {
 				this.states.withdraw(state);
-				return null;
+				return this.states.handOver(shard, null);
 			}
 			if (offered != null) {
 				entries.writeChanges(state);

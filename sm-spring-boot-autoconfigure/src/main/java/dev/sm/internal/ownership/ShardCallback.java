@@ -92,10 +92,10 @@ public interface ShardCallback {
 
 	/**
 	 * Saves state that {@link #drop(Shard)} returned and that has no next owner, because
-	 * no other participant is running or the session has ended. This is the last chance
-	 * to save it.
+	 * no other participant is running, the session has ended, or the drop was too late.
+	 * This is the last chance to save it.
 	 * @param shard the shard, no longer held
-	 * @return whether a later owner will find the state
+	 * @return whether this callback looks after the state; otherwise sm logs its loss
 	 * @throws Exception if it could not be saved
 	 */
 	default boolean keep(Shard shard, byte[] state) throws Exception {

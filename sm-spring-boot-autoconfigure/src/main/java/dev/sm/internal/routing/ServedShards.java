@@ -1,5 +1,6 @@
 package dev.sm.internal.routing;
 
+import dev.sm.internal.ownership.Tenure;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,7 +66,8 @@ public final class ServedShards implements ShardCallInterceptor {
 		}
 		byte[] state = call.proceed();
 		if (event == Event.ADD) {
-			added(shard);
+			// an add that returns too late is repeated, which would undo requests
+			Tenure.accepted(shard).thenRun(() -> added(shard));
 		}
 		return state;
 	}

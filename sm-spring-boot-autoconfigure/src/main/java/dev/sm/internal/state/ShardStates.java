@@ -1,5 +1,12 @@
 package dev.sm.internal.state;
 
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.state.StateCopy.Version;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,22 +30,17 @@ import org.slf4j.event.Level;
  * Transfer of a shard's state from one owner to the next. A small state goes through the
  * coordination store. For a larger one, only a {@linkplain StateReference reference}
  * does, and the next owner reads it from the last one, which keeps it until the shard was
- * added there. Thread-safe.
+ * added there.
+ * <p>
+ * A copy is deleted only when a newer one is safe. A new owner {@linkplain StateSearch
+ * searches} for the newest copy, and reports a loss if that is not the one that the
+ * {@linkplain LastOwner last owner} left. Thread-safe.
  */
 public final class ShardStates {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardStates.class);
 
 	static final Duration RETRY_DELAY = Duration.ofMillis(300);
-
-	/**
-	 * The time without a request after which no instance is expected to read a state. A
-	 * busy machine may need seconds for one request.
-	 */
-	private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
-
-	/** The time for which the state store may fail before a state counts as lost. */
-	private static final Duration SAVE_TIMEOUT = Duration.ofSeconds(10);
 
 	private final StateClient client;
 
@@ -49,6 +51,23 @@ public final class ShardStates {
 	 * secrets.
 	 */
 	private final Map<String, OutgoingState> outgoing = new ConcurrentHashMap<>();
+
+	/** The states of shards whose add has not counted yet. */
+	private final Map<List<String>, Incoming> incoming = new ConcurrentHashMap<>();
+
+	private final ScheduledThreadPoolExecutor background = new ScheduledThreadPoolExecutor(2,
+			DaemonThreads.named("sm-states"));
+
+	private final KeptStates kept;
+
+	private final StateSearch search;
+
+	private volatile LastOwners owners = LastOwners.NONE;
+
+	/** The session in which this instance last added a shard. */
+	private volatile String ownerSession = "";
+
+	private volatile boolean stopped;
 
 	private final StateDownloads downloads;
 
@@ -67,6 +86,27 @@ public final class ShardStates {
 		this.repository = repository;
 		this.downloads = new StateDownloads(this.client, repository, this.report);
 		this.offers = new StateOffers(this, this.client);
+		this.kept = new KeptStates(repository, this.report, () -> this.owners, this.background, this::withdraw);
+		this.search = new StateSearch(this, this.kept);
+		this.background.setKeepAliveTime(5, TimeUnit.SECONDS);
+		this.background.allowCoreThreadTimeOut(true);
+	}
+
+	/** Records the last owner of each shard in a store, below a prefix. */
+	public void recordOwnersIn(CoordinationStore store, String prefix) {
+		this.owners = new LastOwners(store, prefix);
+	}
+
+	LastOwners owners() {
+		return this.owners;
+	}
+
+	SessionWitness witness() {
+		return this.witness;
+	}
+
+	static List<String> key(Shard shard) {
+		return List.of(shard.service(), shard.id());
 	}
 
 	public StateRepository repository() {
@@ -126,7 +166,7 @@ public final class ShardStates {
 	 * Lets the next owner download a snapshot while this instance still owns the shard.
 	 */
 	public byte[] offer(Shard shard, StateBuffer snapshot) {
-		return publish(shard, snapshot, false);
+		return publish(shard, snapshot);
 	}
 
 	/** Deletes a snapshot that may have been offered. */
@@ -136,23 +176,71 @@ public final class ShardStates {
 	}
 
 	/**
-	 * Keeps a state for the next owner.
+	 * Keeps a state for the next owner. That of a removed shard is deleted instead.
 	 * @param shard the shard, which was dropped here
-	 * @return the bytes for the next owner in the coordination store
+	 * @param state its state, or {@code null} if it has none
+	 * @return the bytes for the next owner in the coordination store, or {@code null} if
+	 * the shard was removed
 	 */
-	public byte[] handOver(Shard shard, StateBuffer state) throws IOException {
-		if (state.length() <= ShardCallback.MAX_STATE_BYTES) {
-			byte[] small = state.open(0).readAllBytes();
-			if (!StateReference.isOne(small)) {
-				withdraw(state);
-				return small;
-			}
+	public byte @Nullable [] handOver(Shard shard, @Nullable StateBuffer state) throws IOException {
+		return handOver(shard, StateCopy.leftAt(shard.epoch(), state));
+	}
+
+	private byte @Nullable [] handOver(Shard shard, StateCopy copy) throws IOException {
+		StateBuffer state = copy.state();
+		if (Tenure.isRemoved(shard) && erase(shard)) {
+			withdraw(copy);
+			return null;
 		}
-		return publish(shard, state, true);
+		if (state != null && state.length() <= ShardCallback.MAX_STATE_BYTES - Handed.OVERHEAD) {
+			byte[] small = state.open(0).readAllBytes();
+			withdraw(state);
+			return new Handed(copy.epoch(), Handed.Kind.BYTES, small).encode();
+		}
+		if (state != null) {
+			this.kept.put(shard, copy, self(shard, copy.epoch(), false), true);
+		}
+		return refer(shard, copy);
+	}
+
+	/** Lets a later shard of the same name start anew. */
+	private boolean erase(Shard shard) {
+		try {
+			this.repository.save(shard, StateCopy.leftAt(shard.epoch(), null));
+			this.owners.set(shard, null);
+			return true;
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.warn("Could not delete the state of the removed shard '{}': {}", shard.id(), ex.toString());
+		}
+		return false;
+	}
+
+	private void withdraw(StateCopy copy) {
+		if (copy.state() != null) {
+			withdraw(copy.state());
+		}
+	}
+
+	private byte[] refer(Shard shard, StateCopy copy) {
+		StateBuffer state = copy.state();
+		return ((state != null) ? new Handed(copy.epoch(), Handed.Kind.REFERENCE, publish(shard, state))
+				: new Handed(copy.epoch(), Handed.Kind.NONE, new byte[0]))
+			.encode();
+	}
+
+	/** Lets a next owner read a kept state. Returns no bytes if there is none. */
+	byte[] offerKept(String service, String id) {
+		Shard shard = this.kept.shard(service, id);
+		StateCopy copy = (shard != null) ? this.kept.get(shard) : null;
+		return (shard != null && copy != null) ? refer(shard, copy) : new byte[0];
 	}
 
 	/** A state that was offered keeps its secret, so that its download can resume. */
-	private byte[] publish(Shard shard, StateBuffer state, boolean awaited) {
+	private byte[] publish(Shard shard, StateBuffer state) {
 		StateSecret secret = this.outgoing.values()
 			.stream()
 			.filter((each) -> each.state() == state)
@@ -161,38 +249,60 @@ public final class ShardStates {
 			.orElseGet(StateSecret::random);
 		StateReference reference = new StateReference(this.source.get(), secret, state.length(), state.checksum(),
 				Instant.now(), Objects.requireNonNullElse(this.session.get(), ""));
-		this.outgoing.put(secret.name(), new OutgoingState(shard, secret, state, awaited));
+		this.outgoing.put(secret.name(), new OutgoingState(shard, secret, state));
 		return reference.encode();
 	}
 
 	/**
-	 * Returns the state of a shard from its last owner. Blocks until it is complete.
+	 * Returns the newest state of a shard, and the same again if its add is repeated.
+	 * Blocks until it is complete.
 	 * @param shard the shard, which is about to be added
 	 * @param handed the bytes from the coordination store, or {@code null}
 	 * @return the state, or {@code null} if there is none
 	 * @throws IOException if it currently cannot be read
 	 */
 	public @Nullable StateBuffer take(Shard shard, byte @Nullable [] handed) throws IOException, InterruptedException {
-		if (handed == null) {
-			return this.downloads.load(shard);
+		Incoming known = this.incoming.get(key(shard));
+		if (known == null || known.epoch() != shard.epoch()) {
+			StateSearch.Result found = this.search.find(shard, handed);
+			this.outgoing.values().removeIf((each) -> each.state() == found.copy().state());
+			discard(this.incoming.put(key(shard), new Incoming(shard.epoch(), found, false)));
+			return found.copy().state();
 		}
-		if (!StateReference.isOne(handed)) {
-			StateBuffer small = new StateBuffer();
-			small.write(handed);
-			return small;
+		return known.found().copy().state();
+	}
+
+	/** Whether a shard may have a state although none was handed over. */
+	public boolean mayHave(Shard shard) {
+		return this.repository.hasStore() || this.kept.get(shard) != null;
+	}
+
+	/**
+	 * Reads a handed state.
+	 * @param trusted whether the other instance is known to use this store
+	 * @return a copy that the caller deletes, or {@code null} if it is no longer served
+	 */
+	@Nullable StateCopy read(Shard shard, Handed handed, boolean trusted) throws IOException, InterruptedException {
+		if (handed.kind() == Handed.Kind.NONE) {
+			return StateCopy.leftAt(handed.epoch(), null);
 		}
-		StateReference reference = StateReference.decode(handed);
+		StateBuffer state = new StateBuffer();
+		if (handed.kind() == Handed.Kind.BYTES) {
+			state.write(handed.content());
+			return StateCopy.leftAt(handed.epoch(), state);
+		}
+		StateReference reference = StateReference.decode(handed.content());
 		OutgoingState own = this.outgoing.get(reference.secret().name());
-		StateBuffer state = (own != null) ? own.state() : download(shard, reference);
-		if (state == null) {
-			state = this.downloads.load(shard);
-			if (state == null || !state.checksum().equals(reference.checksum())) {
-				this.report
-					.lost(shard, "the previous owner stopped with its state of " + reference + ". The shard starts "
-							+ ((state != null) ? "with the last state in 'sm.shards.state-store'" : "without a state"));
-			}
+		if (own != null) {
+			own.state().open(0).transferTo(state);
+			return StateCopy.leftAt(handed.epoch(), state);
 		}
-		return state;
+		StateBuffer fetched = trusted ? this.downloads.fetch(shard, reference) : download(shard, reference);
+		if (fetched == null) {
+			return null;
+		}
+		this.downloads.release(shard);
+		return StateCopy.leftAt(handed.epoch(), fetched);
 	}
 
 	@Nullable StateBuffer download(Shard shard, StateReference reference) throws IOException, InterruptedException {
@@ -201,66 +311,156 @@ public final class ShardStates {
 	}
 
 	/**
-	 * Saves a state that has no next owner.
-	 * @param handed the bytes that the next owner would have received
-	 * @return whether there is a state store
-	 */
-	public boolean keep(Shard shard, byte[] handed) throws IOException, InterruptedException {
-		StateBuffer state = this.repository.hasStore() ? take(shard, handed) : null;
-		if (state != null) {
-			save(shard, state, Instant.now().plus(SAVE_TIMEOUT));
-			taken(shard, handed);
-		}
-		else if (StateReference.isOne(handed)) {
-			// another instance may still read it, but this one does not wait for that
-			this.outgoing.computeIfPresent(StateReference.decode(handed).secret().name(),
-					(name, outgoing) -> new OutgoingState(shard, outgoing.secret(), outgoing.state(), false));
-		}
-		return state != null;
-	}
-
-	/** Saves a state in the state store, which may fail for a while. */
-	private void save(Shard shard, StateBuffer state, Instant deadline) throws IOException, InterruptedException {
-		for (boolean logged = false;; logged = true) {
-			try {
-				this.repository.put(shard, state);
-				return;
-			}
-			catch (IOException ex) {
-				if (state.isDeleted() || Instant.now().isAfter(deadline)) {
-					throw ex;
-				}
-				logger.atLevel(logged ? Level.DEBUG : Level.WARN)
-					.log("Could not save the state of shard '{}' in 'sm.shards.state-store'. Retrying: {}", shard.id(),
-							ex.toString());
-				Thread.sleep(RETRY_DELAY.toMillis());
-			}
-		}
-	}
-
-	/**
-	 * Deletes the state of a shard that was added, because it is no longer needed.
+	 * Notes that the handler has added a shard. Call it before the add returns. Older
+	 * copies are deleted once the add has counted.
 	 * @param handed the bytes from the coordination store, or {@code null}
+	 * @param leavesState whether the drop will {@linkplain #handOver hand over} a state
+	 * @throws IOException if the shard must not be served yet
 	 */
-	public void taken(Shard shard, byte @Nullable [] handed) {
-		if (handed != null && StateReference.isOne(handed)) {
-			StateReference reference = StateReference.decode(handed);
-			if (!forget(reference.secret().name()) && reference.source() != null && isOriginal(reference)) {
-				this.client.taken(reference);
-			}
+	public void taken(Shard shard, byte @Nullable [] handed, boolean leavesState)
+			throws IOException, InterruptedException {
+		Incoming before = this.incoming.get(key(shard));
+		if (before == null) {
+			// the handler takes no state
+			confirm((handed != null) ? Handed.decode(handed, shard.epoch()) : null);
+			return;
 		}
-		this.downloads.forget(shard);
-		this.outgoing.forEach((name, state) -> {
-			if (state.shard().id().equals(shard.id()) && state.shard().service().equals(shard.service())) {
-				forget(name);
+		StateSearch.Result found = before.found();
+		// before the write, whose outcome may be unknown
+		Incoming added = new Incoming(shard.epoch(), found, true);
+		this.incoming.put(key(shard), added);
+		if (found.loss() != null && !before.recorded()) {
+			this.report.lost(shard, found.loss());
+		}
+		if (leavesState) {
+			record(shard, found.last() == null && found.copy().epoch() == 0 && found.loss() == null);
+		}
+		else if (found.last() != null) {
+			this.owners.set(shard, null);
+		}
+		if (leavesState && found.last() == null) {
+			// the coordination store may forget this owner as well
+			saveStart(shard, found.copy());
+		}
+		Tenure.accepted(shard).thenRun(() -> {
+			if (this.incoming.remove(key(shard), added)) {
+				this.kept.supersede(shard, new LastOwner(shard.epoch(), false, "", ""));
+				finish(shard, found, leavesState && found.last() != null);
 			}
 		});
 	}
 
-	/** Deletes what was downloaded for a shard that is no longer here. */
+	/** Notes that a shard that was added without a state will leave one after all. */
+	public void own(Shard shard) throws IOException, InterruptedException {
+		record(shard, false);
+	}
+
+	private void record(Shard shard, boolean first) throws IOException, InterruptedException {
+		this.ownerSession = Objects.requireNonNullElse(this.session.get(), this.ownerSession);
+		this.owners.set(shard, self(shard, shard.epoch(), first));
+	}
+
+	private LastOwner self(Shard shard, long epoch, boolean first) {
+		return new LastOwner(epoch, first, this.ownerSession,
+				Objects.requireNonNullElse(this.offers.published(shard.service()), ""));
+	}
+
+	/** Deletes the older copies without blocking. */
+	private void finish(Shard shard, StateSearch.Result found, boolean save) {
+		this.downloads.forget(shard);
+		if (found.source() != null) {
+			this.client.taken(found.source());
+		}
+		if (found.copy().state() != null || this.repository.hasStore()) {
+			this.background.execute(() -> {
+				if (save) {
+					saveStart(shard, found.copy());
+				}
+				found.copy().delete();
+			});
+		}
+	}
+
+	/**
+	 * Saves the state that an owner starts with as its first snapshot. So a crash does
+	 * not bring back the state of an even earlier owner, and shows as a loss.
+	 */
+	private void saveStart(Shard shard, StateCopy copy) {
+		try {
+			if (!this.stopped) {
+				this.repository.save(shard, new StateCopy(new Version(shard.epoch(), false), copy.state()));
+			}
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.atLevel(shard.held() ? Level.WARN : Level.DEBUG)
+				.log("Could not save the state of shard '{}' in 'sm.shards.state-store': {}", shard.id(), ex.toString());
+		}
+	}
+
+	private void confirm(@Nullable Handed handed) {
+		if (handed != null && handed.kind() == Handed.Kind.REFERENCE) {
+			StateReference reference = StateReference.decode(handed.content());
+			if (!forget(reference.secret().name()) && reference.source() != null && isOriginal(reference)) {
+				this.client.taken(reference);
+			}
+		}
+	}
+
+	/** Saves a state that could not be added, because all instances may fail alike. */
+	public void rescue(Shard shard) throws IOException {
+		Incoming state = this.incoming.get(key(shard));
+		if (state != null && state.found().loss() == null && shard.held()) {
+			this.repository.save(shard, state.found().copy());
+		}
+	}
+
+	/**
+	 * Hands over the state that a shard was to be added with, if no add has counted. What
+	 * the handler has made of it may be incomplete.
+	 * @return the bytes for the next owner, or {@code null} if there is no such state
+	 */
+	public byte @Nullable [] passOn(Shard shard) throws IOException {
+		Incoming state = this.incoming.remove(key(shard));
+		if (state == null) {
+			return null;
+		}
+		StateCopy copy = state.found().copy();
+		if (state.recorded()) {
+			return handOver(shard, copy.state());
+		}
+		if (copy.version().last() && copy.epoch() > 0) {
+			return handOver(shard, copy);
+		}
+		// a snapshot stays in the state store
+		copy.delete();
+		return null;
+	}
+
+	/**
+	 * Keeps a state that has no next owner yet, and saves it in the state store. This
+	 * instance uses it again, or gives it to a next owner that asks.
+	 * @param handed the bytes that the next owner would have received
+	 */
+	public void keep(Shard shard, byte[] handed) throws IOException, InterruptedException {
+		Handed state = Handed.decode(handed, shard.epoch());
+		StateCopy known = this.kept.get(shard);
+		StateCopy copy = (known != null && known.isCompleteAt(state.epoch())) ? known : read(shard, state, false);
+		if (copy != null) {
+			this.kept.put(shard, copy, self(shard, copy.epoch(), false), false);
+		}
+	}
+
+	/** Deletes what was received for a shard that is no longer here. */
 	public void forgetIncoming(Shard shard) {
 		this.downloads.forget(shard);
+		discard(this.incoming.remove(key(shard)));
 		this.report.clear(shard);
+	}
+
+	private static void discard(@Nullable Incoming state) {
+		if (state != null) {
+			state.found().copy().delete();
+		}
 	}
 
 	/**
@@ -269,6 +469,7 @@ public final class ShardStates {
 	boolean forget(String name) {
 		OutgoingState forgotten = this.outgoing.remove(name);
 		if (forgotten != null) {
+			this.kept.confirmed(forgotten.shard(), forgotten.state());
 			forgotten.state().delete();
 		}
 		return forgotten != null;
@@ -279,70 +480,30 @@ public final class ShardStates {
 	}
 
 	/**
-	 * Waits until other instances have read the states that this one keeps for them.
-	 * After half of the time, unread states are also saved in the state store, so that
-	 * they are there if the other instances do not finish.
+	 * Waits until the states that this instance keeps are with their next owners or in
+	 * the state store, and reports the others as lost.
 	 */
 	public void awaitTaken(Duration budget) {
-		Instant deadline = Instant.now().plus(budget);
-		boolean quiet = awaitTaken(this.repository.hasStore() ? deadline.minus(budget.dividedBy(2)) : deadline);
-		this.outgoing.forEach((name, state) -> {
-			if (state.awaited()) {
-				end(state, deadline);
-			}
-		});
-		if (!quiet) {
-			awaitTaken(deadline);
-		}
+		this.stopped = true;
+		this.kept.close(budget);
 		this.outgoing.keySet().forEach(this::forget);
 	}
 
-	/** Returns early if no other instance seems to read them. */
-	private boolean awaitTaken(Instant deadline) {
-		boolean quiet = false;
-		try {
-			while (!quiet && this.outgoing.values().stream().anyMatch(OutgoingState::awaited)
-					&& Instant.now().isBefore(deadline)) {
-				Thread.sleep(20);
-				quiet = this.repository.hasStore() && isQuiet();
-			}
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-		return quiet;
-	}
+	/**
+	 * State that other instances can read.
+	 *
+	 * @param secret the secret that gives access to the state
+	 */
+	record OutgoingState(Shard shard, StateSecret secret, StateBuffer state) {
 
-	private boolean isQuiet() {
-		Instant since = Instant.now().minus(QUIET_PERIOD);
-		return this.outgoing.values().stream().allMatch((outgoing) -> outgoing.state().lastRead().isBefore(since));
-	}
-
-	private void end(OutgoingState outgoing, Instant deadline) {
-		Exception reason = null;
-		try {
-			save(outgoing.shard(), outgoing.state(), deadline);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			reason = ex;
-		}
-		catch (IOException | RuntimeException ex) {
-			reason = ex;
-		}
-		if ((reason != null || !this.repository.hasStore()) && !outgoing.state().isDeleted()) {
-			logger.error("The state of shard '{}' of service '{}' is lost: no other instance has read its {} bytes",
-					outgoing.shard().id(), outgoing.shard().service(), outgoing.state().length(), reason);
-		}
 	}
 
 	/**
-	 * State that this instance keeps for its next owner.
+	 * State that a shard is being added with.
 	 *
-	 * @param secret the secret that gives access to the state
-	 * @param awaited whether this instance waits until the state was read before it stops
+	 * @param recorded whether this instance may be recorded as the last owner
 	 */
-	record OutgoingState(Shard shard, StateSecret secret, StateBuffer state, boolean awaited) {
+	private record Incoming(long epoch, StateSearch.Result found, boolean recorded) {
 
 	}
 

@@ -60,8 +60,14 @@ final class StateClient {
 
 	/** Sends a sealed message to another instance, and returns its response. */
 	String exchange(URI source, StateSecret secret, String message) throws IOException, InterruptedException {
+		return exchange(source, secret, message, RESPONSE_TIMEOUT);
+	}
+
+	String exchange(URI source, StateSecret secret, String message, Duration timeout)
+			throws IOException, InterruptedException {
 		HttpResponse<byte[]> response = send(HttpRequest.newBuilder(source)
 			.header("Authorization", StateRequests.SCHEME + secret.seal(message))
+			.timeout(timeout)
 			.POST(HttpRequest.BodyPublishers.noBody())
 			.build());
 		String body = secret.unseal(new String(response.body(), StandardCharsets.US_ASCII));

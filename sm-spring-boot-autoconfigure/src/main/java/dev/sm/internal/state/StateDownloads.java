@@ -85,35 +85,26 @@ final class StateDownloads {
 	}
 
 	private StateBuffer resume(Shard shard, StateReference reference) {
-		Download download = this.downloads.get(key(shard));
+		Download download = this.downloads.get(ShardStates.key(shard));
 		if (download == null || !download.secret().equals(reference.secret())) {
 			download = new Download(reference.secret(), new StateBuffer());
 			forget(shard);
-			this.downloads.put(key(shard), download);
+			this.downloads.put(ShardStates.key(shard), download);
 		}
 		return download.state();
 	}
 
-	/** Loads a state from the state store. Returns {@code null} if it is not there. */
-	@Nullable StateBuffer load(Shard shard) throws IOException {
-		StateBuffer state = this.repository.get(shard);
-		if (state != null) {
-			forget(shard);
-			this.downloads.put(key(shard), new Download(StateSecret.random(), state));
-		}
-		return state;
+	/** Leaves a complete download to the caller. */
+	void release(Shard shard) {
+		this.downloads.remove(ShardStates.key(shard));
 	}
 
 	/** Deletes what was downloaded for a shard. */
 	void forget(Shard shard) {
-		Download download = this.downloads.remove(key(shard));
+		Download download = this.downloads.remove(ShardStates.key(shard));
 		if (download != null) {
 			download.state().delete();
 		}
-	}
-
-	private static List<String> key(Shard shard) {
-		return List.of(shard.service(), shard.id());
 	}
 
 	/** State that this instance has received, complete or in part. */

@@ -1,5 +1,7 @@
 package dev.sm.internal.state;
 
+import java.util.Base64;
+import java.time.Duration;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,8 @@ public final class StateOffers {
 	private static final String READY = "ready\n";
 
 	private static final String FAILED = "failed\n";
+
+	private static final String KEPT = "kept";
 
 	private final StateSecret secret = StateSecret.random();
 
@@ -60,7 +64,12 @@ public final class StateOffers {
 	 */
 	public @Nullable String open(String service, Owner owner) {
 		this.owners.put(service, owner);
-		URI source = this.states.source();
+		return published(service);
+	}
+
+	/** What this instance has published for a service, or {@code null}. */
+	@Nullable String published(String service) {
+		URI source = this.owners.containsKey(service) ? this.states.source() : null;
 		return (source != null) ? source + " " + this.secret.text() : null;
 	}
 
@@ -93,6 +102,19 @@ public final class StateOffers {
 		}
 	}
 
+	/**
+	 * Asks the last owner of a shard for a state that it could not hand over.
+	 * @return the state, or {@code null} if it has none yet
+	 */
+	@Nullable Handed askForKept(Shard shard, LastOwner owner, Duration timeout)
+			throws IOException, InterruptedException {
+		String[] source = owner.source().split(" ", 2);
+		String request = KEPT + "\n" + shard.service() + "\n" + shard.id() + "\n";
+		String response = this.client.exchange(URI.create(source[0]), new StateSecret(source[1]), request, timeout);
+		String kept = response.startsWith(READY + request) ? response.substring((READY + request).length()) : "";
+		return kept.isEmpty() ? null : Handed.decode(Base64.getDecoder().decode(kept), owner.epoch());
+	}
+
 	/** Returns the sealed response, or {@code null} if no instance sent the request. */
 	@Nullable String respond(String sealed) {
 		String request = this.secret.unseal(sealed);
@@ -101,6 +123,10 @@ public final class StateOffers {
 		Owner owner = (fields.length == 3) ? this.owners.get(fields[1]) : null;
 		if (owner == null) {
 			return null;
+		}
+		if (fields[0].equals(KEPT)) {
+			byte[] kept = this.states.offerKept(fields[1], fields[2].substring(0, fields[2].length() - 1));
+			return this.secret.seal(READY + request + Base64.getEncoder().encodeToString(kept));
 		}
 		try {
 			byte[] reference = owner.offer(fields[2].substring(0, fields[2].length() - 1),

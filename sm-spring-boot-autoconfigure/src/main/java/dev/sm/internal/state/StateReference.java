@@ -20,23 +20,14 @@ import org.jspecify.annotations.Nullable;
 record StateReference(@Nullable URI source, StateSecret secret, long length, String checksum, Instant since,
 		String sessionId) {
 
-	/** The prefix of a reference, which no text starts with. */
-	private static final String PREFIX = "\u0000sm-state\n";
-
 	byte[] encode() {
 		String text = String.join("\n", (this.source != null) ? this.source.toString() : "", this.secret.text(),
 				Long.toString(this.length), this.checksum, this.since.toString(), this.sessionId);
-		return (PREFIX + text).getBytes(StandardCharsets.UTF_8);
-	}
-
-	/** Whether these bytes would be read as a reference. */
-	static boolean isOne(byte[] bytes) {
-		return new String(bytes, 0, Math.min(bytes.length, PREFIX.length()), StandardCharsets.ISO_8859_1)
-			.equals(PREFIX);
+		return text.getBytes(StandardCharsets.UTF_8);
 	}
 
 	static StateReference decode(byte[] bytes) {
-		String[] parts = new String(bytes, StandardCharsets.UTF_8).substring(PREFIX.length()).split("\n", -1);
+		String[] parts = new String(bytes, StandardCharsets.UTF_8).split("\n", -1);
 		return new StateReference(parts[0].isEmpty() ? null : URI.create(parts[0]), new StateSecret(parts[1]),
 				Long.parseLong(parts[2]), parts[3], Instant.parse(parts[4]), (parts.length > 5) ? parts[5] : "");
 	}

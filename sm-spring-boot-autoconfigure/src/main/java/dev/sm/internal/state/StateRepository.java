@@ -1,5 +1,14 @@
 package dev.sm.internal.state;
 
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import dev.sm.internal.state.StateCopy.Version;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,8 +30,15 @@ public final class StateRepository {
 
 	private static final Logger logger = LoggerFactory.getLogger(StateRepository.class);
 
-	/** Each stored state begins with its checksum. */
-	private static final int CHECKSUM_LENGTH = 64;
+	/**
+	 * The start of each stored state: its epoch, whether it is the last state or a
+	 * snapshot, and its checksum or dashes for no state.
+	 */
+	private static final Pattern HEADER = Pattern.compile("([0-8]\\d{18})([LS])([0-9a-f]{64}|-{64})");
+
+	private static final int HEADER_LENGTH = 84;
+
+	private static final String NO_STATE = "-".repeat(64);
 
 	/**
 	 * How often a state is read until it counts as damaged: the former owner may replace
@@ -33,6 +49,9 @@ public final class StateRepository {
 	private final Supplier<? extends @Nullable StateStore> store;
 
 	private final Duration snapshotInterval;
+
+	/** The store orders the writes of different epochs, and these locks all others. */
+	private final Map<List<String>, Lock> locks = new ConcurrentHashMap<>();
 
 	private volatile boolean used;
 
@@ -73,62 +92,117 @@ public final class StateRepository {
 
 	/** Whether the state store is available, and has exactly this state. */
 	boolean has(Shard shard, String checksum) {
-		StateStore store = this.store.get();
-		try (InputStream source = (store != null) ? store.get(shard) : null) {
-			return source != null
-					&& checksum.equals(new String(source.readNBytes(CHECKSUM_LENGTH), StandardCharsets.US_ASCII));
+		try {
+			Header header = header(shard);
+			return header != null && header.checksum().equals(checksum);
 		}
 		catch (IOException ex) {
 			return false;
 		}
 	}
 
-	@Nullable StateBuffer get(Shard shard) throws IOException {
+	private @Nullable Header header(Shard shard) throws IOException {
 		StateStore store = this.store.get();
-		for (int read = 0; store != null && read < MAX_READS; read++) {
-			try (InputStream source = store.get(shard)) {
-				if (source == null) {
+		try (InputStream source = (store != null) ? store.get(shard) : null) {
+			return (source != null) ? Header.read(source) : null;
+		}
+	}
+
+	/**
+	 * Reads the stored state.
+	 * @return the state, or {@code null} if there is none that is newer than a known one
+	 * @throws DamagedStateException if it is incomplete or changed
+	 */
+	@Nullable StateCopy get(Shard shard, Version known) throws IOException {
+		StateStore store = this.store.get();
+		for (int read = 0; read < MAX_READS; read++) {
+			try (InputStream source = (store != null) ? store.get(shard) : null) {
+				Header header = (source != null) ? Header.read(source) : null;
+				if (source == null || (header != null && !header.version().isNewerThan(known))) {
 					return null;
 				}
-				String checksum = new String(source.readNBytes(CHECKSUM_LENGTH), StandardCharsets.US_ASCII);
-				StateBuffer state = new StateBuffer();
-				source.transferTo(state);
-				if (state.checksum().equals(checksum)) {
-					return state;
+				StateCopy copy = (header != null) ? read(header, source) : null;
+				if (copy != null) {
+					return copy;
 				}
+			}
+		}
+		throw new DamagedStateException();
+	}
+
+	private static @Nullable StateCopy read(Header header, InputStream source) throws IOException {
+		if (header.checksum().equals(NO_STATE)) {
+			return new StateCopy(header.version(), null);
+		}
+		StateBuffer state = new StateBuffer();
+		boolean whole = false;
+		try {
+			source.transferTo(state);
+			whole = state.checksum().equals(header.checksum());
+			return whole ? new StateCopy(header.version(), state) : null;
+		}
+		finally {
+			if (!whole) {
 				state.delete();
 			}
 		}
-		if (store != null) {
-			logger.error("The state of shard '{}' of service '{}' in 'sm.shards.state-store' is damaged. "
-					+ "The shard starts without a state", shard.id(), shard.service());
-		}
-		return null;
 	}
 
 	/**
-	 * Saves a state, if there is a state store.
-	 * @param state its state; an empty one deletes the saved state
+	 * Saves a snapshot of a shard that is owned here, if there is a state store.
+	 * @param state the snapshot, or {@code null} if the shard has no state
 	 */
-	public void put(Shard shard, StateBuffer state) throws IOException {
+	public void put(Shard shard, @Nullable StateBuffer state) throws IOException {
+		write(shard, new StateCopy(new Version(shard.epoch(), false), state), true);
+	}
+
+	/** Saves a copy, unless the state store has it or a newer one. */
+	void save(Shard shard, StateCopy copy) throws IOException {
+		write(shard, copy, false);
+	}
+
+	private void write(Shard shard, StateCopy copy, boolean always) throws IOException {
 		StateStore store = this.store.get();
-		if (store != null) {
-			byte[] checksum = (state.length() > 0) ? state.checksum().getBytes(StandardCharsets.US_ASCII) : new byte[0];
-			store.put(shard, new SequenceInputStream(new ByteArrayInputStream(checksum), state.open(0)));
+		if (store == null) {
+			return;
+		}
+		Lock lock = this.locks.computeIfAbsent(ShardStates.key(shard), (key) -> new ReentrantLock());
+		lock.lock();
+		try {
+			Header stored = always ? null : header(shard);
+			if (stored == null || copy.version().isNewerThan(stored.version())) {
+				StateBuffer state = copy.state();
+				InputStream header = new Header(copy.version(), (state != null) ? state.checksum() : NO_STATE).open();
+				store.put(shard, (state != null) ? new SequenceInputStream(header, state.open(0)) : header);
+			}
+		}
+		finally {
+			lock.unlock();
 		}
 	}
 
-	/**
-	 * Deletes the saved state of a shard that was added with it, because its state
-	 * changes from now on.
-	 */
-	public void outdate(Shard shard) {
-		try {
-			put(shard, new StateBuffer());
+	/** The content of a {@link #HEADER}. */
+	private record Header(Version version, String checksum) {
+
+		static @Nullable Header read(InputStream source) throws IOException {
+			Matcher fields = HEADER.matcher(new String(source.readNBytes(HEADER_LENGTH), StandardCharsets.US_ASCII));
+			return fields.matches()
+					? new Header(new Version(Long.parseLong(fields.group(1)), fields.group(2).equals("L")), fields.group(3))
+					: null;
 		}
-		catch (IOException ex) {
-			logger.warn("Could not delete an outdated state of shard '{}' in 'sm.shards.state-store'", shard.id(), ex);
+
+		InputStream open() {
+			return new ByteArrayInputStream(
+					String.format(Locale.ROOT, "%019d%s%s", this.version.epoch(), this.version.last() ? "L" : "S", this.checksum)
+						.getBytes(StandardCharsets.US_ASCII));
 		}
+
+	}
+
+	/** Exception for a stored state that no further read will repair. */
+	@SuppressWarnings("serial")
+	static final class DamagedStateException extends IOException {
+
 	}
 
 }

@@ -16,7 +16,7 @@ public interface StateStore {
 	 * Replaces the states of earlier owners. The change is atomic: there is either the
 	 * whole new state or the old one.
 	 * @param shard the shard, at the epoch of its owner
-	 * @param state the state; an empty one deletes it
+	 * @param state the state, never empty
 	 * @throws IOException if it cannot be stored, or a later owner has written
 	 */
 	void put(Shard shard, InputStream state) throws IOException;

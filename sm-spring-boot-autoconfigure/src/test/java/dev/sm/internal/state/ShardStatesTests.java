@@ -62,7 +62,7 @@ class ShardStatesTests {
 		assertThat(read(this.next.take(SHARD, handed))).isEqualTo(state);
 		// an add that fails is tried again
 		assertThat(read(this.next.take(SHARD, handed))).isEqualTo(state);
-		this.next.taken(SHARD, handed);
+		this.next.taken(SHARD, handed, true);
 		this.last.awaitTaken(Duration.ofSeconds(10));
 		assertThat(states().take(SHARD, handed)).isNull();
 	}
@@ -88,7 +88,7 @@ class ShardStatesTests {
 
 		}, () -> "staging");
 		assertThat(staging.take(SHARD, handed)).isNull();
-		staging.taken(SHARD, handed);
+		staging.taken(SHARD, handed, true);
 		assertThat(read(states().take(SHARD, handed))).isEqualTo(state);
 	}
 
@@ -142,7 +142,7 @@ class ShardStatesTests {
 		this.last.serveAt(this.server::get);
 		byte[] state = new byte[100_000];
 		byte[] handed = this.last.handOver(SHARD, buffer(state));
-		String name = StateReference.decode(handed).secret().name();
+		String name = StateReference.decode(Handed.decode(handed, 0).content()).secret().name();
 		assertThat(ask("GET", name).body()).hasSize(state.length).isNotEqualTo(state);
 		assertThat(ask("DELETE", name).statusCode()).isEqualTo(400);
 		assertThat(ask("DELETE", name + "." + name).statusCode()).isEqualTo(400);

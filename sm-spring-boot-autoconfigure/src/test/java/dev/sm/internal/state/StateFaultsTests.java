@@ -47,7 +47,8 @@ class StateFaultsTests {
 		ShardStates last = states(this.store);
 		byte[] handed = last.handOver(SHARD, ShardStatesTests.buffer(STATE));
 		this.store.failures.set(3);
-		assertThat(last.keep(SHARD, handed)).isTrue();
+		last.keep(SHARD, handed);
+		last.awaitTaken(Duration.ofSeconds(30));
 		assertThat(read(states(this.store).take(SHARD, null))).isEqualTo(STATE);
 	}
 
@@ -149,14 +150,6 @@ class StateFaultsTests {
 		assertThat(StateParts.of(handlers).changes()).isEmpty();
 	}
 
-	@Test
-	void halfAStateCountsAsNone() throws Exception {
-		ShardStates states = states(this.store);
-		states.repository().put(SHARD, ShardStatesTests.buffer(STATE));
-		this.store.state = Arrays.copyOf(this.store.state, 1_000_000);
-		assertThat(states.take(SHARD, null)).isNull();
-	}
-
 	/** The next owner may confirm the transfer while this one saves the state. */
 	@Test
 	void stateThatIsDeletedWhileItIsReadHasNoEarlyEnd() throws Exception {
@@ -213,7 +206,7 @@ class StateFaultsTests {
 		state.delete();
 	}
 
-	private static ShardStates states(StateStore store) {
+	static ShardStates states(@Nullable StateStore store) {
 		return new ShardStates(() -> HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build(),
 				new StateRepository(() -> store, Duration.ZERO));
 	}

@@ -88,7 +88,7 @@ final class HandoffStates {
 			return;
 		}
 		if (late) {
-			lost(shard, epoch, "it was returned after the handoff");
+			keep(shard, epoch, state, "it was returned after the handoff");
 		}
 		else if (this.closed) {
 			keep(shard, epoch, state, NO_SUCCESSOR);

@@ -251,6 +251,9 @@ final class LocalShard {
 			this.everAdded = true;
 			this.failures = 0;
 			this.localShards.succeeded(this.id);
+			if (this.shard != null) {
+				this.shard.accept();
+			}
 			return;
 		}
 		if (this.shard == null || !stays(this.shard)) {

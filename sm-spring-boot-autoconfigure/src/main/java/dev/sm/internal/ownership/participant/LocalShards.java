@@ -1,5 +1,7 @@
 package dev.sm.internal.ownership.participant;
 
+import dev.sm.shard.ShardSpec;
+import dev.sm.internal.ownership.document.ShardCount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -366,11 +368,13 @@ public final class LocalShards {
 		return this.settings.loads();
 	}
 
-	void task(String id, @Nullable String task) {
+	/** Processes the change of a spec, or its removal. */
+	void specChanged(String id, @Nullable ShardSpec spec) {
 		LocalShard local = this.localShards.get(id);
 		OwnedShard shard = (local != null) ? local.shard() : null;
 		if (shard != null) {
-			shard.task(task);
+			shard.task((spec != null) ? spec.task() : null);
+			shard.removed(spec == null && !ShardCount.isFixed(id, this.count));
 		}
 	}
 

@@ -1,5 +1,8 @@
 package dev.sm.internal.ownership.participant;
 
+import dev.sm.internal.ownership.Tenure;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
@@ -10,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Shard at one epoch as this participant received it. Once {@linkplain #release()
  * released}, it is never held again. Thread-safe.
  */
-final class OwnedShard implements Shard {
+final class OwnedShard implements Shard, Tenure {
 
 	private final String service;
 
@@ -25,6 +28,10 @@ final class OwnedShard implements Shard {
 	private volatile @Nullable String task;
 
 	private volatile boolean owned;
+
+	private volatile boolean removed;
+
+	private final CompletableFuture<Boolean> acceptance = new CompletableFuture<>();
 
 	/**
 	 * Creates a shard.
@@ -66,6 +73,25 @@ final class OwnedShard implements Shard {
 	@Override
 	public boolean held() {
 		return this.owned && (this.session == null || this.session.validAt(this.clock.getAsLong()));
+	}
+
+	@Override
+	public CompletionStage<?> acceptance() {
+		return this.acceptance;
+	}
+
+	void accept() {
+		this.acceptance.complete(true);
+	}
+
+	@Override
+	public boolean isRemoved() {
+		// a store that loses its data loses the specs too, but then no shard stays held
+		return this.removed && held();
+	}
+
+	void removed(boolean removed) {
+		this.removed = removed;
 	}
 
 	boolean owned() {

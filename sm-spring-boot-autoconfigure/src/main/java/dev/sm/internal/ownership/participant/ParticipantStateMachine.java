@@ -301,8 +301,7 @@ public final class ParticipantStateMachine {
 	}
 
 	public void specChanged(String shard) {
-		ShardSpec spec = this.state.specs().get(shard);
-		this.localShards.task(shard, (spec != null) ? spec.task() : null);
+		this.localShards.specChanged(shard, this.state.specs().get(shard));
 	}
 
 	public boolean registered() {

@@ -116,6 +116,14 @@ public final class ShardingRuntime implements AutoCloseable {
 		witness.addListener(() -> this.loop.execute(() -> this.running.values().forEach(ServiceDriver::confirmed)));
 	}
 
+	public CoordinationStore store() {
+		return this.store;
+	}
+
+	public String prefix() {
+		return this.settings.prefix();
+	}
+
 	public SessionWitness witness() {
 		return this.witness;
 	}

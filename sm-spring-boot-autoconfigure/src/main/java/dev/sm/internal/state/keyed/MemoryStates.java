@@ -1,5 +1,8 @@
 package dev.sm.internal.state.keyed;
 
+import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.concurrent.Futures;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -42,12 +45,12 @@ public final class MemoryStates {
 	 * change it, because the changes are gone if the add fails.
 	 */
 	public void add(Shard shard, KeyedEntries entries) {
-		this.shards.put(shard.id(), new Added(shard, entries, Thread.currentThread()));
+		this.shards.put(shard.id(), new Added(shard, entries, Thread.currentThread(), false));
 	}
 
-	/** Lets all threads change a shard. */
+	/** Lets all threads change a shard, as soon as its add has counted. */
 	public void open(Shard shard) {
-		this.shards.computeIfPresent(shard.id(), (id, added) -> new Added(shard, added.entries(), null));
+		this.shards.computeIfPresent(shard.id(), (id, added) -> new Added(shard, added.entries(), added.adder(), true));
 	}
 
 	/** Returns the entries of this ownership of a shard, or {@code null}. */
@@ -71,16 +74,20 @@ public final class MemoryStates {
 	/**
 	 * Shard with its entries.
 	 *
-	 * @param adder the thread that still adds the shard, or {@code null}
+	 * @param adder the thread that adds the shard
+	 * @param open whether the handler has returned
 	 */
-	record Added(Shard shard, KeyedEntries entries, @Nullable Thread adder) {
+	record Added(Shard shard, KeyedEntries entries, Thread adder, boolean open) {
+
+		private static final Duration ACCEPTANCE_TIMEOUT = Duration.ofSeconds(5);
 
 		boolean isReadable() {
 			return !this.entries.isClosed() && this.shard.held();
 		}
 
 		boolean isWritable() {
-			return this.adder == null || this.adder.equals(Thread.currentThread());
+			return this.adder.equals(Thread.currentThread()) || (this.open && (Tenure.isAccepted(this.shard)
+					|| Futures.await(Tenure.accepted(this.shard).toCompletableFuture(), ACCEPTANCE_TIMEOUT)));
 		}
 
 	}

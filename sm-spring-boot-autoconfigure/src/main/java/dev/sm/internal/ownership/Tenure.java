@@ -1,0 +1,36 @@
+package dev.sm.internal.ownership;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import dev.sm.shard.Shard;
+
+/**
+ * What the state machine knows about the ownership of a {@link Shard} that it passes to a
+ * {@link ShardCallback}. Thread-safe.
+ */
+public interface Tenure {
+
+	/**
+	 * Returns a stage that completes when an add has counted. One that returns after its
+	 * timeout does not count. Dependent actions must not block.
+	 */
+	CompletionStage<?> acceptance();
+
+	/** Whether the shard was removed from its service, so that it has no next owner. */
+	boolean isRemoved();
+
+	/** The {@link #acceptance()} of any shard. */
+	static CompletionStage<?> accepted(Shard shard) {
+		return (shard instanceof Tenure tenure) ? tenure.acceptance() : CompletableFuture.completedFuture(null);
+	}
+
+	static boolean isAccepted(Shard shard) {
+		return accepted(shard).toCompletableFuture().isDone();
+	}
+
+	static boolean isRemoved(Shard shard) {
+		return shard instanceof Tenure tenure && tenure.isRemoved();
+	}
+
+}
