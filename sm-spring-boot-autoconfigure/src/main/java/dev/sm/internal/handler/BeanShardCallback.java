@@ -1,7 +1,5 @@
 package dev.sm.internal.handler;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +13,8 @@ import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.scheduling.TaskScheduler;
 

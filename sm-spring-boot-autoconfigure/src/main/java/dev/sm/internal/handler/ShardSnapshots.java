@@ -1,6 +1,5 @@
 package dev.sm.internal.handler;
 
-import dev.sm.internal.ownership.Tenure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.function.BooleanSupplier;
 
 import dev.sm.handler.OnShardSnapshot;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateBuffer;
 import dev.sm.internal.state.StateParts;

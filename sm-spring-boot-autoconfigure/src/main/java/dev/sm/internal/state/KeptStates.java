@@ -193,7 +193,8 @@ final class KeptStates {
 				awaitTaken(deadline);
 			}
 			for (Kept entry : this.kept.values()) {
-				if (entry.copy.state() == null && !this.repository.hasStore() && release(entry.shard, entry.copy) && !forgetOwner(entry.shard)) {
+				if (entry.copy.state() == null && !this.repository.hasStore() && release(entry.shard, entry.copy)
+						&& !forgetOwner(entry.shard)) {
 					break;
 				}
 			}

@@ -20,8 +20,7 @@ record LastOwner(long epoch, boolean first, String sessionId, String source) {
 	static @Nullable LastOwner decode(String text) {
 		String[] fields = text.split("\n", -1);
 		return (fields.length >= 4 && fields[0].matches("\\d{1,18}"))
-				? new LastOwner(Long.parseLong(fields[0]), Boolean.parseBoolean(fields[1]), fields[2],
-						fields[3])
+				? new LastOwner(Long.parseLong(fields[0]), Boolean.parseBoolean(fields[1]), fields[2], fields[3])
 				: null;
 	}
 

@@ -1,25 +1,25 @@
 package dev.sm.internal.state;
 
-import java.util.List;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import dev.sm.coordination.CoordinationStore;
-import dev.sm.internal.concurrent.DaemonThreads;
-import dev.sm.internal.ownership.Tenure;
-import dev.sm.internal.state.StateCopy.Version;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.state.StateCopy.Version;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -393,7 +393,8 @@ public final class ShardStates {
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.atLevel(shard.held() ? Level.WARN : Level.DEBUG)
-				.log("Could not save the state of shard '{}' in 'sm.shards.state-store': {}", shard.id(), ex.toString());
+				.log("Could not save the state of shard '{}' in 'sm.shards.state-store': {}", shard.id(),
+						ex.toString());
 		}
 	}
 

@@ -1,10 +1,10 @@
 package dev.sm.internal.state;
 
-import java.util.Base64;
-import java.time.Duration;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -106,8 +106,7 @@ public final class StateOffers {
 	 * Asks the last owner of a shard for a state that it could not hand over.
 	 * @return the state, or {@code null} if it has none yet
 	 */
-	@Nullable Handed askForKept(Shard shard, LastOwner owner, Duration timeout)
-			throws IOException, InterruptedException {
+	@Nullable Handed askForKept(Shard shard, LastOwner owner, Duration timeout) throws IOException, InterruptedException {
 		String[] source = owner.source().split(" ", 2);
 		String request = KEPT + "\n" + shard.service() + "\n" + shard.id() + "\n";
 		String response = this.client.exchange(URI.create(source[0]), new StateSecret(source[1]), request, timeout);

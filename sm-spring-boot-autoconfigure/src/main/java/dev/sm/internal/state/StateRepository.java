@@ -1,22 +1,22 @@
 package dev.sm.internal.state;
 
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import dev.sm.internal.state.StateCopy.Version;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
+import dev.sm.internal.state.StateCopy.Version;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -186,15 +186,14 @@ public final class StateRepository {
 
 		static @Nullable Header read(InputStream source) throws IOException {
 			Matcher fields = HEADER.matcher(new String(source.readNBytes(HEADER_LENGTH), StandardCharsets.US_ASCII));
-			return fields.matches()
-					? new Header(new Version(Long.parseLong(fields.group(1)), fields.group(2).equals("L")), fields.group(3))
-					: null;
+			return fields.matches() ? new Header(
+					new Version(Long.parseLong(fields.group(1)), fields.group(2).equals("L")), fields.group(3)) : null;
 		}
 
 		InputStream open() {
-			return new ByteArrayInputStream(
-					String.format(Locale.ROOT, "%019d%s%s", this.version.epoch(), this.version.last() ? "L" : "S", this.checksum)
-						.getBytes(StandardCharsets.US_ASCII));
+			return new ByteArrayInputStream(String
+				.format(Locale.ROOT, "%019d%s%s", this.version.epoch(), this.version.last() ? "L" : "S", this.checksum)
+				.getBytes(StandardCharsets.US_ASCII));
 		}
 
 	}

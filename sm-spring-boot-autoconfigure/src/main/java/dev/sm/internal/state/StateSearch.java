@@ -125,7 +125,8 @@ final class StateSearch {
 			if (bytes != null) {
 				read(Handed.decode(bytes, this.shard.epoch()), false);
 			}
-			// without a record of the last owner, only the state store may know a later one
+			// without a record of the last owner, only the state store may know a later
+			// one
 			if (!isComplete() || (last == null && handed == null)) {
 				load();
 			}
@@ -178,7 +179,8 @@ final class StateSearch {
 			if (this.best.isCompleteAt(handed.epoch())) {
 				return;
 			}
-			StateReference reference = (handed.kind() == Handed.Kind.REFERENCE) ? StateReference.decode(handed.content()) : null;
+			StateReference reference = (handed.kind() == Handed.Kind.REFERENCE)
+					? StateReference.decode(handed.content()) : null;
 			if (consider(StateSearch.this.states.read(this.shard, handed, trusted))) {
 				this.source = (reference != null && reference.source() != null) ? reference : null;
 			}

@@ -1,9 +1,7 @@
 package dev.sm.internal.state;
 
-import java.net.URI;
-import org.springframework.util.FileSystemUtils;
 import java.io.IOException;
-import java.net.http.HttpClient;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -197,7 +197,8 @@ class StateCopiesTests {
 		Owned early = new Owned(++this.epoch, false);
 		a.states.take(early, null);
 		new Instance().add(null);
-		assertThatIOException().isThrownBy(() -> a.states.taken(early, null, true)).withMessageContaining("later owner");
+		assertThatIOException().isThrownBy(() -> a.states.taken(early, null, true))
+			.withMessageContaining("later owner");
 	}
 
 	@Test
@@ -284,7 +285,8 @@ class StateCopiesTests {
 
 	}
 
-	private record Owned(long epoch, boolean isRemoved, CompletableFuture<Boolean> acceptance) implements Shard, Tenure {
+	private record Owned(long epoch, boolean isRemoved,
+			CompletableFuture<Boolean> acceptance) implements Shard, Tenure {
 
 		Owned(long epoch, boolean isRemoved) {
 			this(epoch, isRemoved, new CompletableFuture<>());

@@ -1,7 +1,5 @@
 package dev.sm.internal.ownership.participant;
 
-import dev.sm.shard.ShardSpec;
-import dev.sm.internal.ownership.document.ShardCount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +19,7 @@ import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.HandoffStateDocument;
+import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.document.ShardMap;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.state.ActionQueue;
@@ -32,6 +31,7 @@ import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.internal.ownership.state.ServiceState;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
+import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
