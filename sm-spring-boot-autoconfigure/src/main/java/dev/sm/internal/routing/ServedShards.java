@@ -1,6 +1,5 @@
 package dev.sm.internal.routing;
 
-import dev.sm.internal.ownership.Tenure;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.sm.internal.state.keyed;
 
-import dev.sm.internal.ownership.Tenure;
-import dev.sm.internal.concurrent.Futures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
