@@ -97,8 +97,9 @@ public final class SocketRelay implements IOEventHandler {
 			}
 			for (ByteBuffer next = this.unsent.peek(); next != null; next = this.unsent.peek()) {
 				this.owner.write(next);
+				// with TLS, what was written stays in a buffer until this event
+				this.owner.setEvent(SelectionKey.OP_WRITE);
 				if (next.hasRemaining()) {
-					this.owner.setEvent(SelectionKey.OP_WRITE);
 					this.paused = true;
 					Objects.requireNonNull(this.client).pause();
 					return false;
